@@ -26,4 +26,6 @@ export interface IdentityStore {
    * Without it, the node only joins a cluster that has the id of its first start.
    */
   learnClusterId?(clusterId: string): Promise<void>;
+  /** The log may hold batches of writes from now on, so releases that do not know them must refuse to start. @internal */
+  recordBatches?(): Promise<void>;
 }

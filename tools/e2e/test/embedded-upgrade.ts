@@ -20,7 +20,8 @@ function startCopy(module: string, name: string, options: OpenOptions) {
   const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options)];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
-  onTestFinished(async () => void (child.kill("SIGKILL"), await ended));
+  const kill = async (): Promise<void> => void (child.kill("SIGKILL"), await ended);
+  onTestFinished(kill);
   let count = 0;
   let errors = "";
   createInterface(child.stdout).on("line", (line) => (count = Number(line)));
@@ -28,6 +29,7 @@ function startCopy(module: string, name: string, options: OpenOptions) {
   return {
     name,
     options,
+    kill,
     acknowledged: () => Array.from({ length: count }, (_, item) => `${name}/${item}`),
     async advance(): Promise<void> {
       const target = count + WRITES_BETWEEN_STEPS;
@@ -168,4 +170,24 @@ export function testJoiningCopy(release: EarlierRelease): void {
     await expect.poll(voters, { timeout: STEP_MS_MAX }).toContain(aspen.nodeId);
     expect(await voters()).toHaveLength(3);
   }, 900_000);
+}
+
+export function testRefusedReturn(release: EarlierRelease): void {
+  test(`release ${release.version} refuses a directory whose log has batches, also after a crash, and changes nothing`, async ({
+    skip,
+  }) => {
+    const { embedded, root } = await prepareRelease(release, skip);
+    const options = { directory: join(root, "lone") };
+    const earlier = startCopy(embedded, "earlier", options);
+    await earlier.advance();
+    await earlier.stop();
+    const current = startCopy(CURRENT, "current", options);
+    await current.advance();
+    await current.kill();
+    const refusal = "has format version 4; this release knows versions up to 3";
+    await expect(startCopy(embedded, "returned", options).advance()).rejects.toThrow(refusal);
+    await using aspen = await open(options);
+    const keys = [...earlier.acknowledged(), ...current.acknowledged()].map((item) => `keys/${item}`);
+    expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));
+  }, 300_000);
 }

@@ -9,6 +9,7 @@ import { FOUNDING_LEARNED, type IdentityStore, type NodeIdentity } from "../../n
 import { dataPaths } from "../../data-paths.ts";
 import { currentVersion } from "../upgrade/directory-upgrade.ts";
 import {
+  BATCHES_VERSION,
   formatIdentityRecord,
   logStoreField,
   logStoreOf,
@@ -126,6 +127,11 @@ export class IdentityFile implements IdentityStore {
 
   async recordLogMade(): Promise<void> {
     if (!this.#record.isLogExpected) await this.#update({ ...this.#record, isLogExpected: true });
+  }
+
+  async recordBatches(): Promise<void> {
+    // A directory of version 1 keeps that number until its log is moved, because the number says where the log is.
+    if (this.#record.version === BATCHES_VERSION - 1) await this.#update({ ...this.#record, version: BATCHES_VERSION });
   }
 
   /** Earlier releases wrote none. On a full disk the node starts without it, and a later start adds it. */

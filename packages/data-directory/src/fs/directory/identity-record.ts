@@ -22,6 +22,8 @@ export interface IdentityRecord {
 
 /** The version that has its log in LMDB without saying so. */
 export const LMDB_VERSION = 1;
+/** It differs from the version before it only in that its log may hold batches of writes. */
+export const BATCHES_VERSION = 4;
 
 export function logStoreOf({
   version,
@@ -47,7 +49,7 @@ export function formatIdentityRecord(record: IdentityRecord): string {
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
   const value = parseJsonRecord(path, text);
   const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = value;
-  if (version !== 1 && version !== 2 && version !== 3) {
+  if (version !== 1 && version !== 2 && version !== 3 && version !== BATCHES_VERSION) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
   assertChecksum(path, value);

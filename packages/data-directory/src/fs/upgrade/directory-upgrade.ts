@@ -47,8 +47,18 @@ const CHECKED_STORES: UpgradeStep = {
   prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
 };
 
+/**
+ * From version 3 to 4. Release 0.4.0 would take a batch of writes in the log for damage. A running node takes this step when its
+ * cluster reaches the write level of batches (`IdentityFile.recordBatches`), so that it can go back until then.
+ */
+const BATCHES_IN_LOG: UpgradeStep = {
+  name: "the log may hold batches of writes",
+  isOptional: true,
+  prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
+};
+
 /** The first step makes version 2. Each change that an older release would misread needs a step. */
-const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES];
+const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES, BATCHES_IN_LOG];
 
 /** The latest format version that this release knows. New data directories get it. */
 export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {
