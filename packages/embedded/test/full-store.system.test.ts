@@ -86,3 +86,13 @@ test("FS6: longer keys and keys with a lease count", async () => {
   };
   await expect(addMebibyte()).rejects.toMatchObject(FULL);
 });
+
+test("in a batch, a full store refuses each put alone, and still takes the deletions", async () => {
+  const aspen = await fullStore(async () => {});
+  const calls = Array.from({ length: 100 }, (_, number) =>
+    number % 10 === 0 ? aspen.delete(`ballast/${number}`) : aspen.put(`new/${number}`, "data"),
+  );
+  const outcomes = (await Promise.allSettled(calls)).map(({ value, reason }) => value ?? reason.code);
+  expect(outcomes).toEqual(calls.map((_, number) => number % 10 === 0 || FULL.code));
+  expect([await aspen.count("ballast/"), await aspen.count("new/")]).toEqual([190, 0]);
+});

@@ -19,6 +19,7 @@ export interface TracedRun {
 
 /** A system call. Calls are in the order in which they returned. */
 export interface SystemCall {
+  readonly thread: string;
   readonly name: string;
   readonly text: string;
   readonly result: number;
@@ -70,7 +71,7 @@ function parseTrace(trace: string): readonly SystemCall[] {
     const whole = text.startsWith("<...") ? `${unfinished.get(thread) ?? ""} ${text}` : text;
     const name = /^(\w+)\(/.exec(whole)?.[1];
     const result = /= (-?\d+)[^=]*$/.exec(whole)?.[1];
-    if (name !== undefined && result !== undefined) calls.push({ name, text: whole, result: Number(result) });
+    if (name !== undefined && result !== undefined) calls.push({ thread, name, text: whole, result: Number(result) });
   }
   return calls;
 }

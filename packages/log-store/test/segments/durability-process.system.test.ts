@@ -71,6 +71,21 @@ describe.skipIf(problem !== undefined)("durability in system calls", () => {
     expect(creation.join(", ")).toMatch(/^(write, )+rename, sync directory, place stand-in, sync directory$/);
   });
 
+  test("a lone node's own thread syncs each batch before it acknowledges it, and reports a write that fails", async () => {
+    const log = join(directory, "log");
+    // strace counts the calls of each thread, and the thread of the pool makes far fewer.
+    const strace = ["-e", CALLS, "-e", "inject=pwrite64:error=EIO:when=100+"];
+    const { lines, calls } = traceProgram("append-in-thread", [log, "200"], { directory, strace });
+    const doneCount = lines.length - 2;
+    expect([doneCount > 100, lines.at(-1)]).toEqual([true, "fault io_failed"]);
+    expect(writesBeforeAcknowledgements(calls)).toEqual(Array.from({ length: doneCount }, () => "synced"));
+    const own = calls.find(({ text }) => text.includes('"opened'))?.thread;
+    expect(calls.filter(({ thread, name }) => thread === own && name === "pwrite64")).toHaveLength(100);
+    const store = await openSegments(log);
+    expect(await store.verify()).toEqual({ kind: "intact", entryCount: 2 * doneCount });
+    await store.close();
+  });
+
   test("the observation finds this bug: a commit is acknowledged without its sync", () => {
     expect(writesBeforeAcknowledgements(append(UNSYNCED).calls)).toContain("write");
   });
