@@ -7,4 +7,6 @@ export type ClientTransport = Pick<
 > & {
   /** Why the transport can never dial an address, as that of a page cannot dial TCP. @internal */
   readonly refusalOf?: (address: string) => AspenError | undefined;
+  /** Its node runs on this machine, so a request costs little. @internal */
+  readonly isLocal?: boolean;
 };

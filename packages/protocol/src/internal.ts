@@ -176,5 +176,5 @@ export {
 } from "./log-commands/log-batch.ts";
 export { actionBytesIn } from "./log-commands/log-command.ts";
 export { encodeWriteCall, writeCells } from "./requests/client-request.ts";
-export { WRITE_BATCH_MAX } from "./limits.ts";
+export { PIPELINED_WRITES, WRITE_BATCH_MAX } from "./limits.ts";
 export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";

@@ -23,6 +23,12 @@ export const LOG_COMMAND_BYTES_MAX = limits.commandBytesMax + COMMAND_OVERHEAD_B
 /** The writes in one request, and those in one log entry. */
 export const WRITE_BATCH_MAX = 500;
 
+/**
+ * This many writes cost a node more than the sync and the messages that they share. So a program sends them to the node on its
+ * machine without waiting for further ones, and that node starts on them while the program prepares the next.
+ */
+export const PIPELINED_WRITES = 32;
+
 /** Heads and numbers in the result of one operation of a transaction, besides its entries. */
 const OPERATION_OVERHEAD_BYTES_MAX = 32;
 const OPERATION_CELLS = 5;

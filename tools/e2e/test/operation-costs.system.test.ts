@@ -22,7 +22,7 @@ test("a planted cost is found", async () => {
 
 test("the table is read as it was written, and names a count that grows, falls or is missing", () => {
   const costs = { entries: 1, syncs: 1, messages: 2, promises: 40, bytes: 20_000 };
-  const row: CostRow = { operation: "put", callers: 64, costs };
+  const row: CostRow = { operation: "put", callers: 30, costs };
   const table = readCosts(withCosts("Text\n\n| old |\n| --- |\n\nText\n", [row]));
   expect(table).toEqual([row]);
   const problemsWith = (changed: object) => costProblems([{ ...row, costs: { ...costs, ...changed } }], table);

@@ -28,6 +28,8 @@ export interface LogWriteBatch {
    * @internal
    */
   readonly isAlone?: boolean;
+  /** The node has other commands to work on during the sync, so the store should not block its thread. @internal */
+  readonly isBusy?: boolean;
 }
 
 /** What a log store holds besides its entries: term and vote, both ends of the log, and the commit index. */

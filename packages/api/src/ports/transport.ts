@@ -18,6 +18,8 @@ export type SendOutcome = "queued" | "not_connected" | "overloaded";
 export interface RequestOptions {
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
+  /** The request leaves at once, and not with the other frames of this turn of the event loop. @internal */
+  readonly isUrgent?: boolean;
 }
 
 /** A request as its handler gets it. The transport has authenticated `peerId`. */

@@ -72,6 +72,8 @@ export interface Route {
 interface EncodedRequest<Kind extends RequestKind> {
   readonly request: { readonly kind: Kind; readonly command?: WriteCommand };
   readonly body: Uint8Array;
+  /** It does not wait for the end of the turn of the event loop. */
+  readonly isUrgent?: boolean;
 }
 
 type SentOutcome<Answer> = { readonly kind: "answer"; readonly answer: Answer } | AttemptFailure;
@@ -110,6 +112,11 @@ export class CallDriver {
     this.#options = options;
     this.#members = new MemberRefresh(options, (state) => this.learnState(state));
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
+  }
+
+  /** As in `ClientTransport`. */
+  get isLocal(): boolean {
+    return this.#options.transport.isLocal === true;
   }
 
   get callCount(): number {
@@ -317,7 +324,7 @@ export class CallDriver {
   async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
-    { request, body }: EncodedRequest<Kind>,
+    { request, body, isUrgent = false }: EncodedRequest<Kind>,
     signal: AbortSignal | undefined,
   ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
     const { transport, connections, endpoints, clock } = this.#options;
@@ -330,7 +337,7 @@ export class CallDriver {
     const deadlineMs = Math.max(patienceMs, crowdMs);
     this.#countBytes(connection.peerId, body.byteLength);
     try {
-      const sending = signal === undefined ? { deadlineMs } : { deadlineMs, signal };
+      const sending = signal === undefined ? { deadlineMs, isUrgent } : { deadlineMs, signal };
       const bytes = await transport.request(connection.peerId, PROTOCOL_IDS.client, body, sending);
       if (globalThis.aspenFaultPoint?.("client/answer-lost") === true) {
         throw new AspenError("unavailable", "the answer got lost");

@@ -6,13 +6,16 @@ import { limits } from "../limits.ts";
 import { WriteBatches } from "./write-batches.ts";
 
 /** `sent` has the commands of each request. */
-function setUp(hasBatches = true) {
+function setUp(hasBatches = true, isLocal = false) {
   const clock = createVirtualClock();
   const sent = [];
+  const urgent = [];
   const driver = {
+    isLocal,
     routeOfWrite: () => ({ connection: { hasBatches } }),
     takeTurn: () => true,
-    send(_call, _route, { body }) {
+    send(_call, _route, { body, isUrgent }) {
+      urgent.push(isUrgent);
       const { request } = decodeClientCall(body);
       sent.push((request.kind === "write" ? [request] : decodeBatchItems(request.items)).map(({ command }) => command));
       return new Promise(() => {});
@@ -25,7 +28,7 @@ function setUp(hasBatches = true) {
     return call;
   };
   const keysSent = () => sent.map((commands) => commands.map(({ key }) => key).join(""));
-  return { clock, sent, add, keysSent };
+  return { clock, sent, urgent, add, keysSent };
 }
 
 test("CWB1: a batch ends with its turn, also with a single write", async () => {
@@ -63,4 +66,15 @@ test("a node without batches gets each write at once", () => {
   const { add, keysSent } = setUp(false);
   for (const key of "ab") add(key);
   expect(keysSent()).toEqual(["a", "b"]);
+});
+
+test.each([
+  { isLocal: true, atOnce: [32, 32], all: [32, 32, 6] },
+  { isLocal: false, atOnce: [], all: [70] },
+])("CWB4: of 70 writes, $atOnce leave before the end of the turn", async ({ isLocal, atOnce, all }) => {
+  const { clock, sent, urgent, add } = setUp(true, isLocal);
+  for (let count = 0; count < 70; count += 1) add(`k${count}`);
+  expect(sent.map(({ length }) => length)).toEqual(atOnce);
+  await clock.advance(0);
+  expect([sent.map(({ length }) => length), new Set(urgent)]).toEqual([all, new Set([isLocal])]);
 });

@@ -2,11 +2,12 @@
  * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its own, with
  * its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated alone.
  *
- * SPEC.md has the invariants CWB1 to CWB3.
+ * SPEC.md has the invariants CWB1 to CWB4.
  */
 import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
 import {
   encodeWriteCall,
+  PIPELINED_WRITES,
   WRITE_BATCH_MAX,
   writeCells,
   type BatchedAnswer,
@@ -49,7 +50,7 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     this.#scheduler = new BatchScheduler(clock, () => this.send());
   }
 
-  /** (CWB1, CWB3) @returns about the size of the request; `undefined` if the write has to wait for a connection or for other large requests */
+  /** (CWB1, CWB3, CWB4) @returns about the size of the request; `undefined` if the write has to wait for a connection or for other large requests */
   add(write: Write, request: WriteRequest): number | undefined {
     const { call } = write;
     const route = this.#open?.route ?? this.#driver.routeOfWrite(call);
@@ -62,7 +63,8 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     batch.writes.push({ write, request, cells });
     batch.byteLength += byteLength;
     call.policy.onSent(byteLength);
-    const hasRoom = batch.writes.length < WRITE_BATCH_MAX && batch.byteLength < BATCH_BYTES_MAX;
+    const writesMax = this.#driver.isLocal ? PIPELINED_WRITES : WRITE_BATCH_MAX;
+    const hasRoom = batch.writes.length < writesMax && batch.byteLength < BATCH_BYTES_MAX;
     if (hasRoom && route.connection.hasBatches === true) this.#scheduler.schedule();
     else this.send();
     return byteLength;
@@ -97,7 +99,8 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     ).write.call;
     const cells = writes.map((write) => write.cells);
     const body = encodeWriteCall(patient.remainingMs(), cells);
-    const outcome = await this.#driver.send(patient, route, { request: WRITE_BATCH, body }, undefined);
+    const request = { request: WRITE_BATCH, body, isUrgent: this.#driver.isLocal };
+    const outcome = await this.#driver.send(patient, route, request, undefined);
     const { endpoint } = route;
     writes.forEach(({ write }, position) => {
       const result = outcome.kind === "answer" ? resultOf(outcome.answer[position]) : outcome.error;

@@ -10,7 +10,13 @@
  * KWB3  A write gets the result that it would get in an entry of its own.
  */
 import { AspenError, type CommandResult } from "@aspenjs/api";
-import { decodeBatchItems, encodeLogBatch, stampLogCommand, type BatchPart } from "@aspenjs/protocol/internal";
+import {
+  decodeBatchItems,
+  encodeLogBatch,
+  PIPELINED_WRITES,
+  stampLogCommand,
+  type BatchPart,
+} from "@aspenjs/protocol/internal";
 import type { RaftNode } from "@aspenjs/raft";
 import { assert } from "@aspenjs/runtime/internal";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
@@ -85,7 +91,8 @@ export class WriteBatcher {
     this.#weight = 0;
     const { raft, logClock } = this.#deps;
     const groups = waiting.map(({ group }) => group);
-    raft.propose({ byteLength, seal: () => encodeLogBatch(groups, logClock.nowMs()) }).then(
+    const isPipelined = groups.reduce((count, { writeCount }) => count + writeCount, 0) >= PIPELINED_WRITES;
+    raft.propose({ byteLength, isPipelined, seal: () => encodeLogBatch(groups, logClock.nowMs()) }).then(
       (result) => answer(waiting, result),
       (error: unknown) => {
         for (const { group, resolve } of waiting) {

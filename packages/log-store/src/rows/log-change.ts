@@ -20,6 +20,8 @@ export interface LogChange {
   readonly rowBytes: number;
   /** As in `LogWriteBatch`. @internal */
   readonly isAlone?: boolean;
+  /** As in `LogWriteBatch`. @internal */
+  readonly isBusy?: boolean;
 }
 
 /** Invariant LH1 of the header. */

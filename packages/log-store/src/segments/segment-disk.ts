@@ -86,7 +86,8 @@ export class SegmentDisk implements RowDisk {
     const { segments, endPosition } = this.#files;
     this.#isEndSynced = false;
     try {
-      const written = await this.#writer.append(segments.at(-1), endPosition, header, rows, newest.isAlone === true);
+      const mayBlock = newest.isAlone === true && newest.isBusy !== true;
+      const written = await this.#writer.append(segments.at(-1), endPosition, header, rows, mayBlock);
       if (written.begun !== undefined) segments.push(written.begun);
       this.#files.endPosition = written.endPosition;
       const segment = segments.at(-1);

@@ -66,7 +66,7 @@ export class SegmentWriter {
   /**
    * Resolves when the frame is durable. No other write may be under way, and none may follow an error.
    * @param newest `undefined` for a new log
-   * @param isAlone the node has no other members, so this thread may wait for the disk
+   * @param mayBlock no other node and no other command needs this thread while it waits for the disk
    * @throws Error with the system's code
    */
   async append(
@@ -74,7 +74,7 @@ export class SegmentWriter {
     position: number,
     header: Uint8Array,
     rows: readonly StoredRow[],
-    isAlone: boolean,
+    mayBlock: boolean,
   ): Promise<WrittenFrame> {
     const { salt, segmentBytes } = this.#options;
     const frameBytes = frameByteLength(header, rows);
@@ -89,7 +89,7 @@ export class SegmentWriter {
     const isShort = frameBytes <= SHORT_FRAME_BYTES_MAX && fileBytes === newest.byteLength;
     const startMs = performance.now();
     // The main thread may be that of the user's program.
-    const isBlocking = isAlone && isShort && !isMainThread && this.#speed.isFast && newest.isSettled;
+    const isBlocking = mayBlock && isShort && !isMainThread && this.#speed.isFast && newest.isSettled;
     if (isBlocking) newest.writeNow(frame, offset);
     if (isBlocking || (await newest.writeOnce(frame, offset, fileBytes))) this.#buffers.giveBack(frame.buffer);
     if (isShort) this.#speed.note(performance.now() - startMs);

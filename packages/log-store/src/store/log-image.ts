@@ -127,6 +127,7 @@ export class LogImage {
       keptThrough,
       rowBytes,
       isAlone: batch.isAlone === true,
+      isBusy: batch.isBusy === true,
     };
   }
 

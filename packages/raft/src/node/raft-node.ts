@@ -368,7 +368,7 @@ export class RaftNode<Result> {
       this.#compactor.noteElapsed(elapsedTicks * this.#timing.tickMs, this.#applier.applied);
     }
     events.push(...this.#damage.takeEvents(this.#core));
-    const proposals = this.#proposing.take(this.#applier.applied);
+    const proposals = this.#proposing.take(this.#applier.applied, this.#isAlone);
     if (proposals.length > 0) events.push({ kind: "propose", proposals });
     for (const mode of ["quorum", "lease"] as const) {
       const token = this.#reads.ask(mode, () => this.#nextToken());
@@ -378,10 +378,14 @@ export class RaftNode<Result> {
     return events;
   }
 
+  get #isAlone(): boolean {
+    return this.#core.view.membership.membership.nodes.length === 1;
+  }
+
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case "persist":
-        return this.#pipeline.persist(effect, this.#core.view.membership.membership.nodes.length === 1);
+        return this.#pipeline.persist(effect, { isAlone: this.#isAlone, isBusy: this.#proposing.isPipelining });
       case "send":
         return this.#pipeline.send(effect);
       case "apply":

@@ -56,8 +56,12 @@ export class OutgoingQueue {
     if (kind === FRAME_KINDS.credit) this.#planFlush();
     else if (this.#isWritable) this.#flushes.schedule();
     this.#frameCount += 1;
-    // A lane would call its owner from within this call.
-    if (this.#frameCount === this.#limits.writeFramesMax && this.#round.length === 0) this.#flush();
+    if (this.#frameCount === this.#limits.writeFramesMax) this.flushEarly();
+  }
+
+  /** Writes the queued frames before the end of the turn, unless a lane has fragments: it would call its owner from within this call. */
+  flushEarly(): void {
+    if (this.#round.length === 0) this.#flush();
   }
 
   /**

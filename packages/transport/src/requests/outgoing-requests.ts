@@ -60,6 +60,7 @@ export class OutgoingRequests {
       const stopListening = options.signal === undefined ? undefined : this.#listen(id, options.signal);
       this.#requests.set(id, { expiresAtMs, lane, response: new BodyAssembly(), resolve, reject, stopListening });
       this.#deadlines.ensure(expiresAtMs);
+      if (options.isUrgent === true) queue.flushEarly();
     });
   }
 

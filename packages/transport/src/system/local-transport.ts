@@ -106,7 +106,8 @@ export async function connectLocal(
       throw new AspenError("unavailable", problem ?? "another node answers; the data directory was replaced");
     },
   };
-  const transport = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS);
+  const endpoint = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS);
+  const transport = Object.assign(endpoint, { isLocal: true });
   const connect = transport.connect.bind(transport);
   // A client connects before each hello, and the secret may have been replaced since the last one.
   transport.connect = async (address, call) => {

@@ -7,7 +7,8 @@ import { open } from "@aspenjs/embedded";
 import { COSTS, type CostRow, type Costs } from "../../src/operation-costs/cost-table.ts";
 import { beginTurns, countUntil, uncounted, type Counts } from "./cost-probe.ts";
 
-const CALLERS = [1, 64];
+/** From 32 writes on, a turn makes several batches. Whether those share a sync depends on timing. */
+const CALLERS = [1, 30];
 /** They open the session, fill the cache, and show the log that its disk is fast. */
 const WARM_UP_ROUNDS = 10;
 /** The median of these counts, which leaves out what happens once in a while, such as the growth of a log file. */

@@ -78,3 +78,24 @@ test("a node that no longer leads passes commands on at once, to be refused", ()
   push(3);
   expect(take(4)).toEqual([3]);
 });
+
+const PIPELINED = { byteLength: 10, isPipelined: true, seal: () => new Uint8Array() };
+
+test("on a lone node, a pipelined command and the next two wait for nothing, and later ones wait again", () => {
+  const { queue, push } = queueBehindWrite();
+  const take = () => [queue.take(4, true).length, queue.isPipelining];
+  queue.push(3, PIPELINED);
+  expect(take()).toEqual([1, true]);
+  push(4);
+  expect(take()).toEqual([1, true]);
+  push(5);
+  expect(take()).toEqual([1, false]);
+  push(6);
+  expect(take()).toEqual([0, false]);
+});
+
+test("in a cluster, a pipelined command waits as any other", () => {
+  const { queue, take } = queueBehindWrite();
+  queue.push(3, PIPELINED);
+  expect(take(4)).toEqual([]);
+});

@@ -8,6 +8,8 @@ export interface UnsealedCommand {
   readonly byteLength: number;
   /** Must not throw. */
   readonly seal: () => Uint8Array;
+  /** It is worth a write of the log by itself, and its sender does not wait for its result before it sends more. @internal */
+  readonly isPipelined?: boolean;
 }
 
 interface WaitingCommand {
@@ -20,12 +22,18 @@ interface WaitingCommand {
  * the followers, and turns of the event loop on all nodes. So commands wait while earlier ones are written and applied. Then
  * they wait a moment for the callers that have just got their answers: otherwise two groups of callers would wait for each
  * other in turn.
+ *
+ * A node without other members pays only one sync for a write. There, two groups of callers are better than one if each is large:
+ * the node works for one group while the disk, or the callers' thread, works for the other. So nothing waits there while
+ * pipelined commands arrive.
  */
 export class ProposalQueue {
   readonly #clock: Clock;
   readonly #onDue: () => void;
   #waiting: WaitingCommand[] = [];
   #waitingBytes = 0;
+  /** How many writes of the log have started since the last pipelined command has arrived. */
+  #writesSincePipelined = Number.POSITIVE_INFINITY;
   /** The newest write: its last entry, how many commands it had, and when it started and was applied. */
   #lastIndex: LogIndex = 0;
   #count = 0;
@@ -46,20 +54,27 @@ export class ProposalQueue {
     return this.#waiting.length === 0;
   }
 
+  /** Whether a pipelined command waits, or was in one of the last two writes. The second one has the short rest that its sender had. */
+  get isPipelining(): boolean {
+    return this.#writesSincePipelined <= 2;
+  }
+
   push(token: Token, command: Uint8Array | UnsealedCommand): void {
+    if ("seal" in command && command.isPipelined === true) this.#writesSincePipelined = 0;
     this.#waiting.push({ token, command });
     this.#waitingBytes += command.byteLength;
   }
 
-  /** What the next step of the core proposes. */
-  take(applied: LogIndex): readonly Proposal[] {
+  /** What the next step of the core proposes. @param isAlone the cluster has no other member */
+  take(applied: LogIndex, isAlone = false): readonly Proposal[] {
     if (this.isEmpty) return [];
     const nowMs = this.#clock.nowMs();
     const dueMs = this.#dueMs(applied);
-    if (nowMs < dueMs) {
+    if (nowMs < dueMs && !(isAlone && this.isPipelining)) {
       this.#wakeAt(dueMs, nowMs);
       return [];
     }
+    this.#writesSincePipelined += 1;
     this.#startMs = nowMs;
     this.#appliedMs = undefined;
     this.#count = this.#waiting.length;
