@@ -7,11 +7,14 @@ type Write = WriteCommand | TransactionOperation;
 export type StoredKeys = Pick<KeyValueStateMachine, "get" | "scan">;
 
 export interface Growth {
-  /** What workers and locks need: leases, small keys that a transaction binds to one, and the id in a claimed key. */
+  /**
+   * What workers and locks need: leases, small keys that a transaction binds to one, and the id in a claimed key. Next to a
+   * move, which every transaction of a worker has, also the bucket of a rate limit and keys without a value, such as a pause.
+   */
   readonly upkeepBytes: number;
   /** All else. Negative if the write frees space. */
   readonly dataBytes: number;
-  /** A job that is put in line again may grow by this much: it gets an id, and the message of its error. */
+  /** A job may grow by this much: with an id and an error when it is put in line again, or with a step next to a move. */
   readonly slackBytes: number;
 }
 
@@ -94,9 +97,16 @@ function grownBy(bytes: number, isUpkeep: boolean): Growth {
 }
 
 function totalOf(steps: readonly Write[], keys: StoredKeys): Growth {
-  const parts = steps.map((step) => growthOf(step, keys, true));
+  const hasMove = steps.some(({ kind }) => kind === "move");
+  const parts = steps.map((step) => {
+    const growth = growthOf(step, keys, true);
+    const isMark =
+      (step.kind === "add" && step.isDraining === true) || (step.kind === "set" && step.value.byteLength === 0);
+    return hasMove && isMark && growth.dataBytes > 0 ? grownBy(growth.dataBytes, true) : growth;
+  });
   const sum = (name: keyof Growth) => parts.reduce((bytes, part) => bytes + part[name], 0);
-  return { upkeepBytes: sum("upkeepBytes"), dataBytes: sum("dataBytes"), slackBytes: sum("slackBytes") };
+  const slackBytes = sum("slackBytes") + (hasMove ? SLACK_BYTES : 0);
+  return { upkeepBytes: sum("upkeepBytes"), dataBytes: sum("dataBytes"), slackBytes };
 }
 
 function sizeOf(entry: { readonly key: string; readonly value: Uint8Array } | undefined): number {
