@@ -8,7 +8,7 @@ import { record } from "./checks.ts";
  * Minified and gzipped. The aim for the client is 120 kB, but every client has all coordination primitives as methods, so
  * no bundler can drop them. Its limits only keep it from growing.
  */
-const CLIENT_BYTES_MAX = 198_000;
+const CLIENT_BYTES_MAX = 206_500;
 const CLIENT_FIRST_BYTES_MAX = 165_000;
 const DOCUMENTS_BYTES_MAX = 150_000;
 

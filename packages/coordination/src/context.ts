@@ -45,6 +45,8 @@ export class Context {
   readonly random: Random;
   readonly prefix: string;
   readonly sharedLease: SharedLease;
+  /** Each stops a worker, and resolves when its handlers have ended or were aborted. Until then, their calls still work. */
+  readonly workers: Set<() => Promise<void>>;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
   readonly #closer = new AbortController();
@@ -65,13 +67,14 @@ export class Context {
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
+    this.workers = parent?.workers ?? new Set();
     this.#environment = parent ? parent.#environment : new ContextEnvironment(this, () => this.#closeWithClient());
     this.store = setEnvironment(viewOf(store, this.clock, options.clock === undefined), this.#environment);
     this.sharedLease =
       parent?.sharedLease ?? new SharedLease(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
   }
 
-  /** Aborts with `shutting_down` when `close` begins. */
+  /** Aborts with `shutting_down` when `close` has stopped the workers. */
   get closing(): AbortSignal {
     if (this.#parent) return this.#parent.closing;
     this.#closeWithClient();
@@ -123,10 +126,14 @@ export class Context {
     if (this.#closed !== undefined) return this.#closed;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#closed = promise.finally(() => this.#unregister?.forEach((unregister) => unregister()));
-    this.#closer.abort(
-      new AspenError("shutting_down", "the client or its coordination was closed", { retryable: false }),
-    );
-    resolve(this.#environment.close());
+    const end = (): void => {
+      this.#closer.abort(
+        new AspenError("shutting_down", "the client or its coordination was closed", { retryable: false }),
+      );
+      resolve(this.#environment.close());
+    };
+    if (this.workers.size === 0) end();
+    else void Promise.all(Array.from(this.workers, (stop) => stop())).then(end);
     return this.#closed;
   }
 

@@ -1,4 +1,4 @@
-import { loadQueue } from "#platform/queue";
+import { loadOnDemand } from "#platform/on-demand";
 import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, type Namespace } from "@aspenjs/api/views";
@@ -108,7 +108,7 @@ export function coordinate(store: KeyValueStore, options?: CoordinationOptions):
 /** The primitives as methods for a client, which ends them through the environment of its store. */
 export function clientPrimitives(store: KeyValueStore): Primitives & Pick<ClientNamespace, "namespace"> {
   // A deploy may remove the script while a page is open. After a failure, the first use tries again and reports it.
-  loadQueue().catch(() => {});
+  loadOnDemand().catch(() => {});
   const context = new Context(store);
   const primitives = primitivesOf(context);
   let contexts: WeakValues<Context> | undefined;

@@ -17,7 +17,7 @@ export type { BackgroundOptions } from "./report.ts";
 export type { WaitOptions } from "./signals.ts";
 export type { Counter, CounterBounds, CounterOptions, Sequence, SequenceOptions } from "./numbers/counter.ts";
 export type { RateLimit, RateLimitOptions, RateLimitResult, TakeOptions } from "./numbers/rate-limit.ts";
-export type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./queue/job-info.ts";
+export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./queue/job-info.ts";
 export type {
   AddedJob,
   AddOptions,

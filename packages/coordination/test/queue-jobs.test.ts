@@ -55,7 +55,7 @@ describe("a job", () => {
     expect((await world.settle(queue.add(1, { id, once: true }))).isAdded).toBe(false);
     expect([await queue.clear({ states: ["completed"] }), await queue.get(id)]).toEqual([1, undefined]);
     await expect(queue.result(id)).rejects.toMatchObject({ code: "not_found" });
-    await world.expectClean();
+    await world.expectClean(/settings/);
   });
 
   test("fails for good with its name, causes and stack, even if they are long or circular", async () => {
@@ -103,7 +103,7 @@ test("jobs are listed in pages, counted and cleared by state", async () => {
     expect([[...first.jobs, ...rest.jobs].map(({ job }) => job), rest.next]).toEqual([jobs, undefined]);
     expect([await queue.count(state), await queue.clear({ states: [state] })]).toEqual([jobs.length, jobs.length]);
   }
-  await world.expectClean();
+  await world.expectClean(/settings/);
 });
 
 test("retryAll and clear have one write under way at a time", async () => {
@@ -135,7 +135,7 @@ test("retention bounds jobs by count and then by age, with their steps, although
   await world.advance(60_000);
   expect([await jobsOf("completed"), await jobsOf("dead")]).toEqual([[], []]);
   await world.settle(Promise.all(workers.map((worker) => worker.close())));
-  await world.expectClean();
+  await world.expectClean(/settings/);
 });
 
 describe("a step", () => {
@@ -220,7 +220,7 @@ describe("control", () => {
       await world.settle(worker.close());
       expect([aborted, await world.keys("done/")]).toEqual([[!isCutOff, false], ["done/b"]]);
       await expect(queue.result("a")).rejects.toMatchObject({ details: { state: "cancelled" } });
-      await world.expectClean(/completed|cancelled|ended-ids/);
+      await world.expectClean(/settings|completed|cancelled|ended-ids/);
     },
   );
 

@@ -130,7 +130,7 @@ describe("while the cluster has no space", () => {
     }, QUIET);
     await world.advance(100);
     await world.settle(worker.close({ timeoutMs: 100 }), 200);
-    await world.expectClean(/active/);
+    await world.expectClean(/waiting/);
   });
 
   test("a new worker and a schedule wait for it", async () => {

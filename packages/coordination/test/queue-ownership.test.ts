@@ -113,16 +113,20 @@ describe("after a crash", () => {
     ]);
   });
 
-  test("a suspect that runs for ever holds the next one back for one lease", async () => {
+  test("a suspect that runs for ever holds the next one back for a tenth of a lease", async () => {
     const { world, queue } = setUp();
     await world.settle(queue.addMany([1, 2]));
-    const [killed, startsMs, startMs] = [world.client(), [], world.clock.nowMs()];
-    killed.co.queue("q").work(hang, { concurrency: 2 });
-    await world.advance();
-    killed.pause();
+    for (const _ of [1, 2]) {
+      const killed = world.client();
+      killed.co.queue("q").work(hang, { concurrency: 2 });
+      await world.advance(100);
+      killed.pause();
+      await world.advance(11_000);
+    }
+    const [startsMs, startMs] = [[], world.clock.nowMs()];
     queue.work(() => (startsMs.push(world.clock.nowMs() - startMs), hang()), { concurrency: 2 });
     await world.advance(60_000);
-    expect(startsMs).toEqual([10_000, 20_000]);
+    expect(startsMs).toEqual([100, 1_100]);
   });
 });
 
@@ -191,7 +195,7 @@ test("failing jobs do not stall a queue whose cluster has no room at all", async
   await world.settle(worker.close());
   expect([runs.slice(0, 3), runs.length]).toEqual([["dies 1", "once 1", "good 1"], 6]);
   expect(await queue.dead.list()).toMatchObject([{ job: "dies", error: expect.stringContaining("full") }]);
-  await world.expectClean(/dead/);
+  await world.expectClean(/dead|settings/);
 });
 
 describe("a job whose key is lost", () => {

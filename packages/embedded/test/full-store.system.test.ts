@@ -96,3 +96,20 @@ test("in a batch, a full store refuses each put alone, and still takes the delet
   expect(outcomes).toEqual(calls.map((_, number) => number % 10 === 0 || FULL.code));
   expect([await aspen.count("ballast/"), await aspen.count("new/")]).toEqual([190, 0]);
 });
+
+test("FS6: a full queue can be paused, and drains with a rate limit, steps and sleeps", async () => {
+  const aspen = await fullStore((first) => first.queue("jobs").addMany(Array(30).fill(JOB)));
+  const queue = aspen.queue("jobs", { keep: { completed: { count: 5 } } });
+  await queue.pause();
+  let sentCount = 0;
+  queue.work(
+    async (_, { step, sleep }) => {
+      await step("send", () => (sentCount += 1));
+      await sleep("wait", 1);
+    },
+    { concurrency: 4, rateLimit: { limit: 200, perMs: 1_000 }, onError: () => undefined },
+  );
+  await queue.resume();
+  await queue.untilEmpty();
+  expect(sentCount).toBe(30);
+});

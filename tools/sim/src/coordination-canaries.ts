@@ -85,7 +85,7 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
   {
     name: "partitions-move-before-the-handler-ends",
     why: "a partition is released as soon as its handler is told to stop",
-    file: `${SOURCES}/members/partitions.ts`,
+    file: `${SOURCES}/members/partition-member.ts`,
     find: "await handler(partition, hold);",
     replace: "void handler(partition, hold);",
   },

@@ -30,7 +30,7 @@ async function expectDone(action: Promise<boolean>): Promise<void> {
 }
 
 export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>): QueueJob {
-  const { id, state, error, priority, group, addedAtMs, dueAtMs } = info;
+  const { id, state, error, priority, group, addedAtMs, dueAtMs, endedAtMs: failedAtMs = 0 } = info;
   const delay = state === "delayed" && dueAtMs !== undefined ? dueAtMs - addedAtMs : 0;
   const opts = { delay, priority, ...(group === undefined ? {} : { group: { id: group } }) };
   return {
@@ -38,7 +38,9 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
     getState: async () => STATUSES[state],
     promote: () => expectDone(queue.wake(id)),
     retry: () =>
-      state === "dead" ? expectDone(queue.dead.retry(id)) : refuse(`retry a ${state} job; duplicate it instead`),
+      state === "dead"
+        ? expectDone(queue.dead.retry(id, { failedAtMs }))
+        : refuse(`retry a ${state} job; duplicate it instead`),
     remove: () => {
       if (state === "completed" || state === "cancelled") {
         return refuse(`remove a single ${state} job; clean all instead`);

@@ -1,21 +1,20 @@
-import { loadQueue } from "#platform/queue";
-import type { OperationResult } from "@aspenjs/api";
+import { loadOnDemand } from "#platform/on-demand";
 import { limitArguments } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
-import { assertOneOf, assertOptions } from "../arguments.ts";
+import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
+import { inOrder, orderOf, type CallKind } from "./call-order.ts";
 import type { AddedJob, AddOptions } from "./job-options.ts";
-import { generatedId } from "./queue-keys.ts";
-import { JOB_OPTIONS, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
+import { addedJob, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
-import type * as OnDemand from "./on-demand.ts";
+import type * as OnDemand from "../on-demand.ts";
 
-const ADD_OPTIONS = [...JOB_OPTIONS, "replace"];
+/** The jobs of a call of `add` with `replace` that has not begun. Further such calls join it, and so share its writes. */
+const GATHERED = new WeakMap<object, NewJob[]>();
 
 export function createQueue<Job, Result>(
   context: Context,
@@ -26,16 +25,20 @@ export function createQueue<Job, Result>(
   const onDemand =
     <Given extends unknown[], Value>(
       pick: (code: typeof OnDemand) => (parts: QueueParts<Job>, ...given: Given) => Promise<Value>,
+      kind?: CallKind,
     ) =>
-    async (...given: Given): Promise<Value> =>
-      pick(await loadQueue(context.closing, (given.at(-1) as WaitOptions | undefined)?.signal))(parts, ...given);
+    async (...given: Given): Promise<Value> => {
+      const signal = (given.at(-1) as WaitOptions | undefined)?.signal;
+      const work = async (): Promise<Value> => pick(await loadOnDemand(context.closing, signal))(parts, ...given);
+      return kind === undefined ? work() : inOrder(parts, kind, given as string[], signal, work);
+    };
   const queue: Queue<Job, Result> = {
     name,
     dead: {
       list: onDemand((code) => code.listDead<Job>),
-      retry: onDemand((code) => code.retryDead),
-      retryAll: onDemand((code) => code.retryAllDead),
-      remove: onDemand((code) => code.removeDead),
+      retry: onDemand((code) => code.retryDead, "change"),
+      retryAll: onDemand((code) => code.retryAllDead, "alone"),
+      remove: onDemand((code) => code.removeDead, "change"),
     },
     add: (job, options) => add(parts, job, options),
     addMany: (jobs, options) => addMany(parts, jobs, options),
@@ -46,17 +49,17 @@ export function createQueue<Job, Result>(
     count: onDemand((code) => code.countOne),
     counts: onDemand((code) => code.countJobs),
     workers: onDemand((code) => code.listWorkers),
-    remove: onDemand((code) => code.removeJob),
-    cancel: onDemand((code) => code.cancelJob),
-    wake: onDemand((code) => code.wakeJob),
-    clear: onDemand((code) => code.clearJobs),
-    pause: onDemand((code) => code.pauseQueue),
-    resume: onDemand((code) => code.resumeQueue),
+    remove: onDemand((code) => code.removeJob, "change"),
+    cancel: onDemand((code) => code.cancelJob, "change"),
+    wake: onDemand((code) => code.wakeJob, "change"),
+    clear: onDemand((code) => code.clearJobs, "alone"),
+    pause: onDemand((code) => code.pauseQueue, "alone"),
+    resume: onDemand((code) => code.resumeQueue, "alone"),
     isPaused: onDemand((code) => code.isPaused),
     untilEmpty: onDemand((code) => code.untilEmpty),
     schedule: async (id, options, job) => {
       const definition = definitionOf(parts, id, options, job);
-      await (await loadQueue(context.closing, options.signal)).addSchedule(parts, id, definition, options.signal);
+      await (await loadOnDemand(context.closing, options.signal)).addSchedule(parts, id, definition, options.signal);
     },
     unschedule: onDemand((code) => code.removeSchedule),
     schedules: onDemand((code) => code.listSchedules),
@@ -68,29 +71,36 @@ export function createQueue<Job, Result>(
   return limitArguments(queue, { schedule: 3, unschedule: 2, schedules: 1 }, { work: 2 });
 }
 
-async function add<Job>(parts: QueueParts<Job>, job: Job, options: AddOptions | undefined): Promise<AddedJob> {
-  assertOptions(options, ADD_OPTIONS);
-  const { replace, ...others } = options ?? {};
-  const { id, steps } = parts.newJob(job, options && others);
-  const { signal } = others;
+async function add<Job>(parts: QueueParts<Job>, given: Job, options: AddOptions | undefined): Promise<AddedJob> {
+  const job = parts.newJob(given, options);
+  const signal = options?.signal;
   const call = signal === undefined ? {} : { signal };
-  if (replace !== undefined) {
-    assertOneOf("replace", replace, ["waiting", "always"]);
-    if (others.id === undefined || others.once === true) {
-      throw new AspenError("invalid_request", "replace needs an id, and excludes once");
+  if (job.replace !== undefined) return replace(job, call);
+  return inOrder(parts, "add", [job.id], signal, async () => {
+    for (;;) {
+      const added = addedJob(job.id, (await writeBatched(parts.context, job.steps, signal))[0]);
+      if (added.isAdded || !(await (await loadOnDemand(signal)).buryIfLost(parts, added.id, call))) return added;
     }
-    return (await loadQueue(signal)).replaceJob(parts, { id: others.id, steps, replace }, call);
-  }
-  for (;;) {
-    const added = addedJob(id, (await writeBatched(parts.context, steps, signal))[0]);
-    if (added.isAdded || !(await (await loadQueue(signal)).buryIfLost(parts, added.id, call))) return added;
-  }
+  });
 }
 
-function addedJob(id: string | undefined, result: OperationResult | undefined): AddedJob {
-  if (result?.kind === "append") return { id: generatedId(result.key), isAdded: true };
-  assert(id !== undefined && result?.kind === "transaction", "a job with an id is added by a nested transaction");
-  return { id, isAdded: result.succeeded };
+async function replace(job: NewJob, options: WaitOptions): Promise<AddedJob> {
+  const { signal } = options;
+  let call = orderOf(job.queue)?.last as ReturnType<typeof OnDemand.addEach>;
+  const joined = signal === undefined ? GATHERED.get(call) : undefined;
+  const jobs = joined ?? [];
+  const place = jobs.push(job) - 1;
+  if (joined === undefined) {
+    call = inOrder(job.queue, "alone", [], signal, async () => {
+      const { addEach } = await loadOnDemand(signal);
+      GATHERED.delete(call);
+      return addEach(jobs, options);
+    });
+    if (signal === undefined) GATHERED.set(call, jobs);
+  }
+  const result = (await call)[place] as AddedJob | { readonly error: unknown };
+  if ("error" in result) throw result.error;
+  return result;
 }
 
 async function addMany<Job>(
@@ -111,12 +121,22 @@ async function addMany<Job>(
   const any = new AnySignal(...signals);
   const added: AddedJob[] = [];
   const stepsOf = ({ steps }: NewJob) => steps;
+  const isReplacing = waiting.some((job) => job.replace !== undefined);
+  const addNext = async (): Promise<AddedJob[]> => {
+    if (isReplacing) return (await loadOnDemand(any.signal)).addFirstJobs(waiting, { signal: any.signal });
+    const batch = waiting.slice(0, countFitting(waiting, stepsOf));
+    const results = await writeBatched(parts.context, batch.flatMap(stepsOf), any.signal);
+    return batch.map(({ id }, position) => addedJob(id, results[position]));
+  };
   try {
-    while (waiting.length > 0) {
-      const batch = waiting.splice(0, countFitting(waiting, stepsOf));
-      const results = await writeBatched(parts.context, batch.flatMap(stepsOf), any.signal);
-      added.push(...batch.map(({ id }, position) => addedJob(id, results[position])));
-    }
+    const ids = waiting.flatMap(({ id }) => id ?? []);
+    await inOrder(parts, isReplacing ? "alone" : "add", ids, any.signal, async () => {
+      while (waiting.length > 0) {
+        const next = await addNext();
+        added.push(...next);
+        waiting.splice(0, next.length);
+      }
+    });
   } catch (error) {
     if (added.length === 0 || !(error instanceof AspenError)) throw error;
     // The outcome of the last write is not that of the call.

@@ -14,6 +14,22 @@ export type JobError = {
   readonly errors?: readonly JobError[];
 };
 
+/** Why a job does not run at the moment. Times are milliseconds since 1970. */
+export type JobHindrance =
+  /** `busy`: workers take the jobs before it first. `trial`: it was in two crashes, and waits to run apart from others that were. */
+  | { readonly kind: "paused" | "noWorker" | "busy" | "trial" }
+  /** `snooze` includes `sleep`. With `rateLimit`, the time is that of the next start of any job of the queue. */
+  | { readonly kind: "delay" | "backoff" | "snooze" | "rateLimit"; readonly untilMs: number }
+  /** The id is that of the job before it in its group. In a queue with more than 2,000 ids, it may be unknown. */
+  | { readonly kind: "group"; readonly id: string | undefined };
+
+/** A step that a job has finished. */
+export interface JobStep {
+  readonly name: string;
+  /** Left out if it is large. */
+  readonly result: unknown;
+}
+
 /** A job at one moment. Times are milliseconds since 1970, by the clocks of its producer and its workers. */
 export interface JobInfo<Job = unknown, Result = unknown> {
   readonly id: string;
@@ -22,7 +38,7 @@ export interface JobInfo<Job = unknown, Result = unknown> {
   readonly job: Job | undefined;
   readonly priority: number;
   readonly group: string | undefined;
-  /** Those that have started. */
+  /** Those that are used up or under way. A run that ends with a snooze or a deploy does not count. */
   readonly attempts: number;
   readonly addedAtMs: number;
   /** Only while it is waiting or delayed. */
@@ -36,6 +52,10 @@ export interface JobInfo<Job = unknown, Result = unknown> {
   readonly result: Result | undefined;
   /** The id of the worker, while the job is active. */
   readonly worker: string | undefined;
+  /** Only from `get`, for a job that has not ended and does not run. */
+  readonly waitsFor?: JobHindrance | undefined;
+  /** Only from `get`, for a job that has stored steps. They are deleted when it is completed or cancelled. */
+  readonly steps?: readonly JobStep[] | undefined;
 }
 
 /** Jobs of one state. A job that changes its state between two pages may be missed or listed twice. */

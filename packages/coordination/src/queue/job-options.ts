@@ -33,8 +33,11 @@ export interface JobOptions extends RetryOptions, WaitOptions {
 
 /** The options of `add`. */
 export interface AddOptions extends JobOptions {
-  /** Replaces the job with the same `id`: only if that has not started (`waiting`), or `always`, which aborts one that runs. */
-  readonly replace?: "waiting" | "always";
+  /**
+   * Replaces the job with the same `id`, if that has not started. One that has started stays with `waiting`, and is aborted and
+   * replaced with `always`. With `next`, the new job runs after it; that excludes a `group`.
+   */
+  readonly replace?: "waiting" | "next" | "always";
 }
 
 /** Jobs are deleted when they exceed either bound, the oldest first. */
@@ -43,7 +46,7 @@ export interface Retention {
   readonly count?: number;
 }
 
-/** Which jobs are kept after their end. A worker without these options follows those of the job's producer. */
+/** Which jobs are kept after their end. A worker stores each bound with the queue, for all clients and for earlier jobs too. */
 export interface KeepOptions {
   /** Also for cancelled jobs, which are counted apart. Default: none is kept. */
   readonly completed?: Retention;

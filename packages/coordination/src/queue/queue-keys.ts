@@ -1,5 +1,5 @@
 /**
- * The keys of a queue, and the steps that change them. They are stored, so their layout never changes.
+ * The keys of a queue, and the steps that add a job. They are stored, so their layout never changes.
  *
  *     jobs/waiting/LANE/STAMP        a job; the lane is its priority, the stamp its due time
  *     jobs/active/WORKER/LANE/STAMP  a job that the worker has claimed
@@ -10,11 +10,12 @@
  *     job-data/ORIGIN/…              the steps and the status of a job; the origin is a stamp that it has had
  *     wakes/STAMP                    the job was woken while it was active
  *     completed/ORDER/ID, cancelled/ORDER/ID   a job that is kept; `ended-ids/ID` names the last one with its id
- *     dead/ID/STAMP, schedules/ID, paused, rate/…
+ *     successors/ID/job/STAMP, successors/ID/id/STAMP   the job that takes the id when the one that has it ends
+ *     dead/ID/STAMP, schedules/ID, settings, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
  * Invariants
- * QK1  A job has exactly one key under `jobs/` or `dead/`: every change of its state is one transaction.
+ * QK1  A job has one key with its payload, or none after its end: every change of its state is one transaction.
  * QK2  A job under `jobs/` has a key under `job-ids/` exactly when its header has an id. Grouped jobs always have one.
  * QK3  `groups/GROUP` exists exactly when one job of the group is waiting or active, and there is never a second.
  */
@@ -25,7 +26,7 @@ import { transaction } from "../transactions/write-batcher.ts";
 import { storedValue, type JobHeader, type StoredJob } from "./stored-job.ts";
 
 export const PRIORITY_MAX = 1_000;
-/** For the next job of a group, whose priority and delay the step that frees it cannot know. A worker sorts it in. */
+/** For a successor or the next job of a group, whose priority and delay the step that frees it cannot know. A worker sorts it in. */
 export const UNSORTED_LANE = "!/";
 export const NO_BYTES = new Uint8Array();
 export const GENERATED_ID = /^\d{4}-[0-9a-z]{22}$/;
@@ -123,14 +124,6 @@ export class QueueKeys {
     return `${this.prefix}ended-ids/${escapeName("the id of a job", id)}`;
   }
 
-  data(origin: string): string {
-    return `${this.prefix}job-data/${origin}/`;
-  }
-
-  dropData(origin: string | undefined): TransactionOperation[] {
-    return origin === undefined ? [] : [{ kind: "deleteRange", range: prefixRange(this.data(origin)) }];
-  }
-
   returns(jobKey: string): string {
     return `${this.prefix}returns/${jobKey.slice(-STAMP_LENGTH)}`;
   }
@@ -155,21 +148,6 @@ export class QueueKeys {
     const { priority = 0, delayMs = 0, runAt, used = 0 } = job.header;
     const due = runAt === undefined || used > 0 ? { delayMs } : { dueAt: runAt };
     return this.#append(priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority), job, due);
-  }
-
-  /** Deletes the keys of a job, and keeps its group for it. */
-  takeOut(key: string, { id }: Pick<JobHeader, "id">): TransactionOperation[] {
-    const deletion = { kind: "delete", key } as const;
-    return id === undefined ? [deletion] : [deletion, { kind: "deleteRange", range: prefixRange(this.idPrefix(id)) }];
-  }
-
-  /** Deletes the keys of a job that is waiting or active, and lets the next one of its group follow. */
-  finish(key: string, header: Pick<JobHeader, "id" | "group">): TransactionOperation[] {
-    const steps = this.takeOut(key, header);
-    if (header.group === undefined) return steps;
-    const { key: groupKey, blocked } = this.group(header.group);
-    const next = moveOne(blocked, this.waiting + UNSORTED_LANE);
-    return [...steps, transaction([{ kind: "delete", key: groupKey }], [isEmpty(blocked)], [next])];
   }
 
   #append(prefix: string, job: StoredJob, due: Pick<AppendStep, "delayMs" | "dueAt">): TransactionOperation[] {

@@ -1,12 +1,13 @@
 /** The state of all queues, for operators. It only reads. */
-import type { KeyValueStore } from "@aspenjs/api";
+import { compareKeys, type KeyValueEntry, type KeyValueStore } from "@aspenjs/api";
 import { environmentOf } from "@aspenjs/api/internal";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
 import type { WorkerInfo } from "./job-info.ts";
+import { lastUnder } from "./jobs/find.ts";
 import { isPaused, listWorkers } from "./jobs/inspection.ts";
-import { countState, estimateCounts, firstEntries } from "./queue-counts.ts";
-import { QueueKeys } from "./queue-keys.ts";
+import { countState, estimateCounts, firstEntries, spanOf, type Subject } from "./queue-counts.ts";
+import { QueueKeys, stampIn } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { jobOf } from "./read-job.ts";
 
@@ -27,6 +28,10 @@ type QueueListingOptions = WaitOptions & { readonly prefix?: string };
 
 /** Keys of one scan for names. A small queue has few keys, so a scan finds many. */
 const NAME_SCAN_KEYS = 200;
+/** The oldest job behind a group is looked for in this many pages, each of which reaches at least one further group. */
+const BLOCKED_PAGES_MAX = 50;
+/** Some of the oldest may have delays of their own. */
+const BLOCKED_READS_MAX = 8;
 
 /** Counting takes time in proportion to the number of jobs. */
 export async function listQueues(store: KeyValueStore, options: QueueListingOptions = {}): Promise<QueueListing[]> {
@@ -62,19 +67,38 @@ export async function describeQueue(
   const { clock } = environmentOf(store);
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the name of a queue", name)}/`);
   const subject = { context: { store, clock }, keys };
-  const [counts, heads, workers, completed, cancelled, paused] = await Promise.all([
+  const [counts, heads, blocked, workers, completed, cancelled, paused] = await Promise.all([
     estimateCounts(subject, call),
     firstEntries(store, keys.waiting, call),
+    oldestBlocked(subject, call),
     listWorkers(subject, call),
     countState(subject, "completed", call),
     countState(subject, "cancelled", call),
     isPaused(subject, call),
   ]);
-  const waitsMs = heads
-    .map(({ entry }) => jobOf(entry.value).header)
+  const waitsMs = [...heads.map(({ entry }) => entry), ...blocked]
+    .map(({ value }) => jobOf(value).header)
     .flatMap(({ at, delayMs = 0 }) => (at === 0 ? [] : Math.floor(clock.wallMs()) - at - delayMs));
   const oldestWaitMs = counts.waiting === 0 || waitsMs.length === 0 ? undefined : Math.max(0, ...waitsMs);
   return { name, ...counts, completed, cancelled, isPaused: paused, oldestWaitMs, workers };
+}
+
+/** The jobs that have waited longest for their groups. */
+async function oldestBlocked(subject: Subject, options: WaitOptions): Promise<KeyValueEntry[]> {
+  const { context, keys } = subject;
+  let oldest: string[] = [];
+  let range = spanOf(keys.blocked);
+  for (let page = 0; page < BLOCKED_PAGES_MAX; page += 1) {
+    const { entries, isTruncated } = await context.store.scan({ range, keysOnly: true }, options);
+    oldest = [...oldest, ...entries.map(({ key }) => key)]
+      .sort((left, right) => compareKeys(stampIn(left), stampIn(right)))
+      .slice(0, BLOCKED_READS_MAX);
+    const last = entries.at(-1)?.key;
+    if (!isTruncated || last === undefined) break;
+    range = spanOf(`${last.slice(0, last.lastIndexOf("/"))}0`, range.end);
+  }
+  const entries = await Promise.all(oldest.map((key) => lastUnder(subject, key, options)));
+  return entries.filter((entry) => entry !== undefined);
 }
 
 /** What was done between two listings of a queue. The last work of a worker that has left is not known. */

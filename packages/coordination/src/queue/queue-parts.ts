@@ -1,17 +1,26 @@
-import { limits, type TransactionOperation } from "@aspenjs/api";
+import { limits, type OperationResult, type TransactionOperation } from "@aspenjs/api";
 import { assertKnownOptions, durationUntil, epochMsOf, utf8ByteLength, withoutSorting } from "@aspenjs/api/internal";
 import { json, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOneOf, assertOptions, wholeMs } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import { assertCodec, decodeWith, encodeWith } from "../transactions/codecs.ts";
-import type { JobOptions, JobTarget, KeepOptions, Retention, RetryOptions } from "./job-options.ts";
-import { PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
+import type {
+  AddedJob,
+  AddOptions,
+  JobOptions,
+  JobTarget,
+  KeepOptions,
+  Retention,
+  RetryOptions,
+} from "./job-options.ts";
+import { generatedId, PRIORITY_MAX, QueueKeys } from "./queue-keys.ts";
 import type { QueueOptions } from "./queue.ts";
-import type { JobHeader } from "./stored-job.ts";
+import type { JobHeader, StoredJob } from "./stored-job.ts";
 
-export const JOB_OPTIONS: readonly string[] = [
+const JOB_OPTIONS: readonly string[] = [
   "id",
   "once",
   "delayMs",
@@ -20,6 +29,7 @@ export const JOB_OPTIONS: readonly string[] = [
   "group",
   "attempts",
   "backoff",
+  "replace",
   "signal",
 ];
 export const JSON_CODEC: Codec<unknown> = withoutSorting(json<unknown>());
@@ -32,7 +42,18 @@ export type JobSettings = Omit<JobHeader, "at">;
 export interface NewJob {
   /** `undefined` if the key will give the job its id. */
   readonly id: string | undefined;
+  readonly queue: AnyQueue;
+  readonly stored: StoredJob;
+  /** They add the job if its id is free. */
   readonly steps: readonly TransactionOperation[];
+  readonly replace?: AddOptions["replace"];
+}
+
+/** @param result of the step that adds the job */
+export function addedJob(id: string | undefined, result: OperationResult | undefined): AddedJob {
+  if (result?.kind === "append") return { id: generatedId(result.key), isAdded: true };
+  assert(id !== undefined && result?.kind === "transaction", "a job with an id is added by a nested transaction");
+  return { id, isAdded: result.succeeded };
 }
 
 /** What all parts of one queue object share. */
@@ -55,16 +76,25 @@ export class QueueParts<Job> {
   }
 
   /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
-  newJob(job: Job, options?: JobOptions): NewJob {
+  newJob(job: Job, options?: AddOptions): NewJob {
     const settings = this.settingsOf(options);
-    return this.storeJob(settings, this.payloadOf(job, JOB_BYTES_MAX), options?.once);
+    const { id, group, once, replace } = options ?? {};
+    const payload = this.payloadOf(job, JOB_BYTES_MAX);
+    if (replace === undefined) return this.storeJob(settings, payload, once);
+    assertOneOf("replace", replace, ["waiting", "next", "always"]);
+    if (id === undefined || once === true || (replace === "next" && group !== undefined)) {
+      throw new AspenError("invalid_request", 'replace needs an id and excludes once, and "next" excludes a group');
+    }
+    // A copy, because a successor is encoded later, and the caller may use its buffer again.
+    return { ...this.storeJob(settings, new Uint8Array(payload)), replace };
   }
 
   storeJob(settings: JobSettings, payload: Uint8Array, isOnce = false): NewJob {
     const { context } = this;
     const id = settings.id ?? (settings.group === undefined ? undefined : context.uniqueId());
     const header = { at: Math.floor(context.clock.wallMs()), ...settings };
-    return { id, steps: this.keys.add({ header: id === undefined ? header : { ...header, id }, payload }, isOnce) };
+    const stored = { header: id === undefined ? header : { ...header, id }, payload };
+    return { id, queue: this, stored, steps: this.keys.add(stored, isOnce) };
   }
 
   payloadOf(job: Job, max: number): Uint8Array {

@@ -31,9 +31,14 @@ export interface JobContext {
   readonly tx: Transaction;
   /**
    * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each step of a
-   * job needs its own name. Make changes through `tx` outside of steps.
+   * job needs its own name. Use `tx` only outside of steps.
    */
   readonly step: <Value>(name: string, run: () => Value) => Promise<AsJson<Awaited<Value>>>;
+  /**
+   * A step that ends after this many milliseconds or at this date, or when the job is woken. Until then it rejects as `snooze`
+   * throws, so the job takes no slot. Later runs pass it at once.
+   */
+  readonly sleep: (name: string, until: number | Date) => Promise<void>;
   /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
   readonly progress: (value: unknown) => Promise<void>;
   /** Throws, and runs the job again after this many milliseconds or at this date. It uses no attempt, and drops `tx`. */
@@ -119,14 +124,21 @@ export interface DeadLetters<Job> {
   /** In the order of their ids. `after` is the last id of the previous page. The default limit is 100. */
   list(options?: WaitOptions & { readonly limit?: number; readonly after?: string }): Promise<DeadJob<Job>[]>;
   /**
-   * Adds the job again, with all its attempts. Fails with `conflict` while another job with its id waits or runs.
+   * Adds the last dead job with this id again, which is the one that `get` shows, with all its attempts. `failedAtMs` chooses
+   * another one. Fails with `conflict` while another job with its id waits or runs.
    * @returns `false` if there is no such dead job
    */
-  retry(id: string, options?: WaitOptions): Promise<boolean>;
-  /** Retries all that are dead now, except those whose ids are taken. @returns their number */
-  retryAll(options?: WaitOptions): Promise<number>;
-  /** Deletes the dead jobs with this id. @returns `false` if there is none */
-  remove(id: string, options?: WaitOptions): Promise<boolean>;
+  retry(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;
+  /**
+   * Retries the jobs that are dead now: of each id the last one, unless that id is taken. The options choose those whose error
+   * message contains a text, or that have died between two dates.
+   * @returns their number
+   */
+  retryAll(
+    options?: WaitOptions & { readonly error?: string; readonly since?: Date | number; readonly until?: Date | number },
+  ): Promise<number>;
+  /** Deletes the dead jobs with this id, or only the one with this `failedAtMs`. @returns `false` if there is none */
+  remove(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;
 }
 
 /** A schedule whose occurrences are the multiples of `everyMs` since 1970. The default of `missed` is `last`. */
@@ -160,7 +172,7 @@ export interface Schedule {
   readonly nextAtMs: number | undefined;
 }
 
-/** Jobs that workers run at least once. A queue needs no creation, and an empty one has no keys. */
+/** Jobs that workers run at least once. A queue needs no creation. An empty one has no keys, unless it has `keep`. */
 export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   readonly dead: DeadLetters<Job>;
   add(job: Job, options?: AddOptions): Promise<AddedJob>;
@@ -171,7 +183,7 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
    */
   addMany(
     jobs: readonly Job[],
-    options?: Omit<JobOptions, "id" | "once"> | ((job: Job, position: number) => JobOptions),
+    options?: Omit<JobOptions, "id" | "once"> | ((job: Job, position: number) => AddOptions),
   ): Promise<AddedJob[]>;
   /** Starts a worker. A job is done when the handler returns, and its attempt has failed when the handler throws. */
   work(

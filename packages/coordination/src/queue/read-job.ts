@@ -27,5 +27,16 @@ export function jobOf(value: Uint8Array): StoredJob {
 
 /** A copy of the job whose header has these changes, and `wallMs` as the time of its last change. */
 export function changedJob({ header, payload }: StoredJob, wallMs: number, change: Partial<JobHeader>): StoredJob {
-  return { header: { addedAt: header.at, ...header, trial: undefined, ...change, at: Math.floor(wallMs) }, payload };
+  return {
+    header: {
+      addedAt: header.at,
+      ...header,
+      trial: undefined,
+      crashes: undefined,
+      isSnoozed: undefined,
+      ...change,
+      at: Math.floor(wallMs),
+    },
+    payload,
+  };
 }

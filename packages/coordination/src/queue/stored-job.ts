@@ -28,7 +28,13 @@ export interface JobHeader extends RetryOptions {
   readonly result?: unknown;
   /** Names its keys under `job-data/`, if it may have any. */
   readonly origin?: string | undefined;
-  /** The attempt that has started apart from other suspects of a crash. */
+  /** The crashes of workers that it was in since its last outcome. */
+  readonly crashes?: number | undefined;
+  /** Its delay is a snooze, and not the backoff after a failure. */
+  readonly isSnoozed?: true | undefined;
+  /** The name of the last `sleep` that has put it in line. Once the job runs again, that sleep is over. */
+  readonly asleep?: string | undefined;
+  /** The attempt that runs apart from all other jobs from a crash. */
   readonly trial?: number | undefined;
   /** Unique for each time that the job is written again under the same stamp. */
   readonly mark?: string;

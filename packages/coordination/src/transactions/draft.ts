@@ -16,6 +16,7 @@ import {
 import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "../context.ts";
+import type { NewJob } from "../queue/queue-parts.ts";
 
 interface Change {
   /** The last `set` or `delete` of the key. */
@@ -33,11 +34,13 @@ export class Draft {
   readonly compares: TransactionCommand["compares"][number][] = [];
   /** May refuse a change by throwing. */
   onChange: (() => void) | undefined;
+  /** May refuse the read of a key or a prefix by throwing. */
+  onRead: ((name: string) => void) | undefined;
+  readonly jobs: NewJob[] = [];
   readonly #signal: () => AbortSignal;
   readonly #reads = new Map<string, Promise<Uint8Array | undefined>>();
   readonly #revisions = new Set<number>();
   readonly #changes = new Map<string, Change>();
-  readonly #jobSteps: TransactionOperation[] = [];
   #isEnded = false;
 
   /** @param signal ends the reads */
@@ -51,6 +54,20 @@ export class Draft {
     return this.#revisions.size <= 1;
   }
 
+  /** Then the steps for the jobs depend on further reads, and `end` leaves them to `planJobs`. */
+  get hasReplacements(): boolean {
+    return this.jobs.some(({ replace }) => replace !== undefined);
+  }
+
+  /** A job takes several of the items of a transaction, which the store's own message does not say. */
+  explain(error: unknown): unknown {
+    if (this.jobs.length === 0 || !AspenError.isCode(error, "batch_too_large")) return error;
+    const room =
+      "It has room for about 1,000 jobs, 250 with an id, 110 with a group or 80 that replace others; use addMany";
+    const message = `the transaction is too large with its ${this.jobs.length} jobs (${error.message}). ${room}`;
+    return new AspenError(error.code, message, { details: error.details, cause: error });
+  }
+
   /** @returns the steps that make the changes */
   end(): TransactionOperation[] {
     this.#isEnded = true;
@@ -59,17 +76,19 @@ export class Draft {
       if (step !== undefined) steps.push(step);
       if (amount !== undefined) steps.push({ kind: "add", key, amount });
     }
-    return [...steps, ...this.#jobSteps];
+    return this.hasReplacements ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
     this.#assertOpen();
+    this.onRead?.(key);
     const change = this.#changes.get(key);
     return changed(key, change?.step === undefined ? await this.#stored(key) : undefined, change);
   }
 
   async scan(prefix: string, limit: number): Promise<Pair[]> {
     this.#assertOpen();
+    this.onRead?.(prefix);
     const changes = [...this.#changes].filter(([key]) => key.startsWith(prefix));
     // Each change may have deleted one of the first keys. So a changed key that lies behind them is beyond the limit.
     const values = new Map(await this.#readRange(prefix, limit + changes.length));
@@ -95,10 +114,10 @@ export class Draft {
     this.#change(key, { step: before?.step, amount: (before?.amount ?? 0) + amount });
   }
 
-  addJob(steps: readonly TransactionOperation[]): void {
+  addJob(job: NewJob): void {
     this.#assertOpen();
     this.onChange?.();
-    this.#jobSteps.push(...steps);
+    this.jobs.push(job);
   }
 
   #change(key: string, change: Change): void {

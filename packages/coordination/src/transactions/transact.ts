@@ -5,11 +5,13 @@
  * QT3  The function runs again only if its commit has certainly changed nothing.
  * QT4  The caller gets a result, or an error of the function, only from a run that saw the store at one moment.
  */
-import type { Compare, TransactionOperation } from "@aspenjs/api";
+import { loadOnDemand } from "#platform/on-demand";
+import type { Compare } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { orderOf } from "../queue/call-order.ts";
 import { backOff } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
 import { Draft } from "./draft.ts";
@@ -92,15 +94,24 @@ async function runOnce<Value>(
     if (await hasStaleReads(draft, signal)) return undefined;
     throw error;
   }
-  return (await commit(draft, draft.end(), guard, signal)) ? { value } : undefined;
+  const isCommitted = await commit(draft, guard, signal).catch((error: unknown) => {
+    throw draft.explain(error);
+  });
+  return isCommitted ? { value } : undefined;
 }
 
-async function commit(
-  draft: Draft,
-  steps: readonly TransactionOperation[],
-  guard: Compare | undefined,
-  signal: AbortSignal,
-): Promise<boolean> {
+async function commit(draft: Draft, guard: Compare | undefined, signal: AbortSignal): Promise<boolean> {
+  let steps = draft.end();
+  // QO2
+  const earlier = draft.jobs
+    .flatMap(({ queue, id }) => [orderOf(queue)?.adds, orderOf(queue)?.changes.get(id)])
+    .filter((call) => call !== undefined);
+  if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), signal);
+  if (draft.hasReplacements) {
+    const plan = await (await loadOnDemand(signal)).planJobs(draft.jobs, { signal });
+    steps = [...plan.removals, ...steps, ...plan.steps];
+    draft.compares.push(...plan.compares);
+  }
   throwIfAborted(signal);
   if (guard === undefined && steps.length === 0) return draft.isConsistent || readsStillHold(draft, signal);
   const { store } = draft.context;

@@ -2,7 +2,7 @@ import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/api/intern
 import { json, namespacePrefix, text, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
-import type { JobOptions, JobTarget } from "../queue/job-options.ts";
+import type { AddOptions, JobTarget } from "../queue/job-options.ts";
 import { partsOf } from "../queue/queue-parts.ts";
 import { assertCodec, decodeWith, encodeWith } from "./codecs.ts";
 import type { Draft } from "./draft.ts";
@@ -72,12 +72,12 @@ class TransactionView<Value> implements Transaction<Value> {
     this.#draft.add(this.#whole(key), amount);
   }
 
-  enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: Omit<JobOptions, "signal">): void {
+  enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: Omit<AddOptions, "signal">): void {
     const parts = partsOf(queue);
     if (parts?.context.origin !== this.#draft.context.origin) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");
     }
-    this.#draft.addJob(parts.newJob(job, options).steps);
+    this.#draft.addJob(parts.newJob(job, options));
   }
 
   namespace(name: string): Transaction<Value> {

@@ -1,6 +1,6 @@
 import type { Compare } from "@aspenjs/api";
 import type { Codec, JsonValue } from "@aspenjs/api/views";
-import type { JobOptions, JobTarget } from "../queue/job-options.ts";
+import type { AddOptions, JobTarget } from "../queue/job-options.ts";
 import type { WaitOptions } from "../signals.ts";
 
 /** How long a key exists that a transaction puts. At most one of them. Default: until it is deleted. */
@@ -24,7 +24,7 @@ export interface Transaction<Value = string> {
   /** Adds to the integer in a key without reading it, so it causes no conflict. A missing key counts as 0. */
   add(key: string, amount: number): void;
   /** Adds a job to a queue of the same client if the transaction commits. */
-  enqueue<Job>(queue: JobTarget<Job>, job: NoInfer<Job>, options?: Omit<JobOptions, "signal">): void;
+  enqueue<Job>(queue: JobTarget<Job>, job: NoInfer<Job>, options?: Omit<AddOptions, "signal">): void;
   /** The same transaction, for the keys that start with `name/`. */
   namespace(name: string): Transaction<Value>;
   /** The same transaction, with values as JSON. */

@@ -70,16 +70,16 @@ test("taskforcesh/bullmq#4220: a scheduled job that stalls every worker is dead 
   const subject = setUp();
   const { world, queue, drain } = subject;
   setWallClock(subject, "2027-01-01T23:59:59Z");
-  await queue.schedule("nightly", { cron: "@daily", attempts: 2 }, "poison");
+  await queue.schedule("nightly", { cron: "@daily", attempts: 3 }, "poison");
   await world.advance(1_000);
-  for (let attempt = 1; attempt <= 2; attempt += 1) {
+  for (let attempt = 1; attempt <= 3; attempt += 1) {
     const victim = world.client();
     victim.co.queue("q").work(() => (victim.pause(), new Promise(() => undefined)));
     await world.advance(11_000);
   }
   expect(await drain()).toEqual([]);
   expect(await queue.dead.list()).toMatchObject([
-    { job: "poison", attempts: 2, error: expect.stringContaining("crashed") },
+    { job: "poison", attempts: 3, error: expect.stringContaining("crashed") },
   ]);
 });
 

@@ -1,4 +1,4 @@
-import type { KeyRange, TransactionCommand } from "@aspenjs/api";
+import type { KeyRange, KeyValueEntry, TransactionCommand } from "@aspenjs/api";
 import { scanPages } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import type { WaitOptions } from "../../signals.ts";
@@ -49,16 +49,19 @@ export async function changeAll(
   queue: AnyQueue,
   range: KeyRange,
   options: WaitOptions | undefined,
-  commandOf: (found: Found) => Promise<TransactionCommand> | TransactionCommand | undefined,
+  commandOf: (
+    found: Found,
+    nextOnPage: KeyValueEntry | undefined,
+  ) => Promise<TransactionCommand | undefined> | TransactionCommand | undefined,
 ): Promise<number> {
   let count = 0;
   let startRevision: number | undefined;
   for await (const { entries, revision } of scanPages(queue.context.store, { range }, options)) {
     startRevision ??= revision;
     const commands: TransactionCommand[] = [];
-    for (const entry of entries) {
+    for (const [position, entry] of entries.entries()) {
       if (entry.createRevision > startRevision) continue;
-      const command = await commandOf(await foundAt(queue, entry, options));
+      const command = await commandOf(await foundAt(queue, entry, options), entries[position + 1]);
       if (command !== undefined) commands.push(command);
       // A page of large jobs would not fit into memory.
       if (entry.blob !== undefined) count += await writeAll(queue, commands.splice(0), options);

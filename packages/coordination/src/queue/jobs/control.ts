@@ -9,23 +9,26 @@ import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { isOutage, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOneOf, assertOptions } from "../../arguments.ts";
-import type { Context } from "../../context.ts";
+import { isFull } from "../../retry.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
-import { transaction, writeBatched } from "../../transactions/write-batcher.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
 import { JOB_STATES } from "../job-info.ts";
-import type { AddedJob, AddOptions, Retention } from "../job-options.ts";
+import type { Retention } from "../job-options.ts";
 import { readLogTime, spansOf } from "../queue-counts.ts";
 import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
-import type { AnyQueue, NewJob } from "../queue-parts.ts";
+import type { AnyQueue } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob } from "../read-job.ts";
 import { storedValue } from "../stored-job.ts";
 import { changeAll, partlyDone } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
-import { attemptsOf, findLive, workerOf, type Found } from "./find.ts";
+import { findLive, workerOf, type Found } from "./find.ts";
+import { currentHeader } from "./inspection.ts";
+import { dropData, dropSuccessor, emptyMove, takeOut, takeOutOfGroup } from "./job-steps.ts";
 import { buryIfLost } from "./lost-jobs.ts";
-import { keepSteps, retentionOf, trimKept } from "./retention.ts";
+import { keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
+import { QueueSettings } from "./settings.ts";
 
 /** A worker of release 0.3.0 that ends the job leaves the note of its wake-up behind. */
 const WAKE_TTL_MS = 7 * 86_400_000;
@@ -33,7 +36,7 @@ const WAKE_TTL_MS = 7 * 86_400_000;
 type Steps = readonly TransactionOperation[];
 
 /** (QO1) */
-async function guarded(
+export async function guarded(
   { context, keys }: AnyQueue,
   { id, entry }: Found,
   steps: Steps,
@@ -60,24 +63,26 @@ async function change(
   queue: AnyQueue,
   id: string,
   options: WaitOptions | undefined,
-  stepsOf: (found: Found) => Steps | boolean,
+  stepsOf: (found: Found) => Steps | boolean | Promise<Steps>,
 ): Promise<boolean | undefined> {
   assertOptions(options, ["signal"]);
   for (;;) {
     const found = await findLive(queue, id, options);
     if (found === undefined) return void (await buryIfLost(queue, id, options));
-    const steps = stepsOf(found);
+    const steps = await stepsOf(found);
     if (typeof steps === "boolean") return steps;
     if ((await queue.context.store.write(await guarded(queue, found, steps, options), options)).succeeded) return true;
   }
 }
 
-function removalOf({ keys }: AnyQueue, { entry, header }: Found): Steps {
+/** Deletes a job that has not ended, with its steps and its successor. */
+export function removalOf({ keys }: AnyQueue, { entry, header }: Found): Steps {
   const { key, version } = entry;
   const notes = version === 1 ? [] : [keys.returns(key), keys.wakes + stampIn(key)];
   return [
-    ...(key.startsWith(keys.blocked) ? keys.takeOut(key, header) : keys.finish(key, header)),
-    ...keys.dropData(originOf(entry, header)),
+    ...(key.startsWith(keys.blocked) ? takeOut(keys, key, header) : takeOutOfGroup(keys, key, header)),
+    ...dropData(keys, originOf(entry, header)),
+    ...(header.id === undefined ? [] : dropSuccessor(keys, header.id)),
     ...notes.map((note) => ({ kind: "delete", key: note }) as const),
   ];
 }
@@ -94,14 +99,22 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
 }
 
 export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  const { context, keys } = queue;
+  const { context } = queue;
   assertOptions(options, ["signal"]);
-  const logTimeMs = await readLogTime(queue, options);
+  const settings = new QueueSettings(queue, {});
+  const [logTimeMs] = await Promise.all([readLogTime(queue, options), settings.read(options)]);
   let retention: Retention | undefined;
-  const isCancelled = await change(queue, id, options, (found) => {
-    retention = retentionOf(queue, found.header, "completed");
-    const job = changedJob(found, context.clock.wallMs(), { id, used: attemptsOf(keys, found) });
-    return [...removalOf(queue, found), ...keepSteps(queue, "cancelled", job, logTimeMs)];
+  const isCancelled = await change(queue, id, options, async (found) => {
+    retention = retentionOf(settings, found.header, "completed");
+    if (retention === undefined) return removalOf(queue, found);
+    const job = changedJob(found, context.clock.wallMs(), { id });
+    const { used = 0, startedAt = job.header.startedAt, progress } = await currentHeader(queue, found, options);
+    const kept = { ...job, header: { ...job.header, used, startedAt, progress } };
+    return [...removalOf(queue, found), ...keepAfterEnd(queue, "cancelled", kept, retention, logTimeMs)];
+  }).catch((error: unknown) => {
+    // A full store may have no room to keep the job.
+    if (isFull(error)) return change(queue, id, options, (found) => removalOf(queue, found));
+    throw error;
   });
   if (retention?.count !== undefined) {
     await trimKept(queue, { state: "cancelled", count: retention.count }, options).catch((error: unknown) => {
@@ -122,7 +135,7 @@ export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions
     const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
     // It runs, or has returned from a worker that may take it back.
     if (entry.version > 1 && !isInGroup) {
-      return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES, ttlMs: WAKE_TTL_MS }];
+      return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES, ttlMs: WAKE_TTL_MS }, emptyMove(keys)];
     }
     if ((header.delayMs ?? 0) === 0) return true;
     const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined });
@@ -130,34 +143,9 @@ export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions
       return [{ kind: "set", key, value: storedValue(job) }];
     }
     const isDue = (stampOf(key)?.dueMs ?? 0) <= logTimeMs;
-    return isDue || [...keys.takeOut(key, header), ...keys.putInLine(job)];
+    return isDue || [...takeOut(keys, key, header), ...keys.putInLine(job)];
   });
   return isLive ?? false;
-}
-
-/** The last call for each id. A call needs several requests, and must not overtake the one before it. */
-const REPLACEMENTS = new WeakMap<Context, Map<string, Promise<unknown>>>();
-
-export function replaceJob(
-  queue: AnyQueue,
-  { id, steps, replace }: AddOptions & NewJob & { readonly id: string },
-  options: WaitOptions,
-): Promise<AddedJob> {
-  const { context, keys } = queue;
-  const stepsOf = (found: Found) =>
-    (replace === "always" || !found.entry.key.startsWith(keys.active)) && [...removalOf(queue, found), ...steps];
-  const calls = REPLACEMENTS.get(context) ?? new Map<string, Promise<unknown>>();
-  const name = keys.idPrefix(id);
-  const call = Promise.allSettled([calls.get(name)]).then(async () => {
-    for (;;) {
-      const isAdded = await change(queue, id, options, stepsOf);
-      if (isAdded !== undefined) return { id, isAdded };
-      const [result] = await writeBatched(context, steps, options.signal);
-      if (result?.kind === "transaction" && result.succeeded) return { id, isAdded: true };
-    }
-  });
-  REPLACEMENTS.set(context, calls.set(name, call));
-  return call.finally(() => calls.get(name) === call && calls.delete(name));
 }
 
 export async function clearJobs(
@@ -176,17 +164,28 @@ export async function clearJobs(
       continue;
     }
     for (const span of await spansOf(queue, state, call, logTimeMs)) {
-      count += await changeAll(queue, span, call, (found) =>
-        state === "dead" ? deadRemoval(queue, found) : guarded(queue, found, removalOf(queue, found), call),
-      );
+      count += await changeAll(queue, span, call, (found) => {
+        if (state === "dead") return deadRemoval(queue, found);
+        const isSpared = state === "waiting" && !states.includes("delayed") && hasDelayLeft(queue, found, logTimeMs);
+        return isSpared ? undefined : guarded(queue, found, removalOf(queue, found), call);
+      });
     }
   }
   return count;
 }
 
+/** A job behind its group counts as waiting, and its stamp tells when it was added instead of when it is due. */
+function hasDelayLeft({ keys }: AnyQueue, { entry: { key }, header }: Found, logTimeMs: number): boolean {
+  const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
+  return isInGroup && (stampOf(key)?.dueMs ?? 0) + (header.delayMs ?? 0) > logTimeMs && (header.delayMs ?? 0) > 0;
+}
+
 export async function pauseQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
   assertOptions(options, ["signal"]);
-  await context.store.write({ kind: "set", key: keys.paused, value: NO_BYTES }, options);
+  await context.store.write(
+    transaction([{ kind: "set", key: keys.paused, value: NO_BYTES }, emptyMove(keys)]),
+    options,
+  );
 }
 
 export async function resumeQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {

@@ -1,8 +1,8 @@
-import { limits, type TransactionCommand } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type TransactionCommand } from "@aspenjs/api";
+import { epochMsOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../../arguments.ts";
-import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { spanOf } from "../queue-counts.ts";
 import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
@@ -11,6 +11,7 @@ import type { DeadJob, DeadLetters } from "../queue.ts";
 import { changeAll } from "./bulk.ts";
 import { foundAt, idIn, infoOf, readJob, type Found } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
+import { dropData } from "./job-steps.ts";
 
 /** Such a job was only moved, because the cluster had no room for its error. */
 const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
@@ -42,16 +43,19 @@ export async function listDead<Job>(
 
 export function deadRemoval({ keys }: AnyQueue, { entry, header }: Found): TransactionCommand {
   return transaction(
-    [{ kind: "delete", key: entry.key }, ...keys.dropData(originOf(entry, header))],
+    [{ kind: "delete", key: entry.key }, ...dropData(keys, originOf(entry, header))],
     [exists(entry.key)],
   );
 }
 
-export async function removeDead(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
-  return (
-    (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), options, (found) => deadRemoval(queue, found))) > 0
-  );
+type OneOptions = Parameters<DeadLetters<unknown>["retry"]>[1];
+
+export async function removeDead(queue: AnyQueue, id: string, options: OneOptions = {}): Promise<boolean> {
+  assertOptions(options, ["failedAtMs", "signal"]);
+  const { failedAtMs, ...call } = options ?? {};
+  const removal = (found: Found) =>
+    (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
+  return (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), call, removal)) > 0;
 }
 
 /** The job keeps its steps. */
@@ -64,6 +68,8 @@ function revival(queue: AnyQueue, { id, entry, header, payload }: Found): Transa
     delayMs: _delayMs,
     runAt: _runAt,
     trial: _trial,
+    crashes: _crashes,
+    isSnoozed: _isSnoozed,
     ...settings
   } = header;
   const { steps } = queue.storeJob({ ...settings, id, origin: originOf(entry, header) }, payload);
@@ -73,10 +79,17 @@ function revival(queue: AnyQueue, { id, entry, header, payload }: Found): Transa
   );
 }
 
-export async function retryDead(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
+export async function retryDead(queue: AnyQueue, id: string, given: OneOptions = {}): Promise<boolean> {
+  assertOptions(given, ["failedAtMs", "signal"]);
   const { context, keys } = queue;
-  const [entry] = (await context.store.scan({ range: prefixRange(keys.deadPrefix(id)), limit: 1 }, options)).entries;
+  const { failedAtMs, ...options } = given ?? {};
+  const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
+  let entry: KeyValueEntry | undefined;
+  for await (const each of scanAll(context.store, newestFirst, options)) {
+    if (failedAtMs !== undefined && (await foundAt(queue, each, options)).header.at !== failedAtMs) continue;
+    entry = each;
+    break;
+  }
   if (entry === undefined) return false;
   const ifFree = revival(queue, { ...(await readJob(queue, entry, options)), id, entry });
   const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
@@ -87,10 +100,28 @@ export async function retryDead(queue: AnyQueue, id: string, options?: WaitOptio
   });
 }
 
-export function retryAllDead(queue: AnyQueue, options?: WaitOptions): Promise<number> {
-  assertOptions(options, ["signal"]);
-  // A job whose content is gone stays dead.
-  return changeAll(queue, prefixRange(queue.keys.dead), options, (found) =>
-    found.payload === NO_BYTES ? undefined : revival(queue, found),
-  );
+export async function retryAllDead(
+  queue: AnyQueue,
+  options: Parameters<DeadLetters<unknown>["retryAll"]>[0] = {},
+): Promise<number> {
+  assertOptions(options, ["error", "since", "until", "signal"]);
+  const { error = "", since, until, ...call } = options ?? {};
+  if (typeof error !== "string") throw new AspenError("invalid_request", "error is a text that the message contains");
+  const sinceMs = since === undefined ? -Infinity : epochMsOf("since", since);
+  const untilMs = until === undefined ? Infinity : epochMsOf("until", until);
+  const isChosen = ({ header: { at, error: message = "" } }: Found): boolean =>
+    at >= sinceMs && at <= untilMs && message.includes(error);
+  const isLastChosen = async (found: Found): Promise<boolean> => {
+    const range = spanOf(`${found.entry.key}\u0000`, spanOf(queue.keys.deadPrefix(found.id)).end);
+    for await (const later of scanAll(queue.context.store, { range }, call)) {
+      if (isChosen(await foundAt(queue, later, call))) return false;
+    }
+    return true;
+  };
+  return changeAll(queue, prefixRange(queue.keys.dead), call, async (found, next) => {
+    // A job whose content is gone stays dead.
+    if (found.payload === NO_BYTES || !isChosen(found)) return undefined;
+    const mayHaveLater = next?.key.startsWith(queue.keys.deadPrefix(found.id)) ?? true;
+    return mayHaveLater && !(await isLastChosen(found)) ? undefined : revival(queue, found);
+  });
 }

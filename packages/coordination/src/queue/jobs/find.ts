@@ -133,7 +133,9 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
     const { priority, group }: Partial<JobHeader> =
       idEntry === undefined ? {} : (await readJob(queue, idEntry, options)).header;
     const stamp = idEntry && nearStamp(idEntry.key, -1);
-    const lanes = group === undefined ? [laneOf(priority)] : [UNSORTED_LANE, laneOf(priority)];
+    // The key of an id has a higher version if it was moved there with a successor.
+    const mayBeUnsorted = group !== undefined || (idEntry?.version ?? 0) > 1;
+    const lanes = mayBeUnsorted ? [UNSORTED_LANE, laneOf(priority)] : [laneOf(priority)];
     const places = stamp === undefined ? [id.replace("-", "/")] : lanes.map((lane) => lane + stamp);
     const idle = [
       ...(group === undefined ? [] : [keys.group(group).blocked + stamp]),
@@ -169,14 +171,28 @@ export async function findEnded(
     lastUnder(queue, keys.deadPrefix(id), options),
     context.store.get({ key: keys.endedId(id) }, options),
   ]);
-  if (pointer === undefined || pointer.modRevision < (dead?.modRevision ?? 0)) {
-    return dead && { ...(await foundAt(queue, dead, options)), state: "dead" };
+  const folder = pointer && text().decode(pointer.value);
+  const key = `${keys.prefix}${folder}${escapeName("the id of a job", id)}`;
+  const kept = folder === undefined ? undefined : (await context.store.get({ key }, options)).entry;
+  // A kept job is written again when it gets another age, so only its creation tells when it has ended.
+  if (dead !== undefined && dead.createRevision > (kept?.createRevision ?? pointer?.modRevision ?? 0)) {
+    return { ...(await foundAt(queue, dead, options)), state: "dead" };
   }
-  const folder = text().decode(pointer.value);
-  const { entry } = await context.store.get({ key: keys.prefix + folder + escapeName("the id of a job", id) }, options);
   return (
-    entry && { ...jobOf(entry.value), id, entry, state: folder.startsWith("completed") ? "completed" : "cancelled" }
+    kept && {
+      ...jobOf(kept.value),
+      id,
+      entry: kept,
+      state: folder?.startsWith("completed") ? "completed" : "cancelled",
+    }
   );
+}
+
+/** Whether a handler may have been called for the job. It may then have stored steps, or have had effects. */
+export function hasStarted(keys: QueueKeys, { entry: { key, version }, header }: Found): boolean {
+  // A worker claims an unsorted job only to put it into its lane.
+  const wasClaimed = version > 1 && !key.startsWith(keys.blocked) && !key.endsWith(UNSORTED_LANE + stampIn(key));
+  return wasClaimed || header.startedAt !== undefined || header.origin !== undefined || (header.used ?? 0) > 0;
 }
 
 /** The state of a job that has not ended. Wall clocks tell whether it is delayed. */
@@ -190,12 +206,14 @@ export function stateOf(
     : "waiting";
 }
 
-/** All crashes since the job was last written count as one attempt: a suspect is written again before it runs. */
+/** All crashes since the job was last written count as one attempt: a job from a crash is written again before it runs. */
 export function attemptsOf(
   keys: QueueKeys,
   { entry: { key, version }, header: { used = 0, attempts = Infinity } }: Found,
 ): number {
-  if (key.startsWith(keys.blocked) || key.includes(UNSORTED_LANE + stampIn(key))) return used;
+  // The version of these keys says nothing of crashes. A kept job is written again when its age limit changes.
+  const isKept = !key.startsWith(keys.jobs) && !key.startsWith(keys.dead);
+  if (isKept || key.startsWith(keys.blocked) || key.includes(UNSORTED_LANE + stampIn(key))) return used;
   return Math.min(attempts, used + Number(version > 2) + Number(key.startsWith(keys.active)));
 }
 

@@ -12,6 +12,7 @@ import { countState, spanOf, spansOf, type Subject } from "../queue-counts.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
+import type { JobHeader } from "../stored-job.ts";
 import {
   attemptsOf,
   errorOf,
@@ -25,6 +26,8 @@ import {
   workerOf,
   type Found,
 } from "./find.ts";
+import { hindranceOf, stepsOf } from "./hindrance.ts";
+import { dataPrefix } from "./job-steps.ts";
 
 export const LIST_LIMIT_DEFAULT = 100;
 
@@ -35,12 +38,14 @@ export async function getJob<Job, Result>(
 ): Promise<JobInfo<Job, Result> | undefined> {
   assertOptions(options, ["signal"]);
   const live = await findLive(queue, id, options);
-  if (live === undefined) {
-    const ended = await findEnded(queue, id, options);
-    if (ended !== undefined) return describe(queue, ended, ended.state, options);
-    return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
-  }
-  return describe(queue, live, stateOf(queue, live), options);
+  const found = live === undefined ? await findEnded(queue, id, options) : { ...live, state: stateOf(queue, live) };
+  if (found === undefined) return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
+  const [info, waitsFor, steps] = await Promise.all([
+    describe<Job, Result>(queue, found, found.state, options),
+    live && hindranceOf(queue, live, options),
+    live !== undefined || found.state === "dead" ? stepsOf(queue, found, options) : [],
+  ]);
+  return { ...info, ...(waitsFor && { waitsFor }), ...(steps.length > 0 && { steps }) };
 }
 
 /** `dead.retry` may have revived the job between the two searches. */
@@ -49,19 +54,31 @@ async function isBack(queue: Subject, id: string, options?: WaitOptions): Promis
   return (await searchJob(queue, id, options)).missing === undefined;
 }
 
+/** The header with what it does not store: the attempt that is under way, its start and its progress. */
+export async function currentHeader(
+  { context, keys }: Subject,
+  found: Found,
+  options?: WaitOptions,
+): Promise<JobHeader> {
+  const { key } = found.entry;
+  const header = { ...found.header, used: attemptsOf(keys, found) };
+  if (!key.startsWith(keys.active)) return header;
+  const { entry } = await context.store.get(
+    { key: `${dataPrefix(keys, header.origin ?? stampIn(key))}status` },
+    options,
+  );
+  return { ...header, startedAt: undefined, ...(entry && (jsonOrNothing(entry.value) as object)) };
+}
+
 async function describe<Job, Result>(
   queue: QueueParts<Job>,
   found: Found,
   state: JobState,
   options?: WaitOptions,
 ): Promise<JobInfo<Job, Result>> {
-  const { context, keys } = queue;
+  const { keys } = queue;
   const { id, entry, payload } = found;
-  let header = { ...found.header, used: attemptsOf(keys, found) };
-  if (state === "active") {
-    const status = await context.store.get({ key: `${keys.data(header.origin ?? stampIn(entry.key))}status` }, options);
-    header = { ...header, startedAt: undefined, ...(status.entry && (jsonOrNothing(status.entry.value) as object)) };
-  }
+  const header = await currentHeader(queue, found, options);
   return { ...infoOf<Job, Result>(queue, id, state, { header, payload }), worker: workerOf(keys, entry.key) };
 }
 
@@ -74,7 +91,7 @@ export async function awaitResult<Result>(queue: AnyQueue, id: string, options?:
   const hasEnded = async (): Promise<boolean> => {
     const last = await findEnded(queue, id, options);
     // An earlier job may have had the same id.
-    if (last !== undefined && last.entry.modRevision > liveRevision) ended = last;
+    if (last !== undefined && last.entry.createRevision > liveRevision) ended = last;
     return ended !== undefined;
   };
   await follow(context, options?.signal, {
@@ -91,7 +108,9 @@ export async function awaitResult<Result>(queue: AnyQueue, id: string, options?:
     if (await isBack(queue, id, options)) return awaitResult(queue, id, options);
     throw new AspenError(
       "not_found",
-      "the job is unknown or was not kept; results need the queue option keep.completed",
+      liveRevision === 0
+        ? "the job is unknown, or is no longer kept; results need the queue option keep.completed"
+        : "the job was removed or replaced, or has ended and is not kept; results need the queue option keep.completed",
       { details: { id } },
     );
   }

@@ -2,6 +2,7 @@
 import type { TransactionCommand } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { countKeys, spanOf, spansBetween } from "../queue-counts.ts";
@@ -9,7 +10,9 @@ import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRang
 import type { AnyQueue } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
 import { storedValue } from "../stored-job.ts";
+import { writeAll } from "./bulk.ts";
 import { idIn, lastUnder, readJob, searchJob } from "./find.ts";
+import { promoteSuccessor, successorsPrefix, takeOutOfGroup } from "./job-steps.ts";
 
 /** A larger queue is searched only if a group waits. */
 const SEARCHED_JOBS_MAX = 10_000;
@@ -34,7 +37,8 @@ export async function buryIfLost(queue: AnyQueue, id: string, options?: WaitOpti
   const error = "the job's record is missing; the disk may be damaged";
   const value = storedValue(changedJob({ header, payload: NO_BYTES }, context.clock.wallMs(), { error, isLost: true }));
   const steps = [
-    ...keys.finish(idEntry.key, isStuck === undefined ? {} : header),
+    ...takeOutOfGroup(keys, idEntry.key, isStuck === undefined ? {} : header),
+    ...promoteSuccessor(keys, id),
     { kind: "append", prefix: keys.deadPrefix(id), value } as const,
   ];
   return (await context.store.write(transaction(steps, [...isNowhere, ...(isStuck ?? [])]), options)).succeeded;
@@ -91,4 +95,19 @@ export async function buryLostJobs(
     if (modRevision > revision || stamps.has(nearStamp(key, -1)) || !(await buryIfLost(queue, id, options))) continue;
     report(new AspenError("corrupt", `the record of job "${id}" is missing; add the job again`, { details: { id } }));
   }
+}
+
+/** A worker of release 0.4.0 ends a job without letting its successor follow. */
+export async function promoteLeftSuccessors(queue: AnyQueue, options: WaitOptions): Promise<void> {
+  const { context, keys } = queue;
+  const prefix = successorsPrefix(keys);
+  const ids = new Set<string>();
+  for await (const { key } of scanAll(context.store, { range: prefixRange(prefix), keysOnly: true }, options)) {
+    ids.add(unescapeName(key.slice(prefix.length, key.indexOf("/", prefix.length))));
+  }
+  await writeAll(
+    queue,
+    [...ids].map((id) => transaction(promoteSuccessor(keys, id), [isEmpty(keys.idPrefix(id))])),
+    options,
+  );
 }

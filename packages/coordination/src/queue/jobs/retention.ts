@@ -1,5 +1,5 @@
 /** Completed and cancelled jobs. The cluster ends them by age, and clients trim them by count. */
-import { limits, type TransactionOperation } from "@aspenjs/api";
+import { limits, type KeyValueEntry, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
 import type { Context } from "../../context.ts";
 import { escapeName, unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
@@ -10,32 +10,52 @@ import { isUnchanged } from "../queue-keys.ts";
 import type { AnyQueue, JobSettings } from "../queue-parts.ts";
 import { storedValue, type StoredJob } from "../stored-job.ts";
 import { writeAll } from "./bulk.ts";
+import type { QueueSettings } from "./settings.ts";
 
-type KeptState = "completed" | "cancelled";
+export type KeptState = "completed" | "cancelled";
 
 const JOBS_PER_WRITE = 200;
+/** The order of a kept job is two numbers of this many digits: the log time of its end, and a count. */
+const DIGITS = 9;
 const encoder = new TextEncoder();
 /** Orders the jobs that end within one millisecond. */
 const COUNTS = new WeakMap<Context, number>();
 
-/** Trimming affects the jobs of all producers, so the worker's own bounds come first. */
+/** (QT5) The bound of the job's producer counts only until the queue has one. */
 export function retentionOf(
-  { defaults }: AnyQueue,
+  settings: QueueSettings,
   header: JobSettings,
   state: keyof KeepOptions,
 ): Retention | undefined {
-  return defaults.keep?.[state] ?? header.keep?.[state];
+  return settings.boundOf(state) ?? header.keep?.[state];
+}
+
+/** What the key of a kept job says. `folder` is the value of `pointer` while this is the last job with its id. */
+export function keptPlaceOf({ keys }: AnyQueue, key: string): { endedMs: number; pointer: string; folder: Uint8Array } {
+  const [state = "", order = "", id = ""] = key.slice(keys.prefix.length).split("/");
+  const endedMs = Number.parseInt(order.slice(0, DIGITS), 36);
+  return { endedMs, pointer: keys.endedId(unescapeName(id)), folder: encoder.encode(`${state}/${order}/`) };
+}
+
+export function keptRemoval(queue: AnyQueue, { key, modRevision }: KeyValueEntry): TransactionCommand {
+  const { pointer } = keptPlaceOf(queue, key);
+  const deletion = { kind: "delete", key } as const;
+  return transaction([deletion, { kind: "delete", key: pointer }], [isUnchanged(pointer, modRevision)], [deletion]);
 }
 
 /** @param job has its id in the header */
-export function keepSteps(queue: AnyQueue, state: KeptState, job: StoredJob, timeMs: number): TransactionOperation[] {
+export function keepAfterEnd(
+  queue: AnyQueue,
+  state: KeptState,
+  job: StoredJob,
+  retention: Retention,
+  timeMs: number,
+): TransactionOperation[] {
   const { context, keys } = queue;
-  const retention = retentionOf(queue, job.header, "completed");
-  if (retention === undefined) return [];
   const { id = "" } = job.header;
   const count = (COUNTS.get(context) ?? 0) + 1;
   COUNTS.set(context, count);
-  const folder = `${state}/${[timeMs, count].map((number) => Math.floor(number).toString(36).padStart(9, "0")).join("")}/`;
+  const folder = `${state}/${[timeMs, count].map((number) => Math.floor(number).toString(36).padStart(DIGITS, "0")).join("")}/`;
   const lifetime = retention.ageMs === undefined ? {} : { ttlMs: retention.ageMs };
   return [
     {
@@ -68,14 +88,10 @@ export async function trimKept(
         ? 0
         : await countKeys(store, spanOf(`${entries.at(-1)?.key ?? range.start}\u0000`, range.end), options);
     const old = entries.filter(
-      ({ modRevision }, position) =>
-        position < entries.length + newerCount - bound.count && modRevision <= (bound.revision ?? Infinity),
+      ({ createRevision }, position) =>
+        position < entries.length + newerCount - bound.count && createRevision <= (bound.revision ?? Infinity),
     );
-    const commands = old.map(({ key, modRevision }) => {
-      const pointer = queue.keys.endedId(unescapeName(key.slice(key.lastIndexOf("/") + 1)));
-      const deletion = { kind: "delete", key } as const;
-      return transaction([deletion, { kind: "delete", key: pointer }], [isUnchanged(pointer, modRevision)], [deletion]);
-    });
+    const commands = old.map((entry) => keptRemoval(queue, entry));
     // All at once, to keep up with many workers. These writes have no ranges.
     const batches = Map.groupBy(commands, (_, position) => Math.floor(position / JOBS_PER_WRITE));
     await Promise.all(Array.from(batches.values(), (batch) => writeAll(queue, batch, options)));

@@ -3,6 +3,7 @@ import { AspenError } from "@aspenjs/runtime";
 import type { Cron } from "croner";
 import { messageOf } from "../problems.ts";
 import { assertCronTexts } from "./definition.ts";
+import { withSkippedTimes } from "./skipped-times.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
 
 /** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
@@ -22,7 +23,13 @@ export function occurrencesOf(
     // As in crontab, a list of times such as `0 2,14 * * *` is neither skipped nor repeated for daylight saving time.
     // `sloppyRanges` allows steps such as `0/5`, which other schedulers for Node.js accept.
     const pattern = new Library(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
-    const next: NextOccurrence = (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
+    const inZone: NextOccurrence = (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
+    const hasFixedTimes = !/[*/]/.test(cron.trim().split(/\s+/).slice(0, -3).slice(0, 3).join(""));
+    const onWall = new Library(cron, { timezone: "UTC", sloppyRanges: true });
+    const next =
+      timeZone === "UTC" || !hasFixedTimes
+        ? inZone
+        : withSkippedTimes(inZone, (wallMs) => onWall.nextRun(new Date(wallMs))?.getTime(), timeZone);
     // The time zone is checked when it is first used.
     next(0);
     return next;

@@ -1,361 +1,371 @@
 /**
- * One attempt at a claimed job, from its entry to its outcome.
+ * Carries out what the core decides for one claimed job: it reads the job, calls the handler, and turns the result into an
+ * outcome. The state of the job is in the core, and each step here asks it again after a wait.
  *
- * Invariants
- * QA1  A job dies of a crash only if the store shows that its last attempt has started apart from the other suspects.
- * QA2  A worker never runs two handlers for one id.
+ * SPEC.md has the invariants QA1 to QA3.
  */
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
 import { backOff, isFull, retryInOutage } from "../../retry.ts";
 import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/transact.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
+import { planJobs, type JobsPlan } from "../jobs/replace.ts";
 import { retentionOf } from "../jobs/retention.ts";
-import { generatedId, moveOne, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
-import type { QueueParts } from "../queue-parts.ts";
-import { jobOf } from "../read-job.ts";
-import type { StoredJob } from "../stored-job.ts";
-import type { WorkerPool } from "./worker-pool.ts";
+import { moveOne, NO_BYTES, stampIn } from "../queue-keys.ts";
+import { ClaimedJob } from "./claimed-job.ts";
+import type { WorkerEvent } from "./core/messages.ts";
+import type { WorkerCore } from "./core/worker-core.ts";
 import { HandlerRun } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
-import { completed, failed, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
-import type { WorkerParts } from "./worker-parts.ts";
+import { committed, completed, failed, movedBack, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
+import type { Survivor } from "./trials.ts";
+import type { Turns } from "./turns.ts";
+import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
+import type { WorkerPool } from "./worker-pool.ts";
 
-const ATTEMPTS_DEFAULT = 3;
 /** A job that is kept stores its start once it has run for so long. */
 const STATUS_DELAY_MS = 100;
 /** A job whose last handler still runs here is offered to all workers again after this time. */
 const OVERLAP_DELAY_MS = 1_000;
-/** The version of a key that was written and then claimed once. */
-const CLAIMED_VERSION = 2;
 
 export interface AttemptHost<Job> {
   readonly parts: WorkerParts<Job>;
+  readonly signals: WorkerSignals;
   readonly pool: WorkerPool;
-  /** Where the worker's keys of jobs start. */
-  readonly prefix: string;
+  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
+  readonly turns: Pick<Turns<Job>, "prefix" | "logTimeMs" | "settings">;
   /** The ids whose handlers run, which may be longer than their attempts. */
   readonly runningIds: Set<string>;
-  /** An estimate. */
-  readonly logTimeMs: number;
   /** `undefined` if the worker has no reason to doubt that it has its jobs. */
   untilSure(): Promise<void> | undefined;
-  write(attempt: Attempt<Job>, steps: readonly TransactionOperation[]): Promise<void>;
-  onEnded(attempt: Attempt<Job>): void;
-  onHandlerEnded(attempt: Attempt<Job>): void;
+  tell(event: WorkerEvent<Attempt<Job>>): void;
   readonly fail: (error: unknown) => void;
 }
 
+/** What lasts from the first call of the handler through all conflicts. */
+interface Run {
+  readonly startedAt: number;
+  readonly deadlineMs: number;
+  conflictCount: number;
+}
+
 export class Attempt<Job> {
-  readonly key: string;
-  /** The key that the job had before it was claimed. */
-  readonly place: string;
-  /** As it is stored. It has no content while a large job is being read. */
-  job: StoredJob;
-  /** The highest version that this worker may have given its key. */
-  version: number;
-  /** Set once the attempt has ended. */
-  outcome: Outcome | undefined;
-  startedAt: number | undefined;
-  isRunning = false;
+  readonly claimed: ClaimedJob;
   readonly #host: AttemptHost<Job>;
-  readonly #queue: QueueParts<Job>;
-  readonly #entry: KeyValueEntry;
-  /** Attempts that its header does not count. */
-  #extraCount: number;
+  readonly #claimedAtLogMs: number | undefined;
   /** The revisions of the last wake-up, and of the last one that has ended a wait in this worker. */
-  #wokenRevision = 0;
-  #usedRevision = 0;
+  readonly #wakes = { latest: 0, used: 0 };
+  #run: Run | undefined;
   #endParking: (() => void) | undefined;
+  #survivor: Survivor | undefined;
   #data: JobData | undefined;
+  #draft: Draft | undefined;
   #controller: AbortController | undefined;
   #timers: CancelTimer[] = [];
-  /** Counts from the first call of the handler, through all conflicts. */
-  #deadlineMs: number | undefined;
-  #conflictCount = 0;
-  #onSettled: (() => void) | undefined;
 
-  constructor(host: AttemptHost<Job>, entry: KeyValueEntry) {
-    this.key = entry.key;
-    this.version = entry.version;
+  constructor(host: AttemptHost<Job>, entry: KeyValueEntry, logTimeMs: number | undefined) {
     this.#host = host;
-    this.#queue = host.parts.queue;
-    this.#entry = entry;
-    this.#extraCount = Number(this.#isSuspect);
-    this.place = this.#queue.keys.waiting + entry.key.slice(host.prefix.length);
-    this.job = jobOf(entry.blob === undefined ? entry.value : NO_BYTES);
-  }
-
-  get id(): string {
-    return this.job.header.id ?? generatedId(this.key);
-  }
-
-  get number(): number {
-    return Math.min(this.#attemptsMax, (this.job.header.used ?? 0) + this.#extraCount + 1);
+    this.claimed = new ClaimedJob(host.parts.queue, host.turns.prefix, entry);
+    this.#claimedAtLogMs = logTimeMs;
   }
 
   get signal(): AbortSignal {
     return (this.#controller ??= new AbortController()).signal;
   }
 
+  get startedAt(): number | undefined {
+    return this.#run?.startedAt;
+  }
+
   get data(): JobData {
-    return (this.#data ??= new JobData(
-      this.#host.parts,
-      this,
-      this.#origin ?? stampIn(this.key),
-      this.#origin === undefined,
-    ));
+    return (this.#data ??= new JobData(this.#host.parts, this));
   }
 
-  /** The steps that record the outcome. */
-  get steps(): readonly TransactionOperation[] {
-    assert(this.outcome !== undefined, "only attempts that have ended are recorded");
-    const { kind, steps } = this.outcome;
-    if (this.#wokenRevision === 0 && this.#entry.version <= CLAIMED_VERSION) return steps;
-    const own =
-      this.#wokenRevision > this.#usedRevision && kind === "snoozed"
-        ? snoozed(this.#queue, this.#claim, { delayMs: 0 }).steps
-        : steps;
-    return [...own, { kind: "delete", key: this.#queue.keys.wakes + stampIn(this.key) }];
+  prepare(): void {
+    if (this.claimed.job.payload === NO_BYTES) this.#continueAfter(this.#readLarge(), () => this.#examine());
+    else this.#examine();
   }
 
-  /** @throws AspenError if the cluster refuses to give out a large job */
-  async start(logTimeMs: number | undefined): Promise<void> {
-    try {
-      if (this.job.payload === NO_BYTES) await this.#readLarge();
-      if (this.#isUnsorted) return this.#sortIn(logTimeMs);
-      if (this.#isSuspect && this.outcome === undefined) await this.#beginTrial();
-      this.#runInTurn();
-    } catch (error) {
-      if (this.outcome === undefined) throw error;
-    }
+  awaitTrial(): void {
+    this.#host.pool.trials.lineUp(this.#asSurvivor());
   }
 
-  /** The handler's transaction had a conflict. That is no failure of the job, so the attempt starts again. */
-  async repeat(): Promise<void> {
-    this.outcome = undefined;
+  start(): void {
+    if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
+    else this.#continueAfter(this.#recordCrash(), () => this.#startInTurn());
+  }
+
+  /** A conflict is no failure of the job, so the attempt and its time limit go on. */
+  pause(): void {
+    const count = this.#run === undefined ? 0 : this.#run.conflictCount++;
+    const resume = (): void => this.#host.tell({ kind: "paused", job: this });
     this.#limitTime();
-    if (this.#conflictCount > 0) await backOff(this.#queue.context, this.#conflictCount - 1, this.signal);
-    this.#conflictCount += 1;
-    this.#runInTurn();
+    if (count === 0) resume();
+    else this.#continueAfter(backOff(this.#host.parts.queue.context, count - 1, this.signal), resume);
   }
 
-  /** The cluster has no room to put the job in line again, so it waits in this worker. */
-  park(onDue: () => void): void {
-    const { kind, job } = this.outcome ?? {};
-    if (kind === "retried") this.#extraCount += 1;
-    this.outcome = this.startedAt = this.#deadlineMs = undefined;
-    this.#onSettled?.();
+  park({ kind, job }: Outcome): void {
+    const { claimed } = this;
+    if (kind === "retried") claimed.noteUnrecordedFailure();
+    claimed.job = { ...claimed.job, header: { ...claimed.job.header, asleep: job?.header.asleep } };
+    this.#leaveTrials();
+    this.#run = this.#controller = undefined;
     this.#endParking = () => {
-      [this.#endParking, this.#usedRevision] = [undefined, this.#wokenRevision];
+      [this.#endParking, this.#wakes.used] = [undefined, this.#wakes.latest];
       this.#clearTimers();
-      onDue();
+      this.#host.tell({ kind: "rested", job: this });
     };
-    this.#timers.push(this.#queue.context.clock.setTimer(job?.header.delayMs ?? 0, this.#endParking));
-    this.noteWoken(this.#wokenRevision);
+    this.#timers.push(this.#host.parts.queue.context.clock.setTimer(job?.header.delayMs ?? 0, this.#endParking));
+    this.noteWoken(this.#wakes.latest);
   }
 
-  resume(): void {
-    this.#controller = undefined;
-    this.#runInTurn();
+  /** Ends the attempt without counting it. The job keeps its place in line. */
+  giveBack(reason: unknown): void {
+    if (this.#isOver) return;
+    this.#return();
+    this.#abort(reason);
   }
 
   /** The cluster has refused the handler's transaction or result. */
   refuse(error: unknown): void {
-    this.outcome = this.#failed(error);
+    this.#fail(this.#draft?.explain(error) ?? error);
   }
 
-  noteWoken(revision = 0): void {
-    this.#wokenRevision = Math.max(this.#wokenRevision, revision);
-    if (revision > this.#usedRevision) this.#endParking?.();
-  }
-
-  /** Ends the attempt without counting it. The job keeps its place in line. */
-  abandon(reason: unknown): void {
-    if (this.outcome !== undefined) return;
-    const noteReturn = { kind: "add", key: this.#queue.keys.returns(this.key), amount: 1 } as const;
-    const isRead = this.job.payload !== NO_BYTES;
-    this.#end(
-      isRead
-        ? returned(this.#queue, this.#claim)
-        : { kind: "returned", steps: [moveOne(this.key, this.place), noteReturn] },
-    );
-    this.#abort(reason);
-  }
-
-  /** The worker has the job no longer. */
-  settle(): void {
-    this.#onSettled?.();
-    if (this.outcome !== undefined) return;
-    this.outcome = { kind: "returned", steps: [] };
+  release(isCutShort: boolean): void {
+    this.#leaveTrials();
+    if (!isCutShort) return;
     this.#clearTimers();
     this.#abort(attemptOver());
   }
 
+  noteWoken(revision = 0): void {
+    this.#wakes.latest = Math.max(this.#wakes.latest, revision);
+    if (revision > this.#wakes.used) this.#endParking?.();
+  }
+
+  /** The steps that record the outcome. A wake-up may have arrived since the attempt has ended. */
+  stepsOf({ kind, steps, job }: Outcome): readonly TransactionOperation[] {
+    const { latest, used } = this.#wakes;
+    if (latest === 0 && !this.claimed.wasMovedBack) return steps;
+    const { queue } = this.#host.parts;
+    const isWoken = latest > used && kind === "snoozed";
+    const own = isWoken ? snoozed(queue, this.#claim, { delayMs: 0, asleep: job?.header.asleep }).steps : steps;
+    return [...own, { kind: "delete", key: queue.keys.wakes + stampIn(this.claimed.key) }];
+  }
+
+  /** Takes effect only while the worker has the job. */
   write(steps: readonly TransactionOperation[]): Promise<void> {
-    return this.outcome === undefined ? this.#host.write(this, steps) : Promise.reject(attemptOver());
+    return new Promise((resolve, reject) => {
+      // Nested, because the outcome may change the same keys in the same transaction.
+      this.#host.tell({ kind: "write", job: this, write: { steps: [transaction(steps)], resolve, reject } });
+    });
   }
 
   async untilSure(): Promise<void> {
     await this.#host.untilSure();
   }
 
-  /** (QA1) */
-  async #beginTrial(): Promise<void> {
-    const { used = 0, trial } = this.job.header;
-    if (trial === used + 1 && trial >= this.#attemptsMax) {
-      return this.#end(this.#failed(timeoutOf("its worker crashed or lost its lease during the last attempt")));
+  #examine(): void {
+    const { claimed } = this;
+    if (claimed.isUnsorted) this.#sortIn();
+    else if (claimed.hasCrashedAlone) {
+      this.#fail(timeoutOf("its worker crashed or lost its lease during the last attempt"));
+    } else this.#host.tell({ kind: "prepared", job: this, past: claimed.past });
+  }
+
+  /** The delay of such a job counts from when it was added. Without the log time, all of it is left. */
+  #sortIn(): void {
+    const { delayMs = 0, runAt } = this.claimed.job.header;
+    const nowMs = this.#claimedAtLogMs;
+    const waitedMs = nowMs === undefined ? 0 : nowMs - (stampOf(this.claimed.key)?.dueMs ?? nowMs);
+    this.#end(
+      snoozed(this.#host.parts.queue, this.#claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }),
+    );
+  }
+
+  async #readLarge(): Promise<void> {
+    const { claimed, signal } = this;
+    const { queue } = this.#host.parts;
+    const large = await retryInOutage(queue.context, signal, () => readLargeJob(queue, claimed.entry, signal));
+    const forget = { kind: "delete", key: queue.keys.returns(claimed.key) } as const;
+    if (large.kind === "lost") {
+      claimed.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
+      const { fallbacks = [], ...outcome } = failed(queue, this.#claim, large.error, true);
+      return this.#end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
     }
-    const settled = new Promise<void>((resolve) => (this.#onSettled = resolve));
-    await this.#host.pool.untilTrial(settled, this.#host.parts.ttlMs, this.#isLast);
-    const { steps, job } = returned(this.#queue, this.#claim, this.number);
+    claimed.job = large.job;
+    if (large.returnCount === 0) return;
+    claimed.noteCleanReturns(large.returnCount);
+    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.#claim).steps] });
+  }
+
+  /** (QA1) Stores that the job has survived a crash, before it can cause the next one. */
+  async #recordCrash(): Promise<void> {
+    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asSurvivor(), this.claimed.past === "suspect");
+    await Promise.all([ready, this.#rewrite(isIsolated)]);
+  }
+
+  async #rewrite(isIsolated: boolean): Promise<void> {
+    const { claimed } = this;
+    const { queue } = this.#host.parts;
+    const claim = this.#claim;
+    const header = { ...claim.header, startedAt: this.startedAt ?? Math.floor(queue.context.clock.wallMs()) };
+    const { steps, job } = returned(queue, { ...claim, header, unstored: [] }, isIsolated ? claimed.number : undefined);
     try {
-      await this.write([...steps, moveOne(this.place, this.key)]);
-      [this.job, this.version, this.#extraCount] = [job, CLAIMED_VERSION, 0];
+      await this.write([...steps, moveOne(claimed.place, claimed.key)]);
+      claimed.noteRewritten(job);
     } catch (error) {
       // The job may be what frees space.
-      if (!isFull(error)) throw error;
+      if (!isFull(error) && !this.#isOver) throw error;
     }
   }
 
-  #runInTurn(): void {
+  #asSurvivor(): Survivor {
+    return (this.#survivor ??= {
+      crashCount: this.claimed.crashCount,
+      lastStartedAt: this.claimed.job.header.startedAt ?? 0,
+      ttlMs: this.#host.parts.ttlMs,
+      onTurn: () => this.#host.tell({ kind: "rested", job: this }),
+      endIsolation: () => this.#rewrite(false).catch(this.#host.fail),
+    });
+  }
+
+  #leaveTrials(): void {
+    if (this.#survivor !== undefined) this.#host.pool.trials.leave(this.#survivor);
+    this.#survivor = undefined;
+  }
+
+  #startInTurn(): void {
     const host = this.#host;
     host.pool.inTurn(() => {
-      if (this.outcome !== undefined) return;
-      const wait = host.untilSure() ?? (this.#isSuspect ? undefined : host.pool.quiet);
-      if (wait !== undefined) void wait.then(() => this.#runInTurn());
+      if (this.#isOver) return;
+      const wait = host.untilSure();
+      if (wait !== undefined) void wait.then(() => this.#startInTurn());
       // QA2
-      else if (host.runningIds.has(this.id)) {
-        this.#end(snoozed(this.#queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
+      else if (host.runningIds.has(this.claimed.id)) {
+        this.#end(snoozed(host.parts.queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
       } else this.#runJobHandler().catch(host.fail);
     });
   }
 
   /** `reasonOf` cuts stacks at this name. */
   async #runJobHandler(): Promise<void> {
-    const { parts, pool, runningIds } = this.#host;
-    const { queue, handler } = parts;
-    const { id, number: attempt } = this;
-    const { at, addedAt: addedAtMs = at, group, scheduledAt: scheduledAtMs } = this.job.header;
-    if (this.startedAt === undefined) this.#noteStart();
-    const run = new HandlerRun(
-      queue.context,
-      { id, attempt, isLastAttempt: this.#isLast, addedAtMs, group, scheduledAtMs },
-      this,
-    );
-    this.isRunning = true;
-    runningIds.add(id);
-    pool.noteHandler(1);
+    const host = this.#host;
+    const { queue, handler } = host.parts;
+    const { id, number: attempt, isLast: isLastAttempt, job } = this.claimed;
+    const { at, addedAt: addedAtMs = at, group, scheduledAt: scheduledAtMs } = job.header;
+    host.tell({ kind: "handlerStarted", job: this });
+    if (this.#run === undefined) this.#noteStart();
+    const run = new HandlerRun(queue.context, { id, attempt, isLastAttempt, addedAtMs, group, scheduledAtMs }, this);
+    host.runningIds.add(id);
     let result: unknown;
     let thrown: { readonly error: unknown } | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
-      result = await handler(queue.decode(this.job.payload, id), run.jobContext);
+      result = await handler(queue.decode(job.payload, id), run.jobContext);
     } catch (error) {
       thrown = { error };
     }
     const changes = run.end();
     // When one of several steps fails, the others still store their results.
     if (run.steps !== undefined) await Promise.allSettled(run.steps.values());
-    this.isRunning = false;
-    runningIds.delete(id);
-    pool.noteHandler(-1);
-    this.#host.onHandlerEnded(this);
-    if (this.outcome !== undefined) return;
-    const { draft, decision } = run;
-    if (thrown === undefined && decision === undefined) return this.#complete(result, draft, changes);
-    const isStale = draft !== undefined && (await hasStaleReads(draft, this.signal));
-    if (isStale && this.outcome === undefined) return this.repeat();
-    if (decision?.kind === "snooze") this.#end(snoozed(queue, this.#claim, { delayMs: decision.delayMs }));
-    else this.#end(this.#failed((decision ?? thrown)?.error, decision !== undefined));
+    host.runningIds.delete(id);
+    host.tell({ kind: "handlerEnded", job: this });
+    this.#draft = run.draft;
+    const isDone = thrown === undefined && run.decision === undefined;
+    if (this.#isOver) host.pool.noteHandlerEnded();
+    else if (!isDone) await this.#endUnfinished(run, thrown?.error);
+    else if (run.draft?.hasReplacements === true) await this.#completeReplacing(result, run.draft, changes);
+    else {
+      this.#complete(result, { removals: [], steps: changes, compares: [] });
+      host.pool.noteHandlerEnded();
+    }
   }
 
-  #complete(result: unknown, draft: Draft | undefined, changes: readonly TransactionOperation[]): void {
-    const { parts } = this.#host;
-    const { keys } = this.#queue;
-    const steps = [...keys.finish(this.key, this.job.header), ...keys.dropData(this.#origin)];
-    const isNeeded = (parts.hooks.onComplete ?? retentionOf(this.#queue, this.job.header, "completed")) !== undefined;
-    const outcome: Outcome = isNeeded
-      ? completed(parts, this.#claim, { steps, result }, this.#host.logTimeMs)
-      : { kind: "done", steps };
-    if (draft === undefined) return this.#end(outcome);
-    // The job ends first, so that the handler can add the next one with the same id.
-    const commit = (own: Outcome["steps"]) => [transaction([...own, ...changes], draft.compares)];
-    this.#end({
-      ...outcome,
-      kind: "committed",
-      steps: commit(outcome.steps),
-      leanSteps: outcome.leanSteps && commit(outcome.leanSteps),
-    });
+  async #endUnfinished({ draft, decision }: HandlerRun, thrown: unknown): Promise<void> {
+    const { parts, signals } = this.#host;
+    if (draft !== undefined && (await hasStaleReads(draft, this.signal))) {
+      return this.#host.tell({ kind: "conflicted", job: this });
+    }
+    if (decision?.kind === "snooze") return this.#end(snoozed(parts.queue, this.#claim, decision.change));
+    const error = decision === undefined ? thrown : decision.error;
+    // QA3
+    const isCutShort = signals.stopping.aborted && AspenError.isCode(error, "shutting_down");
+    if (isCutShort || (signals.closing.aborted && decision === undefined)) this.#return();
+    else this.#fail(error, decision !== undefined);
+  }
+
+  async #completeReplacing(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
+    const { context, keys } = this.#host.parts.queue;
+    const { signal } = this;
+    try {
+      const ending = keys.idPrefix(this.claimed.id);
+      const plan = await retryInOutage(context, signal, () => planJobs(draft.jobs, { signal }, ending));
+      this.#complete(result, { ...plan, steps: [...changes, ...plan.steps] });
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  #complete(result: unknown, changes: JobsPlan): void {
+    const { parts, turns } = this.#host;
+    const outcome = completed(parts, this.#claim, result, turns);
+    this.#end(this.#draft === undefined ? outcome : committed(outcome, changes, this.#draft.compares));
   }
 
   #noteStart(): void {
-    const queue = this.#queue;
+    const { parts, turns } = this.#host;
+    const { queue, hooks, timeoutMs = Infinity } = parts;
     const { clock } = queue.context;
-    this.startedAt = Math.floor(clock.wallMs());
+    const { id, key, number, job } = this.claimed;
+    this.#run = { startedAt: Math.floor(clock.wallMs()), deadlineMs: clock.nowMs() + timeoutMs, conflictCount: 0 };
     this.#limitTime();
-    if (retentionOf(queue, this.job.header, "completed") !== undefined) {
+    if (retentionOf(turns.settings, job.header, "completed") !== undefined) {
       this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
     }
-    this.#host.parts.hooks.onStart?.({
-      ...infoOf(queue, this.id, "active", this.#claim),
-      attempts: this.number,
-      worker: workerOf(queue.keys, this.key),
+    hooks.onStart?.({
+      ...infoOf(queue, id, "active", this.#claim),
+      attempts: number,
+      worker: workerOf(queue.keys, key),
     });
   }
 
   #limitTime(): void {
-    const { timeoutMs } = this.#host.parts;
-    if (timeoutMs === undefined) return;
-    const { clock } = this.#queue.context;
+    const { timeoutMs, queue } = this.#host.parts;
+    if (timeoutMs === undefined || this.#run === undefined) return;
+    const { clock } = queue.context;
     const expire = (): void => {
       const error = timeoutOf(`the job took longer than ${timeoutMs} ms`);
-      this.#end(this.#failed(error));
+      this.#fail(error);
       this.#abort(error);
     };
-    const nowMs = clock.nowMs();
-    const leftMs = (this.#deadlineMs ??= nowMs + timeoutMs) - nowMs;
+    const leftMs = this.#run.deadlineMs - clock.nowMs();
     if (leftMs <= 0) expire();
     else this.#timers.push(clock.setTimer(leftMs, expire));
   }
 
-  async #readLarge(): Promise<void> {
-    const queue = this.#queue;
-    const large = await retryInOutage(queue.context, this.signal, () => readLargeJob(queue, this.#entry, this.signal));
-    const forget = { kind: "delete", key: queue.keys.returns(this.key) } as const;
-    if (large.kind === "lost") {
-      this.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
-      const { leanSteps = [], ...outcome } = this.#failed(large.error, true);
-      return this.#end({ ...outcome, steps: [forget, ...leanSteps] });
-    }
-    this.job = large.job;
-    if (large.returnCount === 0) return;
-    // A return and the next claim have each raised the version by one.
-    if (this.version - 2 * large.returnCount <= CLAIMED_VERSION) this.#extraCount = 0;
-    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.#claim).steps] });
+  /** An error no longer matters once the attempt is over. */
+  #continueAfter(work: Promise<void>, goOn: () => void): void {
+    work.then(() => this.#isOver || goOn()).catch((error: unknown) => this.#isOver || this.#host.fail(error));
   }
 
-  /** The delay of a job in a group counts from when it was added. Without the log time, all of it is left. */
-  #sortIn(logTimeMs: number | undefined): void {
-    const { delayMs = 0, runAt } = this.job.header;
-    const waitedMs = logTimeMs === undefined ? 0 : logTimeMs - (stampOf(this.key)?.dueMs ?? logTimeMs);
-    this.#end(snoozed(this.#queue, this.#claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }));
+  #fail(error: unknown, isFinal = false): void {
+    if (!this.#isOver) this.#end(failed(this.#host.parts.queue, this.#claim, error, isFinal || this.claimed.isLast));
   }
 
-  #failed(error: unknown, isFinal = false): Outcome {
-    return failed(this.#queue, this.#claim, error, isFinal || this.#isLast);
+  #return(): void {
+    const isRead = this.claimed.job.payload !== NO_BYTES;
+    this.#end((isRead ? returned : movedBack)(this.#host.parts.queue, this.#claim));
   }
 
   #end(outcome: Outcome): void {
-    if (this.outcome !== undefined) return;
-    this.outcome = outcome;
     this.#clearTimers();
-    this.#host.onEnded(this);
+    this.#endParking = undefined;
+    this.#host.tell({ kind: "ended", job: this, outcome });
   }
 
   #clearTimers(): void {
@@ -367,36 +377,16 @@ export class Attempt<Job> {
     (this.#controller ??= new AbortController()).abort(reason);
   }
 
+  get #isOver(): boolean {
+    return (this.#host.core.stateOf(this)?.kind ?? "ended") === "ended";
+  }
+
   get #claim(): Claim {
-    const { id, key, place, number, job, startedAt = job.header.startedAt } = this;
-    const header = {
-      ...job.header,
-      startedAt,
-      origin: this.#origin,
-      progress: this.#data?.progress ?? job.header.progress,
-    };
-    return { id, key, place, number, header, payload: job.payload };
-  }
-
-  get #origin(): string | undefined {
-    return this.job.header.origin ?? (this.#isSuspect || this.#data !== undefined ? stampIn(this.key) : undefined);
-  }
-
-  get #isUnsorted(): boolean {
-    return this.key.startsWith(UNSORTED_LANE, this.#host.prefix.length);
-  }
-
-  /** It has come back from a worker that has crashed. */
-  get #isSuspect(): boolean {
-    return this.#entry.version > CLAIMED_VERSION && !this.#isUnsorted;
-  }
-
-  get #isLast(): boolean {
-    return this.number >= this.#attemptsMax;
-  }
-
-  get #attemptsMax(): number {
-    return this.job.header.attempts ?? this.#queue.defaults.attempts ?? ATTEMPTS_DEFAULT;
+    const { header } = this.claimed.job;
+    const startedAt = this.startedAt ?? header.startedAt;
+    if (this.#data === undefined) return this.claimed.claimWith({ startedAt });
+    const { origin, progress = header.progress, unstored } = this.#data;
+    return { ...this.claimed.claimWith({ startedAt, origin, progress }), unstored };
   }
 }
 

@@ -10,23 +10,30 @@ import type { Transaction } from "../../transactions/transaction.ts";
 import { asError, messageOf } from "../problems.ts";
 import { JSON_CODEC } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
+import type { JobHeader } from "../stored-job.ts";
+import type { ClaimedJob } from "./claimed-job.ts";
 import type { JobData } from "./job-data.ts";
 
 export interface RunHost {
   readonly signal: AbortSignal;
   readonly data: JobData;
+  readonly claimed: ClaimedJob;
 }
 
 /** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
 export type Decision =
-  | { readonly kind: "snooze"; readonly delayMs: number }
+  | { readonly kind: "snooze"; readonly change: Partial<JobHeader> }
   | { readonly kind: "fail"; readonly error: unknown };
 
-type Facts = Omit<JobContext, "signal" | "tx" | "step" | "progress" | "snooze" | "fail">;
+type Facts = Omit<JobContext, "signal" | "tx" | "step" | "sleep" | "progress" | "snooze" | "fail">;
 
 /**
  * One call of a handler. Its signal and its transaction are created when they are first used: most handlers use neither,
  * and both cost more than the rest of an attempt.
+ *
+ * QT6  A later run skips a stored step, and so would commit without checking what that step has read through `tx`. Such a read is
+ *      therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store the names of these
+ *      reads, and a run that skips them may commit only if it has made the same reads itself.
  */
 export class HandlerRun {
   readonly jobContext: JobContext;
@@ -39,6 +46,9 @@ export class HandlerRun {
   #currentStep: string | undefined;
   #openStepCount = 0;
   #hasParallelSteps = false;
+  /** (QT6) What this run has read, in order, and what the steps that it has passed need it to read. */
+  #reads: string[] | undefined;
+  #neededReads: Map<string, string> | undefined;
 
   constructor(context: Context, facts: Facts, host: RunHost) {
     const tx = (): Transaction => {
@@ -46,6 +56,10 @@ export class HandlerRun {
       this.draft.onChange ??= () => {
         if (this.#currentStep === undefined) return;
         this.#refuse(`a retry would lose changes of tx during the step "${this.#currentStep}"; make them after it`);
+      };
+      this.draft.onRead ??= (name) => {
+        (this.#reads ??= []).push(name);
+        if (this.#currentStep !== undefined) this.#refuse(readInStep(this.#currentStep));
       };
       if (this.#isEnded) this.draft.end();
       return viewOf(this.draft);
@@ -62,12 +76,10 @@ export class HandlerRun {
         assertNoSurplus("progress", 1, given);
         return this.#isEnded ? Promise.resolve() : host.data.report(given[0]);
       },
+      sleep: (...given) => this.#sleep(context, host, given),
       snooze: (...given) => {
         assertNoSurplus("snooze", 1, given);
-        const [until] = given;
-        const delayMs = typeof until === "object" ? durationUntil("the date", until, context.clock.wallMs()) : until;
-        this.decision ??= { kind: "snooze", delayMs: wholeMs("the time of snooze, unless it is a Date,", delayMs) };
-        throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
+        return this.#snooze({ delayMs: delayOf(context, "snooze", given[0]) });
       },
       fail: (...given) => {
         assertNoSurplus("fail", 1, given);
@@ -86,7 +98,30 @@ export class HandlerRun {
   /** @returns the steps that make the changes of the transaction */
   end(): TransactionOperation[] {
     this.#isEnded = true;
-    return this.draft?.end() ?? [];
+    const changes = this.draft?.end() ?? [];
+    if (changes.length === 0 && this.draft?.hasReplacements !== true) return changes;
+    for (const name of this.#reads ?? []) this.#neededReads?.delete(name);
+    const [step] = this.#neededReads?.values() ?? [];
+    if (step !== undefined) {
+      this.decision ??= { kind: "fail", error: new AspenError("invalid_request", readInStep(step)) };
+    }
+    return changes;
+  }
+
+  #snooze(change: Partial<JobHeader>): never {
+    this.decision ??= { kind: "snooze", change: { ...change, isSnoozed: true } };
+    throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
+  }
+
+  /** The cluster's time ends a sleep, by making the job due. The step only records that this has happened. */
+  async #sleep(context: Context, host: RunHost, given: [name: string, until: number | Date]): Promise<void> {
+    assertNoSurplus("sleep", 2, given);
+    const [asleep, until] = given;
+    const delayMs = delayOf(context, "sleep", until);
+    await this.#step(host, [
+      asleep,
+      () => void (host.claimed.job.header.asleep === asleep || this.#snooze({ delayMs, asleep })),
+    ]);
   }
 
   async #step(host: RunHost, given: [name: string, run: () => unknown]): Promise<unknown> {
@@ -104,7 +139,9 @@ export class HandlerRun {
     steps.set(name, result);
     if (this.#openStepCount++ > 0) [this.#hasParallelSteps, this.#currentStep] = [true, undefined];
     try {
-      return await result;
+      const stored = await result;
+      for (const read of stored.reads ?? []) (this.#neededReads ??= new Map()).set(read, name);
+      return stored.result;
     } catch (error) {
       // The handler may try it again.
       steps.delete(name);
@@ -115,12 +152,14 @@ export class HandlerRun {
   }
 
   async #call(name: string, run: () => unknown): Promise<Uint8Array> {
+    const readCount = this.#reads?.length ?? 0;
     this.#currentStep = name;
     const running = new Promise((resolve) => resolve(run()));
     if (this.#hasParallelSteps) this.#currentStep = undefined;
     const result = await running.finally(() => (this.#currentStep = undefined));
     try {
-      return JSON_CODEC.encode({ result });
+      const reads = this.#reads?.slice(readCount) ?? [];
+      return JSON_CODEC.encode(reads.length === 0 ? { result } : { result, reads });
     } catch (cause) {
       return this.#refuse(`the result of the step "${name}" cannot be stored: ${messageOf(cause)}`);
     }
@@ -130,4 +169,13 @@ export class HandlerRun {
   #refuse(message: string): never {
     return this.jobContext.fail(new AspenError("invalid_request", message));
   }
+}
+
+function delayOf({ clock }: Context, call: string, until: number | Date): number {
+  const delayMs = typeof until === "object" ? durationUntil("the date", until, clock.wallMs()) : until;
+  return wholeMs(`the time of ${call}, unless it is a Date,`, delayMs);
+}
+
+function readInStep(step: string): string {
+  return `a retry would not check what tx reads during the step "${step}"; read it after the step, or read with the client`;
 }

@@ -2,11 +2,13 @@ import type { TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { entriesUnder } from "../../holds/claims.ts";
-import { retryInOutage, retryUntilStored } from "../../retry.ts";
+import { isFull, retryInOutage, waitForSpace } from "../../retry.ts";
 import { lastUnder } from "../jobs/find.ts";
+import { dataPrefix } from "../jobs/job-steps.ts";
 import { messageOf } from "../problems.ts";
-import { NO_BYTES, prefixRange } from "../queue-keys.ts";
+import { NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
+import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
 /** They are deleted in the transaction that ends the job. */
@@ -14,7 +16,7 @@ const STEPS_MAX = 5_000;
 const PROGRESS_BYTES_MAX = 4_096;
 
 interface DataHost {
-  readonly key: string;
+  readonly claimed: ClaimedJob;
   readonly signal: AbortSignal;
   readonly startedAt: number | undefined;
   /** Takes effect only while the worker has the job. */
@@ -22,10 +24,20 @@ interface DataHost {
   untilSure(): Promise<void>;
 }
 
+/** The value of a step's key. `reads` names what the handler has read through `tx` while this and other steps ran. */
+export interface StoredStep {
+  readonly result?: unknown;
+  readonly reads?: readonly string[] | undefined;
+}
+
 type Parts = Pick<WorkerParts<unknown>, "report"> & { readonly queue: AnyQueue };
 
 /** What a handler stores before its job ends: the results of steps, and its progress. */
 export class JobData {
+  /** Names the keys. */
+  readonly origin: string;
+  /** As in `Claim`. */
+  readonly unstored: TransactionOperation[] = [];
   progress: unknown;
   readonly #parts: Parts;
   readonly #host: DataHost;
@@ -35,17 +47,17 @@ export class JobData {
   #lastReport = Promise.resolve();
   #isReportWaiting = false;
 
-  /** @param isNew no earlier run has stored anything */
-  constructor(parts: Parts, host: DataHost, origin: string, isNew: boolean) {
+  constructor(parts: Parts, host: DataHost) {
+    const { origin, key } = host.claimed;
     this.#parts = parts;
     this.#host = host;
-    this.#prefix = parts.queue.keys.data(origin);
-    if (isNew) this.#stored = Promise.resolve(new Map());
+    this.origin = origin ?? stampIn(key);
+    this.#prefix = dataPrefix(parts.queue.keys, this.origin);
+    if (origin === undefined) this.#stored = Promise.resolve(new Map());
   }
 
   /** The first run gets the result from its JSON too, so that all runs see the same. */
-  async step(name: string, run: () => Promise<Uint8Array>): Promise<unknown> {
-    const { queue, report } = this.#parts;
+  async step(name: string, run: () => Promise<Uint8Array>): Promise<StoredStep> {
     const { signal } = this.#host;
     const key = `${this.#prefix}steps/${name}`;
     const stored = await (this.#stored ??= this.#read());
@@ -58,13 +70,34 @@ export class JobData {
       this.#runningCount += 1;
       try {
         const value = await run();
-        await retryUntilStored(queue.context, signal, report, () => this.#host.write([{ kind: "set", key, value }]));
+        await this.#store({ kind: "set", key, value });
         stored.set(key, value);
       } finally {
         this.#runningCount -= 1;
       }
     }
-    return (JSON_CODEC.decode(stored.get(key) ?? NO_BYTES) as { result?: unknown }).result;
+    return JSON_CODEC.decode(stored.get(key) ?? NO_BYTES) as StoredStep;
+  }
+
+  /**
+   * A full store takes small results. For others it may get room only when this job ends. So after a second try the job goes on,
+   * and keeps the result in memory. To wait would not protect the result from a crash either.
+   */
+  async #store(step: TransactionOperation): Promise<void> {
+    const { queue, report } = this.#parts;
+    const { signal } = this.#host;
+    for (let isLastTry = this.unstored.length > 0; ; isLastTry = true) {
+      try {
+        return await this.#host.write([step]);
+      } catch (error) {
+        if (!isFull(error)) throw error;
+        if (isLastTry) {
+          if (this.unstored.push(step) === 1) report(error);
+          return;
+        }
+      }
+      await waitForSpace(queue.context, signal);
+    }
   }
 
   /** One write is under way at a time, and the next has the latest value. */
@@ -99,7 +132,9 @@ export class JobData {
       entriesUnder(context.store, `${this.#prefix}steps/`, { signal }),
     );
     // The steps may have been deleted with the job. Then the write makes the worker notice that, and rejects.
-    const own = await retryInOutage(context, signal, () => lastUnder(this.#parts.queue, this.#host.key, { signal }));
+    const own = await retryInOutage(context, signal, () =>
+      lastUnder(this.#parts.queue, this.#host.claimed.key, { signal }),
+    );
     if (own === undefined) await this.#host.write([{ kind: "scan", range: prefixRange(this.#prefix), limit: 0 }]);
     return new Map(entries.map(({ key, value }) => [key, value]));
   }

@@ -1,7 +1,11 @@
 /** The ways in which an attempt ends, and the steps that record them. */
-import type { TransactionOperation } from "@aspenjs/api";
+import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
-import { keepSteps, retentionOf } from "../jobs/retention.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
+import { dataPrefix, dropData, finish, takeOut } from "../jobs/job-steps.ts";
+import type { JobsPlan } from "../jobs/replace.ts";
+import { keepAfterEnd, retentionOf } from "../jobs/retention.ts";
+import type { QueueSettings } from "../jobs/settings.ts";
 import { messageOf, reasonOf } from "../problems.ts";
 import { moveOne, stampIn } from "../queue-keys.ts";
 import { JOB_BYTES_MAX, JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
@@ -16,11 +20,13 @@ export interface Outcome {
   /** `committed` has the handler's transaction as its first step. `snoozed` and `returned` use no attempt. */
   readonly kind: "done" | "committed" | "retried" | "dead" | "snoozed" | "returned";
   readonly steps: readonly TransactionOperation[];
-  /** In place of `steps`, for a cluster that has no room for them. */
-  readonly leanSteps?: readonly TransactionOperation[] | undefined;
+  /** In place of `steps`, one after the other, for a store that has no room for them. Each keeps less of the job. */
+  readonly fallbacks?: readonly Outcome["steps"][] | undefined;
   /** The job afterwards, if anything needs it. */
   readonly job?: StoredJob | undefined;
   readonly error?: unknown;
+  /** It may take other jobs from this worker, whose outcomes must then not follow it in the same transaction (QO1). */
+  readonly endsTurn?: boolean;
 }
 
 /** A claimed job, with what its attempt has added to the header. */
@@ -30,18 +36,28 @@ export interface Claim extends StoredJob {
   /** The key that it had before it was claimed. */
   readonly place: string;
   readonly number: number;
+  /** The results of steps for which a full store had no room. An outcome after which the job may run again stores them too. */
+  readonly unstored?: readonly TransactionOperation[];
 }
 
-/** Adds the finished job, for hooks and for retention, to the steps that end it. */
+/** Whether the store may find that keys have changed which the handler has read. */
+export function mayConflict({ kind, steps: [step] }: Outcome): boolean {
+  return kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
+}
+
 export function completed<Job>(
-  { queue, report }: WorkerParts<Job>,
+  { queue, hooks, report }: WorkerParts<Job>,
   claim: Claim,
-  { steps, result }: Pick<Outcome, "steps"> & { readonly result: unknown },
-  logTimeMs: number,
+  result: unknown,
+  { settings, logTimeMs }: { readonly settings: QueueSettings; readonly logTimeMs: number },
 ): Outcome {
+  const { keys } = queue;
+  const steps = [...finish(keys, claim.key, claim.header), ...dropData(keys, claim.header.origin)];
+  const retention = retentionOf(settings, claim.header, "completed");
+  if (retention === undefined && hooks.onComplete === undefined) return { kind: "done", steps };
   const change = { id: claim.id, used: claim.number, error: undefined, reason: undefined, result };
   const job = changedJob(claim, queue.context.clock.wallMs(), change);
-  if (retentionOf(queue, claim.header, "completed") === undefined) return { kind: "done", steps, job };
+  if (retention === undefined) return { kind: "done", steps, job };
   let kept = job;
   try {
     if (result !== undefined && JSON_CODEC.encode(result).byteLength > JOB_BYTES_MAX) {
@@ -53,7 +69,26 @@ export function completed<Job>(
     report(new AspenError("invalid_request", error, { cause }));
     kept = changedJob(job, job.header.at, { result: undefined, error });
   }
-  return { kind: "done", steps: [...steps, ...keepSteps(queue, "completed", kept, logTimeMs)], leanSteps: steps, job };
+  return {
+    kind: "done",
+    steps: [...steps, ...keepAfterEnd(queue, "completed", kept, retention, logTimeMs)],
+    fallbacks: [steps],
+    job,
+  };
+}
+
+/** Makes the end of a job and the changes of its handler's transaction one step, which requires that its reads still hold. */
+export function committed(done: Outcome, changes: JobsPlan, reads: TransactionCommand["compares"]): Outcome {
+  const { removals, steps, compares } = changes;
+  // The job ends before the other changes, so that the handler can add the next one with the same id.
+  const commit = (own: Outcome["steps"]) => [transaction([...removals, ...own, ...steps], [...reads, ...compares])];
+  return {
+    ...done,
+    kind: "committed",
+    steps: commit(done.steps),
+    fallbacks: done.fallbacks?.map(commit),
+    endsTurn: removals.length > 0,
+  };
 }
 
 export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: boolean): Outcome {
@@ -63,17 +98,12 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
   if (isDead) {
     const job = changedJob(claim, context.clock.wallMs(), change);
     const steps = [
-      ...keys.finish(key, header),
+      ...finish(keys, key, header),
       { kind: "append", prefix: keys.deadPrefix(id), value: storedValue(job) } as const,
     ];
-    return {
-      kind: "dead",
-      steps,
-      // The move replaces the deletion, for which a full cluster would count on free space.
-      leanSteps: [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...keys.finish(key, header).slice(1)],
-      job,
-      error,
-    };
+    // The move replaces the deletion, for which a full cluster would count on free space.
+    const moved = [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...finish(keys, key, header).slice(1)];
+    return { kind: "dead", ...withUnstored(claim, steps, moved), job, error };
   }
   const { delayMs: firstMs = BACKOFF_MS_DEFAULT, delayMsMax = Math.max(firstMs, BACKOFF_MS_MAX_DEFAULT) } =
     header.backoff ?? defaults.backoff ?? {};
@@ -86,18 +116,30 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
 export function snoozed({ keys, context }: AnyQueue, claim: Claim, change: Partial<JobHeader>): Outcome {
   const { id, key, header, number } = claim;
   const job = changedJob(claim, context.clock.wallMs(), { id, used: number - 1, runAt: undefined, ...change });
-  const steps = [...keys.takeOut(key, header), ...keys.putInLine(job)];
-  if (header.origin !== undefined) steps.push({ kind: "delete", key: `${keys.data(header.origin)}status` });
+  const steps = [...takeOut(keys, key, header), ...keys.putInLine(job), ...(claim.unstored ?? [])];
+  if (header.origin !== undefined) steps.push({ kind: "delete", key: `${dataPrefix(keys, header.origin)}status` });
   return { kind: "snoozed", steps, job };
 }
 
 /** Gives the job its place in line back. The version of its key starts again. */
-export function returned(
-  { context }: AnyQueue,
-  { key, place, header, payload, number }: Claim,
-  trial?: number,
-): Outcome & { readonly job: StoredJob } {
+export function returned({ context }: AnyQueue, claim: Claim, trial?: number): Outcome & { readonly job: StoredJob } {
+  const { key, place, header, payload, number } = claim;
   const job = { header: { ...header, used: number - 1, trial, mark: context.uniqueId() }, payload };
   const steps = [{ kind: "delete", key } as const, { kind: "set", key: place, value: storedValue(job) } as const];
-  return { kind: "returned", steps, leanSteps: [moveOne(key, place)], job };
+  return { kind: "returned", ...withUnstored(claim, steps, [moveOne(key, place)]), job };
+}
+
+/** The same for a large job that was not read. It cannot be written again, so a note tells that no crash has moved it. */
+export function movedBack({ keys }: AnyQueue, { key, place }: Claim): Outcome {
+  return { kind: "returned", steps: [moveOne(key, place), { kind: "add", key: keys.returns(key), amount: 1 }] };
+}
+
+function withUnstored(
+  { unstored = [] }: Claim,
+  steps: Outcome["steps"],
+  moved: Outcome["steps"],
+): Pick<Outcome, "steps" | "fallbacks"> {
+  return unstored.length === 0
+    ? { steps, fallbacks: [moved] }
+    : { steps: [...steps, ...unstored], fallbacks: [steps, moved] };
 }

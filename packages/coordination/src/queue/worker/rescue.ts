@@ -2,7 +2,7 @@
  * Returns the jobs of workers whose leases have ended to their places in line.
  *
  * Invariants
- * QR1  Jobs leave a worker only when its key is gone, and it can change nothing until it has looked at what is left (QS2).
+ * QR1  A job is rescued only while the key of its worker is gone, and that worker can change nothing until it has looked at what is left (QS2).
  */
 import { limits } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";

@@ -9,8 +9,10 @@ import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";
 import { deadRemoval } from "../jobs/dead-letters.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
-import { buryLostJobs } from "../jobs/lost-jobs.ts";
+import { applyAge } from "../jobs/kept-ages.ts";
+import { buryLostJobs, promoteLeftSuccessors } from "../jobs/lost-jobs.ts";
 import { retentionOf, trimKept } from "../jobs/retention.ts";
+import type { QueueSettings } from "../jobs/settings.ts";
 import { countKeys, readLogTime } from "../queue-counts.ts";
 import { prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
@@ -23,11 +25,11 @@ const SEARCH_INTERVAL_MS = 600_000;
 const IDLE_MS_MIN = 60_000;
 const TIMER_MS_MAX = 86_400_000;
 
-/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, and when dead jobs may be too old. */
+/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, and when kept jobs may be too old. */
 export class Sweeper {
   readonly #queue: AnyQueue;
   readonly #report: (error: unknown) => void;
-  readonly #keep: { -readonly [State in keyof KeepOptions]: Retention };
+  readonly #settings: QueueSettings;
   /** The states that may have too many jobs. */
   readonly #due = new Set<keyof KeepOptions>(["completed", "dead"]);
   /** The keys of dead jobs, the oldest last. Later deaths are newer, so they are read only when these are gone. */
@@ -35,18 +37,17 @@ export class Sweeper {
   #revision = Infinity;
   #searchedAtMs = -Infinity;
   #wake: (() => void) | undefined;
-  #cancelTimer: CancelTimer | undefined;
+  readonly #timers: { -readonly [State in keyof KeepOptions]: CancelTimer } = {};
 
-  constructor(queue: AnyQueue, report: (error: unknown) => void) {
+  constructor(queue: AnyQueue, settings: QueueSettings, report: (error: unknown) => void) {
     this.#queue = queue;
     this.#report = report;
-    this.#keep = { ...queue.defaults.keep };
+    this.#settings = settings;
   }
 
   noteEnded(state: keyof KeepOptions, header: JobHeader, revision: number): void {
-    const retention = retentionOf(this.#queue, header, state);
-    if (retention !== undefined) this.#keep[state] = retention;
-    else if (header.id === undefined) return;
+    this.#settings.noteJob(header, state);
+    if (retentionOf(this.#settings, header, state) === undefined && header.id === undefined) return;
     this.#revision = revision;
     this.#due.add(state);
     this.#wake?.();
@@ -66,34 +67,45 @@ export class Sweeper {
         ];
         await sleep(context.retryClock, DELAY_MS, stopping);
         await retryUntilStored(context, signal, this.#report, async () => {
-          const { completed: { count } = {}, dead } = this.#keep;
-          if (hasCompleted && count !== undefined) {
-            await trimKept(this.#queue, { state: "completed", count, revision }, { signal });
-          }
+          // Another worker may have stored wider bounds since this one last had a turn.
+          await this.#settings.define({ signal });
+          const [kept, dead] = [this.#settings.boundOf("completed"), this.#settings.boundOf("dead")];
+          if (hasCompleted && kept !== undefined) await this.#trimKept(kept, revision, { signal });
           if (hasDead && dead !== undefined) await this.#trimDead(dead, { signal });
           if (stopping.aborted || context.clock.nowMs() < this.#searchedAtMs + SEARCH_INTERVAL_MS) return;
           await buryLostJobs(this.#queue, this.#report, { signal: stopping });
+          await promoteLeftSuccessors(this.#queue, { signal: stopping });
           this.#searchedAtMs = context.clock.nowMs();
         });
       }
     } finally {
-      this.#cancelTimer?.();
+      for (const cancel of Object.values(this.#timers)) cancel();
     }
   }
 
-  #lookAgain(delayMs: number): void {
+  #lookAgain(state: keyof KeepOptions, delayMs: number): void {
+    this.#timers[state]?.();
     if (delayMs === Infinity) return;
-    this.#cancelTimer = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
-      this.#due.add("dead");
+    this.#timers[state] = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
+      this.#due.add(state);
       this.#wake?.();
     });
+  }
+
+  /** Spares the jobs that have ended after the revision. */
+  async #trimKept({ ageMs = Infinity, count }: Retention, revision: number, options: WaitOptions): Promise<void> {
+    let nextMs = Infinity;
+    for (const state of ["completed", "cancelled"] as const) {
+      if (count !== undefined) await trimKept(this.#queue, { state, count, revision }, options);
+      nextMs = Math.min(nextMs, await applyAge(this.#queue, state, ageMs, options));
+    }
+    this.#lookAgain("completed", Math.max(nextMs, IDLE_MS_MIN));
   }
 
   async #trimDead({ ageMs = Infinity, count = Infinity }: Retention, options: WaitOptions): Promise<void> {
     const queue = this.#queue;
     const { store } = queue.context;
     const range = prefixRange(queue.keys.dead);
-    this.#cancelTimer?.();
     for (;;) {
       if (this.#dead.length === 0) {
         const all: string[] = [];
@@ -102,12 +114,12 @@ export class Sweeper {
       }
       const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
       // Another worker may bury a job, and close.
-      if (oldest[0] === undefined) return this.#lookAgain(Math.max(ageMs, IDLE_MS_MIN));
+      if (oldest[0] === undefined) return this.#lookAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
       const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
       const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);
       const leftMsOf = (key: string): number => (stampOf(key)?.dueMs ?? 0) + ageMs - logTimeMs;
       const old = oldest.filter((key, position) => position < excess || leftMsOf(key) <= 0);
-      if (old.length === 0) return this.#lookAgain(leftMsOf(oldest[0]));
+      if (old.length === 0) return this.#lookAgain("dead", leftMsOf(oldest[0]));
       const commands: TransactionCommand[] = [];
       for (const entry of await Promise.all(old.map((key) => lastUnder(queue, key, options)))) {
         if (entry !== undefined) commands.push(deadRemoval(queue, await foundAt(queue, entry, options)));

@@ -1,71 +1,76 @@
-import type { AddStep } from "@aspenjs/api";
-import { isOutage } from "@aspenjs/api/internal";
+/**
+ * A worker's view of the rate limit of its queue. The limit is a bucket in the store, which each start fills and time drains.
+ * The worker claims only as many jobs as the bucket had room for when it last saw it, so that jobs wait in line and not in a
+ * worker. It then asks for one permit for each job that is about to start (QS4).
+ */
+import type { AddStep, OperationResult } from "@aspenjs/api";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import type { Buckets } from "../../numbers/rate-limit.ts";
-import { isFull, retryInOutage } from "../../retry.ts";
-import { transaction } from "../../transactions/write-batcher.ts";
 
 const PERMITS_MAX = 256;
 
-/** Takes permits from the queue's bucket before a claim, so that jobs wait in line and not in a worker. */
-export class Throttle {
-  readonly #context: Context;
-  readonly #rate: Buckets;
-  readonly #onOpen: () => void;
-  #takenAtMs = 0;
-  #cancelTimer: CancelTimer | undefined;
+/** The bucket of a queue. Workers publish this, so that `get` can say how long a job has to wait. */
+export interface Bucket {
+  readonly key: string;
+  /** How long the bucket needs to drain when it is full, and to drain one start. */
+  readonly maxUs: number;
+  readonly startUs: number;
+}
 
-  constructor(context: Context, rate: Buckets, onOpen: () => void) {
-    this.#context = context;
-    this.#rate = rate;
+export function bucketOf({ buckets, max, timeUsOf }: Buckets): Bucket {
+  return { key: `${buckets}all`, maxUs: max, startUs: timeUsOf(1) };
+}
+
+type View =
+  | { readonly kind: "unknown" }
+  | { readonly kind: "open"; readonly levelUs: number; readonly atMs: number }
+  | { readonly kind: "closed"; readonly cancelTimer: CancelTimer };
+
+export class Throttle {
+  readonly #clock: Context["clock"];
+  readonly #bucket: Bucket;
+  readonly #onOpen: () => void;
+  #view: View = { kind: "unknown" };
+
+  constructor({ clock }: Context, rate: Buckets, onOpen: () => void) {
+    this.#clock = clock;
+    this.#bucket = bucketOf(rate);
     this.#onOpen = onOpen;
   }
 
-  get isOpen(): boolean {
-    return this.#cancelTimer === undefined;
+  /** How many jobs may probably start now. Other workers may have been faster. */
+  get permitCount(): number {
+    const view = this.#view;
+    if (view.kind !== "open") return Number(view.kind === "unknown");
+    const { maxUs, startUs } = this.#bucket;
+    const levelUs = Math.max(0, view.levelUs - (this.#clock.nowMs() - view.atMs) * 1_000);
+    return Math.max(1, Math.min(PERMITS_MAX, Math.floor((maxUs - levelUs) / startUs)));
   }
 
-  /** @returns how many jobs may start now */
-  async take(wanted: number, signal: AbortSignal): Promise<number> {
-    const { clock } = this.#context;
-    const { burst, max, timeUsOf } = this.#rate;
-    this.#takenAtMs = clock.nowMs();
-    const steps = Array.from({ length: Math.min(wanted, burst, PERMITS_MAX) }, () => ({
-      ...this.#step(timeUsOf(1)),
-      max,
-    }));
-    const { results } = await retryInOutage(this.#context, signal, () =>
-      this.#context.store.write(transaction(steps), { signal }),
-    );
-    const added = results.filter((result) => result.kind === "add");
-    const waitMs = Math.ceil(((added.at(-1)?.number ?? 0) + timeUsOf(1) - max) / 1_000);
-    if (waitMs > 0) {
-      this.#cancelTimer = clock.setTimer(waitMs, () => {
-        this.#cancelTimer = undefined;
-        this.#onOpen();
-      });
-    }
-    return added.filter(({ isAdded }) => isAdded).length;
+  stepsFor(count: number): AddStep[] {
+    const { key, maxUs: max, startUs: amount } = this.#bucket;
+    return Array.from({ length: count }, () => ({ kind: "add", key, amount, max, isDraining: true }));
   }
 
-  /** Gives back the permits for which there were no jobs, as far as they have not drained. */
-  async refund(count: number, signal: AbortSignal): Promise<void> {
-    const amount = this.#rate.timeUsOf(count) - Math.ceil((this.#context.clock.nowMs() - this.#takenAtMs) * 1_000);
-    if (amount <= 0) return;
-    this.close();
-    await this.#context.store.write(transaction([this.#step(-amount)]), { signal }).catch((error: unknown) => {
-      // A second copy could exceed the rate, and a lost one only delays jobs.
-      if (!isOutage(error) && !isFull(error)) throw error;
-    });
+  /** @param results of `stepsFor` @returns how many of the first permits were granted */
+  noteAnswers(results: readonly OperationResult[]): number {
+    const answers = results.filter((result) => result.kind === "add");
+    const levelUs = answers.at(-1)?.number;
+    if (levelUs === undefined) return 0;
+    const open = { kind: "open", levelUs, atMs: this.#clock.nowMs() } as const;
+    const waitMs = Math.ceil((levelUs + this.#bucket.startUs - this.#bucket.maxUs) / 1_000);
+    const reopen = (): void => {
+      this.#view = open;
+      this.#onOpen();
+    };
+    this.#view =
+      waitMs > 0 ? { kind: "closed", cancelTimer: this.#clock.setTimer(Math.min(TIMER_MS_MAX, waitMs), reopen) } : open;
+    return answers.filter(({ isAdded }) => isAdded).length;
   }
 
   close(): void {
-    this.#cancelTimer?.();
-    this.#cancelTimer = undefined;
-  }
-
-  #step(amount: number): AddStep {
-    return { kind: "add", key: `${this.#rate.buckets}all`, amount, isDraining: true };
+    if (this.#view.kind === "closed") this.#view.cancelTimer();
   }
 }

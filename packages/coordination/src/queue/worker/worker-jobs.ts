@@ -7,7 +7,7 @@ import { foundAt, lastUnder } from "../jobs/find.ts";
 import { isPaused } from "../jobs/inspection.ts";
 import { isUnchanged, moveOne, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
-import type { Attempt } from "./attempt.ts";
+import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 
 interface WorkerJobs {
@@ -19,10 +19,10 @@ interface WorkerJobs {
 }
 
 /** Reads what a worker has (QS2). It takes back those of its jobs that were returned to the line and not claimed since. */
-export async function readWorkerJobs<Job>(
+export async function readWorkerJobs(
   queue: AnyQueue,
   own: WorkerKeys,
-  attempts: readonly Attempt<Job>[],
+  jobs: readonly ClaimedJob[],
   signal: AbortSignal,
 ): Promise<WorkerJobs> {
   const { context, keys } = queue;
@@ -32,8 +32,8 @@ export async function readWorkerJobs<Job>(
     for await (const entry of scanAll(context.store, { range: prefixRange(`${keys.active}${own.id}/`) }, options)) {
       active.set(entry.key, entry);
     }
-    const missing = attempts.filter(({ key }) => !active.has(key));
-    const steps = (await Promise.all(missing.map((attempt) => takingBack(queue, attempt, options)))).flat();
+    const missing = jobs.filter(({ key }) => !active.has(key));
+    const steps = (await Promise.all(missing.map((claimed) => takingBack(queue, claimed, options)))).flat();
     if (steps.length === 0) {
       const [wakes, paused] = await Promise.all([
         entriesUnder(context.store, keys.wakes, options),
@@ -54,17 +54,13 @@ export async function readWorkerJobs<Job>(
   }
 }
 
-async function takingBack<Job>(
-  queue: AnyQueue,
-  attempt: Attempt<Job>,
-  options: WaitOptions,
-): Promise<TransactionOperation[]> {
-  const { key, place, version, job } = attempt;
+async function takingBack(queue: AnyQueue, claimed: ClaimedJob, options: WaitOptions): Promise<TransactionOperation[]> {
+  const { key, place, version, job } = claimed;
   const entry = await lastUnder(queue, place, options);
   if (entry === undefined || entry.version === 1 || entry.version > version + 1) return [];
   const { mark, used } = (await foundAt(queue, entry, options)).header;
   if (mark !== job.header.mark || used !== job.header.used) return [];
   // The lease may end again before the next scan shows whether this move has taken effect.
-  attempt.version = entry.version + 1;
+  claimed.version = entry.version + 1;
   return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
 }

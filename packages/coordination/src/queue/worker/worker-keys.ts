@@ -7,6 +7,7 @@ import { isFull, retryInOutage } from "../../retry.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
+import { bucketOf } from "./throttle.ts";
 import { WorkerLease } from "./worker-lease.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 import { poolOf } from "./worker-pool.ts";
@@ -15,7 +16,7 @@ const TOTALS_DELAY_MS = 1_000;
 /** Tells others that this worker notices changes of its key (QO1). Release 0.3.0 writes no level. */
 const LEVEL = 2;
 
-type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "report"> & { readonly queue: AnyQueue };
+type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "rate"> & { readonly queue: AnyQueue };
 
 /** The keys that a worker has under its lease: that it lives, whose turn it is, and what it has done. */
 export class WorkerKeys {
@@ -89,7 +90,8 @@ export class WorkerKeys {
         return next !== undefined;
       }
       const leaseId = await unlessAborted(this.#lease.current(), signal);
-      const value = JSON_CODEC.encode({ ...owner, concurrency: this.#parts.concurrency, level: LEVEL });
+      const { concurrency, rate } = this.#parts;
+      const value = JSON_CODEC.encode({ ...owner, concurrency, level: LEVEL, ...(rate && { rate: bucketOf(rate) }) });
       this.turn += 2;
       const steps = [this.key, this.#turnKey(0)].map((key) => ({ kind: "set", key, value, leaseId }) as const);
       await store

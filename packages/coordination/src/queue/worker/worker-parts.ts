@@ -16,3 +16,15 @@ export interface WorkerParts<Job> {
   readonly hooks: Hooks<Job>;
   readonly report: (error: unknown, failure?: JobFailure) => void;
 }
+
+/** The stages in which a worker ends. */
+export interface WorkerSignals {
+  /** Take no more jobs, and end when those that run have ended. */
+  readonly stopping: AbortSignal;
+  /** The reason for that is that the client closes. */
+  readonly closing: AbortSignal;
+  /** Return the jobs that run. */
+  readonly abandoning: AbortSignal;
+  /** End at once. */
+  readonly ending: AbortSignal;
+}

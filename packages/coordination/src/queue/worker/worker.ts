@@ -1,4 +1,4 @@
-import { loadQueue } from "#platform/queue";
+import { loadOnDemand } from "#platform/on-demand";
 import { limits } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -14,7 +14,7 @@ import type { Hooks, WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/** Half of the time that a closing client waits, so that the other half is left to return the jobs. */
+/** How long a closing client lets handlers run. It waits four times as long in all, which leaves time to return the jobs. */
 const CLIENT_CLOSE_GRACE_MS = 1_000;
 /** How long `close` waits for the return of aborted jobs. In an outage the return goes on, until the lease ends. */
 const RETURN_WAIT_MS = 2_000;
@@ -78,6 +78,7 @@ class QueueWorker<Job> implements Worker {
   readonly closed: Promise<void>;
   readonly #parts: WorkerParts<Job>;
   readonly #stopping = new AnySignal();
+  readonly #closing = new AnySignal();
   readonly #abandoning = new AnySignal();
   /** Ends all calls: the client waits no longer. */
   readonly #ending = new AnySignal();
@@ -86,13 +87,20 @@ class QueueWorker<Job> implements Worker {
 
   constructor(parts: WorkerParts<Job>, signal: AbortSignal | undefined) {
     this.#parts = parts;
-    const unregister = parts.queue.context.onClose((deadline) => {
+    const { context } = parts.queue;
+    const unregister = context.onClose((deadline) => {
       onAbort(deadline, () => this.#ending.abort());
-      return this.close({ timeoutMs: CLIENT_CLOSE_GRACE_MS });
+      return this.close({ timeoutMs: 0 });
     });
+    const stopFirst = (): Promise<void> => {
+      this.#closing.abort();
+      return this.#stop(CLIENT_CLOSE_GRACE_MS);
+    };
+    context.workers.add(stopFirst);
     const removeListener = onAbort(signal, () => this.#stopping.abort());
     this.#ended = this.#run().finally(() => {
       unregister();
+      context.workers.delete(stopFirst);
       removeListener();
     });
     this.closed = this.#ended.then(() => {
@@ -108,12 +116,16 @@ class QueueWorker<Job> implements Worker {
     const timeoutMs =
       options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 0, TIMEOUT_MS_MAX);
     this.#stopping.abort();
-    if (timeoutMs !== undefined) {
-      await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
-      this.#abandoning.abort(new AspenError("shutting_down", "the worker was closed", { retryable: false }));
-      return settledWithin(this.#parts.queue.context.retryClock, RETURN_WAIT_MS, this.#ended);
-    }
-    return this.#ended;
+    if (timeoutMs === undefined) return this.#ended;
+    await this.#stop(timeoutMs);
+    return settledWithin(this.#parts.queue.context.retryClock, RETURN_WAIT_MS, this.#ended);
+  }
+
+  /** Resolves when the handlers have ended, or have been aborted after this time. */
+  async #stop(timeoutMs: number): Promise<void> {
+    this.#stopping.abort();
+    await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
+    this.#abandoning.abort(new AspenError("shutting_down", "the worker was closed", { retryable: false }));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -123,13 +135,18 @@ class QueueWorker<Job> implements Worker {
   async #run(): Promise<void> {
     const { queue, report } = this.#parts;
     const stopping = this.#stopping.signal;
-    const signals = { stopping, abandoning: this.#abandoning.signal, ending: this.#ending.signal };
+    const signals = {
+      stopping,
+      closing: this.#closing.signal,
+      abandoning: this.#abandoning.signal,
+      ending: this.#ending.signal,
+    };
     try {
       const { WorkerLoop, useScheduler, releaseScheduler } = await retryLoading(
         queue.context,
         stopping,
         report,
-        loadQueue,
+        loadOnDemand,
       );
       useScheduler(queue, this, report);
       try {
@@ -138,7 +155,7 @@ class QueueWorker<Job> implements Worker {
         await releaseScheduler(queue, this);
       }
     } catch (error) {
-      if (!queue.context.closing.aborted && error !== stopping.reason) {
+      if (!this.#closing.signal.aborted && !queue.context.closing.aborted && error !== stopping.reason) {
         this.#failure = { error };
         report(error);
       }

@@ -1,0 +1,297 @@
+/**
+ * Members and owners of partitions are keys with leases, which every member mirrors.
+ *
+ * COP1  A handler runs only after its member has created the partition's key, which needs that key to be absent.
+ * COP2  A member deletes the key of a partition only after the handler has ended.
+ */
+import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
+import { json, openMirror, type Lease, type Mirror } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { abandonedError, keepUnproxied, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { refusalOfOptions } from "../arguments.ts";
+import type { Context } from "../context.ts";
+import { whole } from "../holds/claims.ts";
+import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
+import { backOff, retryInOutage } from "../retry.ts";
+import { AnySignal } from "../signals.ts";
+import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
+import type { PartitionMember } from "./partitions.ts";
+import { Presence } from "./presence.ts";
+import { shareOf } from "./shares.ts";
+
+/** Each claim is four of the 1,000 items of a transaction. */
+const CLAIMS_PER_WRITE_MAX = 200;
+const CODEC = json<Note | null>();
+
+/** The value of a member's key, and of the key of a partition. */
+interface Note {
+  readonly member: string;
+  readonly label?: string;
+  /** The revision that the member saw before it joined. */
+  readonly joinedAfter?: number;
+  /** Tells a claim from earlier ones of the same member. */
+  readonly claim?: string;
+}
+
+interface Setup {
+  readonly context: Context;
+  readonly name: string;
+  /** Where the keys of all counts start, and those of this count. */
+  readonly variants: string;
+  readonly prefix: string;
+  readonly count: number;
+  readonly handler: (partition: number, hold: Hold) => unknown;
+  readonly onError: (error: unknown) => void;
+}
+
+export async function joinPartitions(setup: Setup, stopping: AbortSignal | undefined): Promise<PartitionMember> {
+  const { context, name, variants, prefix, count, onError } = setup;
+  const condition = {
+    compares: onlyVariant(variants, count),
+    failure: findVariant(variants, count),
+    refusal: ({ results }: TransactionResult) =>
+      variantConflict(`the count of the partitions "${name}"`, variants, count, results),
+  };
+  const stop = new AnySignal(stopping, context.closing);
+  const { signal } = stop;
+  try {
+    const mirror = await openMirror(context.store, CODEC, prefix, { signal, onError });
+    const member = context.uniqueId();
+    const value = CODEC.encode({ member, label: context.owner.label, joinedAfter: mirror.revision });
+    const key = `${prefix}member/${member}`;
+    const presence = await Presence.open(context, { key, value, signal, onError, condition });
+    return new Member(setup, { member, mirror, presence, stop });
+  } catch (error) {
+    stop.abort();
+    throw error;
+  }
+}
+
+interface Membership {
+  readonly member: string;
+  readonly mirror: Mirror<Note | null>;
+  readonly presence: Presence;
+  readonly stop: AnySignal;
+}
+
+interface Owned {
+  readonly hold: KeyHold;
+  readonly partition: number;
+  readonly claim: string;
+  readonly ended: Promise<void>;
+}
+
+class Member implements PartitionMember {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
+  readonly #setup: Setup;
+  readonly #membership: Membership;
+  readonly #keys: readonly string[];
+  /** A partition stays here until its handler has ended, also after its hold was lost. */
+  readonly #owned = new Map<number, Owned>();
+  readonly #ended: Promise<void>;
+  #isChanged = true;
+  #wake: (() => void) | undefined;
+
+  constructor(setup: Setup, membership: Membership) {
+    const { context, prefix, count } = setup;
+    const { mirror, stop } = membership;
+    this.#setup = setup;
+    this.#membership = membership;
+    this.#keys = Array.from({ length: count }, (_, partition) => `${prefix}owner/${partition}`);
+    this.#ended = context.delayClose(() => this.#run()).catch(setup.onError);
+    onAbort(mirror.signal, () => stop.abort(abandonedError(mirror.signal)));
+    onAbort(stop.signal, () => {
+      for (const { hold } of this.#owned.values()) hold.lose(abandonedError(stop.signal));
+      this.#noteChange();
+    });
+  }
+
+  get held(): readonly number[] {
+    const held = [...this.#owned.values()].filter(({ hold }) => hold.isHeld);
+    return held.map(({ partition }) => partition).sort((left, right) => left - right);
+  }
+
+  close(...given: unknown[]): Promise<void> {
+    const refusal = refusalOfOptions("close", given);
+    if (refusal !== undefined) return refusal;
+    this.#membership.stop.abort(new AspenError("shutting_down", "the member was closed", { retryable: false }));
+    return this.#ended;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(): Promise<void> {
+    const { stop, presence } = this.#membership;
+    const following = this.#follow();
+    for (let failureCount = 0; !stop.signal.aborted;) {
+      if (!this.#isChanged) await new Promise<void>((resolve) => (this.#wake = resolve));
+      await this.#nextTurn();
+      this.#isChanged = false;
+      try {
+        await this.#adjust();
+        failureCount = 0;
+      } catch (error) {
+        const isExpected = stop.signal.aborted || isOutage(error) || AspenError.isCode(error, "not_found");
+        if (!isExpected && failureCount === 0) this.#setup.onError(error);
+        await backOff(this.#setup.context, failureCount, stop.signal);
+        failureCount += 1;
+        this.#isChanged = true;
+      }
+    }
+    await Promise.all([following, presence.close(), ...Array.from(this.#owned.values(), ({ ended }) => ended)]);
+  }
+
+  /** Notices deleted keys at once, also while a claim is under way. */
+  async #follow(): Promise<void> {
+    const { mirror } = this.#membership;
+    let seenRevision = 0;
+    try {
+      for await (const _ of mirror.changes()) {
+        if (mirror.revision === seenRevision) continue;
+        seenRevision = mirror.revision;
+        this.#dropLost();
+        this.#noteChange();
+        await this.#nextTurn();
+      }
+    } catch (error) {
+      // The mirror has reported its failure, and its signal stops the member.
+      if (!mirror.signal.aborted) throw error;
+    }
+  }
+
+  /** A look at all partitions is too costly for each change, so the changes of one turn of the event loop share one. */
+  #nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.#setup.context.retryClock.defer(resolve));
+  }
+
+  #noteChange(): void {
+    this.#isChanged = true;
+    this.#wake?.();
+  }
+
+  #dropLost(): void {
+    const { mirror } = this.#membership;
+    for (const { hold, claim, partition } of this.#owned.values()) {
+      const isGone = mirror.revision >= hold.token && mirror.get(hold.guard.key)?.claim !== claim;
+      if (isGone && hold.loss === undefined) hold.lose(lossOfKey(this.#describe(partition)));
+    }
+  }
+
+  async #adjust(): Promise<void> {
+    const { member, mirror, stop } = this.#membership;
+    throwIfAborted(stop.signal);
+    const members = membersOf(mirror);
+    if (!members.includes(member)) return;
+    const owners = this.#keys.map((key) => (mirror.has(key) ? (mirror.get(key)?.member ?? "") : undefined));
+    const { quota, toClaim } = shareOf(member, members, owners);
+    const active = [...this.#owned.values()].filter(({ hold }) => hold.loss === undefined);
+    for (const { hold, partition } of active.slice(quota)) {
+      hold.lose(new AspenError("conflict", `${this.#describe(partition)} moves to another member`));
+    }
+    const wanted = toClaim.filter((partition) => !this.#owned.has(partition)).slice(0, CLAIMS_PER_WRITE_MAX);
+    if (wanted.length === 0) return;
+    const { signal } = stop;
+    const revision = await this.#setup.context.sharedLease.withLease({ signal }, (lease) => this.#claim(lease, wanted));
+    await mirror.waitFor(revision, { signal });
+    this.#dropLost();
+    this.#isChanged = true;
+  }
+
+  /** (COP1) A repeated attempt finds the keys that an earlier one has created. */
+  async #claim(lease: Lease, wanted: readonly number[]): Promise<number> {
+    const { context } = this.#setup;
+    const claim = context.uniqueId();
+    const value = CODEC.encode({ member: this.#membership.member, claim });
+    const success = wanted.map((partition): TransactionCommand => {
+      const key = this.#keys[partition] ?? "";
+      return {
+        kind: "transaction",
+        compares: [{ key, target: "version", operator: "=", number: 0 }],
+        success: [{ kind: "set", key, value, leaseId: lease.id }],
+        failure: [{ kind: "get", key }],
+      };
+    });
+    const command = { kind: "transaction", compares: [], success, failure: [] } as const;
+    const attempt = async (): Promise<{ revision: number; tokens: (number | undefined)[] }> => {
+      const writing = context.store.write(command, { signal: lease.signal });
+      const { results, revision } = await unlessAborted(writing, lease.signal);
+      const found = await whole(
+        context.store,
+        results.map((result) => ownEntryIn(result, lease)),
+      );
+      const tokens = results.map((result, position) => {
+        if (result.kind === "transaction" && result.succeeded) return revision;
+        const entry = found[position];
+        return entry !== undefined && CODEC.decode(entry.value)?.claim === claim ? entry.createRevision : undefined;
+      });
+      return { revision, tokens };
+    };
+    const { tokens, revision } = await retryInOutage(context, lease.signal, attempt);
+    for (const [position, partition] of wanted.entries()) {
+      const token = tokens[position];
+      if (token !== undefined) this.#start(partition, { claim, lease, token });
+    }
+    return revision;
+  }
+
+  #start(partition: number, { claim, lease, token }: { claim: string; lease: Lease; token: number }): void {
+    const { signal } = this.#membership.stop;
+    const grant = {
+      what: this.#describe(partition),
+      key: this.#keys[partition] ?? "",
+      token,
+      lease,
+      seenAt: undefined,
+    };
+    const hold = new KeyHold(this.#setup.context, grant);
+    if (signal.aborted) hold.lose(abandonedError(signal));
+    // The handler starts after the partition is listed as held.
+    const ended = Promise.resolve()
+      .then(() => this.#serve(partition, hold))
+      // COP2
+      .then(() => hold.release())
+      .catch(this.#setup.onError)
+      .finally(() => {
+        this.#owned.delete(partition);
+        this.#noteChange();
+      });
+    this.#owned.set(partition, { hold, partition, claim, ended });
+  }
+
+  async #serve(partition: number, hold: KeyHold): Promise<void> {
+    const { context, handler, onError } = this.#setup;
+    for (let failureCount = 0; hold.isHeld; failureCount += 1) {
+      try {
+        await handler(partition, hold);
+        return await hold.untilEnded();
+      } catch (error) {
+        if (!isCausedBy(hold.signal, error)) onError(error);
+      }
+      await backOff(context, failureCount, hold.signal);
+    }
+  }
+
+  #describe(partition: number): string {
+    return `partition ${partition} of "${this.#setup.name}"`;
+  }
+}
+
+/** In the order in which they joined. */
+function membersOf(mirror: Mirror<Note | null>): string[] {
+  const notes = [...mirror.values()].filter((note): note is Note => note?.joinedAfter !== undefined);
+  notes.sort(
+    (left, right) => (left.joinedAfter ?? 0) - (right.joinedAfter ?? 0) || (left.member < right.member ? -1 : 1),
+  );
+  return notes.map(({ member }) => member);
+}
+
+function ownEntryIn(result: OperationResult, lease: Lease): KeyValueEntry | undefined {
+  const [read] = result.kind === "transaction" ? result.results : [];
+  return read?.kind === "get" && read.entry?.leaseId === lease.id ? read.entry : undefined;
+}

@@ -1,0 +1,19 @@
+/** Code that few pages use: all of a queue that a producer does not need, and the members of partitions. A page loads it at its first use. */
+export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue, wakeJob } from "./queue/jobs/control.ts";
+export { listDead, removeDead, retryAllDead, retryDead } from "./queue/jobs/dead-letters.ts";
+export {
+  awaitResult,
+  countOne,
+  getJob,
+  isPaused,
+  listState,
+  listWorkers,
+  untilEmpty,
+} from "./queue/jobs/inspection.ts";
+export { buryIfLost } from "./queue/jobs/lost-jobs.ts";
+export { countJobs } from "./queue/queue-counts.ts";
+export { releaseScheduler, useScheduler } from "./queue/schedules/scheduler.ts";
+export { addSchedule, listSchedules, removeSchedule } from "./queue/schedules/schedules.ts";
+export { WorkerLoop } from "./queue/worker/worker-loop.ts";
+export { addEach, addFirstJobs, planJobs } from "./queue/jobs/replace.ts";
+export { joinPartitions } from "./members/partition-member.ts";

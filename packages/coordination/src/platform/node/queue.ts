@@ -1,5 +1,0 @@
-import * as code from "../../queue/on-demand.ts";
-
-/** The import is static, because a simulation on virtual time cannot wait for a file. */
-export const loadQueue: (...signals: readonly (AbortSignal | undefined)[]) => Promise<typeof code> = () =>
-  Promise.resolve(code);

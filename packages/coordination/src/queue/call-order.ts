@@ -1,0 +1,75 @@
+/**
+ * Makes the calls of one client to one queue take effect in their order, also if the program does not wait for each. Most calls
+ * read before they write, so a later one could overtake them.
+ *
+ * QO2  Jobs arrive in the order of the calls that add them. A call for an id, or for the whole queue, sees all earlier calls.
+ */
+import { unlessAborted } from "@aspenjs/runtime/internal";
+import type { Context } from "../context.ts";
+import type { AnyQueue } from "./queue-parts.ts";
+
+/**
+ * `add` must hand its jobs to the batcher at once, which keeps their order from then on. `change` concerns the job with one id,
+ * and runs beside the changes of other jobs. `alone` runs between all earlier and all later calls.
+ */
+export type CallKind = "add" | "change" | "alone";
+
+/** None of these promises rejects. */
+interface Order {
+  /** All earlier calls besides changes have ended. */
+  adds?: Promise<unknown>;
+  /** The next job may be handed over. */
+  gate?: Promise<unknown> | undefined;
+  /** The last change of each id has ended. */
+  readonly changes: Map<string | undefined, Promise<unknown>>;
+  /** Calls that have not ended. */
+  count: number;
+  /** The last call, for a later one that can join it. */
+  last?: Promise<unknown>;
+}
+
+/** By the prefix of the queue, while it has calls under way. */
+const ORDERS = new WeakMap<Context, Map<string, Order>>();
+
+export function orderOf({ context, keys }: AnyQueue): Order | undefined {
+  return ORDERS.get(context)?.get(keys.prefix);
+}
+
+export function inOrder<Value>(
+  { context, keys }: AnyQueue,
+  kind: CallKind,
+  ids: readonly (string | undefined)[],
+  signal: AbortSignal | undefined,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  const orders = ORDERS.get(context) ?? new Map<string, Order>();
+  const order = orders.get(keys.prefix) ?? { changes: new Map<string, Promise<unknown>>(), count: 0 };
+  ORDERS.set(context, orders.set(keys.prefix, order));
+  const { changes } = order;
+  const earlier = [
+    kind === "add" ? order.gate : order.adds,
+    ...(kind === "alone" ? changes.values() : ids.map((id) => changes.get(id))),
+  ].filter((call) => call !== undefined);
+  const ready = earlier.length > 0 ? Promise.all(earlier) : undefined;
+  const start = ready && unlessAborted(ready, signal);
+  const call = start?.then(work) ?? work();
+  const ended = Promise.allSettled([ready, call]);
+  // This callback follows the one that starts the work.
+  const gate =
+    kind === "add"
+      ? start?.then(
+          () => ready,
+          () => ready,
+        )
+      : ended;
+  order.count += 1;
+  order.last = call;
+  if (kind === "change") changes.set(ids[0], ended);
+  else [order.adds, order.gate] = [order.adds?.then(() => ended) ?? ended, gate];
+  void ended.then(() => {
+    if (changes.get(ids[0]) === ended) changes.delete(ids[0]);
+    if (order.gate === gate) order.gate = undefined;
+    if ((order.count -= 1) === 0) orders.delete(keys.prefix);
+  });
+  return call;
+}

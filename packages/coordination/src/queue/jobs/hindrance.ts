@@ -1,0 +1,100 @@
+/** Answers why a job does not run, and which steps it has finished. It only reads. */
+import { limits } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import { entriesUnder } from "../../holds/claims.ts";
+import { unescapeName } from "../../names.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { jsonOrNothing } from "../../transactions/codecs.ts";
+import type { JobHindrance, JobStep } from "../job-info.ts";
+import { spanOf, type Subject } from "../queue-counts.ts";
+import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";
+import { jobOf } from "../read-job.ts";
+import type { Bucket } from "../worker/throttle.ts";
+import { foundAt, idIn, lastUnder, type Found } from "./find.ts";
+import { dataPrefix } from "./job-steps.ts";
+
+/** No key names the first job of a group, so it is looked for among this many ids. */
+const SEARCHED_IDS_MAX = 2_000;
+
+/** For a job that has not ended. The reasons that only a person can remove come first. */
+export async function hindranceOf(
+  queue: Subject,
+  found: Found,
+  options?: WaitOptions,
+): Promise<JobHindrance | undefined> {
+  const { context, keys } = queue;
+  const { entry, header } = found;
+  if (entry.key.startsWith(keys.active)) {
+    // A suspect is written again when its trial begins, which sets its version back.
+    return entry.version > 2 && (header.crashes ?? 0) > 0 ? { kind: "trial" } : undefined;
+  }
+  const [paused, workers] = await Promise.all([
+    lastUnder(queue, keys.paused, options),
+    entriesUnder(context.store, keys.workers, options),
+  ]);
+  if (paused !== undefined) return { kind: "paused" };
+  const untilMs = header.at + (header.delayMs ?? 0);
+  const isDelayed = (header.delayMs ?? 0) > 0 && entry.version === 1 && untilMs > context.clock.wallMs();
+  if (isDelayed) {
+    return { kind: header.startedAt === undefined ? "delay" : header.isSnoozed ? "snooze" : "backoff", untilMs };
+  }
+  if (workers.length === 0) return { kind: "noWorker" };
+  if (entry.key.startsWith(keys.blocked)) return { kind: "group", id: await jobBefore(queue, found, options) };
+  const buckets = workers.map(({ value }) => (jsonOrNothing(value) as { rate?: Bucket } | undefined)?.rate);
+  const distinct = new Map(buckets.map((bucket) => [bucket?.key, bucket]));
+  const waitMs = Math.min(
+    ...(await Promise.all([...distinct.values()].map((bucket) => waitMsOf(queue, bucket, options)))),
+  );
+  return waitMs > 0 ? { kind: "rateLimit", untilMs: Math.ceil(context.clock.wallMs() + waitMs) } : { kind: "busy" };
+}
+
+/** A bucket has a time to live until it is empty. */
+async function waitMsOf(
+  { context: { store } }: Subject,
+  bucket: Bucket | undefined,
+  options?: WaitOptions,
+): Promise<number> {
+  const leaseId = bucket && (await store.get({ key: bucket.key }, options)).entry?.leaseId;
+  if (bucket === undefined || leaseId === undefined) return 0;
+  const { lease } = await store.getLease({ leaseId }, options);
+  return (lease?.remainingMs ?? 0) - (bucket.maxUs - bucket.startUs) / 1_000;
+}
+
+/** The id of the job that is directly before this one in its group. */
+async function jobBefore(queue: Subject, { entry, header }: Found, options?: WaitOptions): Promise<string | undefined> {
+  const { context, keys } = queue;
+  const { blocked } = keys.group(header.group ?? "");
+  const [before] = (await context.store.scan({ range: spanOf(blocked, entry.key), limit: 1, reverse: true }, options))
+    .entries;
+  if (before !== undefined) return (await foundAt(queue, before, options)).id;
+  const ids = await context.store.scan({ range: prefixRange(keys.ids), limit: SEARCHED_IDS_MAX }, options);
+  const request = { range: prefixRange(blocked), limit: limits.scanLimitMax, keysOnly: true };
+  const waiting = new Set((await context.store.scan(request, options)).entries.map(({ key }) => key));
+  const first = ids.entries.find(
+    ({ key, value }) => jobOf(value).header.group === header.group && !waiting.has(blocked + nearStamp(key, -1)),
+  );
+  return first && idIn(keys.ids, first.key);
+}
+
+/** In the order in which they were stored. Results are left out beyond the first page, and when they are large values. */
+export async function stepsOf(
+  { context, keys }: Subject,
+  { entry, header }: Found,
+  options?: WaitOptions,
+): Promise<JobStep[]> {
+  const origin = originOf(entry, header);
+  if (origin === undefined) return [];
+  const prefix = `${dataPrefix(keys, origin)}steps/`;
+  const { entries, isTruncated } = await context.store.scan({ range: prefixRange(prefix) }, options);
+  const steps = [...entries];
+  if (isTruncated) {
+    const range = spanOf(`${entries.at(-1)?.key}\u0000`, spanOf(prefix).end);
+    for await (const step of scanAll(context.store, { range, keysOnly: true }, options)) steps.push(step);
+  }
+  return steps
+    .sort((left, right) => left.createRevision - right.createRevision)
+    .map(({ key, value }) => ({
+      name: unescapeName(key.slice(prefix.length)),
+      result: (jsonOrNothing(value) as { result?: unknown } | undefined)?.result,
+    }));
+}

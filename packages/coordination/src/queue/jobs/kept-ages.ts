@@ -1,0 +1,64 @@
+/**
+ * Makes a new `ageMs` reach the jobs that have ended before it. The cluster deletes a kept job at the end of its time to live,
+ * which was fixed when the job ended. So these jobs are written again, from the newest to the oldest. The oldest job then shows
+ * whether that work is needed, also after an interruption.
+ */
+import { limits, type KeyValueEntry, type TransactionCommand } from "@aspenjs/api";
+import { scanPages } from "@aspenjs/api/views";
+import type { WaitOptions } from "../../signals.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
+import { wholeEntry } from "../../whole-entry.ts";
+import { readLogTime, spanOf } from "../queue-counts.ts";
+import { exists, isUnchanged } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { writeAll } from "./bulk.ts";
+import { keptPlaceOf, keptRemoval, type KeptState } from "./retention.ts";
+
+/** A time to live that was set later, and ends within this time of the right moment, stays. */
+const TOLERANCE_MS = 2_000;
+
+/** @returns the time until the oldest job is gone, and the next one should be looked at */
+export async function applyAge(
+  queue: AnyQueue,
+  state: KeptState,
+  ageMs: number,
+  options: WaitOptions,
+): Promise<number> {
+  const { store } = queue.context;
+  const range = spanOf(`${queue.keys.prefix}${state}/`);
+  const [oldest] = (await store.scan({ range, limit: 1, keysOnly: true }, options)).entries;
+  if (oldest === undefined) return Infinity;
+  const { leaseId } = oldest;
+  const life = leaseId === undefined ? undefined : (await store.getLease({ leaseId }, options)).lease;
+  // It has ended meanwhile.
+  if (leaseId !== undefined && life === undefined) return 0;
+  const { ttlMs = Infinity, remainingMs = Infinity } = life ?? {};
+  if (ttlMs === ageMs) return remainingMs;
+  let logTimeMs = await readLogTime(queue, options);
+  const leftMsOf = ({ key }: KeyValueEntry): number => keptPlaceOf(queue, key).endedMs + ageMs - logTimeMs;
+  if (Math.abs(leftMsOf(oldest) - remainingMs) <= TOLERANCE_MS) return remainingMs;
+  for await (const { entries } of scanPages(store, { range, reverse: true }, options)) {
+    logTimeMs = await readLogTime(queue, options);
+    const commands: TransactionCommand[] = [];
+    for (const listed of entries) {
+      const leftMs = leftMsOf(listed);
+      const entry = leftMs <= 0 ? undefined : await wholeEntry(store, listed, options);
+      commands.push(entry === undefined ? keptRemoval(queue, listed) : renewal(queue, entry, leftMs));
+      // A page of large jobs would not fit into memory.
+      if (listed.blob !== undefined) await writeAll(queue, commands.splice(0), options);
+    }
+    await writeAll(queue, commands, options);
+  }
+  return Math.max(0, leftMsOf(oldest));
+}
+
+/** The key that names the last job of an id has the same revision as that job, and keeps it so. */
+function renewal(queue: AnyQueue, { key, value, modRevision }: KeyValueEntry, leftMs: number): TransactionCommand {
+  const lifetime = leftMs === Infinity ? {} : { ttlMs: Math.max(limits.leaseTtlMsMin, Math.ceil(leftMs)) };
+  const { pointer, folder } = keptPlaceOf(queue, key);
+  const point = transaction(
+    [{ kind: "set", key: pointer, value: folder, ...lifetime }],
+    [isUnchanged(pointer, modRevision)],
+  );
+  return transaction([{ kind: "set", key, value, ...lifetime }, point], [exists(key)]);
+}

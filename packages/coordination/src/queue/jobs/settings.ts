@@ -1,0 +1,87 @@
+/**
+ * The option `keep` is stored with its queue, so that all clients and the command line apply the same one.
+ *
+ * QT5  A stored bound comes before that of any queue object or job. Workers store theirs when they start.
+ */
+import type { Compare } from "@aspenjs/api";
+import { isFull } from "../../retry.ts";
+import type { WaitOptions } from "../../signals.ts";
+import { jsonOrNothing } from "../../transactions/codecs.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
+import type { KeepOptions, Retention } from "../job-options.ts";
+import { isUnchanged } from "../queue-keys.ts";
+import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
+import type { JobHeader } from "../stored-job.ts";
+import { emptyMove } from "./job-steps.ts";
+
+/** Stored, so a field never changes its meaning. */
+interface Stored {
+  readonly keep?: KeepOptions;
+  /** When they were last changed, by the wall clock. */
+  readonly at?: number;
+}
+
+export class QueueSettings {
+  readonly #queue: AnyQueue;
+  readonly #key: string;
+  #stored: Stored = {};
+  #revision = 0;
+  /** What this worker has yet to store. */
+  #proposed: KeepOptions;
+
+  constructor(queue: AnyQueue, proposed: KeepOptions = queue.defaults.keep ?? {}) {
+    this.#queue = queue;
+    this.#key = `${queue.keys.prefix}settings`;
+    this.#proposed = proposed;
+  }
+
+  /** Holds while the settings are as they were last read. */
+  get guard(): Compare {
+    return isUnchanged(this.#key, this.#revision);
+  }
+
+  boundOf(state: keyof KeepOptions): Retention | undefined {
+    return this.#proposed[state] ?? this.#stored.keep?.[state] ?? this.#queue.defaults.keep?.[state];
+  }
+
+  /** A worker without a bound of its own adopts that of a producer, unless the job is older than the stored one. */
+  noteJob({ keep, at, addedAt = at }: JobHeader, state: keyof KeepOptions): void {
+    const wanted = keep?.[state];
+    if (wanted === undefined || this.#queue.defaults.keep?.[state] !== undefined) return;
+    const known = this.boundOf(state);
+    if (isSame(known, wanted) || (known !== undefined && addedAt < (this.#stored.at ?? 0))) return;
+    this.#proposed = { ...this.#proposed, [state]: wanted };
+  }
+
+  async read(options?: WaitOptions): Promise<void> {
+    const { entry } = await this.#queue.context.store.get({ key: this.#key }, options);
+    this.#stored = { ...(entry && (jsonOrNothing(entry.value) as Stored | undefined)) };
+    this.#revision = entry?.modRevision ?? 0;
+  }
+
+  /** Reads the settings, and stores what is proposed. In a full store, that is left to a later call. */
+  async define(options: WaitOptions): Promise<void> {
+    const { context, keys } = this.#queue;
+    for (;;) {
+      await this.read(options);
+      const { keep = {} } = this.#stored;
+      const merged = { ...keep, ...this.#proposed };
+      if (isSame(keep.completed, merged.completed) && isSame(keep.dead, merged.dead)) break;
+      const value = JSON_CODEC.encode({ ...this.#stored, keep: merged, at: Math.floor(context.clock.wallMs()) });
+      try {
+        await context.store.write(
+          transaction([{ kind: "set", key: this.#key, value }, emptyMove(keys)], [this.guard]),
+          options,
+        );
+      } catch (error) {
+        if (isFull(error)) return;
+        throw error;
+      }
+    }
+    this.#proposed = {};
+  }
+}
+
+function isSame(left: Retention | undefined, right: Retention | undefined): boolean {
+  return left?.ageMs === right?.ageMs && left?.count === right?.count;
+}

@@ -1,0 +1,109 @@
+/** What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are. */
+import type { KeyValueEntry } from "@aspenjs/api";
+import { generatedId, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { jobOf } from "../read-job.ts";
+import type { JobHeader, StoredJob } from "../stored-job.ts";
+import type { Past } from "./core/messages.ts";
+import type { Claim } from "./outcomes.ts";
+
+const ATTEMPTS_DEFAULT = 3;
+/** The version of a key that was written and then claimed once. Each move raises it, so a higher one shows a crash. */
+const CLAIMED_VERSION = 2;
+/** Most crashes have no guilty job, so one is no reason for suspicion. */
+const SUSPECT_CRASHES_MIN = 2;
+
+export class ClaimedJob {
+  readonly entry: KeyValueEntry;
+  readonly key: string;
+  /** The key that the job had before it was claimed. */
+  readonly place: string;
+  /** It was claimed only to be put into its lane. */
+  readonly isUnsorted: boolean;
+  /** As it is stored. It has no content while a large job is being read. */
+  job: StoredJob;
+  /** The highest version that this worker may have given its key. */
+  version: number;
+  readonly #queue: AnyQueue;
+  /** What has happened to the job since its header was written. */
+  #unrecorded: { readonly attempts: number; readonly crashes: number };
+
+  /** @param prefix where the keys of the worker's jobs start */
+  constructor(queue: AnyQueue, prefix: string, entry: KeyValueEntry) {
+    this.#queue = queue;
+    this.entry = entry;
+    this.key = entry.key;
+    this.version = entry.version;
+    this.place = queue.keys.waiting + entry.key.slice(prefix.length);
+    this.isUnsorted = entry.key.startsWith(UNSORTED_LANE, prefix.length);
+    this.job = jobOf(entry.blob === undefined ? entry.value : NO_BYTES);
+    const crashes = Number(this.wasMovedBack && !this.isUnsorted);
+    this.#unrecorded = { attempts: crashes, crashes };
+  }
+
+  get id(): string {
+    return this.job.header.id ?? generatedId(this.key);
+  }
+
+  /** Of this attempt. */
+  get number(): number {
+    return Math.min(this.#attemptsMax, (this.job.header.used ?? 0) + this.#unrecorded.attempts + 1);
+  }
+
+  get isLast(): boolean {
+    return this.number >= this.#attemptsMax;
+  }
+
+  /** It has gone back in line without being written again. */
+  get wasMovedBack(): boolean {
+    return this.entry.version > CLAIMED_VERSION;
+  }
+
+  /** Release 0.4.0 does not count crashes, and writes `trial` after the first. */
+  get crashCount(): number {
+    const { crashes, trial } = this.job.header;
+    return (crashes ?? Number(trial !== undefined)) + this.#unrecorded.crashes;
+  }
+
+  get past(): Past {
+    if (this.#unrecorded.crashes === 0) return "clean";
+    return this.crashCount >= SUSPECT_CRASHES_MIN ? "suspect" : "crashed";
+  }
+
+  /** (QA1) */
+  get hasCrashedAlone(): boolean {
+    const { used = 0, trial } = this.job.header;
+    return this.#unrecorded.crashes > 0 && trial === used + 1 && trial >= this.#attemptsMax;
+  }
+
+  /** Names the keys of its steps, if earlier runs may have stored any. */
+  get origin(): string | undefined {
+    return this.job.header.origin ?? (this.wasMovedBack && !this.isUnsorted ? stampIn(this.key) : undefined);
+  }
+
+  /** The job with what this attempt adds to its header. */
+  claimWith(change: Partial<JobHeader>): Claim {
+    const { id, key, place, number, job } = this;
+    const header = { ...job.header, origin: this.origin, crashes: this.crashCount || undefined, ...change };
+    return { id, key, place, number, header, payload: job.payload };
+  }
+
+  /** The worker has stored the job again under the same key. */
+  noteRewritten(job: StoredJob): void {
+    [this.job, this.version, this.#unrecorded] = [job, CLAIMED_VERSION, { attempts: 0, crashes: 0 }];
+  }
+
+  /** Workers have moved a large job back this often while they closed. A return and the next claim each raise the version. */
+  noteCleanReturns(count: number): void {
+    if (this.version - 2 * count <= CLAIMED_VERSION) this.#unrecorded = { attempts: 0, crashes: 0 };
+  }
+
+  /** An attempt has failed, and the store had no room to record that. */
+  noteUnrecordedFailure(): void {
+    this.#unrecorded = { ...this.#unrecorded, attempts: this.#unrecorded.attempts + 1 };
+  }
+
+  get #attemptsMax(): number {
+    return this.job.header.attempts ?? this.#queue.defaults.attempts ?? ATTEMPTS_DEFAULT;
+  }
+}

@@ -1,0 +1,116 @@
+/** The jobs that a worker holds, each in one state, and the slots that they take (QS3). SPEC.md has the drawing of these states. */
+import { assert } from "@aspenjs/runtime/internal";
+import type { Outcome } from "../outcomes.ts";
+
+export type HeldState =
+  /** The worker reads the job, and finds out whether it may run. */
+  | { readonly kind: "preparing" }
+  /** It is a suspect that waits for its trial, or it waits for a retry that a full store could not record. */
+  | { readonly kind: "resting" }
+  /** Its rest is over, and it waits for a slot. */
+  | { readonly kind: "due" }
+  /** With `mayReturn`, it goes back in line if the rate limit refuses it. Otherwise it waits here. */
+  | { readonly kind: "needsPermit"; readonly mayReturn: boolean }
+  /** Its handler will be called in one of the next turns of the event loop. */
+  | { readonly kind: "starting" }
+  | { readonly kind: "running" }
+  /** The handler's transaction had a conflict, so the same attempt runs again after a pause. */
+  | { readonly kind: "repeating" }
+  /** Its outcome is not recorded yet. */
+  | { readonly kind: "ended"; readonly outcome: Outcome };
+
+type Kind = HeldState["kind"];
+
+const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
+  preparing: ["resting", "needsPermit", "starting", "ended"],
+  resting: ["due", "ended"],
+  due: ["needsPermit", "starting", "ended"],
+  needsPermit: ["starting", "ended"],
+  starting: ["running", "ended"],
+  running: ["repeating", "ended"],
+  repeating: ["needsPermit", "running", "ended"],
+  // The store may refuse an outcome, or find a conflict in it.
+  ended: ["ended", "repeating", "resting"],
+};
+
+export class HeldJobs<Job> {
+  /** The jobs in these two states, in the order in which they have entered them. */
+  readonly due: Set<Job> = new Set();
+  readonly needingPermits: Set<Job> = new Set();
+  readonly #concurrency: number;
+  readonly #states = new Map<Job, HeldState>();
+  readonly #slots = new Set<Job>();
+  /** A handler may outlast its attempt, and even the worker's hold on its job. */
+  readonly #handlers = new Set<Job>();
+
+  constructor(concurrency: number) {
+    this.#concurrency = concurrency;
+  }
+
+  get size(): number {
+    return this.#states.size;
+  }
+
+  get freeSlots(): number {
+    return this.#concurrency - this.#slots.size;
+  }
+
+  /** About how many jobs rest. */
+  get countWithoutSlot(): number {
+    return this.#states.size - this.#slots.size;
+  }
+
+  entries(): [Job, HeldState][] {
+    return [...this.#states];
+  }
+
+  /** `undefined` if the worker no longer has the job. */
+  stateOf(job: Job): HeldState | undefined {
+    return this.#states.get(job);
+  }
+
+  hasHandler(job: Job): boolean {
+    return this.#handlers.has(job);
+  }
+
+  /** Whether the job's slot is free as soon as its outcome is recorded. */
+  holdsOnlyItsSlot(job: Job): boolean {
+    return this.#slots.has(job) && !this.#handlers.has(job);
+  }
+
+  add(job: Job): void {
+    this.#states.set(job, { kind: "preparing" });
+    this.#slots.add(job);
+  }
+
+  move(job: Job, next: HeldState): void {
+    const from = this.#states.get(job)?.kind;
+    assert(from !== undefined && NEXT_KINDS[from].includes(next.kind), "a job follows the drawing of its states");
+    this.#leave(job, from);
+    this.#states.set(job, next);
+    if (next.kind === "resting") this.#slots.delete(job);
+    else if (next.kind === "due") this.due.add(job);
+    else if (next.kind !== "ended") this.#slots.add(job);
+    if (next.kind === "needsPermit") this.needingPermits.add(job);
+  }
+
+  remove(job: Job): void {
+    this.#leave(job, this.#states.get(job)?.kind);
+    this.#states.delete(job);
+    if (!this.#handlers.has(job)) this.#slots.delete(job);
+  }
+
+  noteHandlerStarted(job: Job): void {
+    this.#handlers.add(job);
+  }
+
+  noteHandlerEnded(job: Job): void {
+    this.#handlers.delete(job);
+    if (!this.#states.has(job)) this.#slots.delete(job);
+  }
+
+  #leave(job: Job, kind: Kind | undefined): void {
+    if (kind === "due") this.due.delete(job);
+    if (kind === "needsPermit") this.needingPermits.delete(job);
+  }
+}

@@ -1,0 +1,99 @@
+import { expect, test } from "vitest";
+import { WorkerCore } from "./worker-core.ts";
+
+const AROUND = { turn: 1, isStale: false, isPaused: false, hasWork: true, permitCount: Infinity };
+const DONE = { kind: "done", steps: [] };
+const FULL = { kind: "refused", error: "no room", isFull: true };
+
+/** A core whose jobs are strings. `tell` returns the effects as words. */
+function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
+  const core = new WorkerCore(concurrency, hasRateLimit);
+  const tell = (event) => core.step(event).map(({ kind, job }) => (job === undefined ? kind : `${kind} ${job}`));
+  const plan = (around = {}) => {
+    const { kind, turn } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...around });
+    return turn === undefined ? kind : { ...turn, items: turn.items.map(({ job }) => job) };
+  };
+  const answer = (change = {}) => tell({ kind: "answered", revision: 1, hasSucceeded: [], grantedCount: 0, ...change });
+  const claim = (job, past = "clean") => [...tell({ kind: "claimed", job }), ...tell({ kind: "prepared", job, past })];
+  const end = (job, outcome = DONE) => [
+    ...tell({ kind: "handlerEnded", job }),
+    ...tell({ kind: "ended", job, outcome }),
+  ];
+  tell({ kind: "caughtUp", present: new Set(), sent: new Set(), isTouched: false });
+  for (const job of jobs) {
+    claim(job);
+    if (!hasRateLimit) tell({ kind: "handlerStarted", job });
+  }
+  return { tell, plan, answer, claim, end };
+}
+
+test("QS1: one turn records outcomes and claims for their slots, and no second turn starts before its answer", () => {
+  const { plan, answer, end } = setUp(3, { jobs: ["a", "b"] });
+  end("a");
+  expect(plan()).toEqual({ items: ["a"], permits: [], claimLimit: 2 });
+  expect(plan).toThrow("one turn");
+  expect(answer()).toEqual(["release a", "announce a"]);
+  expect(plan({ hasWork: false })).toBe("wait");
+});
+
+test("QS2: after a failed guard, the worker keeps the jobs that it still has, and drops the outcomes of the others", () => {
+  const { tell, plan, end } = setUp(4, { jobs: ["kept", "lost", "recorded", "cancelled"] });
+  for (const job of ["kept", "lost", "recorded"]) end(job);
+  plan();
+  tell({ kind: "guardFailed" });
+  expect(plan()).toBe("catchUp");
+  expect(tell({ kind: "caughtUp", present: new Set(["kept"]), sent: new Set(["recorded"]), isTouched: false })).toEqual(
+    ["release lost", "release recorded", "announce recorded", "release cancelled"],
+  );
+  expect(plan()).toMatchObject({ items: ["kept"], claimLimit: 3 });
+});
+
+test("QS3: a handler that outlasts its attempt keeps its slot, and a suspect that waits has none", () => {
+  const { tell, plan, answer, claim } = setUp(1, { jobs: ["late"] });
+  tell({ kind: "ended", job: "late", outcome: { kind: "retried", steps: [] } });
+  expect(plan()).toMatchObject({ claimLimit: 0 });
+  expect(answer()).toContain("stuck");
+  expect(tell({ kind: "handlerEnded", job: "late" })).toEqual(["unstuck"]);
+  expect(claim("suspect", "suspect")).toEqual(["prepare suspect", "awaitTrial suspect"]);
+  expect(claim("other")).toEqual(["prepare other", "start other"]);
+  expect(tell({ kind: "rested", job: "suspect" })).toEqual([]);
+  tell({ kind: "ended", job: "other", outcome: DONE });
+  expect(plan()).toMatchObject({ claimLimit: 0 });
+  expect(answer()).toContain("start suspect");
+});
+
+test("QS3: a claimed job waits if a suspect has taken its slot during the claim", () => {
+  const { tell, plan, answer, claim } = setUp(1);
+  claim("suspect", "suspect");
+  expect(plan()).toMatchObject({ claimLimit: 1 });
+  expect(tell({ kind: "rested", job: "suspect" })).toEqual(["start suspect"]);
+  expect([...answer(), ...claim("other")]).toEqual(["prepare other"]);
+});
+
+test("QS4: permits are asked only for claimed jobs, and a job without one goes back in line", () => {
+  const { plan, answer, claim } = setUp(5, { hasRateLimit: true });
+  expect(plan({ permitCount: 5, isPaused: true })).toBe("wait");
+  expect([...claim("a"), ...claim("b")]).toEqual(["prepare a", "prepare b"]);
+  expect(plan({ permitCount: 2 })).toEqual({ items: [], permits: ["a", "b"], claimLimit: 0 });
+  expect(answer({ grantedCount: 1 })).toEqual(["start a", "giveBack b"]);
+});
+
+test("QA3: a worker that stops returns the jobs that have not started, and later those that run", () => {
+  const { tell, plan, claim } = setUp(2, { jobs: ["running"] });
+  claim("starting");
+  expect(tell({ kind: "stop" })).toEqual(["giveBack starting"]);
+  expect(plan()).toBe("wait");
+  expect(tell({ kind: "abandon" })).toContain("giveBack running");
+});
+
+test("an outcome for which a full store has no room steps aside for the others", () => {
+  const { tell, plan, answer, end } = setUp(2, { jobs: ["large", "small"] });
+  end("large", { kind: "committed", steps: [] });
+  end("small");
+  const next = () => plan({ hasWork: false, isPaused: true }).items;
+  expect([next(), tell(FULL)]).toEqual([["large", "small"], []]);
+  expect([next(), tell(FULL)]).toEqual([["large"], ["reportFull", "awaitSpace"]]);
+  expect([next(), answer()]).toEqual([["small"], ["release small", "announce small"]]);
+  tell({ kind: "spaceAwaited" });
+  expect(next()).toEqual(["large"]);
+});

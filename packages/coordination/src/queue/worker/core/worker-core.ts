@@ -1,0 +1,313 @@
+/**
+ * Decides what a worker does. It has no clock, no store and no promises: the shell tells it events, and carries out the effects
+ * that it returns. Between them the shell asks for a plan, which is mostly one transaction. Such a turn records the outcomes of
+ * attempts, asks the rate limit for the jobs that are about to start, and claims jobs for all free slots.
+ *
+ * SPEC.md has the states and the invariants QS1 to QS4.
+ */
+import { assert, unreachable } from "@aspenjs/runtime/internal";
+import { mayConflict, type Outcome } from "../outcomes.ts";
+import { HeldJobs, type HeldState } from "./held-jobs.ts";
+import type { Item, JobEvent, Past, Plan, Surroundings, Turn, WorkerEffect, WorkerEvent } from "./messages.ts";
+import { Outbox } from "./outbox.ts";
+
+const CLAIM_MAX = 1_000;
+/** Jobs that wait in the worker for their retry, because the store is full. */
+const PARKED_MAX = 10_000;
+
+/** It only moves from left to right. */
+export type Mode = "working" | "stopping" | "abandoning";
+
+/** `behind`: the worker does not know which jobs it has, and must read that before its next turn (QS2). */
+type Link<Job> = { readonly kind: "behind" | "idle" } | { readonly kind: "sending"; readonly turn: Turn<Job> };
+
+type EventOf<Job, Kind> = Extract<WorkerEvent<Job>, { readonly kind: Kind }>;
+
+export class WorkerCore<Job> {
+  readonly #jobs: HeldJobs<Job>;
+  readonly #outbox = new Outbox<Job>();
+  readonly #hasRateLimit: boolean;
+  #mode: Mode = "working";
+  #link: Link<Job> = { kind: "behind" };
+  #effects: WorkerEffect<Job>[] = [];
+
+  constructor(concurrency: number, hasRateLimit: boolean) {
+    this.#jobs = new HeldJobs(concurrency);
+    this.#hasRateLimit = hasRateLimit;
+  }
+
+  get isBehind(): boolean {
+    return this.#link.kind === "behind";
+  }
+
+  /** Whether nothing is left but to record outcomes. */
+  get isOnlyRecording(): boolean {
+    return this.#jobs.entries().every(([, { kind }]) => kind === "ended");
+  }
+
+  stateOf(job: Job): HeldState | undefined {
+    return this.#jobs.stateOf(job);
+  }
+
+  outcomeOf(job: Job): Outcome {
+    const state = this.#jobs.stateOf(job);
+    assert(state?.kind === "ended", "only attempts that have ended are recorded");
+    return state.outcome;
+  }
+
+  outcomesSentIn(turn: number): Job[] {
+    return this.#outbox.outcomesSentIn(turn);
+  }
+
+  step(event: WorkerEvent<Job>): readonly WorkerEffect<Job>[] {
+    if ("job" in event) this.#onJobEvent(event);
+    else this.#onWorkerEvent(event);
+    for (const job of this.#jobs.due) {
+      if (this.#jobs.freeSlots <= 0) break;
+      this.#admit(job, false);
+    }
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+
+  /** After `send` and `catchUp`, the shell tells the result before it asks again. */
+  plan(around: Surroundings<Job>): Plan<Job> {
+    assert(this.#link.kind !== "sending", "QS1: one turn is under way at a time");
+    if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
+    if (around.isStale) this.#link = { kind: "behind" };
+    if (this.isBehind) return { kind: "catchUp" };
+    const turn = this.#nextTurn(around);
+    if (partCount(turn) === 0) return { kind: "wait" };
+    this.#outbox.noteSent(turn.items, around.turn);
+    this.#link = { kind: "sending", turn };
+    return { kind: "send", turn };
+  }
+
+  #nextTurn(around: Surroundings<Job>): Turn<Job> {
+    const { isSingle, items: waiting } = this.#outbox;
+    const { needingPermits, freeSlots, due } = this.#jobs;
+    const items = waiting.slice(0, isSingle ? 1 : around.countFitting(waiting));
+    if (isSingle && items.length > 0) return { items, permits: [], claimLimit: 0 };
+    const permits = [...needingPermits].slice(0, around.permitCount);
+    const freedCount = items.filter((item) => this.#freesSlot(item)).length;
+    // A turn that frees slots always claims, because it may have put jobs in line itself.
+    const mayClaim = this.#mode === "working" && !around.isPaused && (around.hasWork || freedCount > 0);
+    if (!mayClaim || (isSingle && permits.length > 0)) return { items, permits, claimLimit: 0 };
+    const startsMax = around.permitCount - needingPermits.size;
+    return {
+      items,
+      permits,
+      claimLimit: Math.max(0, Math.min(CLAIM_MAX, freeSlots - due.size + freedCount, startsMax)),
+    };
+  }
+
+  /** An attempt whose reads may conflict keeps its slot, because it may run again. */
+  #freesSlot({ job, write }: Item<Job>): boolean {
+    return write === undefined && this.#jobs.holdsOnlyItsSlot(job) && !mayConflict(this.outcomeOf(job));
+  }
+
+  /** An event comes too late if the job has moved on meanwhile, for example through a timeout. It is ignored then. */
+  #onJobEvent(event: JobEvent<Job>): void {
+    const { job } = event;
+    const jobs = this.#jobs;
+    const kind = jobs.stateOf(job)?.kind;
+    const isLive = kind !== undefined && kind !== "ended";
+    switch (event.kind) {
+      case "claimed":
+        jobs.add(job);
+        return this.#emit({ kind: this.#mode === "working" ? "prepare" : "giveBack", job });
+      case "prepared":
+        return kind === "preparing" ? this.#onPrepared(job, event.past) : undefined;
+      case "rested":
+        return kind === "resting" ? jobs.move(job, { kind: "due" }) : undefined;
+      case "handlerStarted":
+        if (kind === "starting") jobs.move(job, { kind: "running" });
+        return jobs.noteHandlerStarted(job);
+      case "handlerEnded":
+        jobs.noteHandlerEnded(job);
+        return kind === undefined ? this.#emit({ kind: "unstuck" }) : undefined;
+      case "conflicted":
+        return kind === "running" ? this.#repeat(job) : undefined;
+      case "paused":
+        return kind === "repeating" ? this.#admit(job, false) : undefined;
+      case "write":
+        if (isLive) return this.#outbox.add({ job, write: event.write });
+        return this.#emit({ kind: "writeDropped", write: event.write });
+      case "ended":
+        if (!isLive) return;
+        jobs.move(job, { kind: "ended", outcome: event.outcome });
+        return this.#outbox.add({ job });
+      default:
+        return unreachable(event);
+    }
+  }
+
+  #onWorkerEvent(event: Exclude<WorkerEvent<Job>, JobEvent<Job>>): void {
+    switch (event.kind) {
+      case "stop":
+      case "abandon":
+        if (this.#mode !== "abandoning") this.#mode = event.kind === "stop" ? "stopping" : "abandoning";
+        return this.#giveBackIdle();
+      case "exit":
+        for (const [job] of this.#jobs.entries()) this.#release(job);
+        return this.#dropItems();
+      case "spaceAwaited":
+        return this.#outbox.resumePostponed();
+      case "guardFailed":
+        this.#link = { kind: "behind" };
+        return this.#giveBackIdle();
+      case "answered":
+        return this.#onAnswered(event);
+      case "refused":
+        return this.#onRefused(event);
+      case "caughtUp":
+        return this.#onCaughtUp(event);
+      default:
+        return unreachable(event);
+    }
+  }
+
+  #onPrepared(job: Job, past: Past): void {
+    // A job that goes back in line would forget that it comes from a crash.
+    if (past !== "suspect" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
+    this.#jobs.move(job, { kind: "resting" });
+    if (past === "suspect") this.#emit({ kind: "awaitTrial", job });
+    // (QS3) While it was being claimed, a job whose rest was over has taken its slot.
+    else this.#jobs.move(job, { kind: "due" });
+  }
+
+  /** (QS4) Every call of a handler passes here. */
+  #admit(job: Job, mayReturn: boolean): void {
+    if (this.#hasRateLimit) {
+      this.#jobs.move(job, { kind: "needsPermit", mayReturn });
+      if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+      return;
+    }
+    this.#jobs.move(job, { kind: this.#jobs.stateOf(job)?.kind === "repeating" ? "running" : "starting" });
+    this.#emit({ kind: "start", job });
+  }
+
+  #repeat(job: Job): void {
+    this.#jobs.move(job, { kind: "repeating" });
+    this.#emit({ kind: this.#mode === "abandoning" ? "giveBack" : "pause", job });
+  }
+
+  /** A worker that stops keeps only the jobs whose handlers have started, or which may have been charged a permit (QS4). */
+  #giveBackIdle(): void {
+    if (this.#mode === "working") return;
+    const asked = new Set(this.#link.kind === "sending" ? this.#link.turn.permits : []);
+    for (const [job, { kind }] of this.#jobs.entries()) {
+      const isCharged = asked.has(job) || (kind === "starting" && this.#hasRateLimit);
+      const isKept = this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged);
+      if (kind !== "ended" && !isKept) this.#emit({ kind: "giveBack", job });
+    }
+  }
+
+  #endTurn(): Turn<Job> {
+    assert(this.#link.kind === "sending", "an answer belongs to a turn");
+    const { turn } = this.#link;
+    this.#link = { kind: "idle" };
+    return turn;
+  }
+
+  #onAnswered({ revision, hasSucceeded, grantedCount }: EventOf<Job, "answered">): void {
+    const { items, permits } = this.#endTurn();
+    this.#outbox.removeFirst(items.length);
+    for (const [position, { job, write }] of items.entries()) {
+      if (write !== undefined) this.#emit({ kind: "writeDone", write });
+      else if (this.outcomeOf(job).kind === "committed" && hasSucceeded[position] !== true) this.#repeat(job);
+      else this.#noteRecorded(job, revision);
+    }
+    for (const job of permits.slice(0, grantedCount)) {
+      if (!this.#jobs.needingPermits.has(job)) continue;
+      this.#jobs.move(job, { kind: "starting" });
+      this.#emit({ kind: "start", job });
+    }
+    if (grantedCount === permits.length) return;
+    for (const job of this.#jobs.needingPermits) {
+      const state = this.#jobs.stateOf(job);
+      const mayReturn = state?.kind === "needsPermit" && state.mayReturn;
+      if (mayReturn || this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+    }
+  }
+
+  #onRefused({ error, isFull }: EventOf<Job, "refused">): void {
+    const turn = this.#endTurn();
+    const [item] = turn.items;
+    if (turn.permits.length > 0) this.#giveBackIdle();
+    if (partCount(turn) > 1) return this.#outbox.sendSingly(partCount(turn));
+    this.#outbox.removeFirst(turn.items.length);
+    if (item?.write !== undefined) return this.#emit({ kind: "writeRefused", write: item.write, error });
+    if (isFull) this.#emit({ kind: "reportFull", error });
+    if (item !== undefined) return this.#onOutcomeRefused(item, error, isFull);
+    this.#emit(isFull ? { kind: "holdTurns" } : { kind: "crash", error });
+  }
+
+  #onOutcomeRefused(item: Item<Job>, error: unknown, isFull: boolean): void {
+    const { job } = item;
+    const outcome = this.outcomeOf(job);
+    const { kind, fallbacks: [steps, ...fallbacks] = [] } = outcome;
+    if (steps !== undefined && (isFull || kind !== "committed")) {
+      if (!isFull) this.#emit({ kind: "report", error });
+      this.#jobs.move(job, { kind: "ended", outcome: { ...outcome, steps, fallbacks } });
+      this.#outbox.repeat(item);
+    } else if (isFull && this.#mode !== "abandoning") this.#postpone(item, outcome);
+    else if (kind === "committed") {
+      this.#jobs.move(job, { kind: "repeating" });
+      // A deploy must not cost an attempt because the store is full.
+      this.#emit(isFull ? { kind: "giveBack", job } : { kind: "fail", job, error });
+    } else if (isFull) this.#release(job);
+    else this.#emit({ kind: "crash", error });
+  }
+
+  #postpone(item: Item<Job>, outcome: Outcome): void {
+    const { job } = item;
+    const runsAgain = outcome.kind === "retried" || outcome.kind === "snoozed";
+    if (runsAgain && !this.#jobs.hasHandler(job) && this.#jobs.countWithoutSlot < PARKED_MAX) {
+      this.#jobs.move(job, { kind: "resting" });
+      this.#emit({ kind: "announce", job, outcome, revision: Infinity });
+      this.#emit({ kind: "park", job, outcome });
+      if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+    } else if (this.#outbox.postpone(item)) this.#emit({ kind: "awaitSpace" });
+  }
+
+  /** (QS2) */
+  #onCaughtUp({ present, sent, isTouched }: EventOf<Job, "caughtUp">): void {
+    for (const [job] of this.#jobs.entries()) {
+      if (present.has(job)) continue;
+      // After a conflict, the job may be gone because it was cancelled.
+      if (sent.has(job) && !(isTouched && mayConflict(this.outcomeOf(job)))) this.#noteRecorded(job, Infinity);
+      else this.#release(job);
+    }
+    this.#dropItems();
+    this.#link = { kind: "idle" };
+  }
+
+  #noteRecorded(job: Job, revision: number): void {
+    const outcome = this.outcomeOf(job);
+    this.#release(job);
+    this.#emit({ kind: "announce", job, outcome, revision });
+  }
+
+  #release(job: Job): void {
+    const jobs = this.#jobs;
+    this.#emit({ kind: "release", job, isCutShort: jobs.stateOf(job)?.kind !== "ended" });
+    jobs.remove(job);
+    if (jobs.hasHandler(job) && jobs.size === 0 && jobs.freeSlots <= 0) this.#emit({ kind: "stuck" });
+  }
+
+  #dropItems(): void {
+    for (const { write } of this.#outbox.keepOnly((job) => this.#jobs.stateOf(job) !== undefined)) {
+      if (write !== undefined) this.#emit({ kind: "writeDropped", write });
+    }
+  }
+
+  #emit(effect: WorkerEffect<Job>): void {
+    this.#effects.push(effect);
+  }
+}
+
+function partCount({ items, permits, claimLimit }: Turn<unknown>): number {
+  return items.length + Math.sign(permits.length) + Math.sign(claimLimit);
+}

@@ -1,0 +1,177 @@
+/** The store's side of a worker: it makes a transaction of each turn, and reads what the worker has when a guard has failed. */
+import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
+import { isFull, retryInOutage, retryUntilStored } from "../../retry.ts";
+import { countFitting, transaction } from "../../transactions/write-batcher.ts";
+import { follow } from "../follow.ts";
+import { QueueSettings } from "../jobs/settings.ts";
+import { readLogTime } from "../queue-counts.ts";
+import { isAbsent, stampIn } from "../queue-keys.ts";
+import type { Attempt } from "./attempt.ts";
+import type { Item, Surroundings, Turn, WorkerEvent } from "./core/messages.ts";
+import type { WorkerCore } from "./core/worker-core.ts";
+import { JobNotifier } from "./job-notifier.ts";
+import { Throttle } from "./throttle.ts";
+import { readWorkerJobs } from "./worker-jobs.ts";
+import { WorkerKeys } from "./worker-keys.ts";
+import type { WorkerParts } from "./worker-parts.ts";
+
+/** The compares and steps of a transaction besides those of its items and permits. */
+const OWN_ITEMS = 6;
+
+export interface TurnsHost<Job> {
+  readonly parts: WorkerParts<Job>;
+  readonly core: WorkerCore<Attempt<Job>>;
+  /** By key. */
+  readonly attempts: ReadonlyMap<string, Attempt<Job>>;
+  /** Ends the work in the background. */
+  readonly leaving: AbortSignal;
+  tell(event: WorkerEvent<Attempt<Job>>): void;
+  /** @param logTimeMs of the claim, if that is known */
+  onClaimed(entry: KeyValueEntry, logTimeMs: number | undefined): void;
+  /** Something has changed that the next plan depends on. */
+  readonly wake: () => void;
+  readonly fail: (error: unknown) => void;
+  readonly reportFull: (error: unknown) => void;
+}
+
+export class Turns<Job> {
+  readonly own: WorkerKeys;
+  readonly settings: QueueSettings;
+  /** Where the keys of the worker's jobs start. */
+  readonly prefix: string;
+  readonly #host: TurnsHost<Job>;
+  readonly #notifier: JobNotifier;
+  readonly #throttle: Throttle | undefined;
+  #isPaused = false;
+  #logOffsetMs = -Infinity;
+
+  constructor(host: TurnsHost<Job>) {
+    const { parts, wake, fail } = host;
+    const { context, keys } = parts.queue;
+    this.#host = host;
+    this.own = new WorkerKeys(parts, (error) => (error === undefined ? wake() : fail(error)));
+    this.settings = new QueueSettings(parts.queue);
+    this.prefix = `${keys.active}${this.own.id}/`;
+    this.#notifier = new JobNotifier(context, keys.waiting, wake, fail);
+    this.#throttle = parts.rate && new Throttle(context, parts.rate, wake);
+  }
+
+  /** An estimate. */
+  get logTimeMs(): number {
+    return this.#host.parts.queue.context.clock.nowMs() + this.#logOffsetMs;
+  }
+
+  get surroundings(): Surroundings<Attempt<Job>> {
+    const { turn, isStale } = this.own;
+    const { hasWork } = this.#notifier;
+    const permitCount = this.#throttle?.permitCount ?? Infinity;
+    return { turn, isStale, isPaused: this.#isPaused, hasWork, permitCount, countFitting: this.#countFitting };
+  }
+
+  /** (QS1) */
+  async send({ items, permits, claimLimit }: Turn<Attempt<Job>>, signal: AbortSignal): Promise<void> {
+    const host = this.#host;
+    const { context, keys } = host.parts.queue;
+    const steps = items.map(this.#stepsOf);
+    const asking = this.#throttle?.stepsFor(permits.length) ?? [];
+    const claim = { kind: "move", from: keys.waiting, to: this.prefix, limit: claimLimit, isDueOnly: true } as const;
+    const command = transaction(
+      [...steps.flat(), ...asking, this.own.turnStep, ...(claimLimit > 0 ? [claim] : [])],
+      [...this.own.guard, this.settings.guard, ...(claimLimit > 0 ? [isAbsent(keys.paused)] : [])],
+    );
+    if (claimLimit > 0) this.#notifier.noteClaimSent();
+    const sentMs = context.clock.nowMs();
+    let result: TransactionResult;
+    try {
+      result = await retryInOutage(context, signal, () => context.store.write(command, { signal }));
+    } catch (error) {
+      throwIfAborted(signal);
+      this.#notifier.notify();
+      return host.tell({ kind: "refused", error, isFull: isFull(error) });
+    }
+    const { results, revision, succeeded } = result;
+    if (!succeeded) return host.tell({ kind: "guardFailed" });
+    const last = results.at(-1);
+    assert(last?.kind === "move", "a turn ends with a move");
+    this.own.turn += 1;
+    this.#noteLogTime(last.logTimeMs, sentMs);
+    let position = 0;
+    const hasSucceeded = steps.map(({ length }) => {
+      const first = results[position];
+      position += length;
+      return first?.kind !== "transaction" || first.succeeded;
+    });
+    const grantedCount = this.#throttle?.noteAnswers(results.slice(position, position + asking.length)) ?? 0;
+    host.tell({ kind: "answered", revision, hasSucceeded, grantedCount });
+    if (claimLimit === 0) return;
+    this.#notifier.noteClaim(last, revision);
+    for (const entry of last.entries) host.onClaimed(entry, last.logTimeMs);
+  }
+
+  /** (QS2) */
+  async catchUp(signal: AbortSignal): Promise<void> {
+    const host = this.#host;
+    const { own } = this;
+    const { queue } = host.parts;
+    const patiently = <Value>(call: () => Promise<Value>) =>
+      retryUntilStored(queue.context, signal, host.reportFull, call);
+    const { turn, revision } = own;
+    await patiently(() => this.settings.define({ signal }));
+    const sent = new Set((await patiently(() => own.refresh(signal))) ? host.core.outcomesSentIn(turn) : []);
+    const wanted = [...host.attempts.values()].flatMap((attempt) => (sent.has(attempt) ? [] : attempt.claimed));
+    const { active, woken, isPaused } = await patiently(() => readWorkerJobs(queue, own, wanted, signal));
+    if (active.size > 0 && this.#logOffsetMs === -Infinity) {
+      this.#noteLogTime(await patiently(() => readLogTime(queue, { signal })), 0);
+    }
+    const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
+    const isTouched = sent.size > 0 && (await patiently(readOwn)).entry?.modRevision !== revision;
+    const present = new Set<Attempt<Job>>();
+    for (const [key, attempt] of host.attempts) {
+      const entry = active.get(key);
+      if (entry === undefined) continue;
+      attempt.claimed.version = entry.version;
+      present.add(attempt);
+    }
+    host.tell({ kind: "caughtUp", present, sent, isTouched });
+    if (isPaused && !this.#isPaused) this.#waitForResume().catch(host.fail);
+    this.#notifier.notify();
+    for (const [key, entry] of active) if (!host.attempts.has(key)) host.onClaimed(entry, undefined);
+    for (const [key, attempt] of host.attempts) attempt.noteWoken(woken.get(stampIn(key)));
+  }
+
+  close(): void {
+    this.#notifier.close();
+    this.#throttle?.close();
+  }
+
+  readonly #stepsOf = ({ job, write }: Item<Attempt<Job>>): readonly TransactionOperation[] =>
+    write?.steps ?? job.stepsOf(this.#host.core.outcomeOf(job));
+
+  readonly #countFitting = (items: readonly Item<Attempt<Job>>[]): number => {
+    const count = countFitting(items, this.#stepsOf, OWN_ITEMS + (this.#throttle?.permitCount ?? 0));
+    const { core } = this.#host;
+    const last = items.slice(0, count).findIndex(({ job, write }) => !write && core.outcomeOf(job).endsTurn === true);
+    return last < 0 ? count : last + 1;
+  };
+
+  /** The estimate stays as long as it fits the call, so an answer that is read late does not set it back. */
+  #noteLogTime(logTimeMs: number, sentMs: number): void {
+    const leastMs = logTimeMs - this.#host.parts.queue.context.clock.nowMs();
+    this.#logOffsetMs = Math.max(leastMs, Math.min(this.#logOffsetMs, logTimeMs + 1 - sentMs));
+  }
+
+  async #waitForResume(): Promise<void> {
+    const { leaving: signal, parts } = this.#host;
+    const { context, keys } = parts.queue;
+    this.#isPaused = true;
+    await follow(context, signal, {
+      read: async () => {
+        const { entry, revision } = await context.store.get({ key: keys.paused }, { signal });
+        return entry && { key: keys.paused, revision };
+      },
+    });
+    this.#isPaused = false;
+    this.#notifier.notify();
+  }
+}
