@@ -1,4 +1,5 @@
-import { AspenError, type Clock, type KeyValueStore } from "@aspenjs/api";
+import { AspenError, type Clock, type KeyValueStore, type WriteCommand } from "@aspenjs/api";
+import { environmentOf, setEnvironment } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import { coordinate, type Coordination } from "@aspenjs/coordination";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -7,6 +8,10 @@ import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-cl
 export const TTL_MS = 900;
 const RETRY_MS = 100;
 const IMPATIENT = new Error("the program waits no longer");
+export const FULL = new AspenError("resource_exhausted", "the store is full", {
+  details: { limit: "quota", outcome: "not_applied" },
+  retryable: false,
+});
 
 /** A process that uses the primitives. */
 export class Program {
@@ -48,6 +53,23 @@ export class Program {
 
   get store(): KeyValueStore {
     return this.#client.store;
+  }
+
+  /** A further coordination, which can be closed by itself. Its store is full for the writes that `isTooLarge` chooses. */
+  coordinate(isTooLarge: (command: WriteCommand) => boolean): Coordination {
+    const { store } = this;
+    const view: KeyValueStore = {
+      write: (command, options) => (isTooLarge(command) ? Promise.reject(FULL) : store.write(command, options)),
+      get: store.get.bind(store),
+      getMulti: store.getMulti.bind(store),
+      scan: store.scan.bind(store),
+      keepLeaseAlive: store.keepLeaseAlive.bind(store),
+      getLease: store.getLease.bind(store),
+      listLeases: store.listLeases.bind(store),
+      watch: store.watch.bind(store),
+    };
+    const options = { ttlMs: TTL_MS, prefix: "", label: this.name, clock: this.#countingClock() };
+    return coordinate(setEnvironment(view, environmentOf(store)), options);
   }
 
   get watchCount(): number {

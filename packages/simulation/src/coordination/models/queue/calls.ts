@@ -21,7 +21,8 @@ export function drawJob(random: SeededRandom, number: number): Job {
     failures: random.pick([0, 0, 0, 0, 1, 1, ATTEMPTS, "fatal"] as const),
     steps: random.pick([[], [], ["a"], ["a", "b"]]),
     snoozes: random.pick(["never", "never", "never", "never", "briefly", "until woken"] as const),
-    tx: random.pick(["unused", "writes", "reads"] as const),
+    tx: random.below(20) === 0 ? "reads in a step" : random.pick(["unused", "writes", "reads"] as const),
+    hasHugeStep: random.below(12) === 0,
     isSlow: random.below(8) === 0,
     options: {
       ...random.pick([{}, {}, random.pick(IDS)]),
@@ -39,18 +40,22 @@ export class Calls {
     ...["woken while it is active", "paused", "read", "result: not_found"],
   ];
   static readonly situationsIfKept = ["result: completed", "result: cancelled", "result: dead"];
-  readonly queue: Queue<Job, number>;
   /** The numbers of jobs that were reported as not added. */
   readonly refused: number[] = [];
   readonly #tools: ModelTools;
   readonly #history: JobHistory;
   readonly #program: Program;
+  readonly #openQueue: () => Queue<Job, number>;
 
-  constructor(tools: ModelTools, history: JobHistory, program: Program, queue: Queue<Job, number>) {
-    this.queue = queue;
+  constructor(tools: ModelTools, history: JobHistory, program: Program, openQueue: () => Queue<Job, number>) {
+    this.#openQueue = openQueue;
     this.#tools = tools;
     this.#history = history;
     this.#program = program;
+  }
+
+  get queue(): Queue<Job, number> {
+    return this.#openQueue();
   }
 
   async add(job: Job): Promise<void> {
@@ -60,6 +65,10 @@ export class Calls {
     const { number, options } = job;
     const since = ledger.revision;
     const send = async (how: { readonly signal: AbortSignal }) => {
+      if (options.id !== undefined && random.below(3) === 0) {
+        const [added] = await queue.addMany([job], () => ({ ...options, ...how }));
+        return added ?? { id: undefined, isAdded: false };
+      }
       if (options.id !== undefined || random.below(3) > 0) return queue.add(job, { ...options, ...how });
       await co.transact((tx) => tx.enqueue(queue, job, options), how);
       return { id: undefined, isAdded: true };
@@ -73,12 +82,12 @@ export class Calls {
       if (life !== undefined) life.id ??= id;
       if (isAdded && options.replace !== undefined && this.#wasRemoved(id, since)) count("replaced", number);
       if (isAdded) return;
-      const blocks = (state: State): boolean =>
-        options.replace
-          ? options.replace === "waiting" && state === "active"
-          : options.once
-            ? state !== "gone"
-            : isLive(state);
+      // A job that was claimed may have started, as far as a producer can tell.
+      const wasClaimed = this.#history.where((other) => other.id === id).some(({ claims }) => claims.length > 0);
+      const blocks = (state: State): boolean => {
+        if (options.replace !== undefined) return options.replace === "waiting" && wasClaimed && isLive(state);
+        return options.once === true ? state !== "gone" : isLive(state);
+      };
       expect(
         this.#held(id, since, (states) => states.some(blocks)),
         `job ${number} is refused, but its id was free`,
@@ -106,6 +115,8 @@ export class Calls {
     const wake = () => this.wake(life);
     const revoke = () => this.#revokeLease(life);
     const rare = [() => this.#remove("remove", id), () => this.#pause(), () => this.#clear()];
+    // Only a third crash can make a job dead.
+    if (state === "active" && life.crashCount > 0 && random.below(2) === 0) return revoke();
     const ofDead = [
       () => this.#call({ kind: "retry", id }, (how) => this.queue.dead.retry(id, how)),
       () => this.#call({ kind: "retry", id: undefined }, (how) => this.queue.dead.retryAll(how)),

@@ -4,7 +4,7 @@ import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { textOf, type Change } from "../../ledger.ts";
 import type { ModelTools } from "../../model.ts";
-import { ATTEMPTS, isLive, jobOf, Life, SNOOZE_MS, type Claim, type Job, type Run, type State } from "./life.ts";
+import { ATTEMPTS, isLive, jobOf, Life, RATE, SNOOZE_MS, type Claim, type Job, type Run, type State } from "./life.ts";
 import type { RetentionCheck } from "./retention.ts";
 
 /** A call that changes jobs. Without an answer, it may take effect at any later time. */
@@ -35,6 +35,7 @@ export class JobHistory {
     ...["claimed", "completed", "dead", "dead without a retry", "dead of a crash", "retried by hand", "timed out"],
     ...["snoozed", "woken early", "step stored", "removed while it waits", "removed while it is active"],
     ...["removed with stored steps", "taken back by its worker", "completed after its lease had ended"],
+    ...["isolated trial", "permit taken"],
   ];
   readonly prefix: string;
   readonly effects: string;
@@ -42,6 +43,8 @@ export class JobHistory {
   readonly lives = new Map<number, Life>();
   readonly runs: Run[] = [];
   readonly calls: Call[] = [];
+  /** By worker, those that no handler has used yet. */
+  readonly permits = new Map<string | undefined, number>();
   readonly #tools: ModelTools;
   readonly #retention: RetentionCheck;
 
@@ -65,6 +68,7 @@ export class JobHistory {
     const writer = changes.map(({ after }) => this.#nameIn("turns/", after)).find(Boolean);
     const steps = changes.filter(({ key }) => key.includes("/steps/"));
     const moves = this.#movesIn(changes);
+    for (const change of changes) if (change.key.startsWith(`${this.prefix}rate/`)) this.#takePermits(change, writer);
     for (const { after } of steps) if (after !== undefined) this.#storeStep(after);
     for (const { life, after } of moves) life.enter(this.#stateOf(after), ledger.revision);
     for (const move of moves) this.#explain(move, writer);
@@ -88,11 +92,28 @@ export class JobHistory {
 
   /** Whether the key belongs to a job that has ended and is kept. */
   isKept(entry: KeyValueEntry): boolean {
+    if (entry.key === `${this.prefix}settings`) return true;
     const id = this.#nameIn("ended-ids/", entry);
     if (id !== undefined) return this.#tools.ledger.entries.has(this.prefix + textOf(entry) + id);
     const origin = this.#nameIn("job-data/", entry);
     if (origin === undefined) return this.#stateOf(entry) !== "gone";
     return this.#tools.ledger.under(`${this.prefix}dead/`).some((dead) => textOf(dead).includes(origin));
+  }
+
+  /** The bucket holds the log time, in microseconds, at which it will be empty. */
+  #takePermits({ before, after }: Change, worker: string | undefined): void {
+    const { expect, count, ledger } = this.#tools;
+    if (after === undefined) return;
+    const emptyAtUs = Math.max(Number(textOf(before)), Math.floor(ledger.logTimeMs) * 1_000);
+    const taken = Math.round((Number(textOf(after)) - emptyAtUs) / ((1_000 * RATE.perMs) / RATE.limit));
+    const held = this.where(({ state, claim }) => state === "active" && claim?.worker === worker).length;
+    expect(taken <= held, `worker ${worker} takes ${taken} permits for the ${held} jobs that it has claimed`);
+    expect(
+      Number(textOf(after)) <= 1_000 * (ledger.logTimeMs + (RATE.burst * RATE.perMs) / RATE.limit),
+      "the rate is exceeded",
+    );
+    this.permits.set(worker, (this.permits.get(worker) ?? 0) + taken);
+    count("permit taken", worker);
   }
 
   /** In the order of the steps that have appended their keys. */
@@ -151,6 +172,10 @@ export class JobHistory {
     const worker = this.#nameIn("jobs/active/", entry) ?? "";
     const attemptMax = Math.min(ATTEMPTS, life.usedAttempts + life.crashCount + 1);
     if (claim?.worker === worker) {
+      if (textOf(entry).includes('"trial"') && entry?.version === 2) {
+        expect(life.crashCount > 1, `${name} is isolated after ${life.crashCount} crashes`);
+        count("isolated trial", name);
+      }
       // A worker that has not heard of its own claim cannot tell the job from that of a crashed worker.
       if (claim.lastRun === undefined) claim.attemptMax = attemptMax;
       else count("taken back by its worker", name);
@@ -179,7 +204,7 @@ export class JobHistory {
     life.claim = undefined;
     if (claim.isTimedOut) count("timed out", name);
     if (state === "dead") {
-      const hasCrashed = run === undefined && life.crashCount > 1;
+      const hasCrashed = run === undefined && life.crashCount > 2;
       expect(hasCrashed || end === "gave up" || (end === "threw" && run?.attempt === ATTEMPTS), problem);
       count(hasCrashed ? "dead of a crash" : end === "gave up" ? "dead without a retry" : "dead", name);
       this.#end(life);
@@ -208,10 +233,13 @@ export class JobHistory {
 
   #remove(life: Life, from: State): void {
     const { expect, count } = this.#tools;
+    const isSpared = (kind: Call["kind"]): boolean => (kind === "replace" ? life.hasStarted : from === "active");
     const isCause = ({ kind, takesActive }: Call): boolean =>
       kind === "cancel"
         ? life.state === this.#retention.stateAfter("cancelled")
-        : ["remove", "replace", "clear"].includes(kind) && life.state === "gone" && (takesActive || from !== "active");
+        : ["remove", "replace", "clear"].includes(kind) &&
+          life.state === "gone" &&
+          (takesActive === true || !isSpared(kind));
     expect(this.#callsFor(life).some(isCause), `${life.name} was ${from}, and is ${life.state} without a cause`);
     count(from === "active" ? "removed while it is active" : "removed while it waits", life.name);
     if (life.steps.size > 0) count("removed with stored steps", life.name);

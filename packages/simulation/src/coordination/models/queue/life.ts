@@ -4,6 +4,8 @@ import type { AddOptions } from "@aspenjs/coordination";
 import { textOf } from "../../ledger.ts";
 
 export const ATTEMPTS = 2;
+export const HUGE_STEP = "huge";
+export const RATE = { limit: 40, perMs: 1_000, burst: 2 };
 export const SNOOZE_MS = { briefly: 150, "until woken": 3_600_000 };
 
 /** The script of its handler. */
@@ -13,8 +15,10 @@ export interface Job {
   readonly failures: number | "fatal";
   readonly steps: readonly string[];
   readonly snoozes: keyof typeof SNOOZE_MS | "never";
-  /** A transaction that reads may have a conflict, after which the handler runs again. */
-  readonly tx: "unused" | "writes" | "reads";
+  /** A transaction that reads may have a conflict, after which the handler runs again. A read in a step must be refused. */
+  readonly tx: "unused" | "writes" | "reads" | "reads in a step";
+  /** Its last step has a result for which the store has no room, however long it waits. */
+  readonly hasHugeStep: boolean;
   /** Its first attempt outlasts a timeout, and ignores the signal. */
   readonly isSlow: boolean;
   readonly options: AddOptions;
@@ -70,6 +74,10 @@ export class Life {
 
   get state(): State {
     return this.stateAt(Infinity);
+  }
+
+  get hasStarted(): boolean {
+    return this.claims.some(({ lastRun }) => lastRun !== undefined);
   }
 
   stateAt(revision: Revision): State {

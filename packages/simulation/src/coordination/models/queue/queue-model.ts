@@ -1,12 +1,12 @@
-import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
-import type { KeepOptions } from "@aspenjs/coordination";
+import type { TransactionCommand, TransactionOperation, WriteCommand } from "@aspenjs/api";
+import type { Coordination, KeepOptions, Queue } from "@aspenjs/coordination";
 import { ignoreAspenErrors } from "../../../cluster/simulated-client.ts";
 import type { Change } from "../../ledger.ts";
 import type { Model, ModelTools } from "../../model.ts";
 import type { Program } from "../../program.ts";
 import { Calls, drawJob } from "./calls.ts";
 import { JobHistory } from "./history.ts";
-import { ATTEMPTS, isLive, type Job, type Life } from "./life.ts";
+import { ATTEMPTS, HUGE_STEP, isLive, type Job, type Life } from "./life.ts";
 import { RetentionCheck } from "./retention.ts";
 import { Workers } from "./workers.ts";
 
@@ -48,10 +48,11 @@ export class QueueModel implements Model {
     const { random } = program;
     const calls = this.#callsOf(program);
     const name = `worker of ${this.#name}`;
-    const keepWorker = () => program.keep(name, () => this.#workers.start(program, calls.queue));
-    const worker = await keepWorker();
-    if (random.below(10) === 0) {
-      await worker.close(random.pick([{}, { timeoutMs: 0 }]));
+    const keepWorker = () => program.keep(name, () => this.#startWorker(program));
+    const { worker, co } = await keepWorker();
+    if (random.below(8) === 0) {
+      const isDeploy = co !== program.co && random.below(2) === 0;
+      await (isDeploy ? co.close() : worker.close(random.pick([{}, { timeoutMs: 0 }])));
       await program.dispose(name);
       await keepWorker();
     }
@@ -127,13 +128,29 @@ export class QueueModel implements Model {
     });
   }
 
+  /** Some workers have a coordination of their own, so that it can be closed as in a deploy. */
+  #startWorker(program: Program) {
+    const co = program.random.below(2) === 0 ? program.co : program.coordinate(storesHugeStep);
+    const worker = this.#workers.start(program, co, this.#queueOf(program, co));
+    const dispose = async (): Promise<void> => {
+      await worker.close();
+      if (co !== program.co) await co.close();
+    };
+    return { worker, co, [Symbol.asyncDispose]: dispose };
+  }
+
   #callsOf(program: Program): Calls {
-    const options = { attempts: ATTEMPTS, backoff: { delayMs: 50 }, keep: this.#keep };
     const calls =
-      this.#calls.get(program) ??
-      new Calls(this.#tools, this.#history, program, program.co.queue<Job, number>(this.#name, options));
+      this.#calls.get(program) ?? new Calls(this.#tools, this.#history, program, () => this.#queueOf(program));
     this.#calls.set(program, calls);
     return calls;
+  }
+
+  /** Once a worker has stored `keep`, it must also hold for those that do not have the option. */
+  #queueOf(program: Program, co: Coordination = program.co): Queue<Job, number> {
+    const isStored = this.#tools.ledger.entries.has(`${this.#history.prefix}settings`);
+    const keep = isStored && program.random.below(3) > 0 ? {} : this.#keep;
+    return co.queue(this.#name, { attempts: ATTEMPTS, backoff: { delayMs: 50 }, keep });
   }
 
   /** The jobs whose effects are among the steps. */
@@ -145,4 +162,9 @@ export class QueueModel implements Model {
       return lives.get(Number(step.key.slice(effects.length))) ?? [];
     });
   }
+}
+
+function storesHugeStep(write: WriteCommand | TransactionOperation): boolean {
+  if (write.kind === "transaction") return write.success.some(storesHugeStep);
+  return write.kind === "set" && write.key.endsWith(`/steps/${HUGE_STEP}`);
 }

@@ -1,10 +1,10 @@
 /** Runs the scripts of jobs, and compares what their handlers see with the history. */
 import { AspenError } from "@aspenjs/api";
-import type { JobContext, JobInfo, Queue, Worker } from "@aspenjs/coordination";
+import type { Coordination, JobContext, JobInfo, Queue, Worker } from "@aspenjs/coordination";
 import type { ModelTools } from "../../model.ts";
-import type { Program } from "../../program.ts";
+import { FULL, type Program } from "../../program.ts";
 import type { JobHistory } from "./history.ts";
-import { ATTEMPTS, isLive, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
+import { ATTEMPTS, HUGE_STEP, isLive, RATE, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
 
 const CONCURRENCY = 2;
 const WORK_MS_MAX = 60;
@@ -15,6 +15,7 @@ const FAILURE = Object.assign(new Error("the job fails"), { stack: "" });
 
 interface Seat {
   readonly program: Program;
+  readonly co: Coordination;
   readonly running: Set<Run>;
   workerId?: string | undefined;
 }
@@ -23,10 +24,12 @@ export class Workers {
   static readonly situations = [
     ...["runs while an earlier handler of it still runs", "runs again after a conflict", "told of its cancellation"],
     ...["step skipped", "step skipped after a lost lease", "step refused"],
+    ...["read in a step refused", "step kept in memory"],
   ];
   readonly #tools: ModelTools;
   readonly #history: JobHistory;
   readonly #onRun: (program: Program, life: Life) => void;
+  readonly #hasRateLimit: boolean;
   readonly #seats: Seat[] = [];
   readonly #announced = new Set<number | undefined>();
 
@@ -34,20 +37,26 @@ export class Workers {
     this.#tools = tools;
     this.#history = history;
     this.#onRun = onRun;
+    this.#hasRateLimit = tools.random.below(3) === 0;
   }
 
-  start(program: Program, queue: Queue<Job, number>): Worker {
-    const seat: Seat = { program, running: new Set() };
+  start(program: Program, co: Coordination, queue: Queue<Job, number>): Worker {
+    const seat: Seat = { program, co, running: new Set() };
     this.#seats.push(seat);
     return queue.work((job, context) => this.#handle(seat, job, context), {
       concurrency: CONCURRENCY,
       ...program.random.pick([{}, {}, { timeoutMs: TIMEOUT_MS }]),
+      ...(this.#hasRateLimit && { rateLimit: RATE }),
       onStart: ({ worker }) => void (seat.workerId = worker),
       onComplete: (info) => this.#onComplete(info),
       onError: (error, failure) => {
         // A timeout without a job says that handlers which ignore their signals take all slots.
         const mayTimeOut = failure !== undefined || seat.running.size === CONCURRENCY;
-        if (error !== FAILURE && !(mayTimeOut && AspenError.isCode(error, "timeout"))) program.onError(error);
+        if (error === FULL) return this.#tools.count("step kept in memory");
+        const isMisread = failure !== undefined && AspenError.isCode(error, "invalid_request");
+        if (error !== FAILURE && !isMisread && !(mayTimeOut && AspenError.isCode(error, "timeout"))) {
+          program.onError(error);
+        }
       },
     });
   }
@@ -81,7 +90,7 @@ export class Workers {
     context.signal.addEventListener("abort", () => this.#checkAbort(run, context.signal.reason));
     this.#onRun(seat.program, life);
     try {
-      await this.#act(seat.program, run, context);
+      await this.#act(seat, run, context);
       run.end = "returned";
       return run.number;
     } catch (error) {
@@ -92,11 +101,14 @@ export class Workers {
     }
   }
 
-  #checkStart({ running }: Seat, { life, claim, attempt }: Run, { id, isLastAttempt }: JobContext): void {
+  #checkStart({ running, workerId }: Seat, { life, claim, attempt }: Run, { id, isLastAttempt }: JobContext): void {
     const { expect, count } = this.#tools;
     const { name } = life;
     const { attemptMin, attemptMax, lastRun } = claim;
     count("started", `${name}, attempt ${attempt}, worker ${claim.worker}`);
+    const { permits } = this.#history;
+    permits.set(workerId, (permits.get(workerId) ?? 0) - 1);
+    expect(!this.#hasRateLimit || (permits.get(workerId) ?? 0) >= 0, `${name} starts without a permit`);
     expect(id === life.id, `${name} had the id ${life.id}, and has ${id}`);
     expect(running.size < CONCURRENCY, `${name} starts beyond the concurrency of its worker`);
     expect(![...running].some((other) => other.life.id === id), `one worker runs ${name} twice at once`);
@@ -117,14 +129,15 @@ export class Workers {
     }
   }
 
-  async #act(program: Program, run: Run, context: JobContext): Promise<void> {
+  async #act({ program, co }: Seat, run: Run, context: JobContext): Promise<void> {
     const { count, riskFault } = this.#tools;
     const { effects } = this.#history;
     const { life, attempt } = run;
-    const { number, failures, steps, snoozes, tx, isSlow } = life.job;
+    const { number, failures, steps, snoozes, tx, isSlow, hasHugeStep } = life.job;
     const { signal } = context;
     // Decided first, so that a wake-up can arrive between the decision and the snooze.
     const isReady = snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined;
+    if (tx === "reads in a step") return this.#readInStep(run, context);
     if (tx === "reads") await context.tx.get(TOTAL);
     if (tx === "reads") context.tx.add(TOTAL, 1);
     if (tx !== "unused") context.tx.add(effects + number, run.number);
@@ -132,6 +145,14 @@ export class Workers {
     await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
     if (program.random.below(6) === 0) riskFault(program, ["pause", "kill"]);
     await program.idle(WORK_MS_MAX);
+    await co
+      .transact(() => undefined)
+      .catch((error: unknown) => {
+        this.#tools.expect(
+          signal.aborted,
+          `a call of ${life.name} is refused while its attempt goes on: ${String(error)}`,
+        );
+      });
     if (isSlow && attempt === 1) await program.host.sleep(1.5 * TIMEOUT_MS);
     if (!isLive(life.state) && life.claims.at(-1) === run.claim && program.random.below(2) === 0) {
       if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
@@ -148,8 +169,21 @@ export class Workers {
       context.fail(FAILURE);
     }
     if (attempt <= failures) throw FAILURE;
+    if (hasHugeStep) await context.step(HUGE_STEP, () => run.number);
     // The worker sends the acknowledgement next, and the network may deliver it after the lease has ended.
     riskFault(program, ["cut"]);
+  }
+
+  async #readInStep(run: Run, { step, tx, signal }: JobContext): Promise<void> {
+    const { expect, count } = this.#tools;
+    try {
+      await step("read", () => tx.get(TOTAL).then(() => run.number));
+    } catch (error) {
+      if (!signal.aborted) run.end = "gave up";
+      count("read in a step refused", run.life.name);
+      throw error;
+    }
+    expect(false, `${run.life.name} has stored a read of tx, which a later run would not check`);
   }
 
   async #step(program: Program, run: Run, context: JobContext, step: string): Promise<void> {
