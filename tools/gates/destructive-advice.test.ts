@@ -30,7 +30,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "values that replace an earlier one",
   ],
   "It labels an action whose dialog or help says what is lost.": [
-    "cancel the job, or delete the dead one$",
+    "cancel the job, or delete the dead one or the schedule$",
     "Clear … jobs$",
     "node … is running; use --alive",
     "Reads the files of aspen cluster backup",

@@ -47,7 +47,7 @@ test("every command has a help text with examples, which fits 80 columns", async
     "elect",
     "queue",
     ...["add", "work", "ls", "show", "workers", "retry"].map((name) => `queue ${name}`),
-    ...["wake", "cancel", "rm", "clear", "pause", "resume"].map((name) => `queue ${name}`),
+    ...["wake", "cancel", "rm", "clear", "pause", "resume", "schedules", "unschedule"].map((name) => `queue ${name}`),
     "service",
     "service ls",
     "log",

@@ -238,11 +238,29 @@ describe("queue", () => {
     expect((await aspen("queue", "cancel", "q", "active", "dead")).exitCode).toBe(3);
   });
 
+  test("schedules are listed and stopped, dead jobs are retried by their error, and show says why a job waits", async () => {
+    const queue = program.queue("q", { attempts: 1 });
+    await queue.schedule("yearly", { cron: "0 0 1 1 *", timeZone: "UTC" }, 1);
+    expect((await aspen("queue", "schedules", "q")).output).toMatch(/^yearly +0 0 1 1 \* +UTC +\d{4}-01-01T/m);
+    expect((await aspen("queue", "unschedule", "q", "yearly")).output).toBe("stopped the schedule yearly\n");
+    expect((await aspen("queue", "unschedule", "q", "yearly")).exitCode).toBe(3);
+    await queue.addMany(["refused", "invalid"], (id) => ({ id }));
+    const worker = queue.work((job, { step, fail }) => step("charge", () => 7).then(() => fail(new Error(job))), {
+      onError: () => undefined,
+    });
+    await queue.untilEmpty();
+    await worker.close();
+    expect((await aspen("queue", "retry", "q", "--until", "1h")).output).toBe("retried 0 jobs\n");
+    expect((await aspen("queue", "retry", "q", "--error", "refused", "--since", "1h")).output).toBe("retried 1 job\n");
+    expect((await aspen("queue", "show", "q", "refused")).output).toMatch(/no worker[^]*charge/);
+    expect((await aspen("queue", "ls", "typo")).errors).toContain("These have: q");
+  });
+
   test("a queue is paused and resumed, and cleared only after a confirmation", async () => {
     const queue = program.queue("q");
     await queue.addMany(Array(250).fill(1), { delayMs: 3_600_000 });
     expect(await aspen("queue", "pause", "q")).toMatchObject({ output: "paused q\n", errors: "" });
-    expect((await aspen("queue", "resume", "typo")).errors).toContain("no jobs and no workers");
+    expect((await aspen("queue", "resume", "typo")).errors).toContain('"typo" is unknown');
     expect((await aspen("queue", "wake", "q", "--all", "-o", "raw")).output).toBe("250\n");
     expect((await aspen("queue", "ls")).output).toMatch(/^q +250 .* paused$/m);
     await aspen("queue", "resume", "q");

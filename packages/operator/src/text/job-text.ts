@@ -16,7 +16,23 @@ interface ShownJob extends JobTimes {
   readonly group: string | undefined;
   readonly progress: unknown;
   readonly worker: string | undefined;
+  readonly waitsFor?:
+    | { readonly kind: keyof typeof HINDRANCES; readonly untilMs?: number; readonly id?: string | undefined }
+    | undefined;
+  readonly steps?: readonly { readonly name: string }[] | undefined;
 }
+
+const HINDRANCES = {
+  paused: "the queue is paused",
+  noWorker: "the queue has no worker",
+  busy: "the workers take other jobs first",
+  trial: "it was in two crashes, and runs apart from other such jobs",
+  delay: "its delay ends",
+  backoff: "its backoff ends",
+  snooze: "its snooze or sleep ends",
+  rateLimit: "the rate limit allows the next start",
+  group: "it is behind another job of its group",
+};
 
 /** Where a holder or a worker runs. Not escaped. */
 export function processText({ host, pid }: Process): string {
@@ -33,6 +49,11 @@ function relativeText(aheadMs: number, format = formatDuration): string {
   return aheadMs > 0 ? `in ${format(aheadMs)}` : `${format(-aheadMs)} ago`;
 }
 
+function hindranceText({ kind, untilMs, id }: NonNullable<ShownJob["waitsFor"]>, wallMs: number): string {
+  if (untilMs !== undefined) return `${HINDRANCES[kind]} ${relativeText(untilMs - wallMs)}`;
+  return id === undefined ? HINDRANCES[kind] : `${HINDRANCES[kind]}: ${id}`;
+}
+
 /** Names and values of what is known of a job. Not escaped. */
 export function jobFacts(
   job: ShownJob,
@@ -45,6 +66,7 @@ export function jobFacts(
   const facts = {
     id: job.id,
     state: job.state,
+    because: job.waitsFor && hindranceText(job.waitsFor, wallMs),
     attempts: job.attempts,
     priority: job.priority || undefined,
     group: job.group,
@@ -54,6 +76,7 @@ export function jobFacts(
     ended: time(job.endedAtMs),
     worker: worker?.label ?? job.worker,
     process: worker && processText(worker),
+    steps: job.steps?.map(({ name }) => name).join(", "),
     progress: JSON.stringify(job.progress),
   };
   return Object.entries(facts).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));

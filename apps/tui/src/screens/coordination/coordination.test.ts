@@ -89,6 +89,27 @@ test("Tab shows the jobs of each state, and a queue is paused, retried and clear
   expect(await memory.clock.settle(queue.isPaused())).toBe(false);
 });
 
+test("dead jobs are retried by their error, a job says why it waits, and a schedule is stopped", async () => {
+  const { memory, as, go } = await start();
+  const queue = as("mailer").queue<string>("mail", { attempts: 1 });
+  await memory.clock.settle(queue.schedule("yearly", { cron: "0 0 1 1 *" }, "report"));
+  await memory.clock.settle(queue.addMany(["refused", "invalid"], (id) => ({ id })));
+  const worker = queue.work((job, { step, fail }) => step("charge", () => 7).then(() => fail(new Error(job))), {
+    onFail: () => undefined,
+  });
+  await memory.clock.settle(queue.untilEmpty());
+  await memory.clock.settle(worker.close());
+  await go("queues");
+  await memory.press("w", "E", ...Array.from("refused"), "enter", "enter");
+  expect(memory.text).toContain('whose error contains "refused"');
+  await memory.press("y", "enter", "tab", "enter");
+  expect(memory.text).toMatch(/refused[^]*no worker[^]*charge/);
+  await memory.press("esc", "S");
+  expect(memory.text).toMatch(/^yearly +0 0 1 1 \*/m);
+  await memory.press("d", "y");
+  expect(await memory.clock.settle(queue.schedules())).toEqual([]);
+});
+
 test("many jobs come in pages, and a job that goes away says so", async () => {
   const { memory, as, go } = await start();
   const queue = as("producer").queue("q");

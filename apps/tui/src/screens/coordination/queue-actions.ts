@@ -2,10 +2,10 @@
 import { AspenError } from "@aspenjs/api";
 import { coordinate, type JobInfo, type JobState, type Queue } from "@aspenjs/coordination";
 import type { QueueListing } from "@aspenjs/coordination/internal";
-import { decodeText, formatCount } from "@aspenjs/operator/internal";
+import { decodeText, formatCount, parseDuration } from "@aspenjs/operator/internal";
 import type { Resources } from "../../cluster/resources.ts";
 import { limits } from "../../limits.ts";
-import type { Dialog, Review } from "../../state/dialog.ts";
+import type { Dialog, FieldValues, Review } from "../../state/dialog.ts";
 import type { RowActions } from "../pages/page.ts";
 import { placeOf, quoted, type GivenPrefix } from "./place.ts";
 
@@ -59,7 +59,44 @@ export function queueActions(address: QueueAddress, { isPaused, dead }: QueueLis
       const count = await queue.dead.retryAll(options);
       return `${formatCount(count)} retried${count < dead ? "; a job stays dead while another one has its id" : ""}`;
     }),
+    retrySome: () => retrySomeDialog(address),
   };
+}
+
+function retrySomeDialog(address: QueueAddress): Dialog {
+  const withinMsOf = ({ within = "" }: FieldValues): number =>
+    within.trim() === "" ? Infinity : parseDuration(within.trim());
+  return {
+    title: "Retry some dead jobs",
+    fields: [
+      { name: "error", label: "Error", hint: "a text that its message contains; empty for any" },
+      { name: "within", label: "Died within", hint: "such as 2h; empty for any time" },
+    ],
+    review: (values) => {
+      const { error = "", within = "" } = values;
+      const byError = error === "" ? "" : ` whose error contains ${quoted(error)}`;
+      const byTime = withinMsOf(values) === Infinity ? "" : `, if they have died within ${within.trim()}`;
+      return { lines: [`Adds the dead jobs of ${quoted(address.name)}${byError} again${byTime}.`] };
+    },
+    act: async (values, context) => {
+      const filter = {
+        error: values["error"] ?? "",
+        since: Math.max(0, context.host.clock.wallMs() - withinMsOf(values)),
+      };
+      const count = await withQueue(address, context, (queue, options) =>
+        queue.dead.retryAll({ ...filter, ...options }),
+      );
+      return { kind: "done", text: `${formatCount(count)} retried` };
+    },
+  };
+}
+
+export function unscheduleAction(address: QueueAddress, id: string): () => Dialog {
+  const line = `Deletes the schedule ${quoted(id)} of ${quoted(address.name)}. A program that defines it at its start brings it back.`;
+  return dialogOf(address, "Stop a schedule", line, async (queue, options) => {
+    if (await queue.unschedule(id, options)) return "the schedule is stopped";
+    throw new AspenError("not_found", "the schedule no longer exists");
+  });
 }
 
 export function clearAction(address: QueueAddress, state: JobState): () => Dialog {
@@ -75,7 +112,7 @@ export function clearAction(address: QueueAddress, state: JobState): () => Dialo
   );
 }
 
-export function jobActions(address: QueueAddress, { id, state }: JobInfo): RowActions {
+export function jobActions(address: QueueAddress, { id, state, endedAtMs: failedAtMs = 0 }: JobInfo): RowActions {
   const job = `${quoted(id)} of the queue ${quoted(address.name)}`;
   const action = (verb: string, line: string, done: string, call: QueueCall<boolean>) =>
     dialogOf(address, `${verb} a job`, line, async (queue, options) => {
@@ -87,7 +124,9 @@ export function jobActions(address: QueueAddress, { id, state }: JobInfo): RowAc
     const retry = `Adds ${job} again, with all its attempts.`;
     const remove = `Deletes every dead letter with the id ${job}. This cannot be undone.`;
     return {
-      retry: action("Retry", retry, "waits again", (queue, options) => queue.dead.retry(id, options)),
+      retry: action("Retry", retry, "waits again", (queue, options) =>
+        queue.dead.retry(id, { failedAtMs, ...options }),
+      ),
       delete: action("Delete", remove, "is deleted", (queue, options) => queue.dead.remove(id, options)),
     };
   }

@@ -18,6 +18,7 @@ import { DELETE_KEYS } from "../screen.ts";
 import { jobTable } from "./jobs.ts";
 import { namesOf, placedPage, processCells, startAt, type GivenPrefix, type Place } from "./place.ts";
 import { clearAction, queueActions, withQueue, type QueueAddress } from "./queue-actions.ts";
+import { schedulesPage } from "./schedules.ts";
 
 interface Sample {
   readonly queue: QueueListing;
@@ -59,16 +60,18 @@ export const queuesScreen = pagesScreen({
     pageBinding("next", { keys: ["tab"], does: "show the jobs of the next state", hint: "state" }),
     pageBinding("previous", { keys: ["shift-tab"], does: "show the jobs of the previous state" }),
     pageBinding("workers", { keys: ["o"], does: "show the workers of the queue", hint: "workers" }),
+    pageBinding("schedules", { keys: ["S"], does: "show the schedules of the queue" }),
     rowBinding(
       "retry",
       { keys: ["r"], does: "retry the dead job, or wake the delayed one", hint: "retry" },
       `${SELECT} a dead or delayed job`,
     ),
     rowBinding("retryAll", { keys: ["R"], does: "retry all dead jobs of the queue", hint: "all" }, "select a queue"),
+    rowBinding("retrySome", { keys: ["E"], does: "retry dead jobs by their error or time" }, "select a queue"),
     rowBinding("pause", { keys: ["p"], does: "pause or resume the queue", hint: "pause" }, "select a queue"),
     rowBinding(
       "delete",
-      { keys: DELETE_KEYS, does: "cancel the job, or delete the dead one", hint: "delete" },
+      { keys: DELETE_KEYS, does: "cancel the job, or delete the dead one or the schedule", hint: "delete" },
       `${SELECT} a job that waits, runs or is dead; C clears a whole state`,
     ),
     rowBinding("clear", { keys: ["C"], does: "delete all jobs of the state that is shown" }, `${SELECT} a state`),
@@ -89,6 +92,7 @@ function queuesPage(given: GivenPrefix): Page {
       open: () => queuePage({ name, given }, samples),
       ...(queue && queueActions({ name, given }, queue)),
       workers: () => workersPage(name, given),
+      schedules: () => schedulesPage({ name, given }),
     };
   };
   return placedPage("Queues", given, async (place, request) => {
@@ -158,6 +162,7 @@ function queuePage(address: QueueAddress, earlier: Samples = [], chosen?: JobSta
       ...queueActions(address, listing),
       clear: clearAction(address, state),
       workers: () => workersPage(name, given),
+      schedules: () => schedulesPage({ name, given }),
       next: beside(1),
       previous: beside(-1),
     };

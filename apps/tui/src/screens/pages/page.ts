@@ -4,8 +4,8 @@ import type { Dialog } from "../../state/dialog.ts";
 import type { Line, Part } from "../../view/line.ts";
 import type { TableColumn } from "../../view/table.ts";
 
-export type PageAction = "open" | "workers" | "next" | "previous";
-export type DialogAction = "delete" | "retry" | "retryAll" | "pause" | "clear";
+export type PageAction = "open" | "workers" | "schedules" | "next" | "previous";
+export type DialogAction = "delete" | "retry" | "retryAll" | "retrySome" | "pause" | "clear";
 
 /** What the keys of a screen do with a row. */
 export type RowActions = { readonly [Name in PageAction]?: (() => Page) | undefined } & {

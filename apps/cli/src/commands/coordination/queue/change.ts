@@ -2,6 +2,7 @@
 import { AspenError } from "@aspenjs/api";
 import { listJobs } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
+import { durationParser } from "../../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
@@ -10,6 +11,7 @@ import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { scopedCommand, withScope, type Scope, type ScopeOptions } from "../scope.ts";
 import { deadJobs, jobsIn } from "./list.ts";
 import { queueOf } from "./payload.ts";
+import { hintIfUnknown } from "./unknown-queue.ts";
 
 const CALLS_AT_ONCE = 64;
 const NOT_LIVE = "it has ended or does not exist";
@@ -17,6 +19,13 @@ const NOT_LIVE = "it has ended or does not exist";
 interface ChangeOptions extends ScopeOptions {
   readonly all?: boolean;
   readonly dead?: boolean;
+}
+
+interface RetryOptions extends ChangeOptions {
+  readonly error?: string;
+  /** How long ago, in milliseconds. */
+  readonly since?: number;
+  readonly until?: number;
 }
 
 interface Change {
@@ -34,14 +43,49 @@ export function queueRetryCommand(): AspenCommand {
     .argument("<name>", "the queue")
     .argument("[id...]", 'IDs from "aspen queue ls NAME --dead"')
     .option("--all", "retry all dead letters")
-    .examples("aspen queue retry emails --all")
-    .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
-      changeJobs(invocation, ids, options, (scope) => {
-        const queue = queueOf(scope, name);
-        const apply = (id: string): Promise<boolean> => queue.dead.retry(id);
-        return { verb: "retried", missing: "no dead letter has this ID", all: () => deadJobs(queue), apply };
-      }),
-    );
+    .option("--error <text>", "retry those whose error contains this text")
+    .option(
+      "--since <duration>",
+      "retry those that have died within this time, such as 2h",
+      durationParser("time", Infinity),
+    )
+    .option("--until <duration>", "retry those that have died at least this long ago", durationParser("time", Infinity))
+    .notes(`
+Of several dead letters with one ID, the last one that matches is retried.
+`)
+    .examples("aspen queue retry emails --all", "aspen queue retry emails --error ECONNREFUSED --since 2h")
+    .run((invocation, name: string, ids: string[], options: RetryOptions) => {
+      const isFiltered = (options.error ?? options.since ?? options.until) !== undefined;
+      if (isFiltered && ids.length > 0) {
+        throw new UsageError("specify either the IDs of jobs or --error, --since and --until");
+      }
+      return changeJobs(invocation, name, ids, { ...options, ...(isFiltered && { all: true }) }, (scope) =>
+        retrying(scope, name, options),
+      );
+    });
+}
+
+function retrying(
+  scope: Scope,
+  name: string,
+  { error = "", since = Infinity, until = -Infinity }: RetryOptions,
+): Change {
+  const queue = queueOf(scope, name);
+  const nowMs = Date.now();
+  const chosen = new Map<string, { readonly failedAtMs: number }>();
+  async function* all(): AsyncGenerator<{ readonly id: string }> {
+    for await (const { id, error: message, failedAtMs } of deadJobs(queue)) {
+      if (!message.includes(error) || nowMs - failedAtMs > since || nowMs - failedAtMs < until) continue;
+      chosen.set(id, { failedAtMs });
+      yield { id };
+    }
+  }
+  return {
+    verb: "retried",
+    missing: "no dead letter has this ID",
+    all,
+    apply: (id) => queue.dead.retry(id, chosen.get(id)),
+  };
 }
 
 export function queueWakeCommand(): AspenCommand {
@@ -54,7 +98,7 @@ export function queueWakeCommand(): AspenCommand {
     .option("--all", "wake all delayed jobs")
     .examples("aspen queue wake emails welcome-ada")
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
-      changeJobs(invocation, ids, options, (scope) => {
+      changeJobs(invocation, name, ids, options, (scope) => {
         const queue = queueOf(scope, name);
         return {
           verb: "woken",
@@ -77,7 +121,7 @@ export function queueCancelCommand(): AspenCommand {
     .option("--all", "cancel all jobs that wait, are delayed or run")
     .examples("aspen queue cancel emails welcome-ada")
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
-      changeJobs(invocation, ids, options, (scope) => {
+      changeJobs(invocation, name, ids, options, (scope) => {
         const queue = queueOf(scope, name);
         // Active jobs come last, so that their workers find nothing else to start.
         const all = () => jobsIn(queue, ["delayed", "waiting", "active"]);
@@ -97,7 +141,7 @@ export function queueRemoveCommand(): AspenCommand {
     .option("--all", "remove all jobs that do not run, or with --dead all dead letters")
     .examples("aspen queue rm emails --dead --all")
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
-      changeJobs(invocation, ids, options, (scope) => {
+      changeJobs(invocation, name, ids, options, (scope) => {
         const queue = queueOf(scope, name);
         if (options.dead === true) {
           const apply = (id: string): Promise<boolean> => queue.dead.remove(id);
@@ -115,6 +159,7 @@ export function queueRemoveCommand(): AspenCommand {
 
 async function changeJobs(
   invocation: Invocation,
+  name: string,
   given: readonly string[],
   options: ChangeOptions,
   changeOf: (scope: Scope) => Change,
@@ -122,6 +167,7 @@ async function changeJobs(
   const isAll = options.all === true;
   if (isAll === given.length > 0) throw new UsageError("specify either the IDs of jobs or --all");
   return withScope(invocation, options, async (scope) => {
+    await hintIfUnknown(invocation, scope, name);
     const { verb, missing, all, apply } = changeOf(scope);
     // The IDs are read first, so that jobs which arrive in the meantime cannot keep the command running.
     const found = new Set(given);

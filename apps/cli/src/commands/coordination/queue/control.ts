@@ -1,6 +1,5 @@
 /** The commands that change a whole queue. */
 import type { JobState } from "@aspenjs/coordination";
-import { listQueueNames } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
 import { EXIT_CODES } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
@@ -9,6 +8,7 @@ import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { countReport } from "./change.ts";
 import { stateOption, statesOf } from "./list.ts";
 import { queueOf } from "./payload.ts";
+import { hintIfUnknown } from "./unknown-queue.ts";
 
 interface ClearOptions extends ScopeOptions {
   readonly state?: readonly (JobState | "all")[];
@@ -24,9 +24,8 @@ export function queuePauseCommand(verb: "pause" | "resume"): AspenCommand {
     .examples(`aspen queue ${verb} emails`)
     .run((invocation, name: string, options: ScopeOptions) =>
       withScope(invocation, options, async (scope) => {
-        const names = await listQueueNames(scope.store, scope.where);
+        await hintIfUnknown(invocation, scope, name);
         await queueOf(scope, name)[verb]();
-        if (!names.includes(name)) invocation.hint('this queue has no jobs and no workers; see "aspen queue ls"');
         await invocation.printDone({ name, isPaused }, `${verb}d ${printable(name)}`);
       }),
     );
@@ -43,6 +42,7 @@ export function queueClearCommand(): AspenCommand {
     .examples("aspen queue clear emails --state completed dead --yes")
     .run((invocation, name: string, options: ClearOptions) =>
       withScope(invocation, options, async (scope) => {
+        await hintIfUnknown(invocation, scope, name);
         const queue = queueOf(scope, name);
         const states = statesOf(options.state ?? ["waiting", "delayed"]);
         if (options.yes !== true) {

@@ -19,6 +19,7 @@ import type { JsonValue, Report, TableView } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { queueOf } from "./payload.ts";
+import { hintIfUnknown } from "./unknown-queue.ts";
 
 /** The width to which a dead job is cut if the output is not a terminal. */
 const JOB_COLUMNS_MAX = 80;
@@ -63,6 +64,7 @@ queue option keep.completed.
       };
       const report = await withScope(invocation, options, async (scope) => {
         if (name === undefined) return queuesReport(await listQueues(scope.store, scope.where));
+        await hintIfUnknown(invocation, scope, name);
         if (options.dead === true) return deadReport(...(await take(deadJobs(queueOf(scope, name)))));
         if (options.state !== undefined) {
           return stateReport(options.state, ...(await take(jobsIn(queueOf(scope, name), statesOf([options.state])))));

@@ -3,6 +3,7 @@ import { queueAddCommand } from "./add.ts";
 import { queueCancelCommand, queueRemoveCommand, queueRetryCommand, queueWakeCommand } from "./change.ts";
 import { queueClearCommand, queuePauseCommand } from "./control.ts";
 import { queueListCommand } from "./list.ts";
+import { queueSchedulesCommand, queueUnscheduleCommand } from "./schedules.ts";
 import { queueShowCommand, queueWorkersCommand } from "./show.ts";
 import { queueWorkCommand } from "./work.ts";
 
@@ -27,5 +28,7 @@ export function queueCommand(): AspenCommand {
       queueClearCommand(),
       queuePauseCommand("pause"),
       queuePauseCommand("resume"),
+      queueSchedulesCommand(),
+      queueUnscheduleCommand(),
     );
 }

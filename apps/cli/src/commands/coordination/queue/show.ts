@@ -13,20 +13,22 @@ import { formatFields, itemTable, right } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { infoJson } from "./list.ts";
 import { queueOf } from "./payload.ts";
+import { hintIfUnknown } from "./unknown-queue.ts";
 
 export function queueShowCommand(): AspenCommand {
   return scopedCommand("show")
     .alias("get")
     .summary("show one job")
     .description(
-      "Shows a job with its state, times, data and result, and its last error with stack and causes. With -o raw, it prints\n" +
-        "only the data. It exits with 3 if the job is unknown.",
+      "Shows a job with its state, why it does not run, its times, steps, data and result, and its last error with stack and\n" +
+        "causes. With -o raw, it prints only the data. It exits with 3 if the job is unknown.",
     )
     .argument("<name>", "the queue")
     .argument("<id>", 'an ID from "aspen queue ls NAME"')
     .examples("aspen queue show emails welcome-ada")
     .run(async (invocation, name: string, id: string, options: ScopeOptions) => {
-      const [info, workers] = await withScope(invocation, options, (scope) => {
+      const [info, workers] = await withScope(invocation, options, async (scope) => {
+        await hintIfUnknown(invocation, scope, name);
         const queue = queueOf(scope, name);
         return Promise.all([queue.get(id), queue.workers()]);
       });
@@ -64,7 +66,10 @@ export function queueWorkersCommand(): AspenCommand {
     .argument("<name>", "the queue")
     .examples("aspen queue workers emails")
     .run(async (invocation, name: string, options: ScopeOptions) => {
-      const found = await withScope(invocation, options, (scope) => queueOf(scope, name).workers());
+      const found = await withScope(invocation, options, async (scope) => {
+        await hintIfUnknown(invocation, scope, name);
+        return queueOf(scope, name).workers();
+      });
       const workers = found.map((worker) => ({ ...worker }));
       await invocation.print({
         json: { workers },

@@ -1,0 +1,56 @@
+/** The commands for the schedules of a queue. Programs define them. */
+import { AspenError } from "@aspenjs/api";
+import { printable } from "@aspenjs/operator/internal";
+import type { AspenCommand } from "../../../invocation/aspen-command.ts";
+import { itemTable } from "../../../output/table.ts";
+import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
+import { queueOf } from "./payload.ts";
+import { hintIfUnknown } from "./unknown-queue.ts";
+
+export function queueSchedulesCommand(): AspenCommand {
+  return scopedCommand("schedules")
+    .summary("list the schedules of a queue")
+    .description("Lists the schedules of a queue with their times and their next occurrence.")
+    .argument("<name>", "the queue")
+    .examples("aspen queue schedules reports")
+    .run(async (invocation, name: string, options: ScopeOptions) => {
+      const found = await withScope(invocation, options, async (scope) => {
+        await hintIfUnknown(invocation, scope, name);
+        return queueOf(scope, name).schedules();
+      });
+      const schedules = found.map((schedule) => ({ ...schedule, nextAtMs: schedule.nextAtMs ?? null }));
+      await invocation.print({
+        json: { schedules },
+        jsonLines: schedules,
+        table: (view) =>
+          itemTable(schedules, view, {
+            ID: ({ id }) => printable(id),
+            TIMES: ({ cron }) => printable(cron),
+            ZONE: ({ timeZone }) => printable(timeZone),
+            NEXT: ({ nextAtMs }) => (nextAtMs === null ? "-" : new Date(nextAtMs).toJSON()),
+          }),
+        raw: () => schedules.map(({ id }) => `${id}\n`).join(""),
+      });
+    });
+}
+
+export function queueUnscheduleCommand(): AspenCommand {
+  return scopedCommand("unschedule")
+    .summary("stop a schedule")
+    .description(
+      "Deletes a schedule. Jobs that it has added stay, and a program that defines it at its start brings it back. It exits\n" +
+        "with 3 if there is no such schedule.",
+    )
+    .argument("<name>", "the queue")
+    .argument("<id>", 'an ID from "aspen queue schedules NAME"')
+    .examples("aspen queue unschedule reports nightly")
+    .run((invocation, name: string, id: string, options: ScopeOptions) =>
+      withScope(invocation, options, async (scope) => {
+        if (!(await queueOf(scope, name).unschedule(id))) {
+          await hintIfUnknown(invocation, scope, name);
+          throw new AspenError("not_found", `the queue "${name}" has no schedule "${id}"`);
+        }
+        await invocation.printDone({ name, id }, `stopped the schedule ${printable(id)}`);
+      }),
+    );
+}

@@ -1,0 +1,16 @@
+import { listQueueNames } from "@aspenjs/coordination/internal";
+import { printable } from "@aspenjs/operator/internal";
+import type { Invocation } from "../../../invocation/invocation.ts";
+import type { Scope } from "../scope.ts";
+
+const NAMES_SHOWN_MAX = 10;
+
+/** A queue needs no creation, so a mistyped name would look like a queue that is empty. */
+export async function hintIfUnknown(invocation: Invocation, { store, where }: Scope, name: string): Promise<void> {
+  const names = await listQueueNames(store, where);
+  if (names.includes(name)) return;
+  const shown = names.slice(0, NAMES_SHOWN_MAX).map((known) => printable(known));
+  const more = names.length > shown.length ? ', and more in "aspen queue ls"' : "";
+  const others = names.length === 0 ? "No other queue has any" : `These have: ${shown.join(", ")}${more}`;
+  invocation.hint(`the queue "${printable(name)}" is unknown: it has no jobs, workers or schedules. ${others}`);
+}

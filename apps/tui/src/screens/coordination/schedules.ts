@@ -1,0 +1,29 @@
+/** The schedules of one queue. */
+import type { TableColumn } from "../../view/table.ts";
+import { valuePage, type Page, type Row } from "../pages/page.ts";
+import { placedPage } from "./place.ts";
+import { unscheduleAction, withQueue, type QueueAddress } from "./queue-actions.ts";
+
+const COLUMNS: readonly TableColumn[] = [
+  { heading: "ID", widthMin: 10 },
+  { heading: "TIMES", widthMin: 14 },
+  { heading: "ZONE", widthMin: 8, dropOrder: 1 },
+  { heading: "NEXT", widthMin: 24 },
+];
+
+export function schedulesPage(address: QueueAddress): Page {
+  return placedPage(`schedules of ${address.name}`, address.given, async (_place, request) => {
+    const schedules = await withQueue(address, request, (queue, options) => queue.schedules(options));
+    const rows = schedules.map((schedule): Row => {
+      const { id, cron, timeZone, nextAtMs } = schedule;
+      return {
+        id,
+        text: `${id} ${cron}`,
+        cells: [id, cron, timeZone, nextAtMs === undefined ? "-" : new Date(nextAtMs).toJSON()],
+        open: () => valuePage(id, JSON.stringify(schedule)),
+        delete: unscheduleAction(address, id),
+      };
+    });
+    return { kind: "table", columns: COLUMNS, rows, empty: "no schedules" };
+  });
+}
