@@ -13,7 +13,7 @@ export function cleanUpOnExit(cleanUp: () => void): () => void {
     process.off("exit", run);
     cleanUp();
   };
-  process.prependListener("exit", run);
+  process.setMaxListeners(0).prependListener("exit", run);
   return run;
 }
 
