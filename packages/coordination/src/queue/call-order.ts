@@ -16,8 +16,10 @@ export type CallKind = "add" | "change" | "alone";
 
 /** None of these promises rejects. */
 interface Order {
-  /** All earlier calls besides changes have ended. */
-  adds?: Promise<unknown>;
+  /** All earlier calls besides changes have ended, apart from those of `run`. */
+  adds?: Promise<unknown> | undefined;
+  /** The latest calls of `add`, which have waited for nothing. They share one promise, because most calls are such. */
+  run?: (PromiseWithResolvers<void> & { count: number }) | undefined;
   /** The next job may be handed over. */
   gate?: Promise<unknown> | undefined;
   /** The last change of each id has ended. */
@@ -35,6 +37,16 @@ export function orderOf({ context, keys }: AnyQueue): Order | undefined {
   return ORDERS.get(context)?.get(keys.prefix);
 }
 
+/** Resolves when all calls so far besides changes have ended. */
+export function addsOf(order: Order | undefined): Promise<unknown> | undefined {
+  if (order?.run !== undefined) {
+    const { promise } = order.run;
+    order.adds = order.adds?.then(() => promise) ?? promise;
+    order.run = undefined;
+  }
+  return order?.adds;
+}
+
 export function inOrder<Value>(
   { context, keys }: AnyQueue,
   kind: CallKind,
@@ -46,8 +58,12 @@ export function inOrder<Value>(
   const order = orders.get(keys.prefix) ?? { changes: new Map<string, Promise<unknown>>(), count: 0 };
   ORDERS.set(context, orders.set(keys.prefix, order));
   const { changes } = order;
+  const leave = (): void => void ((order.count -= 1) === 0 && orders.delete(keys.prefix));
+  order.count += 1;
+  if (kind === "add" && order.gate === undefined && changes.size === 0) return inRun(order, work(), leave);
+  const adds = addsOf(order);
   const earlier = [
-    kind === "add" ? order.gate : order.adds,
+    kind === "add" ? order.gate : adds,
     ...(kind === "alone" ? changes.values() : ids.map((id) => changes.get(id))),
   ].filter((call) => call !== undefined);
   const ready = earlier.length > 0 ? Promise.all(earlier) : undefined;
@@ -62,14 +78,27 @@ export function inOrder<Value>(
           () => ready,
         )
       : ended;
-  order.count += 1;
   order.last = call;
   if (kind === "change") changes.set(ids[0], ended);
-  else [order.adds, order.gate] = [order.adds?.then(() => ended) ?? ended, gate];
+  else [order.adds, order.gate] = [adds?.then(() => ended) ?? ended, gate];
   void ended.then(() => {
     if (changes.get(ids[0]) === ended) changes.delete(ids[0]);
     if (order.gate === gate) order.gate = undefined;
-    if ((order.count -= 1) === 0) orders.delete(keys.prefix);
+    leave();
   });
+  return call;
+}
+
+function inRun<Value>(order: Order, call: Promise<Value>, leave: () => void): Promise<Value> {
+  const run = (order.run ??= { ...Promise.withResolvers<void>(), count: 0 });
+  const end = (): void => {
+    leave();
+    if ((run.count -= 1) > 0) return;
+    run.resolve();
+    if (order.run === run) order.run = undefined;
+  };
+  run.count += 1;
+  order.last = call;
+  call.then(end, end);
   return call;
 }

@@ -11,7 +11,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
-import { orderOf } from "../queue/call-order.ts";
+import { addsOf, orderOf } from "../queue/call-order.ts";
 import { backOff } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
 import { Draft } from "./draft.ts";
@@ -104,7 +104,7 @@ async function commit(draft: Draft, guard: Compare | undefined, signal: AbortSig
   let steps = draft.end();
   // QO2
   const earlier = draft.jobs
-    .flatMap(({ queue, id }) => [orderOf(queue)?.adds, orderOf(queue)?.changes.get(id)])
+    .flatMap(({ queue, id }) => [addsOf(orderOf(queue)), orderOf(queue)?.changes.get(id)])
     .filter((call) => call !== undefined);
   if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), signal);
   if (draft.hasReplacements) {
