@@ -162,14 +162,30 @@ test("ECR4: after the thread of the node was ended, gets fail with the reason", 
 
 test.each(["real", "fake"])("ECR3: timers and files are served during a loop of hits, with %s timers", async (kind) => {
   const aspen = await openWithHit();
-  let eventCount = 0;
-  const events = Promise.all([sleep(1), stat(".")].map((event) => event.then(() => (eventCount += 1))));
   if (kind === "fake") vi.useFakeTimers({ toFake: ["setTimeout", "setImmediate", "performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  for (let count = 0; eventCount < 2 && count < 1_000_000; count += 1) await aspen.get("key");
-  vi.useRealTimers();
-  expect(eventCount).toBe(2);
-  await events;
+  // After a pause of the machine, a get asks the node, which needs fake timers to move. Only a loop without that help counts.
+  let helpCount = 0;
+  const mover = setInterval(() => {
+    helpCount += 1;
+    if (vi.isFakeTimers()) vi.advanceTimersByTime(1);
+  }, 25);
+  onTestFinished(() => {
+    clearInterval(mover);
+    vi.useRealTimers();
+  });
+  await sleep(DISTRUST_MS);
+  let isUnaided = false;
+  for (let attempt = 0; attempt < 100 && !isUnaided; attempt += 1) {
+    await untilHit(() => aspen.get("key"));
+    const helpCountBefore = helpCount;
+    let eventCount = 0;
+    const events = Promise.all([sleep(1), stat(".")].map((event) => event.then(() => (eventCount += 1))));
+    for (let count = 0; eventCount < 2 && count < 1_000_000; count += 1) await aspen.get("key");
+    isUnaided = eventCount === 2 && helpCount === helpCountBefore;
+    await events;
+  }
+  await aspen.close();
+  expect(isUnaided).toBe(true);
 });
 
 test("ECR4: wrong arguments, signals and a closed client are refused as without the cache", async () => {

@@ -1,12 +1,13 @@
 import { join } from "node:path";
 import type { KeyValueStore, NodeId, Watch } from "@aspenjs/api";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { eventually, within } from "../src/bounded-wait.ts";
+import { within } from "../src/bounded-wait.ts";
 import { CountingWriter } from "../src/counting-writer.ts";
 import {
   hasRelease,
   installRelease,
   LAST_RELEASE,
+  RELEASE_0_3_0,
   RELEASE_0_1_0,
   RELEASE_OF_FORMAT_2,
   type EarlierRelease,
@@ -132,7 +133,7 @@ function defineTests(release: EarlierRelease): void {
     const reader = new LeaseReader();
     await writer.start();
     reader.start(await connect(), writer);
-    // With older releases, these writes would close the way back that the tests below take.
+    // With release 0.1.0, these writes would close the way back that the tests below take.
     const stopTurns = release === LAST_RELEASE ? keepWritingInTurns(await connect()) : undefined;
     await writer.advancedBy(WRITES_BETWEEN_STEPS);
     for (const step of steps) {
@@ -167,7 +168,8 @@ function defineTests(release: EarlierRelease): void {
     else expect(await sharesEntries(client, key)).toBe(false);
   }
 
-  if (release === LAST_RELEASE) testTimelyWayBack();
+  const hasFormat3 = release === LAST_RELEASE || release === RELEASE_0_3_0;
+  if (hasFormat3) testTimelyWayBack();
   function testTimelyWayBack(): void {
     test("until the last node is replaced, the log has no batches, and the way back goes unnoticed", async () => {
       await expectNoTrace([
@@ -192,15 +194,11 @@ function defineTests(release: EarlierRelease): void {
     ]);
   }, 600_000);
 
-  if (release === LAST_RELEASE) return testLateWayBack();
+  if (hasFormat3) return testLateWayBack();
   function testLateWayBack(): void {
-    test("a node that goes back after that stops at the first batch, and has everything when it is replaced again", async () => {
-      // It may meet a batch while it starts, or only afterwards.
-      await Promise.allSettled([replace(1, earlierMain, LEASES.before)]);
+    test("a node that goes back after that is refused, and has everything when it is replaced again", async () => {
       await expectBatches(true);
-      const returned = cluster.node(1);
-      await eventually(60_000, "the earlier release stops", () => !returned.isRunning);
-      expect(returned.log).toMatch(/the command at log index \d+ cannot be decoded/);
+      await expect(replace(1, earlierMain, LEASES.before)).rejects.toThrow("this release knows versions up to 3");
       await replace(1, undefined, LEASES.before);
       expect(await cluster.entriesAt(1)).toEqual(await cluster.entriesAt(2));
     }, 600_000);

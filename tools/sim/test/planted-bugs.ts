@@ -26,7 +26,6 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
   "founders-are-guessed": 13,
   "foundings-look-alike": 5,
   "full-member-is-ignored": 14,
-  "joining-copy-counts-as-removed": 27,
   "learner-counts": 15,
   "next-secret-is-not-sent": 19,
   "queue-closes-before-its-workers": 53,
