@@ -8,8 +8,9 @@ const never = () => new Promise(() => undefined);
 /** A new process runs the handler for a while, and is then killed. */
 async function crash(world, handler = never, options = {}, names = ["q"]) {
   const client = world.client();
-  for (const name of names)
+  for (const name of names) {
     client.co.queue(name).work(handler, { ...QUIET, concurrency: 16, ttlMs: 1_000, ...options });
+  }
   await world.advance(500);
   client.pause();
   await world.advance(2_000);
@@ -79,7 +80,10 @@ describe("crashes (QA1)", () => {
         .work(handle, { ...QUIET, concurrency: 5, ttlMs: 1_000, onComplete: ({ job }) => done.push(job) });
       await world.advance(30_000);
     }
-    expect([(await queue.dead.list()).map(({ job }) => job), done.toSorted()]).toEqual([["guilty"], [1, 2, 3, 4]]);
+    expect([(await queue.dead.list()).map(({ job }) => job), done.toSorted((a, b) => a - b)]).toEqual([
+      ["guilty"],
+      [1, 2, 3, 4],
+    ]);
   });
 
   test("a snoozed job with steps that is cancelled while its worker is dead leaves nothing behind", async () => {
@@ -147,8 +151,9 @@ describe("replace", () => {
   test("a cancelled job takes its successor along", async () => {
     const { world, queue } = setUp();
     const worker = queue.work((_, { snooze }) => snooze(HOUR_MS));
-    for (const job of [1, 2])
+    for (const job of [1, 2]) {
       await world.settle(queue.add(job, { id: "a", replace: "next" })).then(() => world.advance(10));
+    }
     await world.settle(queue.cancel("a"));
     await world.settle(worker.close());
     await world.expectClean();
@@ -177,7 +182,7 @@ describe("replace", () => {
       queue.add("cancelled", { id: "b", group: "g" }),
       queue.cancel("b"),
       queue.add(3, { id: "b", group: "g" }),
-      queue.addMany([4, 5], (job) => ({ id: `${job}`, group: "g", replace: "always" })),
+      queue.addMany([4, 5], (job) => ({ id: String(job), group: "g", replace: "always" })),
       client.co.transact((tx) => tx.enqueue(queue, 6, { group: "g" })),
     ];
     await world.settle(Promise.all(calls));

@@ -45,8 +45,9 @@ async function runService(directory: string, lineCount: number, signal: NodeJS.S
   onTestFinished(() => void child.kill("SIGKILL"));
   const exited = once(child, "exit");
   const lines: string[][] = [];
-  for await (const line of createInterface(child.stdout))
+  for await (const line of createInterface(child.stdout)) {
     if (lines.push(line.split(" ")) === lineCount) child.kill(signal);
+  }
   expect(await exited).toEqual(lines.length >= lineCount && signal === "SIGKILL" ? [null, signal] : [0, null]);
   return lines;
 }
@@ -73,8 +74,9 @@ test.for(SEEDS)(
     const { limit, perMs, burst } = OPTIONS.rateLimit;
     for (const starts of runs.map((lines) => lines.filter(([event]) => event === "start"))) {
       // Only a lower bound, which a slow machine cannot break.
-      for (const [count, [, , afterMs]] of starts.entries())
+      for (const [count, [, , afterMs]] of starts.entries()) {
         expect(Number(afterMs)).toBeGreaterThan(((count - burst) * perMs) / limit);
+      }
     }
     const aspen = await openForTest({ directory });
     const [ended, total] = await aspen.transact((tx) => Promise.all([tx.scan("ended/"), tx.get("total")]));

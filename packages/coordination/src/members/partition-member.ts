@@ -16,13 +16,20 @@ import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
 import { backOff, retryInOutage } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
-import type { PartitionMember } from "./partitions.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";
 
 /** Each claim is four of the 1,000 items of a transaction. */
 const CLAIMS_PER_WRITE_MAX = 200;
 const CODEC = json<Note | null>();
+
+/** A member that takes its share of the partitions. */
+export interface PartitionMember extends AsyncDisposable {
+  /** The partitions that it holds now, in rising order. */
+  readonly held: readonly number[];
+  /** Aborts the signals of its handlers, waits for them, and leaves its partitions to the others. May be repeated. */
+  close(): Promise<void>;
+}
 
 /** The value of a member's key, and of the key of a partition. */
 interface Note {

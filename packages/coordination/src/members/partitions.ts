@@ -3,6 +3,7 @@ import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { Hold } from "../holds/hold.ts";
 import { report, type BackgroundOptions } from "../report.ts";
+import type { PartitionMember } from "./partition-member.ts";
 
 const COUNT_MAX = 4_096;
 
@@ -20,14 +21,6 @@ export interface Partitions {
    * @throws AspenError `conflict` if the other members have another count
    */
   run(handler: (partition: number, hold: Hold) => unknown, options?: BackgroundOptions): Promise<PartitionMember>;
-}
-
-/** A member that takes its share of the partitions. */
-export interface PartitionMember extends AsyncDisposable {
-  /** The partitions that it holds now, in rising order. */
-  readonly held: readonly number[];
-  /** Aborts the signals of its handlers, waits for them, and leaves its partitions to the others. May be repeated. */
-  close(): Promise<void>;
 }
 
 export function partitions(context: Context, name: string, options: PartitionsOptions): Partitions {

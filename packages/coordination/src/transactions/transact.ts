@@ -15,6 +15,7 @@ import { addsOf, orderOf } from "../queue/call-order.ts";
 import { backOff } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
 import { Draft } from "./draft.ts";
+import { hasStaleReads, readsStillHold } from "./stale-reads.ts";
 import { viewOf } from "./transaction-view.ts";
 import type { Transaction, TransactOptions } from "./transaction.ts";
 import { transaction } from "./write-batcher.ts";
@@ -52,30 +53,6 @@ export async function transact<Value>(
     }
   } finally {
     any.detach();
-  }
-}
-
-/**
- * Whether a function may have failed only because it read keys at different moments (QT4). If the check fails too, the
- * function's error says more than that of the check.
- */
-export async function hasStaleReads(draft: Draft, signal: AbortSignal): Promise<boolean> {
-  if (draft.isConsistent || draft.compares.length === 0) return false;
-  return readsStillHold(draft, signal).then(
-    (isSame) => !isSame,
-    () => false,
-  );
-}
-
-async function readsStillHold({ context: { store }, compares }: Draft, signal: AbortSignal): Promise<boolean> {
-  try {
-    return (await store.write(transaction([], compares), { signal })).succeeded;
-  } catch (error) {
-    // A ticket that cannot write can still read single keys at one moment, but no ranges.
-    const reads = compares.flatMap((compare) => ("key" in compare && "number" in compare ? [compare] : []));
-    if (!AspenError.isCode(error, "forbidden") || reads.length < compares.length) throw error;
-    const { entries } = await store.getMulti({ keys: reads.map(({ key }) => key) }, { signal });
-    return reads.every(({ number }, position) => (entries[position]?.modRevision ?? 0) === number);
   }
 }
 

@@ -41,10 +41,11 @@ test("taskforcesh/bullmq#3151, #3427: the last trigger always leads to a run, wh
     const { world, queue } = setUp();
     const seen = [];
     queue.work((job) => sleep(world, 20).then(() => seen.push(job)), { concurrency: 2 });
-    for (const job of [1, 2, 3, 4])
+    for (const job of [1, 2, 3, 4]) {
       await Promise.all([queue.add(job, { id: "sync", replace: "next" }), world.advance(gapMs)]);
+    }
     await world.settle(queue.untilEmpty());
-    expect([seen.at(-1), seen], `${gapMs} ms`).toEqual([4, [...new Set(seen)].toSorted()]);
+    expect([seen.at(-1), seen], `${gapMs} ms`).toEqual([4, [...new Set(seen)].toSorted((a, b) => a - b)]);
   }
 });
 

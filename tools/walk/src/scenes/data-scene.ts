@@ -96,6 +96,12 @@ const DOCUMENT_NOTES: readonly Note[] = [
 const OPERATOR_NOTES: readonly Note[] = [
   { when: /^aspen[ -]tui/, prints: /leader/i, keys: "q" },
   { when: /queue show/, before: "aspen queue add emails hello --id welcome-ada --delay 1h", prints: /delayed/ },
+  // Only programs define schedules.
+  {
+    when: /queue unschedule/,
+    before: "aspen kv put coordination/queue/reports/schedules/nightly x",
+    prints: /stopped/,
+  },
   { when: /ticket --revoke/, replace: [[/\b[\da-f]{32}\b/, "$(aspen cluster ticket -o raw)"]] },
   // Later commands need a ticket of the new secret.
   { when: /--finish-after/, replace: [["10m", "100ms"]], after: "cat new.ticket > .aspen/ticket" },

@@ -46,7 +46,7 @@ export function successorsPrefix({ prefix }: QueueKeys): string {
   return `${prefix}successors/`;
 }
 
-export function successorPrefix(keys: QueueKeys, id: string): string {
+function successorPrefix(keys: QueueKeys, id: string): string {
   return `${successorsPrefix(keys)}${escapeName("the id of a job", id)}/`;
 }
 

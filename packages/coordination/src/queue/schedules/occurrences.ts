@@ -3,11 +3,10 @@ import { AspenError } from "@aspenjs/runtime";
 import type { Cron } from "croner";
 import { messageOf } from "../problems.ts";
 import { assertCronTexts } from "./definition.ts";
-import { withSkippedTimes } from "./skipped-times.ts";
+import { withSkippedTimes, type NextOccurrence } from "./skipped-times.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
 
-/** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
-export type NextOccurrence = (afterMs: number) => number | undefined;
+export type { NextOccurrence };
 
 /** What `loadCron` of the platform returns. */
 export type CronLibrary = typeof Cron;

@@ -2,7 +2,9 @@
  * When clocks are set forward, a time of day that they skip still gets its occurrence, at the end of the gap. The cron library
  * leaves that occurrence out if the gap ends at midnight, as in Greenland. This finds the gaps itself.
  */
-import type { NextOccurrence } from "./occurrences.ts";
+
+/** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
+export type NextOccurrence = (afterMs: number) => number | undefined;
 
 /** No time zone changes its offset twice within this time. */
 const STRIDE_MS = 14 * 86_400_000;

@@ -9,11 +9,12 @@ import { stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { backOff, isFull, retryInOutage } from "../../retry.ts";
 import type { Draft } from "../../transactions/draft.ts";
-import { hasStaleReads } from "../../transactions/transact.ts";
+import { hasStaleReads } from "../../transactions/stale-reads.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
 import { planJobs, type JobsPlan } from "../jobs/replace.ts";
 import { retentionOf } from "../jobs/retention.ts";
+import type { QueueSettings } from "../jobs/settings.ts";
 import { moveOne, NO_BYTES, stampIn } from "../queue-keys.ts";
 import { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerEvent } from "./core/messages.ts";
@@ -23,7 +24,6 @@ import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { committed, completed, failed, movedBack, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
 import type { Survivor } from "./trials.ts";
-import type { Turns } from "./turns.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
@@ -37,7 +37,7 @@ export interface AttemptHost<Job> {
   readonly signals: WorkerSignals;
   readonly pool: WorkerPool;
   readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
-  readonly turns: Pick<Turns<Job>, "prefix" | "logTimeMs" | "settings">;
+  readonly turns: { readonly prefix: string; readonly logTimeMs: number; readonly settings: QueueSettings };
   /** The ids whose handlers run, which may be longer than their attempts. */
   readonly runningIds: Set<string>;
   /** `undefined` if the worker has no reason to doubt that it has its jobs. */

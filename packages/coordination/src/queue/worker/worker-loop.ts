@@ -190,7 +190,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   get #reasonToLeave(): unknown {
     const { abandoning } = this.signals;
     if (this.#failure !== undefined) return this.#failure.error;
-    return abandoning.aborted ? abandoning.reason : WORKER_CLOSED;
+    return abandoning.aborted ? (abandoning.reason as unknown) : WORKER_CLOSED;
   }
 
   #announce({ claimed }: Attempt<Job>, { kind, job = claimed.job, error }: Outcome, revision: number): void {

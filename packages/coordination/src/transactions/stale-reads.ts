@@ -1,0 +1,27 @@
+import { AspenError } from "@aspenjs/runtime";
+import type { Draft } from "./draft.ts";
+import { transaction } from "./write-batcher.ts";
+
+/**
+ * Whether a function may have failed only because it read keys at different moments (QT4). If the check fails too, the
+ * function's error says more than that of the check.
+ */
+export async function hasStaleReads(draft: Draft, signal: AbortSignal): Promise<boolean> {
+  if (draft.isConsistent || draft.compares.length === 0) return false;
+  return readsStillHold(draft, signal).then(
+    (isSame) => !isSame,
+    () => false,
+  );
+}
+
+export async function readsStillHold({ context: { store }, compares }: Draft, signal: AbortSignal): Promise<boolean> {
+  try {
+    return (await store.write(transaction([], compares), { signal })).succeeded;
+  } catch (error) {
+    // A ticket that cannot write can still read single keys at one moment, but no ranges.
+    const reads = compares.flatMap((compare) => ("key" in compare && "number" in compare ? [compare] : []));
+    if (!AspenError.isCode(error, "forbidden") || reads.length < compares.length) throw error;
+    const { entries } = await store.getMulti({ keys: reads.map(({ key }) => key) }, { signal });
+    return reads.every(({ number }, position) => (entries[position]?.modRevision ?? 0) === number);
+  }
+}
