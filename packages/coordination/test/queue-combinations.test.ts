@@ -188,6 +188,12 @@ describe("replace", () => {
     await world.settle(Promise.all(calls));
     expect(await drain()).toEqual([1, 2, 3, 4, 5, 6]);
   });
+
+  test("QO2: unschedule does not overtake schedule", async () => {
+    const { world, queue } = setUp();
+    await world.settle(Promise.all([queue.schedule("s", { cron: "@daily" }, 1), queue.unschedule("s")]));
+    await world.expectClean();
+  });
 });
 
 describe("steps (QT6)", () => {

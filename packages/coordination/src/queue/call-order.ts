@@ -2,14 +2,15 @@
  * Makes the calls of one client to one queue take effect in their order, also if the program does not wait for each. Most calls
  * read before they write, so a later one could overtake them.
  *
- * QO2  Jobs arrive in the order of the calls that add them. A call for an id, or for the whole queue, sees all earlier calls.
+ * QO2  Jobs arrive in the order of the calls that add them. A change of an id, or of the whole queue, sees all earlier ones.
+ *      Calls that only read wait for nothing.
  */
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import type { AnyQueue } from "./queue-parts.ts";
 
 /**
- * `add` must hand its jobs to the batcher at once, which keeps their order from then on. `change` concerns the job with one id,
+ * `add` must hand its jobs to the batcher at once, which keeps their order from then on. `change` concerns the job or schedule with one id,
  * and runs beside the changes of other jobs. `alone` runs between all earlier and all later calls.
  */
 export type CallKind = "add" | "change" | "alone";

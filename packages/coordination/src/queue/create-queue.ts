@@ -59,9 +59,12 @@ export function createQueue<Job, Result>(
     untilEmpty: onDemand((code) => code.untilEmpty),
     schedule: async (id, options, job) => {
       const definition = definitionOf(parts, id, options, job);
-      await (await loadOnDemand(context.closing, options.signal)).addSchedule(parts, id, definition, options.signal);
+      const { signal } = options;
+      await inOrder(parts, "change", [id], signal, async () =>
+        (await loadOnDemand(context.closing, signal)).addSchedule(parts, id, definition, signal),
+      );
     },
-    unschedule: onDemand((code) => code.removeSchedule),
+    unschedule: onDemand((code) => code.removeSchedule, "change"),
     schedules: onDemand((code) => code.listSchedules),
   };
   setParts(queue, parts);
