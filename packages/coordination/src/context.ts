@@ -45,7 +45,7 @@ export class Context {
   readonly random: Random;
   readonly prefix: string;
   readonly sharedLease: SharedLease;
-  /** Each stops a worker, and resolves when its handlers have ended or were aborted. Until then, their calls still work. */
+  /** One function for each queue worker. `close` awaits them first, so that running handlers can still use the client. */
   readonly workers: Set<() => Promise<void>>;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;

@@ -172,7 +172,7 @@ describe("replace", () => {
     await world.expectClean();
   });
 
-  test("QO2: calls keep their order although nobody waits for them", async () => {
+  test("QO2: calls keep their order when the program does not await them", async () => {
     const { world, client, queue, drain } = setUp();
     const calls = [
       queue.add(0),

@@ -54,7 +54,7 @@ export class Draft {
     return this.#revisions.size <= 1;
   }
 
-  /** Then the steps for the jobs depend on further reads, and `end` leaves them to `planJobs`. */
+  /** Whether a job replaces another. That needs further reads, so `planJobs` builds the jobs' steps instead of `end`. */
   get hasReplacements(): boolean {
     return this.jobs.some(({ replace }) => replace !== undefined);
   }

@@ -54,7 +54,7 @@ async function isBack(queue: Subject, id: string, options?: WaitOptions): Promis
   return (await searchJob(queue, id, options)).missing === undefined;
 }
 
-/** The header with what it does not store: the attempt that is under way, its start and its progress. */
+/** Returns the job's header, with the number, start time and progress of a running attempt added. */
 export async function currentHeader(
   { context, keys }: Subject,
   found: Found,

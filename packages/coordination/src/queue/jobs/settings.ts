@@ -44,7 +44,7 @@ export class QueueSettings {
     return this.#proposed[state] ?? this.#stored.keep?.[state] ?? this.#queue.defaults.keep?.[state];
   }
 
-  /** A worker without a bound of its own adopts that of a producer, unless the job is older than the stored one. */
+  /** A worker without `keep` adopts the `keep` in a job's header, unless the stored settings are newer than that job. */
   noteJob({ keep, at, addedAt = at }: JobHeader, state: keyof KeepOptions): void {
     const wanted = keep?.[state];
     if (wanted === undefined || this.#queue.defaults.keep?.[state] !== undefined) return;

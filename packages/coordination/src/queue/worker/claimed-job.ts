@@ -18,9 +18,9 @@ export class ClaimedJob {
   readonly key: string;
   /** The key that the job had before it was claimed. */
   readonly place: string;
-  /** It was claimed only to be put into its lane. */
+  /** Whether the job was claimed only to be filed under its priority and due time. */
   readonly isUnsorted: boolean;
-  /** As it is stored. It has no content while a large job is being read. */
+  /** The job as it is stored. A large job has no content until it has been read. */
   job: StoredJob;
   /** The highest version that this worker may have given its key. */
   version: number;
@@ -45,7 +45,7 @@ export class ClaimedJob {
     return this.job.header.id ?? generatedId(this.key);
   }
 
-  /** Of this attempt. */
+  /** The number of this attempt, from 1. */
   get number(): number {
     return Math.min(this.#attemptsMax, (this.job.header.used ?? 0) + this.#unrecorded.attempts + 1);
   }
@@ -54,7 +54,7 @@ export class ClaimedJob {
     return this.number >= this.#attemptsMax;
   }
 
-  /** It has gone back in line without being written again. */
+  /** Whether the job was moved back to the queue without being rewritten, as happens after a crash. */
   get wasMovedBack(): boolean {
     return this.entry.version > CLAIMED_VERSION;
   }
@@ -88,7 +88,7 @@ export class ClaimedJob {
     return { id, key, place, number, header, payload: job.payload };
   }
 
-  /** The worker has stored the job again under the same key. */
+  /** Call it after the worker has rewritten the job, whose header then includes the crash. */
   noteRewritten(job: StoredJob): void {
     [this.job, this.version, this.#unrecorded] = [job, CLAIMED_VERSION, { attempts: 0, crashes: 0 }];
   }

@@ -40,7 +40,7 @@ export interface Claim extends StoredJob {
   readonly unstored?: readonly TransactionOperation[];
 }
 
-/** Whether the store may find that keys have changed which the handler has read. */
+/** Whether the outcome can fail with a conflict, because the handler has read keys through `tx`. */
 export function mayConflict({ kind, steps: [step] }: Outcome): boolean {
   return kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
 }

@@ -21,7 +21,7 @@ const PATIENCE_GROWTH = 8;
 /** A job that has come back from a crash. */
 export interface Survivor {
   readonly crashCount: number;
-  /** By the wall clock. */
+  /** When its handler last started, by the wall clock. */
   readonly lastStartedAt: number;
   readonly ttlMs: number;
   /** It is this suspect's turn. */
@@ -32,9 +32,9 @@ export interface Survivor {
 
 export class Trials {
   readonly #clock: Clock;
-  /** The next one is last. */
+  /** The suspects that wait for their trial. The last element starts next. */
   readonly #line: Survivor[] = [];
-  /** Those that run or are about to, and since when. */
+  /** The jobs from a crash whose handlers run or are about to start, with their start times. */
   readonly #running = new Map<Survivor, number>();
   #isolated: Survivor | undefined;
   #gatheredAtMs = 0;

@@ -22,7 +22,7 @@ const OWN_ITEMS = 6;
 export interface TurnsHost<Job> {
   readonly parts: WorkerParts<Job>;
   readonly core: WorkerCore<Attempt<Job>>;
-  /** By key. */
+  /** The claimed jobs, by their keys. */
   readonly attempts: ReadonlyMap<string, Attempt<Job>>;
   /** Ends the work in the background. */
   readonly leaving: AbortSignal;
@@ -57,7 +57,7 @@ export class Turns<Job> {
     this.#throttle = parts.rate && new Throttle(context, parts.rate, wake);
   }
 
-  /** An estimate. */
+  /** An estimate of the cluster's current log time. */
   get logTimeMs(): number {
     return this.#host.parts.queue.context.clock.nowMs() + this.#logOffsetMs;
   }

@@ -23,7 +23,7 @@ export interface WorkerSignals {
   readonly stopping: AbortSignal;
   /** The reason for that is that the client closes. */
   readonly closing: AbortSignal;
-  /** Return the jobs that run. */
+  /** Aborts when the worker must abort its handlers and put their jobs back in the queue. */
   readonly abandoning: AbortSignal;
   /** End at once. */
   readonly ending: AbortSignal;

@@ -94,7 +94,7 @@ test("on a lone node, a pipelined command and the next two wait for nothing, and
   expect(take()).toEqual([0, false]);
 });
 
-test("in a cluster, a pipelined command waits as any other", () => {
+test("in a cluster, a pipelined command still waits for the write that is under way", () => {
   const { queue, take } = queueBehindWrite();
   queue.push(3, PIPELINED);
   expect(take(4)).toEqual([]);

@@ -55,7 +55,7 @@ export class HeldJobs<Job> {
     return this.#concurrency - this.#slots.size;
   }
 
-  /** About how many jobs rest. */
+  /** An estimate of how many jobs wait in this worker without a slot. */
   get countWithoutSlot(): number {
     return this.#states.size - this.#slots.size;
   }

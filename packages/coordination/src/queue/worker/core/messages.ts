@@ -31,9 +31,9 @@ export interface Surroundings<Job> {
   /** The guard of that turn is known not to hold. */
   readonly isStale: boolean;
   readonly isPaused: boolean;
-  /** A claim may find a job. */
+  /** Whether a job may be due, so that a claim is worth sending. */
   readonly hasWork: boolean;
-  /** How many starts the rate limit probably allows now. */
+  /** An estimate of how many handlers the rate limit lets start now. */
   readonly permitCount: number;
   /** How many of the first items fit into one transaction. */
   readonly countFitting: (items: readonly Item<Job>[]) => number;
@@ -61,7 +61,7 @@ export type WorkerEvent<Job> =
   | {
       readonly kind: "answered";
       readonly revision: number;
-      /** For each item of the turn. */
+      /** For each item of the turn, whether its conditions held. */
       readonly hasSucceeded: readonly boolean[];
       readonly grantedCount: number;
     }

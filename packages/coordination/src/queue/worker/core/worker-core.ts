@@ -15,7 +15,7 @@ const CLAIM_MAX = 1_000;
 /** Jobs that wait in the worker for their retry, because the store is full. */
 const PARKED_MAX = 10_000;
 
-/** It only moves from left to right. */
+/** A worker passes through these modes in this order, and never goes back. */
 export type Mode = "working" | "stopping" | "abandoning";
 
 /** `behind`: the worker does not know which jobs it has, and must read that before its next turn (QS2). */
@@ -71,7 +71,7 @@ export class WorkerCore<Job> {
     return effects;
   }
 
-  /** After `send` and `catchUp`, the shell tells the result before it asks again. */
+  /** Chooses the next action. The caller must report the result of `send` or `catchUp` before it calls this again. */
   plan(around: Surroundings<Job>): Plan<Job> {
     assert(this.#link.kind !== "sending", "QS1: one turn is under way at a time");
     if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
