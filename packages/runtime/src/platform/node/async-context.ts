@@ -1,0 +1,38 @@
+/** The functions of `context/async-context.ts` on Node.js, Bun and Deno. */
+import { AsyncResource } from "node:async_hooks";
+
+const RESOURCE_TYPE = "Aspen";
+
+/**
+ * The descriptions of the symbols under which Node.js keeps the stores on an `AsyncResource`: one symbol for each
+ * `AsyncLocalStorage` up to version 22, and one for all of them since version 24.
+ */
+const STORE_SYMBOLS: ReadonlySet<string | undefined> = new Set(["kResourceStore", "context_frame"]);
+
+/**
+ * Node.js has no call that leaves every `AsyncLocalStorage`. The context in which this module loads is not empty either if a
+ * framework loads a route during its first request, so its stores are removed. A runtime that hides them keeps that context.
+ */
+function emptyResource(): AsyncResource {
+  const resource = new AsyncResource(RESOURCE_TYPE);
+  for (const symbol of Object.getOwnPropertySymbols(resource)) {
+    if (STORE_SYMBOLS.has(symbol.description)) Reflect.set(resource, symbol, undefined);
+  }
+  return resource;
+}
+
+const EMPTY = emptyResource();
+
+/** Up to Node.js 22, `enterWith` changes the current resource. Each call gets its own, so that the next one does not see the change. */
+function runInCopy<Result>(resource: AsyncResource, run: () => Result): Result {
+  return resource.runInAsyncScope(() => new AsyncResource(RESOURCE_TYPE).runInAsyncScope(run));
+}
+
+export function bindToContext<Arguments extends unknown[], Result>(
+  callback: (...values: Arguments) => Result,
+): (...values: Arguments) => Result {
+  const resource = new AsyncResource(RESOURCE_TYPE);
+  return (...values) => runInCopy(resource, () => callback(...values));
+}
+
+export const outsideContext = <Result>(run: () => Result): Result => runInCopy(EMPTY, run);
