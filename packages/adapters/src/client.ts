@@ -1,9 +1,20 @@
 import { assertKnownOptions } from "@aspenjs/api/internal";
+import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
+import { Lazy } from "./lazy.ts";
 
 /** The result of `open`, `connect` or `openMemory`, or one of its namespaces. No adapter closes it. */
 export type AdapterClient = Pick<ClientNamespace, "namespace">;
+
+/**
+ * A client, a promise of one, or a function that returns either. An adapter calls the function at its first use, and again after a
+ * failure. Until there is a client, each call of the adapter rejects with the reason.
+ */
+export type ClientSource =
+  | AdapterClient
+  | PromiseLike<AdapterClient>
+  | (() => AdapterClient | PromiseLike<AdapterClient>);
 
 /** The option of every adapter that takes a client. */
 export interface AdapterOptions {
@@ -26,6 +37,49 @@ export function namespaceOf(
   }
   assertKnownOptions(options, ["namespace", ...otherOptions], `(aspen, { namespace: "${byDefault}" })`);
   return client.namespace(options.namespace ?? byDefault);
+}
+
+/** The adapter's namespace. It checks the arguments at once, and opens nothing. @throws AspenError `invalid_request` */
+export function lazyNamespaceOf(
+  source: ClientSource,
+  options: AdapterOptions,
+  byDefault: string,
+  otherOptions: readonly string[] = [],
+): Lazy<ClientNamespace> {
+  const client = lazyClientOf(source);
+  assertKnownOptions(options, ["namespace", ...otherOptions], `(aspen, { namespace: "${byDefault}" })`);
+  const name = options.namespace ?? byDefault;
+  if (isClient(source)) return Lazy.of(source.namespace(name));
+  // This refuses a wrong name at the start of the program, and not at its first request.
+  namespacePrefix(name);
+  return client.map((opened) => opened.namespace(name));
+}
+
+/** @throws AspenError `invalid_request` */
+export function lazyClientOf(source: ClientSource): Lazy<AdapterClient> {
+  if (isClient(source)) return Lazy.of(source);
+  if (typeof source === "function") return Lazy.from(async () => checked(await source()));
+  if (typeof source?.then !== "function") throw refusalOfClient();
+  const opening = Promise.resolve(source).then(checked);
+  // Each call reports a failure, but the first call may come much later.
+  opening.catch(() => {});
+  return Lazy.from(() => opening);
+}
+
+export function isClient(value: unknown): value is AdapterClient {
+  return typeof (value as Partial<AdapterClient> | undefined)?.namespace === "function";
+}
+
+function checked(client: AdapterClient): AdapterClient {
+  if (isClient(client)) return client;
+  throw refusalOfClient();
+}
+
+function refusalOfClient(): AspenError {
+  return new AspenError(
+    "invalid_request",
+    "the first argument must be the client itself, as from open(…) or connect(), its promise, or a function that returns either",
+  );
 }
 
 export function warn(error: unknown): void {

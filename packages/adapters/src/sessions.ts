@@ -2,8 +2,9 @@ import { limits, type KeyValuePair, type LeaseId } from "@aspenjs/api";
 import { computedLifetime, environmentOf } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { namespaceOf, type AdapterClient, type AdapterOptions } from "./client.ts";
+import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
 import { itemOf, Items, keyOf, pairOf } from "./items.ts";
+import type { Lazy } from "./lazy.ts";
 import { msUntil } from "./system/dates.ts";
 
 const DAY_MS = 86_400_000;
@@ -39,6 +40,13 @@ function sessionOf(pair: KeyValuePair): object {
   return JSON.parse(itemOf(pair).content.toString()) as object;
 }
 
+/** @throws AspenError `invalid_request` */
+export function sessionsOf(client: ClientSource, options: SessionStoreOptions): Lazy<Sessions> {
+  const keys = lazyNamespaceOf(client, options, "sessions", ["ttlMs"]);
+  const ttlMs = computedLifetime(options.ttlMs ?? DAY_MS).ttlMs ?? Infinity;
+  return keys.map((namespace) => new Sessions(namespace, ttlMs));
+}
+
 /** What the stores for Express and Fastify share. A session is a JSON text. */
 export class Sessions {
   readonly keys: Namespace;
@@ -46,10 +54,10 @@ export class Sessions {
   readonly #ttlMs: number;
   #renewals = { untilMs: -Infinity, ttlsMs: new Map<LeaseId, number>() };
 
-  constructor(client: AdapterClient, options: SessionStoreOptions) {
-    this.keys = namespaceOf(client, options, "sessions", ["ttlMs"]);
+  constructor(keys: Namespace, ttlMs: number) {
+    this.keys = keys;
     this.items = new Items(this.keys);
-    this.#ttlMs = computedLifetime(options.ttlMs ?? DAY_MS).ttlMs ?? Infinity;
+    this.#ttlMs = ttlMs;
   }
 
   async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {

@@ -2,5 +2,5 @@
  * A store for express-rate-limit.
  * @packageDocumentation
  */
-export type { AdapterClient, AdapterOptions } from "../client.ts";
+export type { AdapterClient, AdapterOptions, ClientSource } from "../client.ts";
 export { AspenStore } from "./store.ts";

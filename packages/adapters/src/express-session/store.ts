@@ -1,7 +1,8 @@
 import type { LeaseId } from "@aspenjs/api";
 import { Store, type Session, type SessionData } from "express-session";
-import type { AdapterClient } from "../client.ts";
-import { answer, Sessions, type Callback, type SessionStoreOptions } from "../sessions.ts";
+import type { ClientSource } from "../client.ts";
+import type { Lazy } from "../lazy.ts";
+import { answer, sessionsOf, type Callback, type Sessions, type SessionStoreOptions } from "../sessions.ts";
 
 /**
  * Keeps the sessions of express-session. Each method takes a callback, or else returns a promise.
@@ -9,21 +10,23 @@ import { answer, Sessions, type Callback, type SessionStoreOptions } from "../se
  * app.use(session({ store: new AspenStore(aspen), secret, resave: false, saveUninitialized: false }));
  */
 export class AspenStore extends Store {
-  readonly #sessions: Sessions;
+  readonly #sessions: Lazy<Sessions>;
   /** For the sessions that were read from this store. */
   readonly #origins = new WeakMap<object, { readonly id: string; readonly leaseId: LeaseId | undefined }>();
 
-  constructor(client: AdapterClient, options: SessionStoreOptions = {}) {
+  constructor(client: ClientSource, options: SessionStoreOptions = {}) {
     super();
-    this.#sessions = new Sessions(client, options);
+    this.#sessions = sessionsOf(client, options);
   }
 
   get(id: string, callback?: Callback<SessionData | null>): Promise<SessionData | null | undefined> {
-    const reading = this.#sessions.read(id).then((found) => {
-      if (found === undefined) return null;
-      this.#origins.set(found.session, { id, leaseId: found.leaseId });
-      return found.session as SessionData;
-    });
+    const reading = this.#sessions
+      .use((sessions) => sessions.read(id))
+      .then((found) => {
+        if (found === undefined) return null;
+        this.#origins.set(found.session, { id, leaseId: found.leaseId });
+        return found.session as SessionData;
+      });
     return answer(reading, callback);
   }
 
@@ -36,41 +39,64 @@ export class AspenStore extends Store {
 
   /** A session that has ended since it was read is not saved, so a slow request cannot undo a sign-out. */
   set(id: string, session: SessionData, callback?: Callback): Promise<void> {
-    if (this.#origins.get(session)?.id !== id) return answer(this.#sessions.write(id, session), callback);
-    return answer(this.#sessions.replace(id, session), callback);
+    if (this.#origins.get(session)?.id !== id) {
+      return answer(
+        this.#sessions.use((sessions) => sessions.write(id, session)),
+        callback,
+      );
+    }
+    return answer(
+      this.#sessions.use((sessions) => sessions.replace(id, session)),
+      callback,
+    );
   }
 
   override touch(id: string, session: SessionData, callback?: Callback): Promise<void> {
     const origin = this.#origins.get(session);
-    return answer(this.#sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined), callback);
+    return answer(
+      this.#sessions.use((sessions) => sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined)),
+      callback,
+    );
   }
 
   destroy(id: string, callback?: Callback): Promise<void> {
-    return answer(this.#sessions.destroy(id), callback);
+    return answer(
+      this.#sessions.use((sessions) => sessions.destroy(id)),
+      callback,
+    );
   }
 
   override clear(callback?: Callback): Promise<void> {
-    return answer(this.#sessions.items.clear(), callback);
+    return answer(
+      this.#sessions.use((sessions) => sessions.items.clear()),
+      callback,
+    );
   }
 
   override length(callback?: Callback<number>): Promise<number | undefined> {
-    return answer(this.#sessions.keys.count(), callback);
+    return answer(
+      this.#sessions.use((sessions) => sessions.keys.count()),
+      callback,
+    );
   }
 
   ids(callback?: Callback<string[]>): Promise<string[] | undefined> {
-    return answer(this.#sessions.items.names(), callback);
+    return answer(
+      this.#sessions.use((sessions) => sessions.items.names()),
+      callback,
+    );
   }
 
   override all(
     callback?: Callback<(SessionData & { id: string })[]>,
   ): Promise<(SessionData & { id: string })[] | undefined> {
-    const read = async (): Promise<(SessionData & { id: string })[]> => {
+    const read = async ({ items }: Sessions): Promise<(SessionData & { id: string })[]> => {
       const all = [];
-      for await (const [id, text] of this.#sessions.items.texts()) {
+      for await (const [id, text] of items.texts()) {
         all.push({ ...(JSON.parse(text) as SessionData), id });
       }
       return all;
     };
-    return answer(read(), callback);
+    return answer(this.#sessions.use(read), callback);
   }
 }

@@ -2,6 +2,6 @@
  * A store for `@fastify/session`.
  * @packageDocumentation
  */
-export type { AdapterClient, AdapterOptions } from "../client.ts";
+export type { AdapterClient, AdapterOptions, ClientSource } from "../client.ts";
 export type { SessionStoreOptions } from "../sessions.ts";
 export { AspenStore } from "./store.ts";

@@ -1,5 +1,6 @@
-import type { AdapterClient } from "../client.ts";
-import { answer, Sessions, type Callback, type SessionStoreOptions } from "../sessions.ts";
+import type { ClientSource } from "../client.ts";
+import type { Lazy } from "../lazy.ts";
+import { answer, sessionsOf, type Callback, type Sessions, type SessionStoreOptions } from "../sessions.ts";
 
 interface WithGeneration {
   readonly ["__fastifySessionMetadata"]?: { readonly generation?: string };
@@ -11,21 +12,24 @@ interface WithGeneration {
  * await app.register(fastifySession, { store: new AspenStore(aspen), secret });
  */
 export class AspenStore {
-  readonly #sessions: Sessions;
+  readonly #sessions: Lazy<Sessions>;
 
-  constructor(client: AdapterClient, options: SessionStoreOptions = {}) {
-    this.#sessions = new Sessions(client, options);
+  constructor(client: ClientSource, options: SessionStoreOptions = {}) {
+    this.#sessions = sessionsOf(client, options);
   }
 
   get<Session>(id: string, callback: Callback<Session | null>): void {
     void answer(
-      this.#sessions.read(id).then((found) => (found?.session ?? null) as Session | null),
+      this.#sessions.use((sessions) => sessions.read(id)).then((found) => (found?.session ?? null) as Session | null),
       callback,
     );
   }
 
   set(id: string, session: object, callback: Callback): void {
-    void answer(this.#sessions.write(id, session), callback);
+    void answer(
+      this.#sessions.use((sessions) => sessions.write(id, session)),
+      callback,
+    );
   }
 
   /** Fails with `ENOENT` if the session was destroyed or regenerated. */
@@ -34,10 +38,16 @@ export class AspenStore {
       if (stored !== undefined && (stored["__fastifySessionMetadata"]?.generation ?? id) === generation) return;
       throw Object.assign(new Error("the session has ended or was regenerated"), { code: "ENOENT" });
     };
-    void answer(this.#sessions.replaceChecked(id, session, check), callback);
+    void answer(
+      this.#sessions.use((sessions) => sessions.replaceChecked(id, session, check)),
+      callback,
+    );
   }
 
   destroy(id: string, callback: Callback): void {
-    void answer(this.#sessions.destroy(id), callback);
+    void answer(
+      this.#sessions.use((sessions) => sessions.destroy(id)),
+      callback,
+    );
   }
 }

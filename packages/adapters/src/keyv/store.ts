@@ -1,7 +1,8 @@
-import type { Namespace } from "@aspenjs/api/views";
+import { namespacePrefix, type Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { namespaceOf, type AdapterClient, type AdapterOptions } from "../client.ts";
+import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import { Items, mapInSteps } from "../items.ts";
+import type { Lazy } from "../lazy.ts";
 
 /**
  * Keeps the entries of one Keyv. The default namespace is `keyv`; each namespace of Keyv is another one inside it.
@@ -11,15 +12,15 @@ import { Items, mapInSteps } from "../items.ts";
 export class KeyvAspen {
   /** Keyv 5 iterates only over stores whose dialect it knows. */
   readonly opts: { dialect: string } = { dialect: "etcd" };
-  readonly #root: Namespace;
-  #items: Items;
+  readonly #root: Lazy<Namespace>;
+  #items: Lazy<Items>;
   #namespace: string | undefined;
   #hasNewOwner = false;
   #isKeyv6 = false;
 
-  constructor(client: AdapterClient, options: AdapterOptions = {}) {
-    this.#root = namespaceOf(client, options, "keyv");
-    this.#items = new Items(this.#root.namespace("@"));
+  constructor(client: ClientSource, options: AdapterOptions = {}) {
+    this.#root = lazyNamespaceOf(client, options, "keyv");
+    this.#items = this.#itemsIn("@");
   }
 
   /** Only Keyv 6 asks. Without capabilities it passes durations, as Keyv 5 does. */
@@ -40,7 +41,7 @@ export class KeyvAspen {
         "two caches would get each other's entries; give each Keyv a new KeyvAspen(aspen)",
       );
     }
-    this.#items = new Items(this.#root.namespace(`@${encodeURIComponent(name ?? "")}`));
+    this.#items = this.#itemsIn(`@${encodeURIComponent(name ?? "")}`);
     this.#namespace = name;
     this.#hasNewOwner = false;
   }
@@ -52,18 +53,20 @@ export class KeyvAspen {
   }
 
   async get<Value = string>(key: string): Promise<Value | undefined> {
-    return (await this.#items.get(key))?.toString() as Value | undefined;
+    return (await this.#items.use((items) => items.get(key)))?.toString() as Value | undefined;
   }
 
   async getMany<Value = string>(keys: readonly string[]): Promise<(Value | undefined)[]> {
-    return (await this.#items.getMany(keys)).map((content) => content?.toString() as Value | undefined);
+    return (await this.#items.use((items) => items.getMany(keys))).map(
+      (content) => content?.toString() as Value | undefined,
+    );
   }
 
   async set(key: string, value: unknown, ttlMs?: number): Promise<boolean> {
     if (typeof value !== "string") {
       throw new AspenError("invalid_request", "the value must be text; leave Keyv's serialization on");
     }
-    await this.#items.put(key, value, ttlMs || Infinity);
+    await this.#items.use((items) => items.put(key, value, ttlMs || Infinity));
     return true;
   }
 
@@ -75,7 +78,7 @@ export class KeyvAspen {
   }
 
   async has(key: string): Promise<boolean> {
-    return this.#items.has(key);
+    return this.#items.use((items) => items.has(key));
   }
 
   async hasMany(keys: readonly string[]): Promise<boolean[]> {
@@ -83,7 +86,7 @@ export class KeyvAspen {
   }
 
   async delete(key: string): Promise<boolean> {
-    return this.#items.delete(key);
+    return this.#items.use((items) => items.delete(key));
   }
 
   /** Returns whether each key existed, or for Keyv 5 whether any did. */
@@ -93,10 +96,16 @@ export class KeyvAspen {
   }
 
   async clear(): Promise<void> {
-    await this.#items.clear();
+    await this.#items.use((items) => items.clear());
   }
 
-  iterator(): AsyncGenerator<[key: string, value: string], void> {
-    return this.#items.texts();
+  async *iterator(): AsyncGenerator<[key: string, value: string], void> {
+    yield* await this.#items.use((items) => items.texts());
+  }
+
+  #itemsIn(name: string): Lazy<Items> {
+    // This refuses a name that is too long when the Keyv is made.
+    namespacePrefix(name);
+    return this.#root.map((root) => new Items(root.namespace(name)));
   }
 }

@@ -2,7 +2,7 @@ import type { KeyValueStore, Watch } from "@aspenjs/api";
 import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bufferOf } from "../binary.ts";
-import { namespaceOf, warn, type AdapterClient, type AdapterOptions } from "../client.ts";
+import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
 import { follow } from "../follow.ts";
 import { isHashed, itemOf, Items, mapInSteps } from "../items.ts";
 
@@ -40,35 +40,36 @@ export interface AspenDriver {
  * @example
  * const storage = createStorage({ driver: aspenDriver(aspen) });
  */
-export function aspenDriver(client: AdapterClient, options: DriverOptions = {}): AspenDriver {
-  const keys = namespaceOf(client, options, "unstorage", ["ttl", "onError"]);
-  const items = new Items(keys);
+export function aspenDriver(client: ClientSource, options: DriverOptions = {}): AspenDriver {
+  const namespace = lazyNamespaceOf(client, options, "unstorage", ["ttl", "onError"]);
+  const stored = namespace.map((keys) => new Items(keys));
   const watches = new Set<AbortController>();
   const put: AspenDriver["setItemRaw"] = async (key, value, { ttl = options.ttl } = {}) => {
     const content = typeof value === "string" ? value : bufferOf(value);
     if (content === undefined) {
       throw new AspenError("invalid_request", "a raw item is text or bytes; use setItem for other values");
     }
-    await items.put(key, content, (ttl || Infinity) * 1_000);
+    await stored.use((items) => items.put(key, content, (ttl || Infinity) * 1_000));
   };
   return {
     name: "aspen",
     flags: { ttl: true },
-    hasItem: (key) => items.has(key),
-    getItem: async (key) => (await items.get(key))?.toString() ?? null,
+    hasItem: (key) => stored.use((items) => items.has(key)),
+    getItem: async (key) => (await stored.use((items) => items.get(key)))?.toString() ?? null,
     getItems: async (wanted) => {
-      const contents = await items.getMany(wanted.map(({ key }) => key));
+      const contents = await stored.use((items) => items.getMany(wanted.map(({ key }) => key)));
       return wanted.map(({ key }, at) => ({ key, value: contents[at]?.toString() ?? null }));
     },
-    getItemRaw: async (key) => (await items.get(key)) ?? null,
+    getItemRaw: async (key) => (await stored.use((items) => items.get(key))) ?? null,
     setItem: put,
     setItems: async (all, common) =>
       void (await mapInSteps(all, (item) => put(item.key, item.value, { ...common, ...item.options }))),
     setItemRaw: put,
-    removeItem: async (key) => void (await items.delete(key)),
-    getKeys: (base) => items.names(base),
-    clear: (base) => items.clear(base),
+    removeItem: async (key) => void (await stored.use((items) => items.delete(key))),
+    getKeys: (base) => stored.use((items) => items.names(base)),
+    clear: (base) => stored.use((items) => items.clear(base)),
     watch: async (listener) => {
+      const keys = await namespace.use((opened) => opened);
       const stop = new AbortController();
       const { signal } = stop;
       // Only the value of a deleted key has its long name.

@@ -2,5 +2,5 @@
  * A driver for unstorage.
  * @packageDocumentation
  */
-export type { AdapterClient, AdapterOptions } from "../client.ts";
+export type { AdapterClient, AdapterOptions, ClientSource } from "../client.ts";
 export { aspenDriver, type AspenDriver, type DriverOptions } from "./driver.ts";

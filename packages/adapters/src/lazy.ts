@@ -1,0 +1,30 @@
+/** Something that an adapter makes from its client, which may not be open yet. */
+export class Lazy<Value> {
+  /** Runs the work as soon as the value exists, in the order of the calls. Rejects if the client could not be opened. */
+  readonly use: <Result>(work: (value: Value) => Result | Promise<Result>) => Promise<Result>;
+
+  private constructor(use: Lazy<Value>["use"]) {
+    this.use = use;
+  }
+
+  /** The work starts within `use`, so it comes before any later call of the client, such as `close`. */
+  static of<Value>(value: Value): Lazy<Value> {
+    return new Lazy(async (work) => work(value));
+  }
+
+  /** Calls `open` at the first use, and at the next use after it has failed. */
+  static from<Value>(open: () => Promise<Value>): Lazy<Value> {
+    let opening: Promise<Value> | undefined;
+    const forget = (error: unknown): never => {
+      opening = undefined;
+      throw error;
+    };
+    return new Lazy((work) => (opening ??= open().catch(forget)).then(work));
+  }
+
+  /** Derives another value once, at its first use. */
+  map<Derived extends object>(derive: (value: Value) => Derived): Lazy<Derived> {
+    let derived: Derived | undefined;
+    return new Lazy((work) => this.use((value) => work((derived ??= derive(value)))));
+  }
+}

@@ -1,0 +1,92 @@
+import { setImmediate } from "node:timers/promises";
+import { promisify } from "node:util";
+import { openMemory } from "@aspenjs/embedded";
+import { rateLimit } from "express-rate-limit";
+import { Keyv } from "keyv";
+import { createStorage } from "unstorage";
+import { describe, expect, test, vi } from "vitest";
+import { AspenStore as RateLimitStore } from "../src/express-rate-limit/index.ts";
+import { AspenStore as ExpressStore } from "../src/express-session/index.ts";
+import { AspenStore as FastifyStore } from "../src/fastify-session/index.ts";
+import { KeyvAspen } from "../src/keyv/index.ts";
+import { aspenDriver } from "../src/unstorage/index.ts";
+
+/** Each sets an adapter up as its library does, and returns a function that writes one key. */
+const ADAPTERS = {
+  "express-session": (...given) => {
+    const store = new ExpressStore(...given);
+    return () => store.set("a", {});
+  },
+  "fastify-session": (...given) => {
+    const store = new FastifyStore(...given);
+    return () => promisify(store.set).call(store, "a", {});
+  },
+  keyv: (...given) => {
+    const { store } = new Keyv({ store: new KeyvAspen(...given) });
+    return () => store.set("a", "");
+  },
+  "express-rate-limit": (...given) => {
+    const store = new RateLimitStore(...given);
+    rateLimit({ store });
+    return () => store.increment("a");
+  },
+  unstorage: (...given) => {
+    const storage = createStorage({ driver: aspenDriver(...given) });
+    return () => storage.setItem("a", "");
+  },
+};
+
+describe.each(Object.entries(ADAPTERS))("%s", (_name, setUp) => {
+  test("takes a promise of a client", async () => {
+    const opening = openMemory();
+    await setUp(opening, { namespace: "mine" })();
+    await using aspen = await opening;
+    expect(await aspen.count("mine/")).toBe(1);
+  });
+
+  test("calls a function at the first use, and again only after it has failed", async () => {
+    await using aspen = await openMemory();
+    const [thrown, rejected] = [new Error("thrown"), new Error("rejected")];
+    const open = vi.fn<() => unknown>(() => aspen);
+    open.mockImplementationOnce(() => {
+      throw thrown;
+    });
+    open.mockRejectedValueOnce(rejected);
+    const write = setUp(open);
+    await setImmediate();
+    expect(open).not.toHaveBeenCalled();
+    await expect(write()).rejects.toBe(thrown);
+    await expect(write()).rejects.toBe(rejected);
+    await Promise.all([write(), write()]);
+    await write();
+    expect([open.mock.calls.length, await aspen.count()]).toEqual([3, 1]);
+  });
+
+  test("reports a rejected promise in each call, and not as unhandled", async () => {
+    const error = new Error("no cluster");
+    const write = setUp(Promise.reject(error));
+    await setImmediate();
+    await expect(write()).rejects.toBe(error);
+    await expect(write()).rejects.toBe(error);
+  });
+
+  test("refuses wrong options at once, and anything but a client when it arrives", async () => {
+    expect(() => setUp(openMemory, { prefix: "a" })).toThrow("the fields are namespace");
+    expect(() => setUp(openMemory, { namespace: "" })).toThrow(expect.objectContaining({ code: "invalid_request" }));
+    expect(() => setUp(undefined)).toThrow("the client itself");
+    await expect(setUp(() => {})()).rejects.toThrow("the client itself");
+    await expect(setUp(Promise.resolve({}))()).rejects.toThrow("the client itself");
+  });
+});
+
+test("calls keep their order while the client opens", async () => {
+  await using aspen = await openMemory();
+  const store = new KeyvAspen(async () => aspen);
+  const writes = [];
+  for (let at = 0; at < 20; at++) {
+    writes.push(store.set("a", `${at}`));
+    await Promise.resolve();
+  }
+  await Promise.all(writes);
+  expect(await store.get("a")).toBe("19");
+});
