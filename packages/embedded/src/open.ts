@@ -3,6 +3,7 @@ import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import type { LogLevel } from "@aspenjs/runtime";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
+import type * as OpenNode from "./system/open-node.ts";
 
 /**
  * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs no secret and
@@ -30,8 +31,13 @@ export async function open(
 > {
   assertNoSurplus("open", 1, arguments);
   const checked = checkOptions(options);
+  const { openNode } = await loadNodeCode();
+  return openNode(checked);
+}
+
+/** Importing the package loads none of this. */
+export async function loadNodeCode(): Promise<typeof OpenNode> {
   const { prepareBundle } = await import("./system/prepare-bundle.ts");
   await prepareBundle();
-  const { openNode } = await import("./system/open-node.ts");
-  return openNode(checked);
+  return import("./system/open-node.ts");
 }

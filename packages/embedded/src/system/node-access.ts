@@ -25,14 +25,17 @@ export class NodeAccess {
   #start: ThreadStart;
   readonly #events: NodeEvents;
   readonly #clock: Clock;
+  readonly #isBackground: boolean;
   readonly #stopping = new AbortController();
   #own: OwnNode | undefined;
   #stream: Duplex | undefined;
 
-  constructor(start: ThreadStart, events: NodeEvents, clock: Clock) {
+  /** @param isBackground neither the node nor the sockets to it keep the process alive */
+  constructor(start: ThreadStart, events: NodeEvents, clock: Clock, isBackground: boolean) {
     this.#start = start;
     this.#events = events;
     this.#clock = clock;
+    this.#isBackground = isBackground;
   }
 
   /** Resolves when the node can be used. @throws AspenError */
@@ -43,7 +46,7 @@ export class NodeAccess {
       const other = isShared ? await this.#visit() : undefined;
       signal.throwIfAborted();
       if (other !== undefined) return other;
-      this.#own = new OwnNode(this.#start, this.#events);
+      this.#own = new OwnNode(this.#start, this.#events, this.#isBackground);
       try {
         return await this.#own.ready;
       } catch (error) {
@@ -68,7 +71,7 @@ export class NodeAccess {
     for (;;) {
       signal.throwIfAborted();
       if (this.#own?.isReady === true) return this.#own.openStream();
-      const socket = await dialDirectory(this.#start.directory, signal, silence);
+      const socket = await dialDirectory(this.#start.directory, signal, silence, this.#isBackground);
       if (socket !== undefined) return socket;
       await sleep(this.#clock, POLL_MS, signal);
     }
@@ -123,7 +126,7 @@ export class NodeAccess {
     const silence = new OwnerSilence(({ message }) => this.#events.onWaiting(message));
     for (;;) {
       try {
-        return await dialDirectory(this.#start.directory, signal, silence);
+        return await dialDirectory(this.#start.directory, signal, silence, this.#isBackground);
       } catch (error) {
         signal.throwIfAborted();
         if (!(error instanceof AspenError) || error.details["silentPid"] === undefined) throw error;

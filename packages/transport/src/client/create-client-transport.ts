@@ -18,6 +18,7 @@ export async function createClientTransport(options: ClientTransportOptions): Pr
   const libp2p = new DeferredBackend(identity.peerId, async () => {
     const { createLibp2pNode } = await import("../libp2p/libp2p-node.ts");
     const node = await createLibp2pNode({ listen: [] }, parts, connections);
+    parts.background?.onKeptAlive();
     node.attach(endpoint);
     return node.backend;
   });

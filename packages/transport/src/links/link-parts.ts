@@ -18,6 +18,7 @@ export interface LinkParts {
   readonly interfaces: InterfaceAddresses;
   readonly incomingHandshakes: IncomingHandshakes;
   readonly strandedSockets: StrandedSockets;
+  readonly background?: ClientTransportOptions["background"];
   /** Asks the gate about a peer that has authenticated. */
   readonly isRefused: (peerId: PeerId) => boolean;
 }
@@ -35,6 +36,7 @@ export function createLinkParts(options: ClientTransportOptions): LinkParts {
     logger,
     limits,
     interfaces,
+    background: options.background,
     incomingHandshakes: new IncomingHandshakes(limits.handshakesMax),
     strandedSockets: new StrandedSockets({
       clock,

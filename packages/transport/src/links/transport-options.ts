@@ -12,6 +12,11 @@ export interface ClientTransportOptions {
   readonly random?: Random;
   readonly logger?: Logger;
   readonly limits?: Partial<TransportLimits>;
+  /**
+   * The TLS connections that the endpoint dials do not keep the process alive. libp2p and iroh have no such mode, so
+   * `onKeptAlive` is called when one of them starts. @internal
+   */
+  readonly background?: { readonly onKeptAlive: () => void } | undefined;
 }
 
 /** Where a transport listens, and how peers reach it. */

@@ -77,6 +77,7 @@ export class WithIroh implements SessionBackend {
 
   async #startIroh(): Promise<SessionBackend> {
     const loaded = (await importIroh()) as { createIrohBackend(options: object): Promise<SessionBackend> };
+    this.#parts.background?.onKeptAlive();
     const { privateKey } = this.#parts.identity;
     const iroh = await loaded.createIrohBackend({ ...this.#parts, privateKey, listen: this.#listen });
     await iroh.start(this.#onLink).catch(async (error: unknown) => {

@@ -74,6 +74,7 @@ export async function listenForDirectory(
 
 /**
  * Waits for the node's answer until the signal aborts.
+ * @param isBackground the socket does not keep the process alive
  * @returns `undefined` if no node runs
  * @throws AspenError `forbidden`; `unavailable`, with `details.silentPid` if a process has the socket and does not answer
  */
@@ -81,13 +82,19 @@ export async function dialDirectory(
   directory: string,
   signal: AbortSignal,
   silence?: OwnerSilence,
+  isBackground = false,
 ): Promise<Socket | undefined> {
-  const socket = await greetNode(directory, signal, silence);
+  const socket = await greetNode(directory, signal, silence, isBackground);
   silence?.noteOver();
   return socket;
 }
 
-async function greetNode(directory: string, signal: AbortSignal, silence?: OwnerSilence): Promise<Socket | undefined> {
+async function greetNode(
+  directory: string,
+  signal: AbortSignal,
+  silence: OwnerSilence | undefined,
+  isBackground: boolean,
+): Promise<Socket | undefined> {
   let silent: AspenError | undefined;
   try {
     const { pid, callerToken, nodeToken, path } = await readAddress(directory);
@@ -97,6 +104,7 @@ async function greetNode(directory: string, signal: AbortSignal, silence?: Owner
     // A service of systemd may have a /tmp of its own. That process may also be gone, and its id another user's.
     const socket = (await dial(path)) ?? (await dial(`/proc/${pid}/root${path}`).catch(() => undefined));
     if (socket === undefined) return undefined;
+    if (isBackground) socket.unref();
     writeLine(socket, proof);
     silence?.add(socket, silent);
     const stopWatching = silence?.watch(socket);

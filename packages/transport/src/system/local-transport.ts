@@ -3,7 +3,7 @@
  * dials, and the node passes on what is meant for others. So the client needs no network code and no ticket of its own.
  */
 import type { Duplex } from "node:stream";
-import { AspenError, type Logger, type PeerId, type RequestOptions } from "@aspenjs/api";
+import { AspenError, type Clock, type Logger, type PeerId, type RequestOptions } from "@aspenjs/api";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { Endpoint } from "../endpoint.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";
@@ -33,9 +33,10 @@ const PINGING_LIMITS = { ...LIMITS, sessionTickMs: SILENCE_TICK_MS, pingAfterMs:
 function createEndpoint(
   backend: Omit<SessionBackend, "addresses" | "stop">,
   limits: typeof LIMITS,
+  clock: Clock,
   logger?: Logger,
 ): Endpoint {
-  const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
+  const ports = { clock, random: createSystemRandom(), logger };
   return new Endpoint({ ...backend, addresses: [], stop: async () => {} }, { ...ports, gate: GATE, limits });
 }
 
@@ -65,6 +66,7 @@ export async function serveLocal(
       dial: () => Promise.reject(new AspenError("unsupported", "a node does not dial its clients")),
     },
     LIMITS,
+    createSystemClock(),
     logger,
   );
   for (const [protocol, handlers] of route.handlers) endpoint.handle(protocol, handlers);
@@ -86,6 +88,7 @@ export async function connectLocal(
   openStream: (signal: AbortSignal) => Promise<Duplex>,
   options: RequestOptions,
   silence?: OwnerSilence,
+  clock: Clock = createSystemClock(),
 ) {
   let nodePeerId: PeerId | undefined;
   let ticket = "";
@@ -106,7 +109,7 @@ export async function connectLocal(
       throw new AspenError("unavailable", problem ?? "another node answers; the data directory was replaced");
     },
   };
-  const endpoint = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS);
+  const endpoint = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS, clock);
   const transport = Object.assign(endpoint, { isLocal: true });
   const connect = transport.connect.bind(transport);
   // A client connects before each hello, and the secret may have been replaced since the last one.

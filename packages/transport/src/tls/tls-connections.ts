@@ -24,7 +24,7 @@ const TLS_HANDSHAKE = 0x16;
 
 type TlsConnectionsOptions = Pick<
   LinkParts,
-  "identity" | "isRefused" | "clock" | "limits" | "incomingHandshakes" | "strandedSockets"
+  "identity" | "isRefused" | "clock" | "limits" | "incomingHandshakes" | "strandedSockets" | "background"
 >;
 
 export class TlsConnections {
@@ -83,6 +83,7 @@ export class TlsConnections {
   ): Promise<SessionLink | undefined> {
     signal.throwIfAborted();
     const socket = connect({ ...this.#dialSettings, host, port });
+    if (this.#options.background !== undefined) socket.unref();
     this.#track(socket, this.#handshaking);
     try {
       await once(socket, "connect", { signal });
