@@ -53,7 +53,6 @@ import type { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import type { WriteSession } from "./writes/write-session.ts";
 
 export interface RemoteClientParts {
-  readonly clusterId: string;
   readonly driver: CallDriver;
   readonly reads: KeyReads;
   readonly watches: WatchMultiplexer;
@@ -71,8 +70,8 @@ export interface RemoteClientParts {
   readonly ownsTransport: boolean;
 }
 
-export function createRemoteClient(parts: RemoteClientParts): AspenClient {
-  const client = new RemoteClient(parts);
+export function createRemoteClient(parts: RemoteClientParts, clusterId: string): AspenClient {
+  const client = new RemoteClient(parts, clusterId);
   return Object.assign(client, clientPrimitives(client.store));
 }
 
@@ -108,11 +107,11 @@ class RemoteClient extends TextCalls {
   readonly #environment: ClientEnvironment;
   #closing: Promise<void> | undefined;
 
-  constructor(parts: RemoteClientParts) {
+  constructor(parts: RemoteClientParts, clusterId: string) {
     super();
     this.#parts = parts;
     this.#driver = parts.driver;
-    this.clusterId = parts.clusterId;
+    this.clusterId = clusterId;
     const references = new ValueReferences(parts.driver, parts.session);
     this.#environment = new ClientEnvironment(parts);
     this.store = setEnvironment(new RemoteKeyValueStore({ ...parts, references }), this.#environment);
@@ -241,24 +240,23 @@ class RemoteClient extends TextCalls {
     watches.close();
     log.close();
     streams.close();
-    await this.#closeSession();
+    await closeSession(this.#parts);
     await connections.close();
     if (ownsTransport) await transport.stop();
   }
+}
 
-  /** Frees the session on the cluster early. Without this request it would expire after some time without writes. */
-  async #closeSession(): Promise<void> {
-    const { session, transport, logger } = this.#parts;
-    const reference = session.detach();
-    const connection = this.#driver.openConnection();
-    if (reference === undefined || connection === undefined) return;
-    const deadlineMs = limits.closeSessionTimeoutMs;
-    const body = encodeClientCall({ deadlineMs, request: { kind: "closeSession", session: reference } });
-    try {
-      await transport.request(connection.peerId, PROTOCOL_IDS.client, body, { deadlineMs });
-    } catch (error) {
-      if (!(error instanceof AspenError)) throw error;
-      logger.log("debug", "closing the session failed; it will expire by itself", { code: error.code });
-    }
+/** Frees the session on the cluster early. Without this request it would expire after some time without writes. */
+export async function closeSession({ session, driver, transport, logger }: RemoteClientParts): Promise<void> {
+  const reference = session.closingReference();
+  const connection = driver.openConnection();
+  if (reference === undefined || connection === undefined) return;
+  const deadlineMs = limits.closeSessionTimeoutMs;
+  const body = encodeClientCall({ deadlineMs, request: { kind: "closeSession", session: reference } });
+  try {
+    await transport.request(connection.peerId, PROTOCOL_IDS.client, body, { deadlineMs });
+  } catch (error) {
+    if (!(error instanceof AspenError)) throw error;
+    logger.log("debug", "closing the session failed; it will expire by itself", { code: error.code });
   }
 }

@@ -1,5 +1,5 @@
 import type { KeyValueStore, LeaseId } from "@aspenjs/api";
-import { environmentOf, setEnvironment } from "@aspenjs/api/internal";
+import { environmentOf, setEnvironment, type StoreEnvironment } from "@aspenjs/api/internal";
 import { openLease, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
@@ -26,7 +26,7 @@ export class SharedLease {
       if (command.kind === "leaseRevoke") await this.#untilUnused(command.leaseId);
       return store.write(command, options);
     };
-    this.#store = setEnvironment({ ...store, write }, environmentOf(store));
+    this.#store = setEnvironment({ ...store, write }, inBackground(environmentOf(store)));
   }
 
   /** A lease that is alive. The first call grants it, and so does the first call after it was lost. */
@@ -85,4 +85,18 @@ export class SharedLease {
     waiting.detach();
     this.#users.delete(leaseId);
   }
+}
+
+/** The lease outlasts the locks that use it, so its renewals must not keep the process alive. A lock that is held has a watch. */
+function inBackground(environment: StoreEnvironment): StoreEnvironment {
+  const { clock, retryClock, random } = environment;
+  return {
+    clock: clock.background ?? clock,
+    retryClock: retryClock.background ?? retryClock,
+    random,
+    get isClosed() {
+      return environment.isClosed;
+    },
+    onClose: (cleanUp, phase) => environment.onClose(cleanUp, phase),
+  };
 }

@@ -5,6 +5,6 @@
  */
 export * from "@aspenjs/client/libp2p";
 export { syncDocument } from "./system/start-sync.ts";
-export { open, openMemory, replicate } from "./without-node.ts";
+export { open, openLazily, openMemory, replicate } from "./without-node.ts";
 
 export type { SyncDocumentOptions, SyncHandle, SyncState } from "./documents/sync-handle.ts";

@@ -5,6 +5,7 @@
  */
 export * from "@aspenjs/client/libp2p";
 export { open } from "./open.ts";
+export { openLazily } from "./open-lazily.ts";
 export { openMemory } from "./open-memory.ts";
 export { replicate } from "./replicate.ts";
 export { syncDocument } from "./sync-document.ts";

@@ -36,6 +36,10 @@ export class Opening {
     if (signal !== undefined) this.#endWith(signal);
   }
 
+  get isEnded(): boolean {
+    return this.#ending.signal.aborted;
+  }
+
   /** @throws why the wait has ended, if it has */
   assertWanted(): void {
     this.#ending.signal.throwIfAborted();
@@ -52,7 +56,9 @@ export class Opening {
   }
 
   /** Makes the call until it is answered. */
-  async repeat<Value>(call: (options: RequestOptions) => Promise<Value>): Promise<Value> {
+  async repeat<Value>(
+    call: (options: RequestOptions & { readonly signal: AbortSignal }) => Promise<Value>,
+  ): Promise<Value> {
     const { signal } = this.#ending;
     for (;;) {
       try {

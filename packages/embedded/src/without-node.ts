@@ -1,9 +1,15 @@
 /** The functions that start a node, for a page. They exist there so that code which a server shares can be bundled. */
 import { AspenError } from "@aspenjs/api";
+import { connectLazily, type LazyClient } from "@aspenjs/client/libp2p";
 
 /** Always rejects with `unsupported`: a node needs Node.js. */
 export function open(_options?: unknown): Promise<never> {
   return refuse("open");
+}
+
+/** Each call of this client rejects with `unsupported`: a node needs Node.js. */
+export function openLazily(_options?: unknown): LazyClient {
+  return connectLazily(() => refuse("openLazily"));
 }
 
 /** Always rejects with `unsupported`: a node needs Node.js. */

@@ -21,6 +21,7 @@ import {
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf, reasonText } from "../calls/pending-call.ts";
 import { backOffMs, isOutsideCluster, namesMissingVoters } from "../calls/retry-policy.ts";
+import { startEnded } from "../connections/connection-gate.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
@@ -53,8 +54,11 @@ export class ValueStreams {
     const { signal } = options;
     if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
     const deadlineMs = deadlineOf(options, this.options.deadlineMsDefault);
-    const transfer = new Transfer(this.options, options, deadlineMs, () => this.#transfers.delete(transfer));
+    const transfer = new Transfer(this.options, options, deadlineMs, () => {
+      if (this.#transfers.delete(transfer)) this.options.gate?.endWork();
+    });
     this.#transfers.add(transfer);
+    this.options.gate?.beginWork();
     return transfer;
   }
 
@@ -65,7 +69,11 @@ export class ValueStreams {
 
   close(): void {
     this.#isClosed = true;
-    for (const transfer of this.#transfers) transfer.end(new AspenError("shutting_down", "the client was closed"));
+    if (this.#transfers.size > 0) this.failAll(new AspenError("shutting_down", "the client was closed"));
+  }
+
+  failAll(error: AspenError): void {
+    for (const transfer of this.#transfers) transfer.end(error);
   }
 }
 
@@ -119,7 +127,10 @@ export class Transfer {
 
   /** Opens the stream on the best node that was not tried. @throws AspenError */
   async open(request: TransferRequest): Promise<void> {
-    const { endpoints, clock } = this.#options;
+    const { endpoints, clock, gate } = this.#options;
+    if (gate?.isOpen === false && this.#endError === undefined)
+      await this.#waitFor(this.orInterrupted(startEnded(gate)));
+    if (this.#endError !== undefined) throw this.#endError;
     const nowMs = clock.nowMs();
     this.#isReading = request.kind !== "write";
     const nearest = this.#isReading ? endpoints.nearest(this.#tried, nowMs) : undefined;
@@ -268,7 +279,7 @@ export class Transfer {
     const { clock } = this.#options;
     const silentMs = this.#waiting > 0 ? clock.nowMs() - this.#heardMs : 0;
     if (silentMs >= this.#deadlineMs) {
-      const reason = reasonText(this.#options.obstacle?.(), this.#missingVoters);
+      const reason = reasonText(this.#options.obstacle?.() ?? this.#options.gate?.lastError(), this.#missingVoters);
       const message = `the transfer made no progress for ${this.#deadlineMs} ms${reason}`;
       return this.end(new AspenError("timeout", message, { details: { deadlineMs: this.#deadlineMs } }));
     }

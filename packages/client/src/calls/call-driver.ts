@@ -29,6 +29,7 @@ import {
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
+import type { ConnectionGate } from "../connections/connection-gate.ts";
 import { crowdBackOffMs, crowdPatienceMs } from "../connections/crowd-pace.ts";
 import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
@@ -53,12 +54,15 @@ export interface CallDriverOptions {
   readonly connections: NodeConnections;
   readonly deadlineMsDefault: number;
   readonly obstacle?: (() => AspenError | undefined) | undefined;
+  readonly gate?: ConnectionGate | undefined;
 }
 
 export interface RunOptions extends CallOptions {
   readonly repeatability: Repeatability;
   /** Calls of the client itself take no slot, because other calls wait for them. */
   readonly isInternal?: boolean;
+  /** The call is the last step of the start. It does not wait at the gate, and does not keep the process alive. */
+  readonly isStart?: boolean;
   /** Default: `responsive`. */
   readonly candidates?: Candidates;
 }
@@ -167,21 +171,24 @@ export class CallDriver {
       const { clock, obstacle } = this.#options;
       const number = this.#lastNumber + 1;
       this.#lastNumber = number;
+      const gate = options.isStart === true ? undefined : this.#options.gate;
       let slot: Slot | undefined;
       const release = (): void => {
         this.#calls.delete(number);
         this.#largeRequests.release(call);
         if (slot !== undefined) this.#slots.release(slot);
+        gate?.endWork();
       };
       const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
       const call = new PendingCall(given, release);
       made = call;
+      gate?.beginWork();
       call.sharesBytes = BORROWS_VALUES in options;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
-      if (options.isInternal === true) start(call);
-      else slot = this.#slots.take(() => start(call));
+      if (options.isInternal === true) startAfter(gate, call, start);
+      else slot = this.#slots.take(() => startAfter(gate, call, start));
       // A call that ended in `start` could not release its slot yet.
       if (slot !== undefined && call.isEnded) this.#slots.release(slot);
     } catch (error) {
@@ -251,6 +258,11 @@ export class CallDriver {
     this.#failure ??= failure;
     this.#isClosed = true;
     this.#deadlines.stop();
+    this.failAll(failure);
+  }
+
+  /** Ends all pending calls with this failure, or else with `shutting_down`. */
+  failAll(failure?: AspenError): void {
     // The latest calls first: the slots that they release must not start calls that are still waiting.
     for (const call of this.#calls.values().toReversed()) {
       call.fail(failure ?? new AspenError("shutting_down", "the client was closed"));
@@ -455,6 +467,20 @@ export class CallDriver {
     if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
     return endpoint;
   }
+}
+
+function startAfter<Answer>(
+  gate: ConnectionGate | undefined,
+  call: PendingCall<Answer>,
+  start: (call: PendingCall<Answer>) => void,
+): void {
+  if (gate === undefined || gate.isOpen) return start(call);
+  call.blockedBy = gate;
+  call.onEnd = gate.wait(() => {
+    call.blockedBy = undefined;
+    call.onEnd = undefined;
+    start(call);
+  });
 }
 
 /** What a call that waits for others reports about them at its deadline. */

@@ -18,7 +18,6 @@
  */
 import type { NodeId, NodeRecord, PeerId, Random } from "@aspenjs/api";
 import { isIrohAddress, isWebSocketAddress } from "@aspenjs/api/internal";
-import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface Endpoint {
@@ -54,7 +53,7 @@ export class EndpointSelector {
   /** The addresses from the ticket. */
   #addresses: readonly string[] = [];
   #seeds: readonly Endpoint[] = [];
-  readonly #nearestSeed: Endpoint | undefined;
+  #nearestSeed: Endpoint | undefined;
   /** The node that answered last at the address of a seed. */
   readonly #seedNodes = new Map<string, NodeId>();
   readonly #coolDowns = new Map<string, CoolDown>();
@@ -67,22 +66,21 @@ export class EndpointSelector {
   #fullLeader: { readonly endpoint: Endpoint; readonly untilMs: number } | undefined;
 
   constructor({ addresses, nearest, isPinned, random, canDial = () => true }: EndpointSelectorOptions) {
-    assert(addresses.length > 0, "there is an address to connect to");
     this.#canDial = canDial;
     this.isPinned = isPinned;
     this.#random = random;
-    this.learnSeeds(addresses);
-    this.#nearestSeed = this.#seeds.find(({ key }) => key === nearest);
+    this.learnSeeds(addresses, nearest);
   }
 
-  /** Replaces the addresses from the ticket. */
-  learnSeeds(addresses: readonly string[]): void {
+  /** Replaces the addresses from the ticket. @param nearest one of them (CE5) */
+  learnSeeds(addresses: readonly string[], nearest?: string): void {
     if (addresses.length === 0) return;
     this.#addresses = addresses;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
     // On Node.js, WebSockets and QUIC need libp2p, which is slow to load.
     const rank = ({ key }: Endpoint): number => Number(isWebSocketAddress(key) || key.includes("/quic-v1"));
     this.#seeds = shuffled(seeds, this.#random).toSorted((left, right) => rank(left) - rank(right));
+    this.#nearestSeed = seeds.find(({ key }) => key === nearest);
   }
 
   get leader(): NodeId | undefined {

@@ -26,7 +26,7 @@ test.each([
     logger: SILENT_LOGGER,
     endpoints: new EndpointSelector({ addresses, isPinned: false, random: createSystemRandom() }),
     ticket: () => new Uint8Array(),
-    clusterId: "",
+    clusterId: () => "",
   });
   const outcome = await connections.dial({ key: "node 1", node: { nodeId: 1, peerId: "p1" }, addresses });
   expect(outcome).toMatchObject({ kind: "unreachable", error: { code } });

@@ -52,7 +52,7 @@ export interface NodeConnectionsOptions {
   readonly ticket: () => Uint8Array;
   /** An unknown node has answered while no member is connected. */
   readonly onStranger?: () => void;
-  readonly clusterId: string;
+  readonly clusterId: () => string;
 }
 
 export class NodeConnections {
@@ -248,7 +248,7 @@ export class NodeConnections {
     const deadlineMs = limits.helloTimeoutMs;
     const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket() } });
     const hello = readHello(await transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs }));
-    if (hello.clusterId !== undefined && hello.clusterId !== clusterId) {
+    if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
     }
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");

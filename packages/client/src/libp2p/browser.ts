@@ -3,4 +3,4 @@
  * @packageDocumentation
  */
 export * from "./common-names.ts";
-export { connect } from "./connect-in-page.ts";
+export { connect, connectLazily } from "./connect-in-page.ts";

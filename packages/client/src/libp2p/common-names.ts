@@ -189,5 +189,6 @@ export type {
   ListDocumentsOptions,
   ShareOptions,
 } from "../documents/document-client.ts";
+export type { LazyClient } from "../lazy/lazy-client.ts";
 export type { ConnectOptions } from "./connect-arguments.ts";
 export type { TicketSource } from "./renewed-ticket.ts";

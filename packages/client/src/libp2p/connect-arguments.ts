@@ -33,8 +33,8 @@ const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, sign
 const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
 /** The options of either form of the call, with their addresses as multiaddrs. */
-export function readOptions(parameters: readonly unknown[]): OptionsWithTicket {
-  assertNoSurplus("connect", 2, parameters);
+export function readOptions(parameters: readonly unknown[], name = "connect"): OptionsWithTicket {
+  assertNoSurplus(name, 2, parameters);
   const options = optionsOf(parameters);
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }

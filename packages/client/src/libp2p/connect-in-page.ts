@@ -1,6 +1,16 @@
 import { AspenError } from "@aspenjs/api";
+import { warn } from "@aspenjs/api/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import type { AspenClient } from "../aspen-client.ts";
-import { givenTicket, readOptions, type ConnectOptions, type ConnectParameters } from "./connect-arguments.ts";
+import type { LazyClient } from "../lazy/lazy-client.ts";
+import {
+  givenTicket,
+  readOptions,
+  type ConnectOptions,
+  type ConnectParameters,
+  type OptionsWithTicket,
+} from "./connect-arguments.ts";
+import { connectLazilyWith } from "./connect-lazily-with.ts";
 import { connectWith } from "./connect-with.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 
@@ -26,8 +36,34 @@ export function connect(
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
   const options = readOptions(parameters);
+  return withTicket(options, (ticket) => connectWith(ticket, options));
+}
+
+/**
+ * Returns at once a client that connects at its first call, as `connect` does. If that fails, the calls that wait get the error, and
+ * the next one tries again. A page has no default ticket, so `ticket` must be given.
+ */
+export function connectLazily(
+  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+): LazyClient;
+/**
+ * The same for the cluster of this ticket.
+ * @example
+ * export const aspen = connectLazily(async () => (await fetch("/ticket")).text());
+ */
+export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
+export function connectLazily(...parameters: ConnectParameters): LazyClient {
+  // A page stays open whatever the client does.
+  const attach = () => ({ keepAlive: () => {}, detach: () => {} });
+  return connectLazilyWith(parameters, { host: { backgroundClock: createSystemClock(), attach, warn }, withTicket });
+}
+
+async function withTicket<Result>(
+  options: OptionsWithTicket,
+  use: (ticket: string | TicketSource) => Promise<Result>,
+): Promise<Result> {
   try {
-    return await connectWith(givenTicket(options.ticket, REMEDY), options);
+    return await use(givenTicket(options.ticket, REMEDY));
   } catch (error) {
     if (!(error instanceof AspenError) || error.details["reason"] !== "expired") throw error;
     const { code, message, retryable, details } = error;

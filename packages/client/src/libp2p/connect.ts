@@ -3,8 +3,17 @@ import { AspenError } from "@aspenjs/api";
 import { findDefaultTicket, TICKET_FILE_BYTES_MAX, type FoundTicket } from "@aspenjs/protocol/internal";
 import { ifPresent, readTextFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { AspenClient } from "../aspen-client.ts";
-import type { WriteFile } from "../backup/remote-backup.ts";
-import { givenTicket, readOptions, type ConnectOptions, type ConnectParameters } from "./connect-arguments.ts";
+import type { LazyClient } from "../lazy/lazy-client.ts";
+import { processHost } from "../system/process-host.ts";
+import { writeFileOnDemand as writeFile } from "../system/write-file.ts";
+import {
+  givenTicket,
+  readOptions,
+  type ConnectOptions,
+  type ConnectParameters,
+  type OptionsWithTicket,
+} from "./connect-arguments.ts";
+import { connectLazilyWith } from "./connect-lazily-with.ts";
 import { connectWith } from "./connect-with.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 
@@ -29,21 +38,37 @@ export function connect(
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
   const options = { ...readOptions(parameters), writeFile };
-  if ("ticket" in options) return connectWith(givenTicket(options.ticket, REMEDY), options);
+  return withTicket(options, (ticket) => connectWith(ticket, options));
+}
+
+/**
+ * Returns at once a client that connects at its first call, as `connect` does. If that fails, the calls that wait get the error, and
+ * the next one tries again. It keeps the process alive only while it has work, so a script need not close it.
+ * @example
+ * export const aspen = connectLazily();
+ */
+export function connectLazily(
+  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+): LazyClient;
+/** The same for the cluster of this ticket. A ticket that is missing or wrong is the error of the first call. */
+export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
+export function connectLazily(...parameters: ConnectParameters): LazyClient {
+  return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket });
+}
+
+async function withTicket<Result>(
+  options: OptionsWithTicket,
+  use: (ticket: string | TicketSource) => Promise<Result>,
+): Promise<Result> {
+  if ("ticket" in options) return use(givenTicket(options.ticket, REMEDY));
   const { text, source } = await defaultTicket();
   try {
-    return await connectWith(text, options);
+    return await use(text);
   } catch (error) {
     if (!(error instanceof AspenError) || error === options.signal?.reason) throw error;
     const { code, message, retryable, details, cause } = error;
     throw new AspenError(code, `${message} (the ticket is from ${source})`, { retryable, details, cause });
   }
-}
-
-/** Loaded on demand, because every command of the command line loads this module. */
-async function writeFile(...parameters: Parameters<WriteFile>): Promise<void> {
-  const { writePrivateOutput } = await import("@aspenjs/runtime/internal/output");
-  await writePrivateOutput(...parameters);
 }
 
 async function defaultTicket(): Promise<FoundTicket> {

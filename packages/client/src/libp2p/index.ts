@@ -4,4 +4,4 @@
  * @packageDocumentation
  */
 export * from "./common-names.ts";
-export { connect } from "./connect.ts";
+export { connect, connectLazily } from "./connect.ts";

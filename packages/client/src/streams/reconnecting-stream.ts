@@ -16,6 +16,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
+import { startEnded, type ConnectionGate } from "../connections/connection-gate.ts";
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import { isNodeFull, type NodeConnection, type NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
@@ -29,6 +30,7 @@ export interface StreamOptions {
   readonly connections: NodeConnections;
   /** Why no node can answer, if that is known. */
   readonly obstacle?: (() => AspenError | undefined) | undefined;
+  readonly gate?: ConnectionGate | undefined;
 }
 
 export interface FollowingOptions extends StreamOptions {
@@ -116,7 +118,7 @@ export class ReconnectingStream {
 
   /** Why the latest stream ended, or could not be opened. A refusal of a node counts more than a lost connection. */
   get lastError(): AspenError | undefined {
-    return this.#options.obstacle?.() ?? this.#lastError;
+    return this.#options.obstacle?.() ?? this.#options.gate?.lastError() ?? this.#lastError;
   }
 
   start(): void {
@@ -166,7 +168,8 @@ export class ReconnectingStream {
 
   /** Opens one stream and reads it to its end. */
   async #serve(): Promise<void> {
-    const { transport, clock, endpoints, connections } = this.#options;
+    const { transport, clock, endpoints, connections, gate } = this.#options;
+    if (gate?.isOpen === false) return startEnded(gate);
     const { protocol, isWanted, header } = this.#user;
     const nowMs = clock.nowMs();
     const endpoint =

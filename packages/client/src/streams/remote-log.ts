@@ -40,16 +40,23 @@ export class RemoteLog implements ReplicatedLog {
       deadlineMs,
       signal,
       stream: this.#options,
-      onEnded: (ended) => this.#subscriptions.delete(ended),
+      onEnded: (ended) => {
+        this.#subscriptions.delete(ended);
+        this.#options.gate?.endWork();
+      },
     });
     this.#subscriptions.add(subscription);
+    this.#options.gate?.beginWork();
     subscription.start();
     return subscription.opened;
   }
 
   close(): void {
     this.#isClosed = true;
-    const error = new AspenError("shutting_down", "the client was closed");
+    this.failAll(new AspenError("shutting_down", "the client was closed"));
+  }
+
+  failAll(error: AspenError): void {
     for (const subscription of [...this.#subscriptions]) subscription.fail(error);
   }
 }

@@ -66,7 +66,7 @@ export class WatchMultiplexer {
       onFull: (error) => {
         for (const watch of [...this.#watches]) if (watch.isOpening) watch.fail(error);
       },
-      onFailed: (error) => this.#failAll(error),
+      onFailed: (error) => this.failAll(error),
     });
   }
 
@@ -90,6 +90,7 @@ export class WatchMultiplexer {
       onDrained: (drained) => this.#openOnNode(drained),
     });
     this.#watches.add(watch);
+    this.#options.gate?.beginWork();
     this.#idleNotices = 0;
     if (signal?.aborted === true) watch.fail(abandonedError(signal));
     else if (this.#stream.stream === undefined) this.#stream.start();
@@ -99,8 +100,12 @@ export class WatchMultiplexer {
 
   close(): void {
     this.#isClosed = true;
-    this.#failAll(new AspenError("shutting_down", "the client was closed"));
+    this.failAll(new AspenError("shutting_down", "the client was closed"));
     this.#stream.stop();
+  }
+
+  failAll(error: AspenError): void {
+    for (const watch of [...this.#watches]) watch.fail(error);
   }
 
   /** Nodes accept no more either. */
@@ -166,10 +171,6 @@ export class WatchMultiplexer {
     watch.onEnded(failsAlone && watch.isOpening ? new AspenError(code, message, { retryable: false }) : error);
   }
 
-  #failAll(error: AspenError): void {
-    for (const watch of [...this.#watches]) watch.fail(error);
-  }
-
   #openOnNode(watch: RemoteWatch): void {
     if (this.#stream.stream === undefined || this.#ids.has(watch)) return;
     const watchId = this.#nextId;
@@ -199,6 +200,7 @@ export class WatchMultiplexer {
 
   #onWatchEnded(watch: RemoteWatch): void {
     this.#watches.delete(watch);
+    this.#options.gate?.endWork();
     if (this.#stream.stream !== undefined) this.#closeOnNode(watch);
     // An open stream stays for a while, because programs that wait for locks open one watch after another.
     else if (this.#watches.size === 0) this.#stream.stop();

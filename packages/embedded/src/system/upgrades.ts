@@ -3,15 +3,14 @@
  * bytes go through the socket of the directory, which has backpressure and also reaches a node in another process.
  */
 import type { IncomingMessage } from "node:http";
-import { Duplex, pipeline } from "node:stream";
+import { pipeline, type Duplex } from "node:stream";
 import { AspenError, type Logger } from "@aspenjs/api";
 import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { UPGRADE_ADDRESS, type UpgradeAnswer } from "./thread-messages.ts";
+import { assertUpgrade, refuseUpgrade } from "./upgrade-event.ts";
 
-const EXAMPLE = 'server.on("upgrade", (request, socket, head) => aspen.handleUpgrade(request, socket, head))';
 /** The node has no use for the cookies of the application. */
 const PASSED_HEADER = /^(?:connection|upgrade|origin|sec-websocket-[a-z]+)$/;
-const UNAVAILABLE = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 const TAKEN = new WeakSet<Duplex>();
 const ANSWER_MS = 5_000;
 
@@ -28,10 +27,7 @@ export class Upgrades {
   }
 
   readonly handle = (request: object, socket: object, head: Uint8Array, ...surplus: unknown[]): void => {
-    const isRequest = typeof (request as Partial<IncomingMessage> | undefined)?.headers === "object";
-    if (!isRequest || !(socket instanceof Duplex) || !(head instanceof Uint8Array) || surplus.length > 0) {
-      throw new AspenError("invalid_request", `handleUpgrade takes the three arguments of the event: ${EXAMPLE}`);
-    }
+    assertUpgrade(socket, request, head, surplus);
     // A module that is loaded again may have added a second listener.
     if (socket.destroyed || TAKEN.has(socket)) return;
     TAKEN.add(socket);
@@ -39,7 +35,7 @@ export class Upgrades {
     socket.on("error", this.#noteEnd).once("close", () => this.#sockets.delete(socket));
     this.#pass(request as IncomingMessage, socket, head).catch((error: unknown) => {
       this.#logger?.log("warn", "a WebSocket cannot be passed to the node", { reason: String(error) });
-      socket.end(UNAVAILABLE, () => socket.destroy());
+      refuseUpgrade(socket);
     });
   };
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { keyValueStoreCases } from "@aspenjs/api/testing";
 import { afterAll, beforeAll, describe, test } from "vitest";
-import { connect, open, openMemory } from "../../src/index.ts";
+import { connect, connectLazily, open, openLazily, openMemory } from "../../src/index.ts";
 import { clientCase, DEADLINE_MS, type ClientCase, type ClientSubject } from "./client-case.ts";
 import { featureCases } from "./feature-cases.ts";
 import { keyCases } from "./key-cases.ts";
@@ -13,10 +13,10 @@ import { keyCases } from "./key-cases.ts";
 /** Disposes of the resource after the last case. */
 type Keep = <Resource extends AsyncDisposable>(resource: Resource) => Resource;
 
-async function openOnDisk(keep: Keep) {
+async function openOnDisk(keep: Keep, start: typeof open | typeof openLazily = open) {
   const directory = await mkdtemp(join(tmpdir(), "aspen-acceptance-"));
   keep({ [Symbol.asyncDispose]: () => rm(directory, { recursive: true }) });
-  return keep(await open({ directory, listen: "127.0.0.1:0", callDeadlineMs: DEADLINE_MS }));
+  return keep(await start({ directory, listen: "127.0.0.1:0", callDeadlineMs: DEADLINE_MS }));
 }
 
 const connectBy = (ticket: string) => connect({ ticket, deadlineMs: DEADLINE_MS });
@@ -28,6 +28,11 @@ const SUBJECTS = {
   },
   async open(keep) {
     return { aspen: await openOnDisk(keep), connect: connectBy, openOwn: () => openOnDisk(keep), pass: sleep };
+  },
+  async openLazily(keep) {
+    const openOwn = () => openOnDisk(keep, openLazily);
+    const connectLater = async (ticket: string) => connectLazily({ ticket, deadlineMs: DEADLINE_MS });
+    return { aspen: await openOwn(), connect: connectLater, openOwn, pass: sleep };
   },
   async openMemory(keep) {
     const aspen = keep(await openMemory());

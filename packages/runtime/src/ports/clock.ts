@@ -12,4 +12,6 @@ export interface Clock {
   defer(callback: () => void): void;
   /** Runs the callback once, after the current one and before other input. Without it, `defer` is used. */
   soon?(callback: () => void): void;
+  /** The same time, with timers that do not keep the process alive: for upkeep that no caller waits for. @internal */
+  readonly background?: Clock;
 }

@@ -1,0 +1,222 @@
+/** Builds the ordinary client over a connection that starts at the first call. `lifecycle.ts` says when it starts and stops. */
+import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
+import { assertKnownOptions, assertNoSurplus, CALL_FIELDS } from "@aspenjs/api/internal";
+import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import type { AspenClient } from "../aspen-client.ts";
+import { deadlineOf } from "../calls/pending-call.ts";
+import type { RetryPolicy } from "../calls/retry-policy.ts";
+import { assembleParts, positionRequest, type ConnectClientOptions } from "../connect-client.ts";
+import { ClusterAccess } from "../connections/cluster-access.ts";
+import { limits } from "../limits.ts";
+import type { KeyReads } from "../reads/key-reads.ts";
+import { closeSession, createRemoteClient, type RemoteClientParts } from "../remote-client.ts";
+import { DeferredTransport } from "./deferred-transport.ts";
+import type { Host } from "./host.ts";
+import { Lifecycle, type Connection } from "./lifecycle.ts";
+
+/** A client that starts at its first call, and keeps the process alive only while it has work. */
+export interface LazyClient extends AspenClient {
+  /** @throws AspenError `unavailable` until the client has started */
+  readonly clusterId: string;
+  /**
+   * Starts the client without another call, and resolves when the cluster has answered a read. Unless it has a `deadlineMs`, it
+   * waits for as long as the start takes.
+   * @throws AspenError as `open` or `connect` does
+   */
+  ready(options?: CallOptions): Promise<void>;
+}
+
+/** How one start reaches the cluster. */
+type Route = Pick<ConnectClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "wrapReads">;
+
+export interface StartContext {
+  /** Aborts when the start is not needed any more. */
+  readonly signal: AbortSignal;
+  /** Its timers do not keep the process alive. Nothing else that the start creates may do so either. */
+  readonly clock: Clock;
+  /** Says what the start waits for, which explains the deadlines that pass meanwhile. */
+  readonly onWaiting: (reason: string) => void;
+  /** Says that a part of the connection keeps the process alive nevertheless. */
+  readonly onKeptAlive: () => void;
+  /** The last step of a start. It resolves when a node has accepted the ticket. The caller stops the transport. */
+  readonly connect: (route: Route, signal: AbortSignal) => Promise<void>;
+}
+
+export interface LazyOptions extends Pick<
+  ConnectClientOptions,
+  "logger" | "endpoint" | "nearest" | "deadlineMs" | "writeFile"
+> {
+  /** Whether the node runs on this machine. */
+  readonly isLocal?: boolean;
+  /** Rejects only when it has released everything. */
+  readonly start: (context: StartContext) => Promise<{ readonly failure?: AbortSignal; stop(): Promise<void> }>;
+}
+
+/** @param readOptions what it throws is the error of each call: a build loads the program without its environment variables */
+export function createLazyClient(host: Host, readOptions: () => LazyOptions): LazyClient {
+  return new LazyConnection(host, optionsOrRefusal(readOptions)).client;
+}
+
+/** Defines a property that only a start can tell. It is not enumerable, so that the client can be printed and copied. */
+export function defineStartedProperty(client: object, name: string, read: () => unknown): void {
+  const get = (): unknown => {
+    const value = read();
+    if (value !== undefined) return value;
+    throw new AspenError("unavailable", `${name} is not known before the client has started; await ready() first`);
+  };
+  Object.defineProperty(client, name, { get, enumerable: false });
+}
+
+function optionsOrRefusal(readOptions: () => LazyOptions): LazyOptions {
+  try {
+    const options = readOptions();
+    deadlineOf(options, limits.deadlineMsDefault);
+    return options;
+  } catch (error) {
+    return { start: () => Promise.reject(error) };
+  }
+}
+
+class LazyConnection {
+  readonly client: LazyClient;
+  readonly #host: Host;
+  readonly #options: LazyOptions;
+  readonly #lifecycle: Lifecycle;
+  readonly #transport: DeferredTransport;
+  readonly #access: ClusterAccess;
+  readonly #parts: RemoteClientParts;
+  /** It is defined from the last step of a start until that connection stops. */
+  #route: (Route & { readonly reads: KeyReads | undefined }) | undefined;
+  /** What the start under way waits for, or its attempts to connect. */
+  #progress: AspenError | RetryPolicy | undefined;
+  /** The cluster of the first successful start. */
+  #clusterId: string | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(host: Host, options: LazyOptions) {
+    const lifecycle = new Lifecycle({
+      host,
+      start: (signal) => this.#start(signal),
+      failAll: (error) => this.#failAll(error),
+    });
+    const transport = new DeferredTransport(options.isLocal === true, () => lifecycle.close());
+    const given = { ...options, transport, clock: host.backgroundClock, random: createSystemRandom() };
+    const attempts = (): RetryPolicy | undefined => (this.#progress instanceof AspenError ? undefined : this.#progress);
+    const obstacle = () => (this.#progress instanceof AspenError ? this.#progress : this.#route?.obstacle?.());
+    this.#host = host;
+    this.#options = options;
+    this.#lifecycle = lifecycle;
+    this.#transport = transport;
+    this.#access = new ClusterAccess(given);
+    this.#parts = assembleParts({ ...given, obstacle, ownsTransport: true }, this.#access, {
+      get isOpen() {
+        return lifecycle.isOpen;
+      },
+      wait: (resume) => lifecycle.wait(() => resume()),
+      beginWork: () => lifecycle.beginWork(),
+      endWork: () => lifecycle.endWork(),
+      lastError: () => attempts()?.lastError,
+      lastRefusal: () => attempts()?.lastRefusal,
+    });
+    this.client = this.#createClient();
+  }
+
+  #createClient(): LazyClient {
+    const current = (): KeyReads => (this.#closing === undefined && this.#route?.reads) || this.#parts.reads;
+    const reads: KeyReads = {
+      get: (request, options) => current().get(request, options),
+      getMulti: (request, options) => current().getMulti(request, options),
+    };
+    const client = createRemoteClient(
+      { ...this.#parts, reads, clock: this.#lifecycle.workClock(createSystemClock()) },
+      "",
+    );
+    const close = client.close.bind(client);
+    defineStartedProperty(client, "clusterId", () => this.#clusterId);
+    return Object.assign(client, {
+      ready: (...given: [CallOptions?]) => this.#asWork(() => this.#ready(given)),
+      close: () => (this.#closing ??= this.#asWork(close)),
+    });
+  }
+
+  async #asWork(work: () => Promise<void>): Promise<void> {
+    this.#lifecycle.beginWork();
+    try {
+      await work();
+    } finally {
+      this.#lifecycle.endWork();
+    }
+  }
+
+  async #ready(given: readonly [CallOptions?]): Promise<void> {
+    const [options = {}] = given;
+    assertNoSurplus("ready", 1, given);
+    assertKnownOptions(options, CALL_FIELDS, "ready({ deadlineMs: 30_000 })");
+    if (options.deadlineMs === undefined && !this.#lifecycle.isOpen && this.#closing === undefined) {
+      throwIfAborted(options.signal);
+      const { promise, resolve, reject } = Promise.withResolvers<void>();
+      const stopWaiting = this.#lifecycle.wait((failure) => (failure === undefined ? resolve() : reject(failure)));
+      await unlessAborted(promise, options.signal).finally(stopWaiting);
+    }
+    const { driver } = this.#parts;
+    await driver.run({ ...options, repeatability: "repeatable" }, (call) =>
+      driver.request(call, "get", () => positionRequest(this.#access)),
+    );
+  }
+
+  async #start(signal: AbortSignal): Promise<Connection> {
+    const onWaiting = (reason: string): void => {
+      this.#progress = new AspenError("unavailable", `the client has not started yet: ${reason}`);
+    };
+    try {
+      signal.throwIfAborted();
+      const started = await this.#options.start({
+        signal,
+        clock: this.#host.backgroundClock,
+        onWaiting,
+        onKeptAlive: () => this.#lifecycle.noteKeptAlive(),
+        connect: (route, connecting) => this.#connect(route, connecting),
+      });
+      const stop = async (reason: "idle" | "other"): Promise<void> => {
+        this.#route = undefined;
+        if (reason === "idle") await closeSession(this.#parts);
+        this.#transport.detach();
+        await started.stop();
+      };
+      return { ...started, stop };
+    } finally {
+      this.#progress = undefined;
+    }
+  }
+
+  async #connect(route: Route, signal: AbortSignal): Promise<void> {
+    const { driver, reads } = this.#parts;
+    this.#transport.attach(route.transport);
+    try {
+      this.#access.use(route.ticket, route.nearest ?? this.#options.nearest);
+      const { clusterId } = this.#access.ticket;
+      // The client's session and leases would name those of other clients there.
+      if (clusterId !== (this.#clusterId ?? clusterId)) {
+        throw new AspenError(
+          "conflict",
+          "the client has used another cluster before; restart the program, or make a new client",
+        );
+      }
+      await driver.run({ repeatability: "repeatable", isInternal: true, isStart: true, signal }, (call) => {
+        this.#progress = call.policy;
+        return driver.connect(call);
+      });
+      this.#clusterId = clusterId;
+      this.#route = { ...route, reads: route.wrapReads?.(reads) };
+    } catch (error) {
+      this.#transport.detach();
+      throw error;
+    }
+  }
+
+  #failAll(error: AspenError): void {
+    const { driver, watches, log, streams } = this.#parts;
+    for (const part of [driver, watches, log, streams]) part.failAll(error);
+  }
+}

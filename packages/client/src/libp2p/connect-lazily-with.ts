@@ -1,0 +1,42 @@
+import type { WriteFile } from "../backup/remote-backup.ts";
+import type { Host } from "../lazy/host.ts";
+import { createLazyClient, type LazyClient, type StartContext } from "../lazy/lazy-client.ts";
+import { readOptions, type OptionsWithTicket } from "./connect-arguments.ts";
+import { startTransport } from "./connect-with.ts";
+import type { TicketSource } from "./renewed-ticket.ts";
+
+/** What differs between Node.js and a page. */
+interface Platform {
+  readonly host: Host;
+  readonly writeFile?: WriteFile;
+  /** Finds the ticket, and adds to the errors of `use` what the user needs to know about it. */
+  readonly withTicket: <Result>(
+    options: OptionsWithTicket,
+    use: (ticket: string | TicketSource) => Promise<Result>,
+  ) => Promise<Result>;
+}
+
+export function connectLazilyWith(parameters: readonly unknown[], { host, withTicket, ...rest }: Platform): LazyClient {
+  return createLazyClient(host, () => {
+    const options = readOptions(parameters, "connectLazily");
+    return {
+      ...options,
+      ...rest,
+      start: (context) => withTicket(options, (ticket) => start(ticket, options, context)),
+    };
+  });
+}
+
+async function start(ticket: string | TicketSource, options: OptionsWithTicket, context: StartContext) {
+  const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
+  context.onWaiting("it waits for its ticket");
+  const route = await startTransport(ticket, { ...options, signal }, context.clock, context);
+  const stop = (): Promise<void> => route.transport.stop();
+  try {
+    await context.connect(route, signal);
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { stop };
+}

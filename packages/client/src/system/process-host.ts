@@ -1,0 +1,34 @@
+import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
+import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import type { Host, HostAttachment } from "../lazy/host.ts";
+
+/** All clients share one listener, because Node.js warns of more than ten, and a development server makes one for each edit. */
+const listeners = new Set<() => void>();
+
+/** A process of Node.js, Bun or Deno, or one of its threads. */
+export function processHost(): Host {
+  return {
+    backgroundClock: { ...createSystemClock(), ...BACKGROUND_CLOCK },
+    attach,
+    warn: (error) => process.emitWarning(error),
+  };
+}
+
+function attach(onOutOfWork: () => void): HostAttachment {
+  const timer = setInterval(() => {}, TIMER_MS_MAX).unref();
+  if (listeners.size === 0) process.on("beforeExit", onBeforeExit);
+  listeners.add(onOutOfWork);
+  return {
+    keepAlive: (isKept) => void (isKept ? timer.ref() : timer.unref()),
+    detach: () => {
+      clearInterval(timer);
+      listeners.delete(onOutOfWork);
+      if (listeners.size === 0) process.off("beforeExit", onBeforeExit);
+    },
+  };
+}
+
+function onBeforeExit(): void {
+  for (const listener of [...listeners]) listener();
+}

@@ -1,0 +1,75 @@
+import { resolve } from "node:path";
+import type { Logger } from "@aspenjs/api";
+import { assertNoSurplus } from "@aspenjs/api/internal";
+import {
+  createLazyClient,
+  defineStartedProperty,
+  processHost,
+  writeFileOnDemand,
+  type StartContext,
+} from "@aspenjs/client/internal/lazy";
+import type { LazyClient } from "@aspenjs/client/libp2p";
+import { checkOptions, type CheckedOptions } from "./open-options.ts";
+import { loadNodeCode, type open } from "./open.ts";
+import type { BackgroundNode } from "./system/open-node.ts";
+import { assertUpgrade, refuseUpgrade } from "./system/upgrade-event.ts";
+
+/** How long a WebSocket waits for the node. Then it gets status 503, and its page tries again. */
+const UPGRADE_WAIT_MS = 5_000;
+
+/**
+ * Returns at once a client that starts its node at its first call, as `open` does. If that fails, also for a wrong option, the calls
+ * that wait get the error, and the next one tries again.
+ *
+ * It keeps the process alive only while it has work. When the process has nothing left to do, the node stops as at `close`.
+ * `nodeId` and `clusterId` throw until the node has started.
+ * @example
+ * export const aspen = openLazily({ directory: "data", shared: true });
+ * export const mails = aspen.queue("mails");
+ */
+export function openLazily(
+  options: Parameters<typeof open>[0],
+): LazyClient & Pick<Awaited<ReturnType<typeof open>>, "nodeId" | "handleUpgrade"> {
+  const given = arguments;
+  let logger: Logger | undefined;
+  let node: BackgroundNode | undefined;
+  const client = createLazyClient(processHost(), () => {
+    assertNoSurplus("openLazily", 1, given);
+    const checked = checkOptions(options);
+    const { callDeadlineMs: deadlineMs } = checked;
+    const startNode = starterOf(checked);
+    ({ logger } = checked);
+    return {
+      ...(logger && { logger: logger.child({ part: "client" }) }),
+      ...(deadlineMs === undefined ? {} : { deadlineMs }),
+      isLocal: true,
+      writeFile: writeFileOnDemand,
+      start: async (context) => (node = await startNode(context)),
+    };
+  });
+  const handleUpgrade = (request: object, socket: object, head: Uint8Array, ...surplus: unknown[]): void => {
+    assertUpgrade(socket, request, head, surplus);
+    socket.on("error", (error) => logger?.log("debug", "a WebSocket has broken", { reason: error.message }));
+    client.ready({ deadlineMs: UPGRADE_WAIT_MS }).then(
+      () => node?.handleUpgrade(request, socket, head),
+      (error: unknown) => {
+        logger?.log("warn", "a WebSocket cannot be passed to the node", { reason: String(error) });
+        refuseUpgrade(socket);
+      },
+    );
+  };
+  const known = Object.assign(client, { nodeId: 0, handleUpgrade });
+  defineStartedProperty(known, "nodeId", () => node?.nodeId);
+  return known;
+}
+
+function starterOf(options: CheckedOptions): (context: StartContext) => Promise<BackgroundNode> {
+  let directory: string | undefined;
+  return async (context) => {
+    // The program may change its working directory between two starts.
+    directory ??= resolve(options.directory);
+    context.onWaiting("the node is starting");
+    const { startInBackground } = await loadNodeCode();
+    return startInBackground({ ...options, directory }, context);
+  };
+}
