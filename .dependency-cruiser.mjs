@@ -24,7 +24,8 @@ const layers = {
   blobs: ["api", "codec"],
   // blobs: see the rule documents-hash-values-in-pages-alone
   "docs-crdt": ["api", "blobs", "codec", "protocol"],
-  adapters: ["api", "coordination"],
+  // embedded: see the rule adapters-take-a-client
+  adapters: ["api", "coordination", "embedded"],
   // Layer 3
   client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
   connect: ["api", "client", "transport"],
@@ -205,6 +206,13 @@ export default {
       severity: "error",
       from: { path: "^packages/docs-crdt/src/", pathNot: ["^packages/docs-crdt/src/indexeddb/values/", TEST_FILES] },
       to: { path: "^packages/blobs/" },
+    },
+    {
+      name: "adapters-take-a-client",
+      comment: "embedded is an optional peer, which only the driver that a configuration names loads, at its first use",
+      severity: "error",
+      from: { path: "^packages/adapters/src/", pathNot: ["/unstorage/configured-driver\\.ts$", TEST_FILES] },
+      to: { path: "^packages/embedded/" },
     },
     {
       name: "codec-depends-on-nothing",
