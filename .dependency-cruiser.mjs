@@ -129,7 +129,7 @@ const PORTABLE_PACKAGES =
   "^packages/(runtime|api|kv-rules|codec|protocol|transport|client|coordination|blobs|docs-crdt)/src/";
 /** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
 const NODE_FOLDERS =
-  "^packages/([^/]+/src/(fs|libp2p|sqlite)|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
+  "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
 /** The build of runtime contains noble, so that it stays without dependencies. */
 const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|noise)\\.ts$";
 const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";

@@ -93,7 +93,7 @@ test("a failed start is the error of all waiting calls, and the next call tries 
   const directory = join(await scratchDirectory(), "data");
   await writeFile(directory, "");
   const aspen = lazily({ directory });
-  const threads = vi.fn();
+  const threads = vi.fn<() => void>();
   process.on("worker", threads);
   onTestFinished(() => void process.off("worker", threads));
   const queued = Array.from({ length: 1_500 }, () => aspen.get("a"));

@@ -128,8 +128,9 @@ export class Transfer {
   /** Opens the stream on the best node that was not tried. @throws AspenError */
   async open(request: TransferRequest): Promise<void> {
     const { endpoints, clock, gate } = this.#options;
-    if (gate?.isOpen === false && this.#endError === undefined)
+    if (gate?.isOpen === false && this.#endError === undefined) {
       await this.#waitFor(this.orInterrupted(startEnded(gate)));
+    }
     if (this.#endError !== undefined) throw this.#endError;
     const nowMs = clock.nowMs();
     this.#isReading = request.kind !== "write";
