@@ -17,6 +17,7 @@ import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@a
 import { openLease, scanAll, type Lease, type LeaseOptions, type ScanAllRequest } from "@aspenjs/api/views";
 import { clientPrimitives } from "@aspenjs/coordination/client/internal";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
+import { bindCallbacks } from "@aspenjs/runtime/internal";
 import type { AspenClient } from "./aspen-client.ts";
 import { namesFile, readRemoteBackup, type BackupOptions, type WriteFile } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
@@ -191,7 +192,7 @@ class RemoteClient extends TextCalls {
         'the path must be a string, and come first. Example: await backup("nightly.backup")',
       );
     }
-    return this.#backupBytes(first);
+    return this.#backupBytes(bindCallbacks(first));
   }
 
   async #writeBackup(path: string, options: BackupOptions | undefined): Promise<void> {
@@ -203,7 +204,7 @@ class RemoteClient extends TextCalls {
         "this client writes no files. Example: await writeFile(path, client.backup())",
       );
     }
-    await writeFile(path, this.#backupBytes(options), options?.signal);
+    await writeFile(path, this.#backupBytes(bindCallbacks(options)), options?.signal);
   }
 
   async *#backupBytes(options: BackupOptions | undefined): AsyncGenerator<Uint8Array, void> {

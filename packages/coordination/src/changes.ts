@@ -12,7 +12,7 @@ import {
 } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { outsideContext, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "./context.ts";
 import { AnySignal } from "./signals.ts";
 
@@ -71,7 +71,9 @@ function feedFor({ origin, prefix }: Context, { first, last, afterRevision }: Ch
   }
   const feed =
     feeds.wide.get(ofKind) ??
-    new Feed(origin, { kind: "prefix", prefix: ofKind }, afterRevision, () => feeds.wide.delete(ofKind));
+    outsideContext(
+      () => new Feed(origin, { kind: "prefix", prefix: ofKind }, afterRevision, () => feeds.wide.delete(ofKind)),
+    );
   feeds.wide.set(ofKind, feed);
   return feed;
 }

@@ -2,7 +2,7 @@ import type { KeyValueStore, LeaseId } from "@aspenjs/api";
 import { environmentOf, setEnvironment, type StoreEnvironment } from "@aspenjs/api/internal";
 import { openLease, type Lease } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { sleep, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { outsideContext, sleep, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { AnySignal, type WaitOptions } from "./signals.ts";
 
 interface Users {
@@ -34,7 +34,7 @@ export class SharedLease {
     throwIfAborted(signal);
     throwIfAborted(this.#closing());
     if (this.#lease?.isAlive === true) return this.#lease;
-    this.#granting ??= this.#grant().finally(() => {
+    this.#granting ??= outsideContext(() => this.#grant()).finally(() => {
       this.#granting = undefined;
     });
     return unlessAborted(this.#granting, signal);

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { AspenError, type PeerGate } from "@aspenjs/api";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
@@ -276,4 +277,26 @@ test("DW6: an own state that is too large is reported, and the next one is share
   a.awareness.setLocalStateField("photo", "x".repeat(limits.presenceStateBytesMax - 100));
   await clock.advance(200);
   expect(b.names()).toEqual(["a", "b"]);
+});
+
+test("observers, listeners of the awareness and onError run in the context that made the provider", async () => {
+  const request = new AsyncLocalStorage<string>();
+  const seen = new Set<string>();
+  const note = (callback: string) => () => void seen.add(`${callback}: ${request.getStore()}`);
+  const doc = new Doc();
+  docs.push(doc);
+  const awareness = new Awareness(doc);
+  await request.run("own", () => new YjsProvider(owned, "text", doc, { awareness, onError: note("onError") }))
+    .whenSynced;
+  doc.getText().observe(note("observer"));
+  awareness.on("change", (_changes: unknown, origin: unknown) => origin === "local" || note("listener")());
+  await request.run("another", async () => {
+    const other = edit(owned, "other");
+    await other.provider.whenSynced;
+    other.doc.getText().insert(0, "a");
+    await other.provider.flush();
+    awareness.setLocalStateField("name", "x".repeat(limits.presenceStateBytesMax));
+    await clock.advance(200);
+  });
+  expect([...seen].toSorted()).toEqual(["listener: own", "observer: own", "onError: own"]);
 });

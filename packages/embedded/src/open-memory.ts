@@ -1,4 +1,5 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
+import { outsideContext } from "@aspenjs/runtime/internal";
 import type { MemoryClient, OpenMemoryOptions } from "./memory/memory-client.ts";
 import { startRealTimer } from "./system/real-timer.ts";
 
@@ -14,6 +15,6 @@ import { startRealTimer } from "./system/real-timer.ts";
  */
 export async function openMemory(options: OpenMemoryOptions = {}): Promise<MemoryClient> {
   assertNoSurplus("openMemory", 1, arguments);
-  const { MemoryCluster } = await import("./memory/memory-cluster.ts");
-  return MemoryCluster.open(options, startRealTimer);
+  const { MemoryCluster } = await outsideContext(() => import("./memory/memory-cluster.ts"));
+  return outsideContext(() => MemoryCluster.open(options, startRealTimer));
 }

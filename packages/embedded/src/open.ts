@@ -2,6 +2,7 @@ import type { Logger } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import type { LogLevel } from "@aspenjs/runtime";
+import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
 import type * as OpenNode from "./system/open-node.ts";
 
@@ -30,9 +31,9 @@ export async function open(
   }
 > {
   assertNoSurplus("open", 1, arguments);
-  const checked = checkOptions(options);
-  const { openNode } = await loadNodeCode();
-  return openNode(checked);
+  const checked = bindCallbacks(checkOptions(options));
+  // The thread, its ports and even the loaded modules would keep the context of a request that calls `open`.
+  return outsideContext(async () => (await loadNodeCode()).openNode(checked));
 }
 
 /** Importing the package loads none of this. */

@@ -1,5 +1,6 @@
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
+import { outsideContext } from "@aspenjs/runtime/internal";
 
 /**
  * Replicates a state machine of your own between the copies of a program. Resolves when this node is up to date and can
@@ -14,6 +15,6 @@ export async function replicate<State, Command, Result = undefined>(
   options: ReplicateOptions,
 ): Promise<Replicated<State, Command, Result>> {
   assertNoSurplus("replicate", 2, arguments);
-  const loaded = await import("@aspenjs/replicate");
+  const loaded = await outsideContext(() => import("@aspenjs/replicate"));
   return limitArguments(await loaded.replicate(machine, options), { submit: 2, read: 2 }, { readLocal: 1, changes: 2 });
 }

@@ -1,5 +1,6 @@
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { outsideContext } from "@aspenjs/runtime/internal";
 import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts";
 
 /**
@@ -12,6 +13,6 @@ import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts
  */
 export async function syncDocument(document: SharedDocument, options?: SyncDocumentOptions): Promise<SyncHandle> {
   assertNoSurplus("syncDocument", 2, arguments);
-  const loaded = await import("./system/start-sync.ts");
+  const loaded = await outsideContext(() => import("./system/start-sync.ts"));
   return loaded.syncDocument(document, options);
 }

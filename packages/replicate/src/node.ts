@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { AspenError, type CallOptions, type Logger, type LogStore, type StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftFailure, type RaftNode, type RaftNodeOptions } from "@aspenjs/raft";
-import { onAbort, sleep, waitAtMost } from "@aspenjs/runtime/internal";
+import { bindToContext, onAbort, outsideContext, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { readArguments, submissionOf } from "./arguments.ts";
 import { runCall, withOutcome, type CallDeps } from "./calls/call.ts";
 import { Confirmer } from "./calls/confirmer.ts";
@@ -121,7 +121,9 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       if (replica.state.user.unsavedCharacters > limits.unsavedCharactersMax && replica.isUnsaveable) {
         throw new AspenError("resource_exhausted", "the state cannot be saved: correct save and load, and restart");
       }
-      return submitter.submit(submission, { ...options, deadlineMs: options.deadlineMs ?? limits.callDeadlineMs });
+      const deadlineMs = options.deadlineMs ?? limits.callDeadlineMs;
+      // The first command starts the loop that sends all later ones.
+      return outsideContext(() => submitter.submit(submission, { ...options, deadlineMs }));
     } catch (error) {
       return Promise.reject(error instanceof AspenError ? withOutcome(error, "not_applied") : error);
     }
@@ -142,7 +144,11 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     return this.#running.replica.state.user.copy(readArguments("readLocal", first, undefined, []).select);
   }
 
-  async *changes(first?: unknown, second?: unknown): AsyncGenerator<unknown, void> {
+  changes(first?: unknown, second?: unknown): AsyncGenerator<unknown, void> {
+    return this.#changes(typeof first === "function" ? bindToContext(first as () => unknown) : first, second);
+  }
+
+  async *#changes(first: unknown, second: unknown): AsyncGenerator<unknown, void> {
     const { select, options } = readArguments("changes", first, second, ["signal"]);
     const { stopped } = this.#calls;
     let last: { readonly version: number; readonly value?: unknown } | undefined;

@@ -19,7 +19,7 @@ export { undoFlippedBit } from "./collections/flipped-bit.ts";
 export { expectDetachedBuffers, freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";
-export { bindToContext, outsideContext } from "./context/async-context.ts";
+export { bindCallbacks, bindLogger, bindToContext, outsideContext } from "./context/async-context.ts";
 export { abandonedError } from "./errors/aspen-error.ts";
 export { assert, unreachable } from "./errors/assert.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";

@@ -1,4 +1,5 @@
 import { AspenError, type IncomingRequest, type PeerId, type Random } from "@aspenjs/api";
+import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { decodeSequence } from "../collections/hash-sequence.ts";
 import { parseBlobHash, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import { assertRanges } from "../hash/byte-ranges.ts";
@@ -32,7 +33,8 @@ export class BlobExchange {
   /** Blobs that a peer was asked to fetch from here: it may, even if `mayRead` refuses. */
   readonly #pushed = new Set<string>();
 
-  constructor(deps: BlobExchangeDeps) {
+  constructor(given: BlobExchangeDeps) {
+    const deps = bindCallbacks(given);
     this.#deps = deps;
     const { store, served = store, transport, mayRead = () => true } = deps;
     this.#server = new BlobServer(

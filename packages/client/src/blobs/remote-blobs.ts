@@ -17,7 +17,7 @@ import type { BlobReads } from "@aspenjs/blobs";
 // Through the main entry, every command of the command line would load the blob store.
 import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
-import { bytesToHex } from "@aspenjs/runtime/internal";
+import { bindCallbacks, bytesToHex } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import { issueTicketRequest } from "../calls/request-validation.ts";
 import type {
@@ -82,7 +82,7 @@ export class RemoteBlobs implements BlobClient {
   async get(hash: string, range: BlobRange = {}, options?: TransferOptions): Promise<BlobContent> {
     const blob = await this.#existing(hash, options);
     resolveRange(range, blob.byteLength);
-    const pieces = readBlob(this.#streams, blob, range, options);
+    const pieces = readBlob(this.#streams, blob, range, bindCallbacks(options));
     return { byteLength: blob.byteLength, [Symbol.asyncIterator]: () => pieces };
   }
 

@@ -21,7 +21,7 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
 import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
 import { isUndialable } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
@@ -138,10 +138,13 @@ export class NodeConnections {
   dial(endpoint: Endpoint): Promise<DialOutcome> {
     const pending = this.#dials.get(endpoint.key);
     if (pending !== undefined) return pending;
-    const dial = this.#dial(endpoint).finally(() => {
-      this.#dials.delete(endpoint.key);
-      this.#planStandby();
-    });
+    // A socket keeps the context in which it was opened, and this one serves all later calls.
+    const dial = outsideContext(() =>
+      this.#dial(endpoint).finally(() => {
+        this.#dials.delete(endpoint.key);
+        this.#planStandby();
+      }),
+    );
     this.#dials.set(endpoint.key, dial);
     return dial;
   }

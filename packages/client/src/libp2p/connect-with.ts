@@ -1,4 +1,5 @@
 import type { Clock } from "@aspenjs/api";
+import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport, type ClientTransportOptions } from "@aspenjs/transport/client";
 import type { AspenClient } from "../aspen-client.ts";
@@ -16,7 +17,8 @@ export async function connectWith(
   options: ConnectOptions & { readonly writeFile?: WriteFile },
 ): Promise<AspenClient> {
   const clock = createSystemClock();
-  const access = await startTransport(ticket, options, clock);
+  const bound = bindCallbacks({ ticket, ...(options.logger && { logger: options.logger }) });
+  const access = await outsideContext(() => startTransport(bound.ticket, { ...options, ...bound }, clock));
   return connectClient({ ...options, ...access, clock, random: createSystemRandom(), ownsTransport: true });
 }
 

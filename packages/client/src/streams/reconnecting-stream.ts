@@ -14,6 +14,7 @@ import {
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
+import { outsideContext } from "@aspenjs/runtime/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { startEnded, type ConnectionGate } from "../connections/connection-gate.ts";
@@ -122,7 +123,7 @@ export class ReconnectingStream {
   }
 
   start(): void {
-    if (!this.#isRunning) void this.#run();
+    if (!this.#isRunning) void outsideContext(() => this.#run());
   }
 
   /**

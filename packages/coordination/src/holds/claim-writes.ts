@@ -8,6 +8,7 @@
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
+import { outsideContext } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { sendTogether, type BatchedCall } from "../transactions/write-batcher.ts";
 
@@ -72,23 +73,28 @@ class ClaimWriter {
 
   add(call: Call, clock: Clock): void {
     (call.assertWanted === undefined ? this.#removals : this.#joins).add(call);
-    const mayWait =
-      call.waitsForHolder === true && call.line === this.releaseLine && this.#removals.size + this.#joins.size === 1;
+    const isOnlyCall = this.#removals.size + this.#joins.size === 1;
+    const mayWait = call.waitsForHolder === true && call.line === this.releaseLine && isOnlyCall;
     if (call.line === this.releaseLine) this.releaseLine = undefined;
     // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
     const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
     this.#lastLine = call.line;
     if (mayWait) {
-      this.#cancelWait = clock.setTimer(RELEASE_WAIT_MS_MAX, () => this.#sendWaiting());
+      this.#cancelWait = clock.setTimer(RELEASE_WAIT_MS_MAX, () => this.#sendShared());
       return;
     }
-    if (isAlone) return this.#sendWaiting();
+    if (isAlone) return isOnlyCall ? this.#sendWaiting() : this.#sendShared();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     clock.defer(() => {
       this.#isScheduled = false;
-      this.#sendWaiting();
+      this.#sendShared();
     });
+  }
+
+  /** The waiting calls may be those of other requests than the current one. */
+  #sendShared(): void {
+    outsideContext(() => this.#sendWaiting());
   }
 
   #sendWaiting(): void {
@@ -128,11 +134,11 @@ class ClaimWriter {
     if ((await sendTogether(this.#store, calls)) === "refused") {
       // COT3
       for (const call of calls) {
-        if (call.assertWanted === undefined) void this.#send([call]);
+        if (call.assertWanted === undefined) void outsideContext(() => this.#send([call]));
         else this.#refusedJoins.add(call);
       }
     }
     this.#writeCount -= 1;
-    this.#sendWaiting();
+    this.#sendShared();
   }
 }

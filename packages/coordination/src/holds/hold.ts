@@ -1,7 +1,7 @@
 import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { abandonedError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import { abandonedError, bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
@@ -54,6 +54,8 @@ export class KeyHold implements Hold {
   readonly #context: Context;
   readonly #grant: Grant;
   readonly #lost = new AbortController();
+  /** Listeners of the signal run in the context that asked for the hold, whoever notices its loss. */
+  readonly #abort = bindToContext((reason: AspenError) => this.#lost.abort(reason));
   readonly #detach: (() => void)[] = [];
   readonly #unretain: () => void;
   #cancelWatchTimer: CancelTimer | undefined;
@@ -98,7 +100,7 @@ export class KeyHold implements Hold {
   /** Tells the holder to stop. The key stays until the release. */
   lose(reason: AspenError): void {
     this.#stopWatching();
-    this.#lost.abort(reason);
+    this.#abort(reason);
     this.#onEnded?.();
   }
 

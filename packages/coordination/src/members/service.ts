@@ -1,6 +1,7 @@
 import { limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
 import { assertOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
@@ -44,7 +45,9 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         key: prefix + id,
         value: codec.encode(value),
         signal: options?.signal,
-        onError: (error) => report(`the instance "${id}" of the service "${name}"`, options?.onError, error),
+        onError: bindToContext((error) =>
+          report(`the instance "${id}" of the service "${name}"`, options?.onError, error),
+        ),
       });
       const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? presence.close();
       const update = async (next: Value, how?: WaitOptions): Promise<void> => {

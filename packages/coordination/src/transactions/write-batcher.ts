@@ -15,7 +15,14 @@ import {
 } from "@aspenjs/api";
 import { isOutage, transactionByteLength, transactionShape } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
+import {
+  abandonedError,
+  assert,
+  bindToContext,
+  onAbort,
+  outsideContext,
+  throwIfAborted,
+} from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
 import { mayHaveApplied } from "../retry.ts";
 
@@ -30,6 +37,8 @@ export interface BatchedCall {
 
 interface Call extends BatchedCall {
   state: "waiting" | "sent" | "aborted";
+  /** Sends in the caller's context. Only a call that finds the batcher idle has it, because others seldom travel alone. */
+  sendAlone?: typeof sendTogether;
 }
 
 export function transaction(
@@ -91,7 +100,8 @@ class WriteBatcher {
     this.#waiting.push(call);
     if (!this.#isSending) {
       this.#isSending = true;
-      void this.#context.delayClose(() => this.#sendAll());
+      call.sendAlone = bindToContext(sendTogether);
+      void outsideContext(() => this.#context.delayClose(() => this.#sendAll()));
     }
     if (signal === undefined) return promise;
     return promise.finally(
@@ -128,7 +138,8 @@ class WriteBatcher {
     const calls = batch.filter(({ state }) => state !== "aborted");
     if (calls.length === 0) return undefined;
     for (const call of calls) call.state = "sent";
-    const outcome = await sendTogether(this.#context.store, calls);
+    const send = (calls.length === 1 ? calls[0]?.sendAlone : undefined) ?? sendTogether;
+    const outcome = await send(this.#context.store, calls);
     if (outcome !== "refused") return outcome;
     let outage: AspenError | undefined;
     for (const call of calls) outage = await this.#send([call]);

@@ -1,5 +1,5 @@
 import { AspenError, type PeerAddress, type Random } from "@aspenjs/api";
-import { equalBytes, textToBytes } from "@aspenjs/runtime/internal";
+import { bindToContext, equalBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { entryProblem } from "../entries/entry-check.ts";
 import type { SignedEntry } from "../entries/entry.ts";
 import { SignatureChecker } from "../keys/signature-checker.ts";
@@ -168,7 +168,7 @@ export class Replica {
   }
 
   renewWith(source: TicketSource, clock: RenewalClock): void {
-    this.renewal = new TicketRenewal(this, source, clock);
+    this.renewal = new TicketRenewal(this, bindToContext(source), clock);
   }
 
   /** As opening the copy with this ticket. @throws AspenError `conflict` for the ticket of another document */

@@ -10,7 +10,7 @@ import {
   type Random,
   type Transport,
 } from "@aspenjs/api";
-import { assert, unlessAborted } from "@aspenjs/runtime/internal";
+import { assert, bindCallbacks, unlessAborted } from "@aspenjs/runtime/internal";
 import { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
@@ -75,7 +75,8 @@ export class DocumentSync {
   #cancelRepair: CancelTimer | undefined;
   #isClosed = false;
 
-  constructor(deps: DocumentSyncDeps) {
+  constructor(given: DocumentSyncDeps) {
+    const deps = bindCallbacks(given);
     this.#deps = deps;
     const { transport, clock, logger = SILENT_LOGGER, mayShare = () => true } = deps;
     this.#mayAsk = deps.mayAsk ?? mayShare;

@@ -10,6 +10,7 @@ import {
   wrongCall,
 } from "@aspenjs/api/internal";
 import { text, type Codec, type MapSnapshot, type Subscribable } from "@aspenjs/api/views";
+import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { assertDocument, assertText } from "../document/arguments.ts";
 import type { News } from "../document/news.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -81,8 +82,16 @@ function view<Value, Snapshot extends Status>(
   snapshotOf: (values: ReadonlyMap<string, Value>, status: Status) => Snapshot,
 ): Subscribable<Snapshot> {
   const notifier = notifierOf(document);
-  const onUnreadable = (error: AspenError): void => void report(onError, error);
-  const viewed = new ViewedValues({ document, keys, codec, onUnreadable, onLoaded: () => notifier.changed() });
+  // Values are decoded for whoever writes to the document or takes a snapshot next.
+  const decode = bindToContext((bytes: Uint8Array) => codec.decode(bytes));
+  const onUnreadable = bindToContext((error: AspenError) => void report(onError, error));
+  const viewed = new ViewedValues({
+    document,
+    keys,
+    codec: { decode },
+    onUnreadable,
+    onLoaded: () => notifier.changed(),
+  });
   let snapshot: Snapshot | undefined;
   let shownVersion = 0;
   return notifier.subscribable(() => {
@@ -102,8 +111,8 @@ function notifierOf(document: SharedDocument): Notifier {
   const notifier = new Notifier(PLATFORM_CLOCK);
   NOTIFIERS.set(document, notifier);
   document.pending.onChange = (change) => (change === "added" ? notifier.changedByUser() : notifier.changed());
-  void follow(document.replica.news, notifier);
-  void follow(document.replica.arrivals, notifier);
+  const { news, arrivals } = document.replica;
+  for (const each of [news, arrivals]) void outsideContext(() => follow(each, notifier));
   return notifier;
 }
 

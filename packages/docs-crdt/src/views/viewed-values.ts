@@ -15,7 +15,7 @@ export type ViewedKeys = { readonly key: string } | { readonly prefix: string };
 export interface ViewedValuesDeps<Value> {
   readonly document: SharedDocument;
   readonly keys: ViewedKeys;
-  readonly codec: Codec<Value>;
+  readonly codec: Pick<Codec<Value>, "decode">;
   readonly onUnreadable: (error: AspenError) => void;
   /** The reading of a large value has ended. */
   readonly onLoaded: () => void;

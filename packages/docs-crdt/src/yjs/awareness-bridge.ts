@@ -1,6 +1,6 @@
 /** Connects an `Awareness` of y-protocols to the presence in a document: DW6 of SPEC.md. */
 import { AspenError } from "@aspenjs/api";
-import { textByteLength } from "@aspenjs/runtime/internal";
+import { bindToContext, textByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Member, PresenceTable } from "../presence/presence-table.ts";
 import { parseAwarenessState } from "./awareness-state.ts";
@@ -35,7 +35,7 @@ export class AwarenessBridge {
   constructor(deps: AwarenessBridgeDeps) {
     this.#deps = deps;
     const { table, key, awareness } = deps;
-    this.#member = { key, client: awareness.clientID, onStates: (states) => this.#show(states) };
+    this.#member = { key, client: awareness.clientID, onStates: bindToContext((states) => this.#show(states)) };
     awareness.on("update", this.#onUpdate);
     table.join(this.#member);
     this.#publish();

@@ -4,7 +4,7 @@
  */
 import { AspenError } from "@aspenjs/api";
 import { BACKGROUND_CLOCK, warn, wrongCall } from "@aspenjs/api/internal";
-import { keepUnproxied } from "@aspenjs/runtime/internal";
+import { bindToContext, keepUnproxied } from "@aspenjs/runtime/internal";
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, transact, type Transaction } from "yjs";
 import { assertDocument, assertOptions, assertText } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -84,7 +84,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.#doc = doc;
     this.#log = new SessionLog(document, this.#prefix);
     this.#compaction = new Compaction(document, this.#prefix, this.#doc, () => this.#entries.loadOwn());
-    this.#onError = (error) => report(onError, error);
+    this.#onError = bindToContext((error) => report(onError, error));
     this.awareness = awareness as Awareness;
     if (awareness !== undefined) this.#join(awareness);
     this.whenSynced = this.#load(initial);

@@ -6,7 +6,7 @@
  * test's clock moves, it jumps, and each overdue timer runs once, as in a process that was suspended.
  */
 import type { CancelTimer, Clock } from "@aspenjs/api";
-import { TimerQueue } from "@aspenjs/runtime/internal";
+import { outsideContext, TimerQueue } from "@aspenjs/runtime/internal";
 import { holdProcess, inNextTurn } from "../system/event-loop.ts";
 import type { StartRealTimer } from "../system/real-timer.ts";
 
@@ -124,7 +124,7 @@ export class BackgroundTime {
 
   #planTick(): void {
     this.#isTicking = true;
-    this.#options.startRealTimer(TICK_MS, () => this.#tick());
+    outsideContext(() => this.#options.startRealTimer(TICK_MS, () => this.#tick()));
   }
 
   #tick(): void {

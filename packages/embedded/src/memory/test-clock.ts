@@ -1,5 +1,5 @@
 import { wrongCall } from "@aspenjs/api/internal";
-import { sleep, TimerQueue } from "@aspenjs/runtime/internal";
+import { bindToContext, sleep, TimerQueue } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { TICK_MS, type BackgroundTime } from "./background-time.ts";
 import type { MemoryClock } from "./memory-client.ts";
@@ -49,14 +49,15 @@ export function createStillClock(wallStartMs: number, background: BackgroundTime
   return {
     nowMs: () => nowMs,
     wallMs: () => Math.floor(wallStartMs + nowMs),
-    setTimer(delayMs, callback) {
+    setTimer(delayMs, given) {
+      const callback = bindToContext(given);
       if (!(delayMs > 0)) return background.clientClock.setTimer(0, callback);
       sequence += 1;
       const timer = { dueAtMs: nowMs + Math.ceil(delayMs), sequence, callback };
       timers.add(timer);
       return () => timers.remove(timer);
     },
-    defer: (callback) => background.clientClock.defer(callback),
+    defer: (callback) => background.clientClock.defer(bindToContext(callback)),
     async advance(durationMs) {
       assertDuration(durationMs);
       const done = advancing.then(() => advance(durationMs));

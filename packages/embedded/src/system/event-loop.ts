@@ -1,7 +1,8 @@
 /** Turns of the event loop by messages, because fake timers replace `setImmediate` too. */
 import { MessageChannel } from "node:worker_threads";
+import { outsideContext } from "@aspenjs/runtime/internal";
 
-const { port1: receiver, port2: sender } = new MessageChannel();
+const { port1: receiver, port2: sender } = outsideContext(() => new MessageChannel());
 const callbacks = new Map<number, () => void>();
 let lastNumber = 0;
 let holdCount = 0;

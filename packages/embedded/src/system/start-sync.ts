@@ -1,6 +1,7 @@
 import { SILENT_LOGGER } from "@aspenjs/api";
 import { assertKnownOptions, is, wrongCall } from "@aspenjs/api/internal";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
+import { bindLogger, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createClientTransport } from "@aspenjs/transport/client";
 import { onWake } from "@aspenjs/transport/internal";
@@ -29,12 +30,15 @@ export async function syncDocument(document: SharedDocument, options: SyncDocume
   if (!is.isFields(document) || !("replica" in document)) {
     throw wrongCall("the first argument must be an open document", EXAMPLE);
   }
-  const { peers, ticket, logger = SILENT_LOGGER } = options;
+  const { peers, ticket } = options;
+  const logger = options.logger ? bindLogger(options.logger) : SILENT_LOGGER;
   document.replica.assertUsable();
   const ports = { clock: createSystemClock(), random: createSystemRandom(), logger };
   if (ticket !== undefined) document.replica.renewWith(ticket, ports.clock);
-  const transport = await createClientTransport({ ...ports, gate: GATE });
-  return await RunningSync.start({ ...ports, document, peers, transport, onWake, isOffline });
+  return await outsideContext(async () => {
+    const transport = await createClientTransport({ ...ports, gate: GATE });
+    return await RunningSync.start({ ...ports, document, peers, transport, onWake, isOffline });
+  });
 }
 
 function isOffline(): boolean {

@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { bindCallbacks, bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
@@ -32,7 +33,29 @@ export async function replicate<State, Command, Result = undefined>(
 ): Promise<Replicated<State, Command, Result>> {
   assertNoSurplus("replicate", 2, arguments);
   const initial = saveInitial(machine as AnyMachine);
-  const { listen, peers, secret } = await networkOf(options);
+  const network = await networkOf(options);
+  const [boundMachine, boundOptions] = [bindMachine(machine as AnyMachine), bindCallbacks(options)];
+  const node = await outsideContext(() => start(boundMachine, initial, network, boundOptions));
+  return node as Replicated<State, Command, Result>;
+}
+
+/** One turn of Raft applies the commands of many callers, so the machine keeps the context of `replicate`. */
+function bindMachine(machine: AnyMachine): AnyMachine {
+  const { version, initial, apply, save, load } = machine;
+  return {
+    initial,
+    ...(version !== undefined && { version }),
+    apply: bindToContext(apply.bind(machine)),
+    ...(save && load && { save: bindToContext(save.bind(machine)), load: bindToContext(load.bind(machine)) }),
+  };
+}
+
+async function start(
+  machine: AnyMachine,
+  initial: Uint8Array,
+  { listen, peers, secret }: Awaited<ReturnType<typeof networkOf>>,
+  options: ReplicateOptions,
+): Promise<Replicated<unknown, unknown, unknown>> {
   if (listen.length > 0) prepareBundle();
   const path = resolve(options.directory);
   const { logger = SILENT_LOGGER } = options;
@@ -49,7 +72,7 @@ export async function replicate<State, Command, Result = undefined>(
     const deps = {
       ...ports,
       ...directory,
-      machine: machine as AnyMachine,
+      machine,
       initial,
       acceptChangedOutcomes: options.acceptChangedOutcomes,
       transport,
@@ -57,7 +80,7 @@ export async function replicate<State, Command, Result = undefined>(
       peers,
       ...reporters(path, options),
     };
-    return (await startNode(deps, options)) as Replicated<State, Command, Result>;
+    return await startNode(deps, options);
   } catch (error) {
     throw withRemedy(error, path, options);
   }

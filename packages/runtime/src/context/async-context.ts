@@ -4,6 +4,7 @@
  * context of whichever came first.
  */
 import * as platform from "#platform/async-context";
+import type { Logger } from "../logging/logger.ts";
 
 /** Returns a function that runs `callback` in the context that is current now, whoever calls it. It does not pass `this` on. */
 export const bindToContext: <Arguments extends unknown[], Result>(
@@ -12,3 +13,9 @@ export const bindToContext: <Arguments extends unknown[], Result>(
 
 /** Calls `run` at once in an empty context. Start shared or long-lived work with it, so that it keeps no request's stores. */
 export const outsideContext: <Result>(run: () => Result) => Result = platform.outsideContext;
+
+/** Returns a logger that calls `logger` and its children in the context that is current now. */
+export const bindLogger: (logger: Logger) => Logger = platform.bindLogger;
+
+/** Returns the options with each of their functions, and their `logger`, bound to the context that is current now. */
+export const bindCallbacks: <Options extends object | undefined>(options: Options) => Options = platform.bindCallbacks;

@@ -1,3 +1,4 @@
+import { outsideContext } from "../context/async-context.ts";
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 
 type TimerState =
@@ -38,7 +39,9 @@ export class DeadlineTimer {
     const state = this.#state;
     if (state.kind === "stopped" || (state.kind === "armed" && state.dueAtMs <= dueAtMs)) return;
     if (state.kind === "armed") state.cancel();
-    const cancel = this.#clock.setTimer(Math.max(0, dueAtMs - this.#clock.nowMs()), this.#onTimer);
+    const delayMs = Math.max(0, dueAtMs - this.#clock.nowMs());
+    // The timer outlives the call that sets it, and under load it sets itself again for ever.
+    const cancel = outsideContext(() => this.#clock.setTimer(delayMs, this.#onTimer));
     this.#state = { kind: "armed", dueAtMs, cancel };
   }
 

@@ -5,7 +5,7 @@
  * AVL3  The signal aborts before the revocation is sent.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
-import { sleep, waitFor } from "@aspenjs/runtime/internal";
+import { bindToContext, sleep, waitFor } from "@aspenjs/runtime/internal";
 import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
@@ -56,6 +56,8 @@ export class RenewedLease implements Lease {
   readonly #environment: StoreEnvironment;
   readonly #grant: Grant;
   readonly #alive = new AbortController();
+  /** Listeners of the signal run in the context that asked for the lease, whoever ends it or notices its loss. */
+  readonly #abort = bindToContext((reason: AspenError) => this.#alive.abort(reason));
   #confirmedAt: Moment;
   #lastFailure: unknown;
   #cancelLossTimer: CancelTimer | undefined;
@@ -104,7 +106,7 @@ export class RenewedLease implements Lease {
     // AVL3: it starts after the listeners of the signal have run, and they find it if they call `revoke`.
     this.#revocation = Promise.resolve().then(() => this.#revokeOnCluster());
     this.#revocation.then(this.#grant.onSettled, this.#grant.onSettled);
-    this.#alive.abort(reason);
+    this.#abort(reason);
     return this.#revocation;
   }
 

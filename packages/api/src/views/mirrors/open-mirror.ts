@@ -4,7 +4,7 @@
  * AVM2  A mirror that has stopped changes no more.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
+import { abandonedError, bindToContext, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
 import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
@@ -64,6 +64,8 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   readonly #environment: StoreEnvironment;
   readonly #onError: (error: AspenError) => unknown;
   readonly #running = new AbortController();
+  /** Listeners of the signal run in the context that opened the mirror, whoever closes it. */
+  readonly #abort = bindToContext((reason: AspenError) => this.#running.abort(reason));
   readonly #readers = new Set<ChangeReader<Value>>();
   readonly #waiters = new Set<Waiter>();
   readonly #release: () => void;
@@ -100,7 +102,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
     const calls = { signal: this.#running.signal, ...(deadlineMs === undefined ? {} : { deadlineMs }) };
     this.#source = new MirrorSource(store, codec, { kind: "prefix", prefix }, calls);
     this.#environment = environmentOf(store);
-    this.#onError = onError;
+    this.#onError = bindToContext(onError);
     this.#notifier = new Notifier(this.#environment.retryClock);
     this.#subscribable = this.#notifier.subscribable(
       () => (this.#snapshot ??= frozenMap(this, { error: this.#stopReason })),
@@ -249,7 +251,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
     this.#noteChange();
     for (const waiter of this.#waiters) waiter.reject(reason);
     for (const reader of this.#readers) reader.end(this.#failure ?? "closed");
-    this.#running.abort(reason);
+    this.#abort(reason);
   }
 
   async #report(error: AspenError): Promise<void> {

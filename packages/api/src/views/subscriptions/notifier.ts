@@ -1,4 +1,5 @@
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
 import { warn } from "../environment/platform.ts";
 import type { Subscribable } from "./subscribable.ts";
@@ -90,7 +91,7 @@ export class Notifier {
       if (view.told !== snapshot) this.#schedule(2 * PROMPT_ROUNDS);
     }
     // The same function may be subscribed twice.
-    const subscribed = (): void => listener();
+    const subscribed = bindToContext(() => listener());
     view.listeners.add(subscribed);
     this.#followed.add(view);
     return () => {

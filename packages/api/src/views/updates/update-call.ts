@@ -19,6 +19,8 @@ export interface UpdateCallOptions extends CallOptions {
   readonly clock: Clock;
   /** Runs the callback. Never throws or rejects. */
   readonly apply: (state: State) => Step | Promise<Step>;
+  /** Runs a function in the asynchronous context of the caller. */
+  readonly inContext: <Result>(run: () => Result) => Result;
   readonly reject: (error: unknown) => void;
 }
 

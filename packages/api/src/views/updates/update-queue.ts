@@ -8,7 +8,7 @@
  * AU3  The change of a call that has ended is never sent.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { sleep } from "@aspenjs/runtime/internal";
+import { outsideContext, sleep } from "@aspenjs/runtime/internal";
 import { blobReaderOf, withWholeValues } from "../../blobs/whole-values.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
@@ -40,8 +40,8 @@ export class UpdateQueue {
     this.#environment = environment;
     this.#add = add;
     this.#onIdle = onIdle;
-    // Calls that are made in the same turn share the first round.
-    queueMicrotask(() => void this.#run());
+    // Calls that are made in the same turn share the first round. The loop serves them all, so it has the context of none.
+    outsideContext(() => queueMicrotask(() => void this.#run()));
   }
 
   push(call: UpdateCall): void {
@@ -110,7 +110,8 @@ export class UpdateQueue {
     for (const call of round) {
       if (steps.size > 0 && clock.nowMs() > endMs) break;
       const state = bytes ?? read;
-      const applied = takeLateStep(call, state) ?? (call.isEnded ? undefined : call.options.apply(state));
+      const { apply, inContext } = call.options;
+      const applied = takeLateStep(call, state) ?? (call.isEnded ? undefined : inContext(() => apply(state)));
       const step = applied instanceof Promise ? await this.#awaitStep(call, state, applied) : applied;
       if (step === undefined || call.isEnded) {
         round.delete(call);
@@ -157,7 +158,7 @@ export class UpdateQueue {
     }
   }
 
-  /** A request for several calls. It lasts as long as one of them waits. */
+  /** A request for several calls. It lasts as long as one of them waits. That of a single call runs in its context. */
   #request<Result>(calls: readonly UpdateCall[], send: (options: CallOptions) => Promise<Result>): Promise<Result> {
     const wanted = new AbortController();
     let waitingCount = calls.length;
@@ -170,7 +171,9 @@ export class UpdateQueue {
     const lastMs = Math.max(...calls.map((call) => call.expiresAtMs ?? Infinity));
     const deadline =
       lastMs === Infinity ? {} : { deadlineMs: Math.max(1, lastMs - this.#environment.retryClock.nowMs()) };
-    return send({ signal: wanted.signal, ...deadline }).finally(() => {
+    const start = (): Promise<Result> => send({ signal: wanted.signal, ...deadline });
+    const only = calls.length === 1 ? calls[0] : undefined;
+    return (only?.options.inContext(start) ?? start()).finally(() => {
       for (const call of calls) call.onEnd = undefined;
     });
   }

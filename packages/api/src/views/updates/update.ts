@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertUserKey } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
@@ -54,7 +55,8 @@ export function update<Value>(
       }
     };
     const { retryClock: clock } = environmentOf(store);
-    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, lifetime, clock, apply, reject }));
+    const inContext = bindToContext(<Result>(run: () => Result) => run());
+    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, lifetime, clock, apply, inContext, reject }));
   });
 }
 

@@ -9,7 +9,7 @@ import { loadCron } from "#platform/cron";
 import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { onAbort, sleep } from "@aspenjs/runtime/internal";
+import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { retryInOutage, retryLoading, retryUntilStored } from "../../retry.ts";
 import { AnySignal } from "../../signals.ts";
@@ -41,7 +41,8 @@ export function useScheduler(parts: Parts, user: User, report: (error: unknown) 
   const all = SCHEDULERS.get(parts.context) ?? new Map<string, Scheduler>();
   SCHEDULERS.set(parts.context, all);
   const before = all.get(parts.keys.prefix);
-  const scheduler = before?.isRunning === true ? before : new Scheduler(parts, report, before?.users);
+  const scheduler =
+    before?.isRunning === true ? before : outsideContext(() => new Scheduler(parts, report, before?.users));
   all.set(parts.keys.prefix, scheduler);
   scheduler.users.add(user);
 }

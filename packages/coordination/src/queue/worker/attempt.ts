@@ -248,7 +248,7 @@ export class Attempt<Job> {
       // QA2
       else if (host.runningIds.has(this.claimed.id)) {
         this.#end(snoozed(host.parts.queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
-      } else this.#runJobHandler().catch(host.fail);
+      } else host.parts.inContext(() => this.#runJobHandler()).catch(host.fail);
     });
   }
 
@@ -374,7 +374,7 @@ export class Attempt<Job> {
   }
 
   #abort(reason: unknown): void {
-    (this.#controller ??= new AbortController()).abort(reason);
+    this.#host.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
   }
 
   get #isOver(): boolean {

@@ -1,7 +1,7 @@
 import type { LeaseId } from "@aspenjs/api";
 import { elapsedMs, isOutage, now, type Moment } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { sleep, unlessAborted } from "@aspenjs/runtime/internal";
+import { outsideContext, sleep, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { isFull, retryInOutage } from "../../retry.ts";
 import { AnySignal } from "../../signals.ts";
@@ -40,7 +40,9 @@ export class WorkerLease {
   }
 
   async current(): Promise<LeaseId> {
-    return this.id ?? (this.#granting ??= this.#grant().finally(() => (this.#granting = undefined)));
+    return (
+      this.id ?? (this.#granting ??= outsideContext(() => this.#grant()).finally(() => (this.#granting = undefined)))
+    );
   }
 
   noteEnded(id: LeaseId): void {

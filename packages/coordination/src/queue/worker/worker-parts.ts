@@ -8,6 +8,8 @@ export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onComplete" | "onFa
 export interface WorkerParts<Job> {
   readonly queue: QueueParts<Job>;
   readonly handler: (job: Job, context: JobContext) => unknown;
+  /** Runs a function in the asynchronous context of the call of `work`. Workers of a client start each other's jobs. */
+  readonly inContext: <Result>(run: () => Result) => Result;
   readonly concurrency: number;
   readonly timeoutMs: number | undefined;
   readonly ttlMs: number;

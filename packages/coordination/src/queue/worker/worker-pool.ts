@@ -1,3 +1,4 @@
+import { outsideContext } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
 import { Trials } from "./trials.ts";
 import type { WorkerLease } from "./worker-lease.ts";
@@ -36,7 +37,7 @@ export class WorkerPool {
   /** Calls back when no other handler of this turn of the event loop computes, so that leases are renewed between them. */
   inTurn(start: () => void): void {
     this.#starts.push(start);
-    if (this.#turnStartMs === undefined) this.#nextTurn();
+    if (this.#turnStartMs === undefined) outsideContext(this.#nextTurn);
   }
 
   noteHandlerEnded(): void {

@@ -2,7 +2,7 @@ import { loadOnDemand } from "#platform/on-demand";
 import { limits } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import { bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, wholeMs } from "../../arguments.ts";
 import { bucketsOf } from "../../numbers/rate-limit.ts";
 import { retryLoading } from "../../retry.ts";
@@ -43,8 +43,9 @@ export function startWorker<Job>(
       burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
     });
   const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
+  const inContext = bindToContext(<Result>(run: () => Result) => run());
   return new QueueWorker(
-    { queue, handler, concurrency, timeoutMs, ttlMs, rate, hooks, report: reporter(queue.name, hooks) },
+    { queue, handler, inContext, concurrency, timeoutMs, ttlMs, rate, hooks, report: reporter(queue.name, hooks) },
     signal,
   );
 }
@@ -53,8 +54,9 @@ export function startWorker<Job>(
 function guarded(queueName: string, name: string, hook: ((...given: never[]) => unknown) | undefined): typeof hook {
   if (hook === undefined) return undefined;
   assertFunction(name, hook);
+  const bound = bindToContext(hook);
   return (...given) =>
-    void new Promise((resolve) => resolve(hook(...given))).catch((thrown: unknown) =>
+    void new Promise((resolve) => resolve(bound(...given))).catch((thrown: unknown) =>
       warnOf(queueName, `${name} has thrown`, thrown),
     );
 }

@@ -1,5 +1,6 @@
 /** The functions of `context/async-context.ts` on Node.js, Bun and Deno. */
 import { AsyncResource } from "node:async_hooks";
+import type { Logger } from "../../logging/logger.ts";
 
 const RESOURCE_TYPE = "Aspen";
 
@@ -36,3 +37,20 @@ export function bindToContext<Arguments extends unknown[], Result>(
 }
 
 export const outsideContext = <Result>(run: () => Result): Result => runInCopy(EMPTY, run);
+
+export const bindLogger = (logger: Logger): Logger => loggerIn(new AsyncResource(RESOURCE_TYPE), logger);
+
+export function bindCallbacks<Options extends object | undefined>(options: Options): Options {
+  const bound = Object.entries(options ?? {}).flatMap(([name, value]: [string, unknown]): [string, unknown][] => {
+    if (typeof value === "function") return [[name, bindToContext(value.bind(options) as () => unknown)]];
+    return name === "logger" && value ? [[name, bindLogger(value as Logger)]] : [];
+  });
+  return bound.length === 0 ? options : { ...options, ...(Object.fromEntries(bound) as object) };
+}
+
+function loggerIn(resource: AsyncResource, logger: Logger): Logger {
+  return {
+    log: (...line) => runInCopy(resource, () => logger.log(...line)),
+    child: (fields) => runInCopy(resource, () => loggerIn(resource, logger.child(fields))),
+  };
+}
