@@ -1,9 +1,8 @@
 import type { DefaultNodeOptions } from "@aspenjs/cluster/default";
 
 /**
- * Makes a span of each step on the path of writes. A step that begins within another one is its child: the log is synced
- * for many writes at once, and that span belongs to the first of them. Without an SDK of OpenTelemetry in this process, its
- * interface does nothing.
+ * Makes a span of each step on the path of writes. The node calls it in the context of the step's parent. Without an SDK of
+ * OpenTelemetry in this process, its interface does nothing.
  */
 export async function createStepTracer(): Promise<NonNullable<DefaultNodeOptions["traceStep"]>> {
   const { SpanStatusCode, trace } = await import("@opentelemetry/api");

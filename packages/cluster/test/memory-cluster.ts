@@ -18,6 +18,7 @@ import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/create-aspen-node.ts";
 import type { ObservationParts } from "../src/observation/node-observer.ts";
 import type { NodeDiscovery } from "../src/peers/known-peers.ts";
+import type { TraceStep } from "../src/replication/trace-step.ts";
 import type { MemoryDocumentFiles } from "../src/memory/memory-document-files.ts";
 import { MemoryStorage } from "../src/memory/memory-storage.ts";
 
@@ -35,6 +36,7 @@ export interface NodeOverrides {
   readonly config?: Partial<NodeConfig>;
   readonly discovery?: Partial<NodeDiscovery>;
   readonly observation?: ObservationParts;
+  readonly traceStep?: TraceStep;
   /** Switches the node registry on, whose writes take revisions at times that a test does not control. */
   readonly software?: NodeSoftware;
   /** The node stores no large values, as one of release 0.1.0. */
@@ -135,6 +137,7 @@ export class MemoryCluster {
         // The observation of a test says how much room there is.
         measureDisk: overrides.observation === undefined ? parts.measureDisk : undefined,
         software: overrides.software,
+        traceStep: overrides.traceStep,
         random: this.random.child(peerId),
         logger: this.#logger({}),
       },

@@ -9,7 +9,7 @@ import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.
 import { KnownPeers } from "../peers/known-peers.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { LogClock } from "../replication/log-clock.ts";
-import { tracedLogStore, tracedProposer, tracedStateMachine } from "../replication/trace-step.ts";
+import { WriteTrace } from "../replication/trace-step.ts";
 import { SpaceGuard } from "../space/space-guard.ts";
 import { TermGate } from "../time/term-gate.ts";
 import { AspenNode } from "./aspen-node.ts";
@@ -65,10 +65,11 @@ export async function createAspenNode(
     onFailed: (failure) => reportTo.node?.noteFailure(failure),
   };
   const crowd = new Crowd(transport);
+  const traced = new WriteTrace(parts.traceStep);
   const created = await createRaftNode<CommandResult>(
     {
-      logStore: tracedLogStore(logStore, parts.traceStep),
-      stateMachine: tracedStateMachine(comparisonPoint.observe(blobs?.observe() ?? stateMachine), parts.traceStep),
+      logStore: traced.logStore(logStore),
+      stateMachine: traced.stateMachine(comparisonPoint.observe(blobs?.observe() ?? stateMachine)),
       transport,
       peers: directory,
       clock,
@@ -82,7 +83,7 @@ export async function createAspenNode(
   );
   if (created.kind === "fault") return created;
   const raft = created.node;
-  const gate = new TermGate({ raft, proposer: tracedProposer(raft, parts.traceStep) });
+  const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
   const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };

@@ -2,7 +2,7 @@ import type { LogEntry, LogStore } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
 import { expect, test } from "vitest";
-import { tracedLogStore, type TracedStep } from "./trace-step.ts";
+import { WriteTrace, type TracedStep } from "./trace-step.ts";
 
 const ENTRY: LogEntry = { term: 1, index: 1, payload: { kind: "blank" } };
 
@@ -14,16 +14,16 @@ async function openStore(): Promise<LogStore> {
 
 test("without a tracer, a part is used as it is", async () => {
   const store = await openStore();
-  expect(tracedLogStore(store, undefined)).toBe(store);
+  expect(new WriteTrace(undefined).logStore(store)).toBe(store);
 });
 
 test("a sync of the log is a step, and the rest of the store works as before", async () => {
   const steps: TracedStep[] = [];
   const store = await openStore();
-  const traced = tracedLogStore(store, (step, work) => {
+  const traced = new WriteTrace((step, work) => {
     steps.push(step);
     return work();
-  });
+  }).logStore(store);
   await traced.append({ hardState: { term: 1, vote: undefined }, entries: [] });
   expect(await traced.append({ entries: [ENTRY] })).toEqual({ kind: "done" });
   expect(traced.state.last).toEqual({ term: 1, index: 1 });

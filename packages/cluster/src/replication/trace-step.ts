@@ -1,6 +1,13 @@
-/** Traces the path of writes through a node, from the outside of its parts. Without a tracer, the parts are used as they are. */
+/**
+ * Traces the path of writes through a node, from the outside of its parts.
+ *
+ * A write may hold the commands of several requests, so it has no parent. A step for a batch of entries is the child of the first
+ * write among them, or has no parent if this node proposed none. The context in which Raft calls a part says nothing about
+ * that: it is the context of whichever earlier write started the loop.
+ */
 import type { CommandResult, LogEntry, LogStore, StateMachine } from "@aspenjs/api";
-import type { RaftNode } from "@aspenjs/raft";
+import type { RaftNode, UnsealedCommand } from "@aspenjs/raft";
+import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import { InterceptedMachine } from "./intercepted-machine.ts";
 
 export interface TracedStep {
@@ -17,30 +24,73 @@ export type TraceStep = <Result>(step: TracedStep, work: () => Promise<Result>) 
 
 export type Proposer = Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
 
-export function tracedProposer(raft: Proposer, trace: TraceStep | undefined): Proposer {
-  if (trace === undefined) return raft;
-  return {
-    propose: (command) => {
-      return trace({ name: "write", attributes: { "command.size": command.byteLength } }, () => raft.propose(command));
-    },
-    readIndex: (...request) => raft.readIndex(...request),
-  };
-}
+/** Wraps the parts of one node. Without a tracer, they are used as they are. */
+export class WriteTrace {
+  readonly #trace: TraceStep | undefined;
+  /** By the command of each write that is under way: traces a step in the asynchronous context of that write. */
+  readonly #writes = new Map<Uint8Array, TraceStep>();
 
-export function tracedLogStore(store: LogStore, trace: TraceStep | undefined): LogStore {
-  if (trace === undefined) return store;
-  return withMethod(store, "append", (batch) => {
-    const append = () => store.append(batch);
-    return batch.entries.length === 0 ? append() : trace(stepOf("log.append", batch.entries), append);
-  });
-}
+  constructor(trace: TraceStep | undefined) {
+    this.#trace = trace;
+  }
 
-export function tracedStateMachine<Result>(
-  machine: StateMachine<Result>,
-  trace: TraceStep | undefined,
-): StateMachine<Result> {
-  if (trace === undefined) return machine;
-  return new InterceptedMachine(machine, (entries) => trace(stepOf("apply", entries), () => machine.apply(entries)));
+  proposer(raft: Proposer): Proposer {
+    const trace = this.#trace;
+    if (trace === undefined) return raft;
+    return {
+      propose: (command) => {
+        const step = { name: "write", attributes: { "command.size": command.byteLength } } as const;
+        return outsideContext(() => trace(step, () => this.#propose(raft, command, bindToContext(trace))));
+      },
+      readIndex: (...request) => raft.readIndex(...request),
+    };
+  }
+
+  logStore(store: LogStore): LogStore {
+    const trace = this.#trace;
+    if (trace === undefined) return store;
+    return withMethod(store, "append", (batch) => {
+      const append = () => store.append(batch);
+      return batch.entries.length === 0 ? append() : this.#traceBatch(trace, "log.append", batch.entries, append);
+    });
+  }
+
+  stateMachine<Result>(machine: StateMachine<Result>): StateMachine<Result> {
+    const trace = this.#trace;
+    if (trace === undefined) return machine;
+    return new InterceptedMachine(machine, (entries) =>
+      this.#traceBatch(trace, "apply", entries, () => machine.apply(entries)),
+    );
+  }
+
+  async #propose(raft: Proposer, given: Uint8Array | UnsealedCommand, inWrite: TraceStep): Promise<CommandResult> {
+    let sealed: Uint8Array | undefined;
+    const note = (bytes: Uint8Array): Uint8Array => {
+      sealed = bytes;
+      this.#writes.set(bytes, inWrite);
+      return bytes;
+    };
+    const command = "seal" in given ? { ...given, seal: () => note(given.seal()) } : note(given);
+    try {
+      return await outsideContext(() => raft.propose(command));
+    } finally {
+      if (sealed !== undefined) this.#writes.delete(sealed);
+    }
+  }
+
+  #traceBatch<Result>(
+    trace: TraceStep,
+    name: TracedStep["name"],
+    entries: readonly LogEntry[],
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    const step = stepOf(name, entries);
+    for (const { payload } of entries) {
+      const inWrite = payload.kind === "command" ? this.#writes.get(payload.command) : undefined;
+      if (inWrite !== undefined) return inWrite(step, work);
+    }
+    return outsideContext(() => trace(step, work));
+  }
 }
 
 function stepOf(name: TracedStep["name"], entries: readonly LogEntry[]): TracedStep {
