@@ -208,8 +208,13 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   cancel(id: string, options?: WaitOptions): Promise<boolean>;
   /** Makes a delayed job due now. If the job runs, a snooze of this run ends at once. @returns `false` if none waits or runs */
   wake(id: string, options?: WaitOptions): Promise<boolean>;
-  /** Deletes the jobs in these states, by default `waiting` and `delayed`. @returns their number */
-  clear(options?: WaitOptions & { readonly states?: readonly JobState[] }): Promise<number>;
+  /**
+   * Deletes the jobs in these states, by default `waiting` and `delayed`. With `olderThanMs`, it spares the jobs that were added, put
+   * back or ended within that time. @returns their number
+   */
+  clear(
+    options?: WaitOptions & { readonly states?: readonly JobState[]; readonly olderThanMs?: number },
+  ): Promise<number>;
   /** No worker takes a job until `resume`. Jobs that run go on, and jobs can be added. */
   pause(options?: WaitOptions): Promise<void>;
   resume(options?: WaitOptions): Promise<void>;

@@ -8,7 +8,7 @@
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { isOutage, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOneOf, assertOptions } from "../../arguments.ts";
+import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
 import { isFull } from "../../retry.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
@@ -27,7 +27,7 @@ import { findLive, workerOf, type Found } from "./find.ts";
 import { currentHeader } from "./inspection.ts";
 import { dropData, dropSuccessor, emptyMove, takeOut, takeOutOfGroup } from "./job-steps.ts";
 import { buryIfLost } from "./lost-jobs.ts";
-import { keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
+import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 
 /** A worker of release 0.3.0 that ends the job leaves the note of its wake-up behind. */
@@ -152,19 +152,24 @@ export async function clearJobs(
   queue: AnyQueue,
   options: Parameters<Queue<unknown>["clear"]>[0] = {},
 ): Promise<number> {
-  assertOptions(options, ["states", "signal"]);
-  const { states = ["waiting", "delayed"], ...call } = options;
+  assertOptions(options, ["states", "olderThanMs", "signal"]);
+  const { states = ["waiting", "delayed"], olderThanMs = 0, ...call } = options;
+  assertInteger("olderThanMs", olderThanMs, 0, Number.MAX_SAFE_INTEGER);
   if (!Array.isArray(states)) throw new AspenError("invalid_request", 'states is an array, such as ["dead"]');
   for (const state of states) assertOneOf("a state", state, JOB_STATES);
   const logTimeMs = await readLogTime(queue, call);
+  const newestMs = olderThanMs === 0 ? Infinity : queue.context.clock.wallMs() - olderThanMs;
   let count = 0;
   for (const state of JOB_STATES.filter((each) => states.includes(each))) {
     if (state === "completed" || state === "cancelled") {
-      count += await trimKept(queue, { state, count: 0 }, call);
+      count += await (olderThanMs === 0
+        ? trimKept(queue, { state, count: 0 }, call)
+        : clearKeptUntil(queue, state, logTimeMs - olderThanMs, call));
       continue;
     }
     for (const span of await spansOf(queue, state, call, logTimeMs)) {
       count += await changeAll(queue, span, call, (found) => {
+        if (found.header.at > newestMs) return undefined;
         if (state === "dead") return deadRemoval(queue, found);
         const isSpared = state === "waiting" && !states.includes("delayed") && hasDelayLeft(queue, found, logTimeMs);
         return isSpared ? undefined : guarded(queue, found, removalOf(queue, found), call);

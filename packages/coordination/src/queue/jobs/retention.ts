@@ -1,5 +1,6 @@
 /** Completed and cancelled jobs. The cluster ends them by age, and clients trim them by count. */
 import { limits, type KeyValueEntry, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
+import { scanPages } from "@aspenjs/api/views";
 import type { Context } from "../../context.ts";
 import { escapeName, unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
@@ -66,6 +67,28 @@ export function keepAfterEnd(
     },
     { kind: "set", key: keys.endedId(id), value: encoder.encode(folder), ...lifetime },
   ];
+}
+
+/** Deletes the jobs that have ended until this log time. Their keys are in that order. @returns their number */
+export async function clearKeptUntil(
+  queue: AnyQueue,
+  state: KeptState,
+  logTimeMs: number,
+  options?: WaitOptions,
+): Promise<number> {
+  const range = spanOf(`${queue.keys.prefix}${state}/`);
+  let count = 0;
+  for await (const { entries } of scanPages(queue.context.store, { range, keysOnly: true }, options)) {
+    const old = entries.filter(({ key }) => keptPlaceOf(queue, key).endedMs <= logTimeMs);
+    await writeAll(
+      queue,
+      old.map((entry) => keptRemoval(queue, entry)),
+      options,
+    );
+    count += old.length;
+    if (old.length < entries.length) break;
+  }
+  return count;
 }
 
 /** Deletes all but the newest `count` jobs, and spares those that have ended after `revision`. @returns their number */
