@@ -148,7 +148,7 @@ function primitivesOf(context: Context): Primitives {
       // A number is the index that `map` passes, or else a mistake.
       if (typeof options === "number") assertNoSurplus("counter without options", 1, arguments, this);
       const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
-      return limitArguments(counter, { add: 2, get: 1, ttl: 1, reset: 1 });
+      return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 });
     },
     sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }),
     rateLimit: (name, options) =>

@@ -16,7 +16,14 @@ export type { Partitions, PartitionsOptions } from "./members/partitions.ts";
 export type { Registration, Service } from "./members/service.ts";
 export type { BackgroundOptions } from "./report.ts";
 export type { WaitOptions } from "./signals.ts";
-export type { Counter, CounterBounds, CounterOptions, Sequence, SequenceOptions } from "./numbers/counter.ts";
+export type {
+  Counter,
+  CounterBounds,
+  CounterOptions,
+  CounterState,
+  Sequence,
+  SequenceOptions,
+} from "./numbers/counter.ts";
 export type { RateLimit, RateLimitOptions, RateLimitResult, TakeOptions } from "./numbers/rate-limit.ts";
 export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./queue/job-info.ts";
 export type {

@@ -11,3 +11,4 @@ export {
 export { listJobs, type JobListing } from "./queue/job-listing.ts";
 export { errorText } from "./queue/problems.ts";
 export { JOB_STATES } from "./queue/job-info.ts";
+export { counterKeyOf } from "./numbers/counter.ts";

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { openMemory } from "../src/index.ts";
+import { AspenError, openMemory } from "../src/index.ts";
 
 test.each([
   [0, 0],
@@ -89,6 +89,35 @@ test("a counter expires as a whole, counted from the first call that changed it"
   expect([await hits.add(), await hits.ttl()]).toEqual([5, 20_000]);
   await aspen.clock.advance(20_000);
   expect([await aspen.count(), await hits.add(), await hits.ttl()]).toEqual([0, 1, 60_000]);
+});
+
+test("a counter tells each client the end of the window in which it has counted", async () => {
+  await using aspen = await openMemory();
+  const [mine, theirs] = [aspen, await aspen.connect()].map((client) => client.counter("hits", { ttlMs: 60_000 }));
+  await theirs.add();
+  await aspen.clock.advance(40_000);
+  const states = [3, 4].map((value) => ({ value, ttlMs: 20_000 }));
+  expect(await Promise.all([mine.addWithTtl(2), mine.addWithTtl()])).toEqual(states);
+  await aspen.clock.advance(19_999);
+  expect(await mine.addWithTtl(0)).toEqual({ value: 4, ttlMs: 1 });
+  await theirs.reset();
+  expect(await theirs.addWithTtl(9)).toEqual({ value: 9, ttlMs: 60_000 });
+  expect(await mine.addWithTtl()).toEqual({ value: 10, ttlMs: 60_000 });
+  await aspen.clock.advance(60_000);
+  expect([await aspen.count(), await mine.addWithTtl(-1)]).toEqual([0, { value: -1, ttlMs: 60_000 }]);
+  expect(await aspen.counter("lasting").addWithTtl()).toEqual({ value: 1, ttlMs: Infinity });
+  await expect(mine.addWithTtl(0.5)).rejects.toMatchObject({ code: "invalid_request" });
+});
+
+test("a client reads the end of a window once, and a failure of that read does not pass for a refusal", async () => {
+  await using aspen = await openMemory();
+  await aspen.counter("hits", { ttlMs: 60_000 }).add();
+  const getLease = vi.spyOn(aspen.store, "getLease");
+  getLease.mockRejectedValueOnce(new AspenError("timeout", "late", { details: { outcome: "not_applied" } }));
+  const hit = () => aspen.counter("hits", { ttlMs: 60_000 }).addWithTtl();
+  await expect(hit()).rejects.toMatchObject({ code: "timeout", retryable: false, details: { outcome: "unknown" } });
+  await Promise.all(Array.from({ length: 500 }, hit));
+  expect([await hit(), getLease.mock.calls.length]).toEqual([{ value: 503, ttlMs: 60_000 }, 2]);
 });
 
 test("a rate limit can be looked at and reset", async () => {

@@ -5,8 +5,10 @@ import { AspenError } from "@aspenjs/runtime";
 import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
 import { transaction, writeBatched } from "../transactions/write-batcher.ts";
+import { remainingMsOf } from "./lease-ends.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
 const BLOCK_MAX = 1_000_000_000;
@@ -23,12 +25,25 @@ export interface CounterBounds extends WaitOptions {
   readonly max?: number;
 }
 
+/** The value of a counter, and how long it lasts. */
+export interface CounterState {
+  readonly value: number;
+  /** The milliseconds until the counter ends: `Infinity` if it does not expire, 0 if it has ended during the call. */
+  readonly ttlMs: number;
+}
+
 /** An integer that any number of clients change at once, without conflicts. It starts at 0. */
 export interface Counter {
   /** Adds the amount, which is 1 by default and may be negative. @returns the new value */
   add(amount?: number, options?: WaitOptions & { readonly min?: never; readonly max?: never }): Promise<number>;
   /** @returns the new value, or `undefined` if it would be outside of the bounds; then nothing has changed */
   add(amount: number, options: CounterBounds): Promise<number | undefined>;
+  /**
+   * As `add`, and also tells when the counter ends. With `ttlMs`, this counts in fixed windows.
+   * @example
+   * const { value, ttlMs } = await aspen.counter(`logins/${user}`, { ttlMs: 60_000 }).addWithTtl();
+   */
+  addWithTtl(amount?: number, options?: WaitOptions): Promise<CounterState>;
   get(options?: WaitOptions): Promise<number>;
   /** The milliseconds until it ends: `Infinity` if it does not expire, `undefined` if it has not begun. */
   ttl(options?: WaitOptions): Promise<number | undefined>;
@@ -47,6 +62,16 @@ export interface Sequence {
   next(options?: WaitOptions): Promise<number>;
 }
 
+/** The key of a client's counter, which holds its value as decimal text. */
+export function counterKeyOf(name: string): string {
+  return `${PREFIX_DEFAULT}counter/${escapeName("the counter name", name)}/value`;
+}
+
+function beginIfAbsent(key: string, ttlMs: number): TransactionOperation {
+  const isAbsent = { key, target: "version", operator: "=", number: 0 } as const;
+  return transaction([{ kind: "set", key, value: textToBytes("0"), ttlMs }], [isAbsent]);
+}
+
 /** With `ttlMs`, a key that the step creates gets that lifetime. */
 export async function addTo(
   context: Context,
@@ -54,11 +79,7 @@ export async function addTo(
   signal?: AbortSignal,
 ): Promise<AddResult> {
   const { key, amount, min = amount, max = amount } = step;
-  const before: TransactionOperation[] = [];
-  if (ttlMs !== undefined && amount >= min && amount <= max) {
-    const isAbsent = { key, target: "version", operator: "=", number: 0 } as const;
-    before.push(transaction([{ kind: "set", key, value: textToBytes("0"), ttlMs }], [isAbsent]));
-  }
+  const before = ttlMs !== undefined && amount >= min && amount <= max ? [beginIfAbsent(key, ttlMs)] : [];
   const result = (await writeBatched(context, [...before, { kind: "add", ...step }], signal)).at(-1);
   assert(result?.kind === "add", "a step has a result of its kind");
   return result;
@@ -83,6 +104,21 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   };
   return {
     add: add as Counter["add"],
+    addWithTtl: async (amount = 1, options) => {
+      assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
+      assertOptions(options, ["signal"]);
+      const before = ttlMs === undefined ? [] : [beginIfAbsent(key, ttlMs)];
+      const steps = [...before, { kind: "add", key, amount }, { kind: "get", key }] as const;
+      const [read, added, begun] = (await writeBatched(context, steps, options?.signal)).toReversed();
+      assert(added?.kind === "add" && read?.kind === "get", "a step has a result of its kind");
+      const leaseId = read.entry?.leaseId;
+      if (leaseId === undefined) return { value: added.number, ttlMs: Infinity };
+      const grantedMs = begun?.kind === "transaction" && begun.succeeded ? ttlMs : undefined;
+      return {
+        value: added.number,
+        ttlMs: await unlessAborted(remainingMsOf(context, leaseId, grantedMs), options?.signal),
+      };
+    },
     get: async (options) => {
       assertOptions(options, ["signal"]);
       const { entry } = await context.store.get({ key }, options);
