@@ -2,6 +2,8 @@ import { assertKnownOptions } from "@aspenjs/api/internal";
 import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
+import { inLine } from "./call-line.ts";
 import { Lazy } from "./lazy.ts";
 
 /** The result of `open`, `connect` or `openMemory`, or one of its namespaces. No adapter closes it. */
@@ -55,10 +57,16 @@ export function lazyNamespaceOf(
   return client.map((opened) => opened.namespace(name));
 }
 
+/** As `lazyNamespaceOf`, for short calls of which a library may start any number at once. They wait for room in the client. */
+export function queuedNamespaceOf(...given: Parameters<typeof lazyNamespaceOf>): Lazy<ClientNamespace> {
+  return lazyNamespaceOf(...given).through(inLine);
+}
+
 /** @throws AspenError `invalid_request` */
 export function lazyClientOf(source: ClientSource): Lazy<AdapterClient> {
   if (isClient(source)) return Lazy.of(source);
-  if (typeof source === "function") return Lazy.from(async () => checked(await source()));
+  // The client serves all requests, so it must not be opened in the context of the first.
+  if (typeof source === "function") return Lazy.from(bindToContext(async () => checked(await source())));
   if (typeof source?.then !== "function") throw refusalOfClient();
   const opening = Promise.resolve(source).then(checked);
   // Each call reports a failure, but the first call may come much later.

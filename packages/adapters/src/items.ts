@@ -4,7 +4,9 @@
  */
 import { createHash } from "node:crypto";
 import { limits, type KeyValuePair } from "@aspenjs/api";
+import { blobReaderOf, computedLifetime, withWholeValues } from "@aspenjs/api/internal";
 import { scanAll, type Namespace, type TypedStore } from "@aspenjs/api/views";
+import { assert } from "@aspenjs/runtime/internal";
 
 /** Also fits the name of a primitive, in which a slash counts three times. */
 const PLAIN_BYTES_MAX = 230;
@@ -83,6 +85,28 @@ export class Items {
 
   delete(name: string): Promise<boolean> {
     return this.#values.delete(keyOf(name));
+  }
+
+  /** Deletes the item and returns its content, in one step. */
+  async take(name: string): Promise<Buffer | undefined> {
+    const { store } = this.#values;
+    const { previous = [] } = await store.write({ kind: "delete", key: keyOf(name), returnPrevious: true });
+    const [entry] = await withWholeValues(previous, blobReaderOf(store));
+    return entry && itemOf(entry).content;
+  }
+
+  /** Adds one to a number, which gets the lifetime if it is new. The value has no room for a long name, so listings show the key. */
+  async increment(name: string, ttlMs: number): Promise<number> {
+    const key = keyOf(name);
+    const { results } = await this.#values.store.write({
+      kind: "transaction",
+      compares: [{ key, target: "version", operator: "=", number: 0 }],
+      success: [{ kind: "set", key, value: Buffer.from("1"), ...computedLifetime(ttlMs) }],
+      failure: [{ kind: "add", key, amount: 1 }],
+    });
+    const [result] = results;
+    assert(result !== undefined, "each branch has a step");
+    return result.kind === "add" ? result.number : 1;
   }
 
   async clear(prefix = ""): Promise<void> {

@@ -22,6 +22,11 @@ export class Lazy<Value> {
     return new Lazy((work) => (opening ??= open().catch(forget)).then(work));
   }
 
+  /** Lets `run` decide when each use starts. */
+  through(run: <Result>(value: Value, start: () => Result | Promise<Result>) => Promise<Result>): Lazy<Value> {
+    return new Lazy((work) => this.use((value) => run(value, () => work(value))));
+  }
+
   /** Derives another value once, at its first use. */
   map<Derived extends object>(derive: (value: Value) => Derived): Lazy<Derived> {
     let derived: Derived | undefined;

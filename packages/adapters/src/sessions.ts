@@ -2,7 +2,7 @@ import { limits, type KeyValuePair, type LeaseId } from "@aspenjs/api";
 import { computedLifetime, environmentOf } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
+import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
 import { itemOf, Items, keyOf, pairOf } from "./items.ts";
 import type { Lazy } from "./lazy.ts";
 import { msUntil } from "./system/dates.ts";
@@ -15,49 +15,45 @@ const RENEWAL_PERIOD_MS = 1_000;
 export interface SessionStoreOptions extends AdapterOptions {
   /** How long an unused session lasts if its cookie has no expiry. Default: one day. */
   readonly ttlMs?: number;
+  /** A session lasts from its last change, and requests that only read it do not prolong it. Default: `false`. */
+  readonly disableTouch?: boolean;
 }
 
-export type Callback<Result = void> = (error: unknown, result?: Result) => void;
+type Settings = Required<Pick<SessionStoreOptions, "ttlMs" | "disableTouch">>;
 
 interface Cookie {
   readonly originalMaxAge?: number | null;
   readonly expires?: Date | string | null;
 }
 
-/** Without a callback, the caller gets the outcome as a promise. */
-export async function answer<Result>(
-  outcome: Promise<Result>,
-  callback: Callback<Result> | undefined,
-): Promise<Result | undefined> {
-  if (callback === undefined) return outcome;
-  const [settled] = await Promise.allSettled([outcome]);
-  if (settled.status === "fulfilled") callback(null, settled.value);
-  else callback(settled.reason);
-  return undefined;
-}
-
 function sessionOf(pair: KeyValuePair): object {
   return JSON.parse(itemOf(pair).content.toString()) as object;
 }
 
+function withoutExpiry({ cookie, ...data }: { readonly cookie?: Cookie }): string {
+  return JSON.stringify([data, { ...cookie, expires: undefined, originalExpires: undefined }]);
+}
+
 /** @throws AspenError `invalid_request` */
 export function sessionsOf(client: ClientSource, options: SessionStoreOptions): Lazy<Sessions> {
-  const keys = lazyNamespaceOf(client, options, "sessions", ["ttlMs"]);
+  const keys = queuedNamespaceOf(client, options, "sessions", ["ttlMs", "disableTouch"]);
+  const { disableTouch = false } = options;
+  if (typeof disableTouch !== "boolean") throw new AspenError("invalid_request", "disableTouch must be true or false");
   const ttlMs = computedLifetime(options.ttlMs ?? DAY_MS).ttlMs ?? Infinity;
-  return keys.map((namespace) => new Sessions(namespace, ttlMs));
+  return keys.map((namespace) => new Sessions(namespace, { ttlMs, disableTouch }));
 }
 
 /** What the stores for Express and Fastify share. A session is a JSON text. */
 export class Sessions {
   readonly keys: Namespace;
   readonly items: Items;
-  readonly #ttlMs: number;
+  readonly #settings: Settings;
   #renewals = { untilMs: -Infinity, ttlsMs: new Map<LeaseId, number>() };
 
-  constructor(keys: Namespace, ttlMs: number) {
+  constructor(keys: Namespace, settings: Settings) {
     this.keys = keys;
     this.items = new Items(this.keys);
-    this.#ttlMs = ttlMs;
+    this.#settings = settings;
   }
 
   async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {
@@ -84,6 +80,9 @@ export class Sessions {
   /** Writes unless `check` throws for the stored session. Concurrent calls for one session share a write. */
   async replaceChecked(id: string, session: object, check: (stored: object | undefined) => void): Promise<void> {
     const pair = pairOf(id, JSON.stringify(session));
+    // Fastify touches a session by saving it with a later date.
+    const stored = this.#settings.disableTouch ? (await this.read(id))?.session : undefined;
+    if (stored !== undefined && withoutExpiry(stored) === withoutExpiry(sessionOf(pair))) return check(stored);
     const change = (value: Uint8Array | undefined): Uint8Array => {
       check(value && sessionOf({ ...pair, value }));
       return pair.value;
@@ -93,6 +92,7 @@ export class Sessions {
 
   /** @param leaseId from `read`, which saves looking for it */
   async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
+    if (this.#settings.disableTouch) return;
     const ttlMs = this.#ttlMsOf(session);
     if (leaseId !== undefined && (await this.#renew(leaseId)) === ttlMs) return;
     await (ttlMs > 0 ? this.keys.touch(keyOf(id), { ttlMs }) : this.items.delete(id));
@@ -119,7 +119,9 @@ export class Sessions {
 
   #ttlMsOf({ cookie }: { readonly cookie?: Cookie }): number {
     // A touch does not change the stored date, so that may have passed while the session is in use.
-    const ttlMs = cookie?.expires ? Math.max(msUntil(cookie.expires), cookie.originalMaxAge ?? 0) : this.#ttlMs;
+    const ttlMs = cookie?.expires
+      ? Math.max(msUntil(cookie.expires), cookie.originalMaxAge ?? 0)
+      : this.#settings.ttlMs;
     // The age of a cookie varies by milliseconds, and only the same lifetime is renewed without a write of the value.
     return Math.min(limits.leaseTtlMsMax, Math.ceil(ttlMs / 1_000) * 1_000);
   }

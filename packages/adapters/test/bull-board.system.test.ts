@@ -55,8 +55,38 @@ test("each action takes effect, or says why not", async () => {
     counts: { waiting: 152, failed: 0, delayed: 0, completed: 1 },
   });
   expect(await act("obliterate")).toContain("Aspen cannot obliterate");
+  await aspen.clock.advance(5_000);
   for (const path of ["resume", "empty", "clean/completed"]) expect(await act(path), path).toBe("ok");
   await queue.schedule("yearly", { cron: "0 0 1 1 *" }, 1);
   expect(await show("")).toMatchObject({ isPaused: false, jobs: [], jobSchedulerCount: 1 });
   expect(await new AspenAdapter(queue).getJobSchedulers()).toMatchObject([{ id: "yearly", pattern: "0 0 1 1 *" }]);
+});
+
+test("cleaning spares the jobs of the last five seconds, in each state", async () => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q", { attempts: 1, keep: { completed: { count: 10 } } });
+  const { show, act } = await boardOf(queue);
+  const finish = async () => {
+    const worker = queue.work((job, { fail }) => job === "fails" && fail(new Error("no")), { onFail: () => {} });
+    await queue.untilEmpty();
+    await worker.close();
+  };
+  const clean = async (...statuses) => {
+    for (const status of statuses) expect(await act(`clean/${status}`)).toBe("ok");
+    return (await show("")).counts;
+  };
+  await queue.addMany(["fails", "works"]);
+  await finish();
+  // These are as old as the others, but end later.
+  await queue.addMany(["fails", "works"]);
+  await aspen.clock.advance(6_000);
+  await finish();
+  expect(await clean("failed", "completed")).toMatchObject({ failed: 1, completed: 1 });
+  for (const ageMs of [2_000, 4_000]) {
+    await Promise.all([queue.add("waits"), queue.add("later", { delayMs: 600_000 })]);
+    await aspen.clock.advance(ageMs);
+  }
+  const counts = await clean("failed", "completed", "wait", "delayed");
+  expect(counts).toMatchObject({ failed: 0, completed: 0, waiting: 1, delayed: 1 });
+  await expect(queue.clear({ olderThanMs: -1 })).rejects.toMatchObject({ code: "invalid_request" });
 });

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { openMemory } from "@aspenjs/embedded";
@@ -5,10 +6,16 @@ import { rateLimit } from "express-rate-limit";
 import { Keyv } from "keyv";
 import { createStorage } from "unstorage";
 import { describe, expect, test, vi } from "vitest";
+import { aspenStorage } from "../src/better-auth/index.ts";
+import { AspenAdapter } from "../src/bull-board/index.ts";
 import { AspenStore as RateLimitStore } from "../src/express-rate-limit/index.ts";
 import { AspenStore as ExpressStore } from "../src/express-session/index.ts";
+import { aspenStore } from "../src/fastify-rate-limit/index.ts";
 import { AspenStore as FastifyStore } from "../src/fastify-session/index.ts";
+import { AspenPubSub } from "../src/graphql-subscriptions/index.ts";
 import { KeyvAspen } from "../src/keyv/index.ts";
+import { AspenThrottlerStorage } from "../src/nestjs-throttler/index.ts";
+import { RateLimiterAspen } from "../src/rate-limiter-flexible/index.ts";
 import { aspenDriver } from "../src/unstorage/index.ts";
 
 /** Each sets an adapter up as its library does, and returns a function that writes one key. */
@@ -33,6 +40,26 @@ const ADAPTERS = {
   unstorage: (...given) => {
     const storage = createStorage({ driver: aspenDriver(...given) });
     return () => storage.setItem("a", "");
+  },
+  "rate-limiter-flexible": (storeClient, options?) => {
+    const limiter = new RateLimiterAspen({ storeClient, points: 9, duration: 60, ...options });
+    return () => limiter.consume("a");
+  },
+  "nestjs-throttler": (...given) => {
+    const storage = new AspenThrottlerStorage(...given);
+    return () => storage.increment("a", 60_000, 9, 0, "default");
+  },
+  "fastify-rate-limit": (...given) => {
+    const store = new (aspenStore(...given))({});
+    return () => promisify((callback) => store.incr("a", callback, 60_000, 9))();
+  },
+  "graphql-subscriptions": (...given) => {
+    const pubsub = new AspenPubSub(...given);
+    return () => pubsub.publish("a", 1);
+  },
+  "better-auth": (...given) => {
+    const { set } = aspenStorage(...given);
+    return () => set("a", "");
   },
 };
 
@@ -71,7 +98,7 @@ describe.each(Object.entries(ADAPTERS))("%s", (_name, setUp) => {
   });
 
   test("refuses wrong options at once, and anything but a client when it arrives", async () => {
-    expect(() => setUp(openMemory, { prefix: "a" })).toThrow("the fields are namespace");
+    expect(() => setUp(openMemory, { rejectIfRedisNotReady: true })).toThrow("rejectIfRedisNotReady");
     expect(() => setUp(openMemory, { namespace: "" })).toThrow(expect.objectContaining({ code: "invalid_request" }));
     expect(() => setUp(undefined)).toThrow("the client itself");
     await expect(setUp(() => {})()).rejects.toThrow("the client itself");
@@ -89,4 +116,33 @@ test("calls keep their order while the client opens", async () => {
   }
   await Promise.all(writes);
   expect(await store.get("a")).toBe("19");
+});
+
+test("bull-board takes a function and the name of a queue", async () => {
+  await using aspen = await openMemory();
+  const open = vi.fn<() => unknown>(() => aspen);
+  const adapter = new AspenAdapter(open, { queue: "mail" });
+  expect([adapter.getName(), open.mock.calls]).toEqual(["mail", []]);
+  await adapter.addJob("", 1);
+  expect(await aspen.queue("mail").count("waiting")).toBe(1);
+  expect(() => new AspenAdapter(aspen)).toThrow('{ queue: "mail" }');
+});
+
+test("callbacks run in the context of their callers, and the client opens in none of them", async () => {
+  await using aspen = await openMemory();
+  const user = new AsyncLocalStorage();
+  const opened = [];
+  const open = () => (opened.push(user.getStore()), aspen);
+  const [express, fastify, limits] = [new ExpressStore(open), new FastifyStore(open), new (aspenStore(open))({})];
+  const calls = [
+    (callback) => express.get("a", callback),
+    (callback) => express.set("a", {}, callback),
+    (callback) => fastify.compareAndSet("a", "a", {}, callback),
+    (callback) => limits.incr("a", callback, 60_000, 9),
+  ];
+  // More than can run at once, so that some wait for others.
+  const users = [...Array(2_000).keys()];
+  const ask = (at) => new Promise((resolve) => void calls[at % calls.length](() => resolve(user.getStore())));
+  expect(await Promise.all(users.map((at) => user.run(at, ask, at)))).toEqual(users);
+  expect(opened).toEqual([undefined, undefined, undefined]);
 });

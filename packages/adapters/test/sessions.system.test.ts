@@ -13,27 +13,27 @@ const HOUR_MS = 3_600_000;
 const OPTIONS = { secret: "s".repeat(32), saveUninitialized: false, cookie: { maxAge: HOUR_MS, secure: false } };
 
 const HOSTS = {
-  express: (aspen, handle) =>
+  express: (aspen, handle, options) =>
     express()
-      .use(session({ ...OPTIONS, resave: false, store: new AspenStore(aspen) }))
+      .use(session({ ...OPTIONS, resave: false, store: new AspenStore(aspen, options) }))
       .get("/:step", (request, response) => handle(request).then((body) => response.json(body))),
-  fastify: async (aspen, handle) => {
+  fastify: async (aspen, handle, options) => {
     const app = fastify()
       .register(fastifyCookie)
-      .register(fastifySession, { ...OPTIONS, store: new FastifyStore(aspen) });
+      .register(fastifySession, { ...OPTIONS, store: new FastifyStore(aspen, options) });
     await app.get("/:step", handle).ready();
     return app.routing;
   },
 };
 
 /** Signs in. The result makes a request that runs a function on the session, and returns the user. */
-async function signIn(host, aspen) {
+async function signIn(host, aspen, options?) {
   const steps = [];
   const handle = async (request) => {
     await steps[request.params.step](request.session);
     return { user: request.session?.user };
   };
-  const { url } = await serve(await HOSTS[host](aspen, handle));
+  const { url } = await serve(await HOSTS[host](aspen, handle, options));
   let cookie;
   const visit = async (step = (): unknown => undefined) => {
     const response = await fetch(`${url}/${steps.push(step) - 1}`, { headers: { cookie } });
@@ -46,6 +46,17 @@ async function signIn(host, aspen) {
 }
 
 describe.each(["express", "fastify"])("%s", (host) => {
+  test("with disableTouch, only a change prolongs a session", async () => {
+    await using aspen = await openMemory();
+    const visit = await signIn(host, aspen, { disableTouch: true });
+    await aspen.clock.advance(0.6 * HOUR_MS);
+    await visit((data) => (data.user = "grace"));
+    await aspen.clock.advance(0.6 * HOUR_MS);
+    expect(await visit()).toBe("grace");
+    await aspen.clock.advance(0.6 * HOUR_MS);
+    expect(await visit()).toBeUndefined();
+  });
+
   test("a session lasts while it is used, also by many requests at once, and then leaves no key", async () => {
     await using aspen = await openMemory();
     const visit = await signIn(host, aspen);

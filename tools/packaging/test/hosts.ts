@@ -169,7 +169,7 @@ const ENTRY_POINTS = `
   const folder = "../node_modules/aspen/dist/exports/";
   const names = globSync("**/*.js", { cwd: folder }).map((file) => file.slice(0, -3));
   assert(names.includes("api/views"));
-  for (const name of names.filter((name) => !/yjs|bull-board|express-session|socket-io/.test(name))) {
+  for (const name of names.filter((name) => !/yjs|bull-board|express-session|rate-limiter-flexible|socket-io/.test(name))) {
     const expected = Object.keys(await import(folder + name + ".js"));
     const imported = await import("aspen/" + name);
     assert.deepEqual(Object.keys(imported), expected, name);

@@ -1,5 +1,5 @@
 import { PLATFORM_CLOCK } from "@aspenjs/api/internal";
-import type { JobInfo, JobState, Queue } from "@aspenjs/coordination";
+import type { JobInfo, JobState, Primitives, Queue } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import { BaseAdapter } from "@bull-board/api/dist/queueAdapters/base.js";
 import type {
@@ -12,7 +12,9 @@ import type {
   QueueJobOptions,
   Status,
 } from "@bull-board/api/typings/app";
+import { lazyClientOf, type ClientSource } from "../client.ts";
 import { mapInSteps } from "../items.ts";
+import { Lazy } from "../lazy.ts";
 import { boardJob, JOB_STATUSES, refuse, statesOf } from "./board-job.ts";
 
 const PAGE_JOBS_MAX = 1_000;
@@ -23,19 +25,34 @@ const PAGE_JOBS_MAX = 1_000;
  * createBullBoard({ queues: [new AspenAdapter(aspen.queue("mail"))], serverAdapter });
  */
 export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
-  readonly #queue: Queue<unknown>;
+  readonly #name: string;
+  readonly #queue: Lazy<Queue<unknown>>;
 
-  constructor(queue: Queue<Job, Result>, options: Partial<QueueAdapterOptions> = {}) {
+  constructor(queue: Queue<Job, Result>, options?: Partial<QueueAdapterOptions>);
+  /** For a client that may not be open yet. `queue` is the name of a queue of JSON. */
+  constructor(client: ClientSource, options: Partial<QueueAdapterOptions> & { readonly queue: string });
+  constructor(
+    source: Queue<Job, Result> | ClientSource,
+    { queue: name, ...options }: Partial<QueueAdapterOptions> & { readonly queue?: string } = {},
+  ) {
     // For "bullmq", the board would load that library to look for flows.
     super("bull", { ...options, allowCompletedRetries: false });
-    if (typeof queue?.list !== "function") {
-      throw new AspenError("invalid_request", 'the first argument must be a queue, such as aspen.queue("mail")');
+    if (isQueue(source)) {
+      this.#name = source.name;
+      this.#queue = Lazy.of<Queue<unknown>>(source);
+    } else if (typeof name === "string") {
+      this.#name = name;
+      this.#queue = lazyClientOf(source).map((client) => (client as unknown as Primitives).queue(name));
+    } else {
+      throw new AspenError(
+        "invalid_request",
+        'the first argument must be a queue, such as aspen.queue("mail"), or a client with the option { queue: "mail" }',
+      );
     }
-    this.#queue = queue;
   }
 
   getName(): string {
-    return this.prefix + this.#queue.name;
+    return this.prefix + this.#name;
   }
 
   getStatuses(): Status[] {
@@ -48,7 +65,7 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
 
   async getJobCounts(): Promise<JobCounts> {
     const counts = JOB_STATUSES.map(async (status) => {
-      const parts = await Promise.all(statesOf(status).map((state) => this.#queue.count(state)));
+      const parts = await Promise.all(statesOf(status).map((state) => this.#queue.use((queue) => queue.count(state))));
       return [status, parts.reduce((sum, count) => sum + count)];
     });
     return Object.fromEntries(await Promise.all(counts)) as JobCounts;
@@ -59,7 +76,7 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
       const jobs: QueueJob[] = [];
       let position = 0;
       for await (const info of this.#list(statesOf(status), end + 1)) {
-        if (position++ >= start) jobs.push(boardJob(this.#queue, info));
+        if (position++ >= start) jobs.push(await this.#boardJob(info));
         if (position > end) break;
       }
       return jobs;
@@ -68,8 +85,8 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   }
 
   async getJob(id: string): Promise<QueueJob | undefined> {
-    const info = await this.#queue.get(id);
-    return info && boardJob(this.#queue, info);
+    const info = await this.#queue.use((queue) => queue.get(id));
+    return info && (await this.#boardJob(info));
   }
 
   async addJob(
@@ -79,59 +96,57 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   ): Promise<QueueJob> {
     const { delay = 0, jobId, group, ...others } = options;
     // `add` refuses the options that it lacks.
-    const { id } = await this.#queue.add(job, {
-      ...others,
-      delayMs: delay,
-      ...(jobId && { id: jobId }),
-      ...(group && { group: group.id }),
-    });
+    const addOptions = { ...others, delayMs: delay, ...(jobId && { id: jobId }), ...(group && { group: group.id }) };
+    const { id } = await this.#queue.use((queue) => queue.add(job, addOptions));
     // A worker may have finished it already.
     const finished = { id, job, state: "completed", priority: 0, attempts: 1, addedAtMs: PLATFORM_CLOCK.wallMs() };
-    return (await this.getJob(id)) ?? boardJob(this.#queue, finished as JobInfo<unknown, unknown>);
+    return (await this.getJob(id)) ?? (await this.#boardJob(finished as JobInfo<unknown, unknown>));
   }
 
-  async clean(status: JobCleanStatus): Promise<void> {
-    await this.#queue.clear({ states: statesOf(status === "wait" ? "waiting" : status) });
+  /** Spares the jobs of the last `graceMs`, which the operator has not seen. */
+  async clean(status: JobCleanStatus, graceMs = 0): Promise<void> {
+    const states = statesOf(status === "wait" ? "waiting" : status);
+    await this.#queue.use((queue) => queue.clear({ states, olderThanMs: graceMs }));
   }
 
   async empty(): Promise<void> {
-    await this.#queue.clear();
+    await this.#queue.use((queue) => queue.clear());
   }
 
   async promoteAll(): Promise<void> {
     // All ids first, or a job that fails and is delayed again would be found again.
     const ids: string[] = [];
     for await (const { id } of this.#list(["delayed"], PAGE_JOBS_MAX)) ids.push(id);
-    await mapInSteps(ids, (id) => this.#queue.wake(id));
+    await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id)));
   }
 
   isPaused(): Promise<boolean> {
-    return this.#queue.isPaused();
+    return this.#queue.use((queue) => queue.isPaused());
   }
 
   pause(): Promise<void> {
-    return this.#queue.pause();
+    return this.#queue.use((queue) => queue.pause());
   }
 
   resume(): Promise<void> {
-    return this.#queue.resume();
+    return this.#queue.use((queue) => queue.resume());
   }
 
   async getJobSchedulers(): Promise<Omit<AppJobScheduler, "queueName">[]> {
-    return (await this.#queue.schedules()).map(({ id, cron, everyMs, timeZone, nextAtMs }) => ({
+    return (await this.#queue.use((queue) => queue.schedules())).map(({ id, cron, everyMs, timeZone, nextAtMs }) => ({
       id,
-      name: this.#queue.name,
+      name: this.#name,
       next: nextAtMs,
       ...(everyMs === undefined ? { pattern: cron, tz: timeZone } : { every: everyMs }),
     }));
   }
 
   async getJobSchedulersCount(): Promise<number> {
-    return (await this.#queue.schedules()).length;
+    return (await this.#queue.use((queue) => queue.schedules())).length;
   }
 
   removeJobScheduler(id: string): Promise<boolean> {
-    return this.#queue.unschedule(id);
+    return this.#queue.use((queue) => queue.unschedule(id));
   }
 
   readonly getJobLogs = async (): Promise<string[]> => [];
@@ -144,14 +159,23 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   readonly setGlobalConcurrency = (): Promise<never> =>
     refuse("limit the concurrency of all workers; set that of each");
 
+  #boardJob(info: JobInfo<unknown, unknown>): Promise<QueueJob> {
+    return this.#queue.use((queue) => boardJob(queue, info));
+  }
+
   async *#list(states: readonly JobState[], wanted: number): AsyncGenerator<JobInfo<unknown, unknown>, void> {
     for (const state of states) {
       let after: string | undefined;
       do {
-        const page = await this.#queue.list(state, { limit: Math.min(wanted, PAGE_JOBS_MAX), after });
+        const range = { limit: Math.min(wanted, PAGE_JOBS_MAX), after };
+        const page = await this.#queue.use((queue) => queue.list(state, range));
         yield* page.jobs;
         after = page.next;
       } while (after !== undefined);
     }
   }
+}
+
+function isQueue<Job, Result>(source: Queue<Job, Result> | ClientSource): source is Queue<Job, Result> {
+  return typeof (source as Partial<Queue<Job, Result>> | undefined)?.list === "function";
 }

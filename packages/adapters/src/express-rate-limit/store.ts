@@ -1,11 +1,11 @@
 import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace, Counter } from "@aspenjs/coordination";
-import { isClient, lazyNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
-import { keyOf } from "../items.ts";
+import { isClient, queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
-import { dateIn, msUntil } from "../system/dates.ts";
+import { dateIn } from "../system/dates.ts";
+import { readWindow, windowOf } from "../windows.ts";
 
-const KNOWN_ENDS_MAX = 10_000;
+const NAMESPACE_DEFAULT = "rate-limit";
 
 /**
  * Counts the requests of all processes in fixed windows. Limiters with the same `windowMs` share their counts, unless each has its
@@ -18,14 +18,12 @@ export class AspenStore {
   prefix: string;
   readonly #root: Lazy<ClientNamespace>;
   readonly #rootPrefix: string;
-  /** When windows end, so that a request needs only its write. It serves the headers, and never decides. */
-  readonly #endsMs = new Map<string, number>();
   #keys: Lazy<ClientNamespace>;
   #windowMs = 60_000;
 
   constructor(client: ClientSource, options: AdapterOptions = {}) {
-    this.#root = this.#keys = lazyNamespaceOf(client, options, "rate-limit");
-    const name = options.namespace ?? "rate-limit";
+    this.#root = this.#keys = queuedNamespaceOf(client, options, NAMESPACE_DEFAULT);
+    const name = options.namespace ?? NAMESPACE_DEFAULT;
     this.prefix = this.#rootPrefix = isClient(client) ? client.namespace(name).prefix : namespacePrefix(name);
   }
 
@@ -36,31 +34,21 @@ export class AspenStore {
   }
 
   async increment(key: string): Promise<{ totalHits: number; resetTime: Date }> {
-    const counter = await this.#counter(key);
-    const totalHits = await counter.add();
-    // After a `decrement` the window is older than its first hit, so that estimate is not kept.
-    if (totalHits === 1) this.#endsMs.delete(key);
-    let leftMs = totalHits === 1 ? this.#windowMs : msUntil(this.#endsMs.get(key) ?? 0);
-    if (leftMs <= 0) {
-      leftMs = (await counter.ttl()) ?? 0;
-      if (this.#endsMs.size === KNOWN_ENDS_MAX) this.#endsMs.clear();
-      this.#endsMs.set(key, dateIn(leftMs).getTime());
-    }
-    return { totalHits, resetTime: dateIn(leftMs) };
+    const { value, ttlMs } = await this.#count(key, (counter) => counter.addWithTtl());
+    return { totalHits: value, resetTime: dateIn(ttlMs) };
   }
 
-  async get(key: string): Promise<{ totalHits: number; resetTime: Date } | undefined> {
-    const counter = await this.#counter(key);
-    const [totalHits, leftMs] = await Promise.all([counter.get(), counter.ttl()]);
-    return leftMs === undefined ? undefined : { totalHits, resetTime: dateIn(leftMs) };
+  async get(key: unknown): Promise<{ totalHits: number; resetTime: Date } | undefined> {
+    const window = await this.#keys.use((keys) => readWindow(keys, String(key)));
+    return window && { totalHits: window.value, resetTime: dateIn(window.ttlMs) };
   }
 
   async decrement(key: string): Promise<void> {
-    await (await this.#counter(key)).add(-1, { min: 0 });
+    await this.#count(key, (counter) => counter.add(-1, { min: 0 }));
   }
 
   async resetKey(key: string): Promise<void> {
-    await (await this.#counter(key)).reset();
+    await this.#count(key, (counter) => counter.reset());
   }
 
   async resetAll(): Promise<void> {
@@ -68,7 +56,7 @@ export class AspenStore {
   }
 
   /** A `keyGenerator` often returns a numeric id, which other stores accept. */
-  #counter(key: unknown): Promise<Counter> {
-    return this.#keys.use((keys) => keys.counter(keyOf(String(key)), { ttlMs: this.#windowMs }));
+  #count<Result>(key: unknown, call: (counter: Counter) => Promise<Result>): Promise<Result> {
+    return this.#keys.use((keys) => call(windowOf(keys, String(key), this.#windowMs)));
   }
 }

@@ -1,8 +1,9 @@
 import type { LeaseId } from "@aspenjs/api";
 import { Store, type Session, type SessionData } from "express-session";
+import { answer, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
-import { answer, sessionsOf, type Callback, type Sessions, type SessionStoreOptions } from "../sessions.ts";
+import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions.ts";
 
 /**
  * Keeps the sessions of express-session. Each method takes a callback, or else returns a promise.
@@ -40,51 +41,32 @@ export class AspenStore extends Store {
   /** A session that has ended since it was read is not saved, so a slow request cannot undo a sign-out. */
   set(id: string, session: SessionData, callback?: Callback): Promise<void> {
     if (this.#origins.get(session)?.id !== id) {
-      return answer(
-        this.#sessions.use((sessions) => sessions.write(id, session)),
-        callback,
-      );
+      return this.#answer(callback, (sessions) => sessions.write(id, session));
     }
-    return answer(
-      this.#sessions.use((sessions) => sessions.replace(id, session)),
-      callback,
-    );
+    return this.#answer(callback, (sessions) => sessions.replace(id, session));
   }
 
   override touch(id: string, session: SessionData, callback?: Callback): Promise<void> {
     const origin = this.#origins.get(session);
-    return answer(
-      this.#sessions.use((sessions) => sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined)),
-      callback,
+    return this.#answer(callback, (sessions) =>
+      sessions.touch(id, session, origin?.id === id ? origin.leaseId : undefined),
     );
   }
 
   destroy(id: string, callback?: Callback): Promise<void> {
-    return answer(
-      this.#sessions.use((sessions) => sessions.destroy(id)),
-      callback,
-    );
+    return this.#answer(callback, (sessions) => sessions.destroy(id));
   }
 
   override clear(callback?: Callback): Promise<void> {
-    return answer(
-      this.#sessions.use((sessions) => sessions.items.clear()),
-      callback,
-    );
+    return this.#answer(callback, (sessions) => sessions.items.clear());
   }
 
   override length(callback?: Callback<number>): Promise<number | undefined> {
-    return answer(
-      this.#sessions.use((sessions) => sessions.keys.count()),
-      callback,
-    );
+    return this.#answer(callback, (sessions) => sessions.keys.count());
   }
 
   ids(callback?: Callback<string[]>): Promise<string[] | undefined> {
-    return answer(
-      this.#sessions.use((sessions) => sessions.items.names()),
-      callback,
-    );
+    return this.#answer(callback, (sessions) => sessions.items.names());
   }
 
   override all(
@@ -97,6 +79,13 @@ export class AspenStore extends Store {
       }
       return all;
     };
-    return answer(this.#sessions.use(read), callback);
+    return this.#answer(callback, read);
+  }
+
+  #answer<Result>(
+    callback: Callback<Result> | undefined,
+    call: (sessions: Sessions) => Promise<Result>,
+  ): Promise<Result | undefined> {
+    return answer(this.#sessions.use(call), callback);
   }
 }

@@ -1,6 +1,7 @@
+import { answer, type Callback } from "../callback.ts";
 import type { ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
-import { answer, sessionsOf, type Callback, type Sessions, type SessionStoreOptions } from "../sessions.ts";
+import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions.ts";
 
 interface WithGeneration {
   readonly ["__fastifySessionMetadata"]?: { readonly generation?: string };
@@ -19,17 +20,11 @@ export class AspenStore {
   }
 
   get<Session>(id: string, callback: Callback<Session | null>): void {
-    void answer(
-      this.#sessions.use((sessions) => sessions.read(id)).then((found) => (found?.session ?? null) as Session | null),
-      callback,
-    );
+    this.#answer(callback, async (sessions) => ((await sessions.read(id))?.session ?? null) as Session | null);
   }
 
   set(id: string, session: object, callback: Callback): void {
-    void answer(
-      this.#sessions.use((sessions) => sessions.write(id, session)),
-      callback,
-    );
+    this.#answer(callback, (sessions) => sessions.write(id, session));
   }
 
   /** Fails with `ENOENT` if the session was destroyed or regenerated. */
@@ -38,16 +33,14 @@ export class AspenStore {
       if (stored !== undefined && (stored["__fastifySessionMetadata"]?.generation ?? id) === generation) return;
       throw Object.assign(new Error("the session has ended or was regenerated"), { code: "ENOENT" });
     };
-    void answer(
-      this.#sessions.use((sessions) => sessions.replaceChecked(id, session, check)),
-      callback,
-    );
+    this.#answer(callback, (sessions) => sessions.replaceChecked(id, session, check));
   }
 
   destroy(id: string, callback: Callback): void {
-    void answer(
-      this.#sessions.use((sessions) => sessions.destroy(id)),
-      callback,
-    );
+    this.#answer(callback, (sessions) => sessions.destroy(id));
+  }
+
+  #answer<Result>(callback: Callback<Result>, call: (sessions: Sessions) => Promise<Result>): void {
+    void answer(this.#sessions.use(call), callback);
   }
 }

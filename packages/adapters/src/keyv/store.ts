@@ -1,6 +1,6 @@
 import { namespacePrefix, type Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
+import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import { Items, mapInSteps } from "../items.ts";
 import type { Lazy } from "../lazy.ts";
 
@@ -19,7 +19,7 @@ export class KeyvAspen {
   #isKeyv6 = false;
 
   constructor(client: ClientSource, options: AdapterOptions = {}) {
-    this.#root = lazyNamespaceOf(client, options, "keyv");
+    this.#root = queuedNamespaceOf(client, options, "keyv");
     this.#items = this.#itemsIn("@");
   }
 

@@ -2,7 +2,7 @@ import type { KeyValueStore, Watch } from "@aspenjs/api";
 import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bufferOf } from "../binary.ts";
-import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
+import { queuedNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
 import { follow } from "../follow.ts";
 import { isHashed, itemOf, Items, mapInSteps } from "../items.ts";
 
@@ -41,7 +41,7 @@ export interface AspenDriver {
  * const storage = createStorage({ driver: aspenDriver(aspen) });
  */
 export function aspenDriver(client: ClientSource, options: DriverOptions = {}): AspenDriver {
-  const namespace = lazyNamespaceOf(client, options, "unstorage", ["ttl", "onError"]);
+  const namespace = queuedNamespaceOf(client, options, "unstorage", ["ttl", "onError"]);
   const stored = namespace.map((keys) => new Items(keys));
   const watches = new Set<AbortController>();
   const put: AspenDriver["setItemRaw"] = async (key, value, { ttl = options.ttl } = {}) => {

@@ -1,0 +1,73 @@
+/**
+ * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. Libraries that were written for
+ * Redis start any number of calls at once, and expect them to queue. So the calls of all adapters on one client wait here.
+ */
+import { environmentOf, isOutage } from "@aspenjs/api/internal";
+import type { Namespace } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
+
+/** As many as a client runs at once, so its own queue stays free for the program's other calls. */
+const RUNNING_MAX = 1_000;
+const WAITING_MAX = 1_000_000;
+
+interface Waiter {
+  readonly start: () => void;
+  readonly reject: (error: AspenError) => void;
+}
+
+/** A client and all its namespaces have the same environment. */
+const LINES = new WeakMap<object, CallLine>();
+
+/** Runs the call after the earlier ones have started, and at once if there is room. It must not wait for another call in the line. */
+export function inLine<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
+  const environment = environmentOf(keys);
+  let line = LINES.get(environment);
+  if (line === undefined) LINES.set(environment, (line = new CallLine()));
+  return line.add(call);
+}
+
+class CallLine {
+  #runningCount = 0;
+  /** The waiters form a queue of two stacks, because `shift` takes linear time in a long array. */
+  #arrived: Waiter[] = [];
+  #next: Waiter[] = [];
+
+  add<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+    if (this.#runningCount < RUNNING_MAX) return this.#run(call);
+    return new Promise((resolve, reject) => {
+      if (this.#arrived.length + this.#next.length === WAITING_MAX) {
+        throw new AspenError("resource_exhausted", "too many calls of adapters wait; wait for some to end", {
+          details: { max: WAITING_MAX },
+        });
+      }
+      this.#arrived.push({ start: bindToContext(() => resolve(this.#run(call))), reject });
+    });
+  }
+
+  async #run<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+    this.#runningCount += 1;
+    try {
+      // The inner function turns a throw into a rejection, so that the next call never starts on this one's stack.
+      return await (async () => call())();
+    } catch (error) {
+      if (error instanceof AspenError && isUnreachable(error)) this.#rejectWaiters(error);
+      throw error;
+    } finally {
+      this.#runningCount -= 1;
+      if (this.#next.length === 0 && this.#arrived.length > 0) this.#next = this.#arrived.splice(0).toReversed();
+      this.#next.pop()?.start();
+    }
+  }
+
+  /** Otherwise each thousand calls would wait for a deadline of their own, and a library's fallback would come minutes late. */
+  #rejectWaiters(cause: AspenError): void {
+    const error = new AspenError(cause.code, cause.message, { details: { outcome: "not_applied" }, cause });
+    for (const { reject } of [...this.#next.splice(0), ...this.#arrived.splice(0)]) reject(error);
+  }
+}
+
+/** A key with too many writers, or a full queue of the client, says nothing about the calls that wait. */
+function isUnreachable(error: AspenError): boolean {
+  return isOutage(error) && error.code !== "conflict" && error.code !== "resource_exhausted";
+}

@@ -1,0 +1,110 @@
+import type { ClientNamespace } from "@aspenjs/coordination";
+import { answer, type Callback } from "../callback.ts";
+import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
+import type { Lazy } from "../lazy.ts";
+import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
+
+/** A `FastifyRateLimitStore`. `ttl` is the time until the window ends, in milliseconds. */
+export interface RateLimitStore {
+  incr(
+    key: string,
+    callback: (error: Error | null, result?: { current: number; ttl: number }) => void,
+    windowMs: number,
+    max: number,
+  ): void;
+  read(key: string, callback: (error: Error | null, result?: { current: number; ttl: number }) => void): void;
+  decr(key: string, callback: (error: Error | null, result?: { current: number; ttl: number }) => void): void;
+  child(routeOptions: object): RateLimitStore;
+}
+
+/** The part of the plugin's options, or of a route's, that concerns the store. */
+interface Settings {
+  readonly continueExceeding?: boolean;
+  readonly exponentialBackoff?: boolean;
+  readonly routeInfo?: { readonly method?: string | readonly string[]; readonly url?: string };
+}
+
+interface Count {
+  readonly current: number;
+  readonly ttl: number;
+}
+
+type CountCallback = Parameters<RateLimitStore["read"]>[1];
+
+/**
+ * Returns the class of a store that counts the requests of all processes. The default namespace is `fastify-rate-limit`.
+ * @example
+ * await app.register(rateLimit, { store: aspenStore(aspen), max: 100, timeWindow: 60_000 });
+ */
+export function aspenStore(
+  client: ClientSource,
+  options: AdapterOptions = {},
+): new (options: object) => RateLimitStore {
+  const keys = queuedNamespaceOf(client, options, "fastify-rate-limit");
+  return class extends WindowStore {
+    constructor(settings: Settings) {
+      super(keys, settings, "");
+    }
+  };
+}
+
+class WindowStore implements RateLimitStore {
+  readonly #keys: Lazy<ClientNamespace>;
+  readonly #settings: Settings;
+  readonly #route: string;
+
+  constructor(keys: Lazy<ClientNamespace>, settings: Settings, route: string) {
+    this.#keys = keys;
+    this.#settings = settings;
+    this.#route = route;
+  }
+
+  child(settings: Settings): RateLimitStore {
+    const { method = "", url = "" } = settings.routeInfo ?? {};
+    return new WindowStore(this.#keys, settings, `${this.#route}${String(method)} ${url}`);
+  }
+
+  incr(key: string, callback: CountCallback, windowMs: number, max: number): void {
+    this.#answer(key, callback, async (keys, name) => {
+      const { value: current, ttlMs } = await windowOf(keys, name, lifetimeOf(windowMs)).addWithTtl();
+      const { continueExceeding, exponentialBackoff } = this.#settings;
+      if (current <= max || !(continueExceeding || exponentialBackoff)) return { current, ttl: ttlMs };
+      const ttl = lifetimeOf(lifetimeOf(windowMs) * (continueExceeding ? 1 : 2 ** (current - max - 1)));
+      await prolong(keys, windowKeyOf(name), String(current), ttl);
+      return { current, ttl };
+    });
+  }
+
+  read(key: string, callback: CountCallback): void {
+    this.#answer(key, callback, countOf);
+  }
+
+  decr(key: string, callback: CountCallback): void {
+    this.#answer(key, callback, async (keys, name) => {
+      await windowOf(keys, name).add(-1, { min: 0 });
+      return countOf(keys, name);
+    });
+  }
+
+  #answer(key: string, callback: CountCallback, call: (keys: ClientNamespace, name: string) => Promise<Count>): void {
+    // The length ends the route, so that no key of a request can pass for another route's.
+    const name = `${this.#route.length}:${this.#route}:${key}`;
+    void answer(
+      this.#keys.use((keys) => call(keys, name)),
+      callback as Callback<Count>,
+    );
+  }
+}
+
+async function countOf(keys: ClientNamespace, name: string): Promise<Count> {
+  const window = await readWindow(keys, name);
+  return { current: window?.value ?? 0, ttl: window?.ttlMs ?? 0 };
+}
+
+/**
+ * A key gets another lifetime only together with a value, which must not undo later requests. So only the latest request sets the
+ * lifetime. The others start the present one again, or a flood in which no request stays the latest would let the window end.
+ */
+async function prolong(keys: ClientNamespace, key: string, count: string, ttlMs: number): Promise<void> {
+  if (!(await keys.compareAndSwap(key, count, count, { ttlMs }))) await keys.touch(key);
+}

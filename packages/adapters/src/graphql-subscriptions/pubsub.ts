@@ -1,0 +1,157 @@
+/**
+ * All triggers share one topic, and each engine picks the messages of its listeners. Triggers often contain the id of a user, so a
+ * topic for each would exceed a client's watches. One topic also keeps the order across triggers, and allows patterns.
+ */
+import { text } from "@aspenjs/api/views";
+import type { Topic } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
+import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
+import type { PubSubAsyncIterableIterator } from "graphql-subscriptions/dist/pubsub-async-iterable-iterator.js";
+import { CallOrder } from "../call-order.ts";
+import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
+import { follow } from "../follow.ts";
+import type { Lazy } from "../lazy.ts";
+import { Listeners, type Listener } from "./listeners.ts";
+import { PayloadIterator } from "./payload-iterator.ts";
+import { messageOf, partsOf, triggerOf } from "./triggers.ts";
+
+const TOPIC = "events";
+
+/** The options of the engine. The default namespace is `graphql`. */
+export interface PubSubOptions extends AdapterOptions {
+  /** Default: `JSON.stringify`. */
+  serializer?(this: void, payload: unknown): string;
+  /** Default: `JSON.parse`. */
+  deserializer?(this: void, text: string): unknown;
+  /** Is told when messages were missed or could not be read, and what listeners throw. Default: prints a warning. */
+  readonly onError?: (error: unknown) => void;
+}
+
+/** The options of a subscription. */
+export interface SubscribeOptions {
+  /** In the trigger, `*` stands for any text and `?` for one character. */
+  readonly pattern?: boolean;
+}
+
+/** The engine's subscription to the topic, which lasts while it has listeners. */
+interface Feed {
+  readonly started: Promise<void>;
+  readonly stop: AbortController;
+}
+
+/**
+ * A `PubSubEngine` whose subscribers get the events of all processes, in one order.
+ * @example
+ * const pubsub = new AspenPubSub(aspen);
+ * const resolvers = { Subscription: { posted: { subscribe: () => pubsub.asyncIterableIterator("POSTED") } } };
+ */
+export class AspenPubSub<Events extends object = Record<string, unknown>> {
+  readonly #topic: Lazy<Topic<string>>;
+  readonly #serialize: (payload: unknown) => string;
+  readonly #deserialize: (text: string) => unknown;
+  readonly #onError: (error: unknown) => void;
+  readonly #listeners = new Listeners();
+  /** A subscription gets the engine's later events, although the caller of an iterator cannot wait for its start. */
+  readonly #order = new CallOrder<"publish" | "subscribe">();
+  #feed: Feed | undefined;
+  #lastId = 0;
+
+  constructor(client: ClientSource, options: PubSubOptions = {}) {
+    const keys = lazyNamespaceOf(client, options, "graphql", ["serializer", "deserializer", "onError"]);
+    this.#topic = keys.map((namespace) => namespace.topic(TOPIC, { codec: text() }));
+    // JSON has no text for `undefined`, which is the payload of an event that only signals.
+    this.#serialize = options.serializer ?? ((payload) => JSON.stringify(payload) ?? "");
+    this.#deserialize = options.deserializer ?? ((json) => (json === "" ? undefined : (JSON.parse(json) as unknown)));
+    this.#onError = bindToContext(options.onError ?? warn);
+  }
+
+  /** Resolves when the cluster has the event. */
+  async publish<Trigger extends keyof Events & string>(trigger: Trigger, payload: Events[Trigger]): Promise<void> {
+    const message = messageOf(triggerOf(trigger), this.#serialize(payload));
+    await this.#order.run(TOPIC, "publish", () => this.#topic.use((topic) => topic.publish(message)));
+  }
+
+  /** Resolves when the subscription has started. The listener runs in the context of this call. @returns the id for `unsubscribe` */
+  async subscribe<Trigger extends keyof Events & string, Payload extends Events[Trigger] = Events[Trigger]>(
+    trigger: Trigger,
+    onMessage: (payload: Payload) => unknown,
+    options?: SubscribeOptions,
+  ): Promise<number> {
+    if (typeof onMessage !== "function") throw new AspenError("invalid_request", "the listener must be a function");
+    const call = async (payload: unknown): Promise<unknown> => onMessage(payload as Payload);
+    const onPayload = bindToContext((payload: unknown) => void call(payload).catch(this.#onError));
+    const { id, started } = this.#listen([trigger], options, { onPayload, onEnd: () => {} });
+    await started;
+    return id;
+  }
+
+  unsubscribe(id: number): void {
+    this.#listeners.delete(id);
+    if (this.#listeners.size > 0) return;
+    this.#feed?.stop.abort();
+    this.#feed = undefined;
+  }
+
+  /** Subscribes at the first `next`. It ends with `return`, or when the engine or its client is closed. */
+  asyncIterableIterator<Payload>(
+    triggers: string | readonly string[],
+    options?: SubscribeOptions,
+  ): PubSubAsyncIterableIterator<Payload> {
+    const iterator: AsyncIterableIterator<Payload> = new PayloadIterator((handlers) => {
+      const { id, started } = this.#listen([triggers].flat(), options, handlers);
+      return { started, stop: () => this.unsubscribe(id) };
+    });
+    // `PubSubEngine` names the library's class, whose private members no other class can have.
+    return iterator as PubSubAsyncIterableIterator<Payload>;
+  }
+
+  /** Ends all subscriptions. The client stays open. */
+  async close(): Promise<void> {
+    this.#feed?.stop.abort();
+    this.#feed = undefined;
+    this.#listeners.endAll();
+  }
+
+  #listen(
+    triggers: readonly string[],
+    options: SubscribeOptions | undefined,
+    handlers: Pick<Listener, "onPayload" | "onEnd">,
+  ): { id: number; started: Promise<void> } {
+    const id = ++this.#lastId;
+    this.#listeners.add(id, { ...handlers, triggers: triggers.map(triggerOf), isPattern: options?.pattern === true });
+    // The feed serves all listeners, so it must not keep the context of the first.
+    this.#feed ??= outsideContext(() => this.#startFeed());
+    const started = this.#feed.started.catch((error: unknown) => {
+      this.unsubscribe(id);
+      throw error;
+    });
+    return { id, started };
+  }
+
+  #startFeed(): Feed {
+    const stop = new AbortController();
+    const { signal } = stop;
+    const open = (): Promise<AsyncIterable<string>> => this.#topic.use((topic) => topic.subscribe({ signal }));
+    const read = async (opened: AsyncIterable<string>[]): Promise<void> => {
+      const next = async (): Promise<AsyncIterable<string>> => opened.pop() ?? open();
+      await follow(next, (message) => this.#deliver(message), this.#onError, signal);
+      // Only the closing of the client ends a feed that was not stopped.
+      if (!signal.aborted) await this.close();
+    };
+    const started = this.#order.run(TOPIC, "subscribe", open).then(
+      (first) => void read([first]),
+      (error: unknown) => {
+        if (!signal.aborted) throw error;
+      },
+    );
+    return { started, stop };
+  }
+
+  #deliver(message: string): void {
+    const { trigger, payload } = partsOf(message);
+    const listeners = this.#listeners.of(trigger);
+    if (listeners.size === 0) return;
+    const value = this.#deserialize(payload);
+    for (const { onPayload } of listeners) onPayload(value);
+  }
+}

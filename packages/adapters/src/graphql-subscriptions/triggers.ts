@@ -1,0 +1,39 @@
+import { AspenError } from "@aspenjs/runtime";
+
+/** A message of the topic is its trigger as JSON, which has no line feed, then a line feed and the payload. */
+export function messageOf(trigger: string, payload: string): string {
+  return `${JSON.stringify(trigger)}\n${payload}`;
+}
+
+export function partsOf(message: string): { readonly trigger: string; readonly payload: string } {
+  const end = message.indexOf("\n");
+  return { trigger: JSON.parse(message.slice(0, end)) as string, payload: message.slice(end + 1) };
+}
+
+/** Enums of TypeScript are common as triggers, and may be numbers. @throws AspenError `invalid_request` */
+export function triggerOf(given: unknown): string {
+  if (typeof given === "string" || typeof given === "number") return String(given);
+  throw new AspenError("invalid_request", "a trigger must be a string");
+}
+
+/** Whether the trigger fits a pattern with `*` and `?`. A regular expression could take exponential time for a pattern from a request. */
+export function matches(pattern: string, trigger: string): boolean {
+  let position = 0;
+  let star: { readonly position: number; end: number } | undefined;
+  for (let at = 0; at < trigger.length;) {
+    if (pattern[position] === "*") {
+      position += 1;
+      star = { position, end: at };
+    } else if (pattern[position] === "?" || pattern[position] === trigger[at]) {
+      position += 1;
+      at += 1;
+    } else if (star === undefined) {
+      return false;
+    } else {
+      // The last star takes one more character.
+      star.end += 1;
+      [position, at] = [star.position, star.end];
+    }
+  }
+  return /^\**$/.test(pattern.slice(position));
+}

@@ -1,0 +1,87 @@
+import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
+import {
+  RateLimiterRedis,
+  RateLimiterRes,
+  type IRateLimiterStoreOptions,
+  type RateLimiterStoreAbstract,
+} from "rate-limiter-flexible";
+import { CallOrder } from "../call-order.ts";
+import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
+import type { Lazy } from "../lazy.ts";
+import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
+
+/** The library declares the base class of its stores, but does not export it. */
+const StoreLimiter = Object.getPrototypeOf(RateLimiterRedis) as typeof RateLimiterStoreAbstract;
+
+/** To ignore these would change what the limiter does without a word. */
+const REDIS_OPTIONS = ["rejectIfRedisNotReady", "customIncrTtlLuaScript"];
+
+/** The options of the library's limiters. The default namespace is `rate-limiter`. */
+export interface RateLimiterAspenOptions extends IRateLimiterStoreOptions, AdapterOptions {
+  readonly storeClient: ClientSource;
+}
+
+/**
+ * Counts the points of all processes in fixed windows. It takes the place of `RateLimiterRedis`.
+ * @example
+ * const limiter = new RateLimiterAspen({ storeClient: aspen, points: 5, duration: 60 });
+ */
+export class RateLimiterAspen extends StoreLimiter {
+  readonly #keys: Lazy<ClientNamespace>;
+  readonly #order = new CallOrder<"add" | "write" | "read">();
+
+  constructor(options: RateLimiterAspenOptions) {
+    super(options);
+    const { storeClient, namespace = "rate-limiter" } = options;
+    this.#keys = queuedNamespaceOf(storeClient, {}, namespace);
+    const forRedis = REDIS_OPTIONS.find((name) => Reflect.get(options, name));
+    if (forRedis !== undefined) {
+      throw new AspenError("invalid_request", `${forRedis} works only with Redis; remove the option`);
+    }
+  }
+
+  /** A duration of 0 never ends. @param isReplaced whether the points and the duration replace those of an open window */
+  protected async _upsert(
+    key: unknown,
+    given: number | string,
+    durationMs: number,
+    isReplaced = false,
+  ): Promise<CounterState> {
+    const [name, points] = [String(key), Number(given)];
+    if (!Number.isSafeInteger(points)) throw new AspenError("invalid_request", "points must be an integer");
+    const ttlMs = durationMs > 0 ? lifetimeOf(durationMs) : Infinity;
+    if (!isReplaced) return this.#call(name, "add", (keys) => addPoints(windowOf(keys, name, ttlMs), points));
+    await this.#call(name, "write", (keys) => keys.put(windowKeyOf(name), String(points), { ttlMs }));
+    return { value: points, ttlMs };
+  }
+
+  protected async _get(key: unknown): Promise<CounterState | null> {
+    const name = String(key);
+    return (await this.#call(name, "read", (keys) => readWindow(keys, name))) ?? null;
+  }
+
+  protected _delete(key: unknown): Promise<boolean> {
+    const name = String(key);
+    return this.#call(name, "write", (keys) => keys.delete(windowKeyOf(name)));
+  }
+
+  protected _getRateLimiterRes(_key: unknown, changedPoints: number, { value, ttlMs }: CounterState): RateLimiterRes {
+    const msBeforeNext = ttlMs === Infinity ? -1 : ttlMs;
+    return new RateLimiterRes(Math.max(0, this.points - value), msBeforeNext, value, value === changedPoints);
+  }
+
+  #call<Result>(
+    name: string,
+    kind: "add" | "write" | "read",
+    call: (keys: ClientNamespace) => Promise<Result>,
+  ): Promise<Result> {
+    return this.#order.run(name, kind, () => this.#keys.use(call));
+  }
+}
+
+async function addPoints(window: Counter, points: number): Promise<CounterState> {
+  const { value, ttlMs } = await window.addWithTtl(points);
+  // A block by another process ends the window too, and then the caller must not be told to come back at once.
+  return { value, ttlMs: ttlMs > 0 ? ttlMs : ((await window.ttl()) ?? 0) };
+}
