@@ -142,7 +142,7 @@ test("callbacks run in the context of their callers, and the client opens in non
   ];
   // More than can run at once, so that some wait for others.
   const users = [...Array(2_000).keys()];
-  const ask = (at) => new Promise((resolve) => void calls[at % calls.length](() => resolve(user.getStore())));
+  const ask = (at) => new Promise((resolve) => calls[at % calls.length](() => resolve(user.getStore())));
   expect(await Promise.all(users.map((at) => user.run(at, ask, at)))).toEqual(users);
   expect(opened).toEqual([undefined, undefined, undefined]);
 });

@@ -12,7 +12,9 @@ async function serverOf(client, options?, addRoutes?) {
   addRoutes?.(app);
   return async (url = "/") => {
     const { statusCode, headers, body } = await app.inject(url);
-    return statusCode === 200 && body !== "" ? JSON.parse(body) : `${statusCode} ${headers["x-ratelimit-reset"]}`;
+    return statusCode === 200 && body !== ""
+      ? JSON.parse(body)
+      : `${statusCode} ${String(headers["x-ratelimit-reset"])}`;
   };
 }
 

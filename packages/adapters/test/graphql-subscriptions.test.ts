@@ -68,11 +68,11 @@ test.each(["client", "engine"])("iterators end when the %s closes", async (close
 
 test("a subscription that cannot start rejects, and the next one tries again", async () => {
   await using aspen = await openMemory();
-  let client;
-  const pubsub = new AspenPubSub(() => client ?? Promise.reject(new Error("down")));
+  let isUp = false;
+  const pubsub = new AspenPubSub(() => (isUp ? aspen : Promise.reject(new Error("down"))));
   await expect(pubsub.asyncIterableIterator("a").next()).rejects.toThrow("down");
   await expect(pubsub.subscribe("a", () => {})).rejects.toThrow("down");
-  client = aspen;
+  isUp = true;
   const first = pubsub.asyncIterableIterator("a").next();
   await pubsub.publish("a", 1);
   expect((await first).value).toBe(1);

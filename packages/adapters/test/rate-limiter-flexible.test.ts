@@ -73,12 +73,12 @@ test("calls for a key keep their order without await", async () => {
 
 test("the insurance limiter counts while there is no client, and not for a refusal", async () => {
   await using aspen = await openMemory();
-  let client;
+  let isUp = false;
   const insuranceLimiter = new RateLimiterMemory({ points: 1, duration: 60 });
-  const limiter = limiterOf(() => client ?? Promise.reject(new Error("down")), { insuranceLimiter });
+  const limiter = limiterOf(() => (isUp ? aspen : Promise.reject(new Error("down"))), { insuranceLimiter });
   await limiter.consume("a");
   await refusalOf(limiter.consume("a"));
-  client = aspen;
+  isUp = true;
   await limiter.consume("a", 2);
   expect(await refusalOf(limiter.consume("a"))).toMatchObject({ consumedPoints: 3 });
   expect((await insuranceLimiter.get("a")).consumedPoints).toBe(2);

@@ -153,8 +153,8 @@ const HANDLERS = {
 
 const server = createServer(await HANDLERS[library]()).listen(0, "127.0.0.1");
 await once(server, "listening");
-process.once("disconnect", async () => {
+process.once("disconnect", () => {
   server.close().closeAllConnections();
-  await (await opening)?.close();
+  void opening?.then((aspen) => aspen.close());
 });
 process.send(`http://127.0.0.1:${server.address().port}`);
