@@ -50,6 +50,7 @@ export {
   setEnvironment,
   type StoreEnvironment,
 } from "./views/environment/environment.ts";
+export { originOf } from "./views/namespaces/namespace-origin.ts";
 export { deleteInSteps } from "./views/short-forms/delete-prefix.ts";
 export { TextCalls } from "./views/text-store.ts";
 export { isProgressRequest, wantsImmediateProgress } from "./watches/immediate-progress.ts";

@@ -51,5 +51,6 @@ export type {
   Worker,
   WorkOptions,
 } from "./queue/queue.ts";
-export type { Topic, TopicOptions, TopicSubscription } from "./topics/topic.ts";
+export type { TopicSubscription } from "./topics/subscription.ts";
+export type { Topic, TopicOptions } from "./topics/topic.ts";
 export type { Transaction, TransactionPutOptions, TransactOptions } from "./transactions/transaction.ts";

@@ -12,3 +12,5 @@ export { listJobs, type JobListing } from "./queue/job-listing.ts";
 export { errorText } from "./queue/problems.ts";
 export { JOB_STATES } from "./queue/job-info.ts";
 export { counterKeyOf } from "./numbers/counter.ts";
+export { PREFIX_DEFAULT } from "./names.ts";
+export { decodeMessageBatch } from "./topics/message-batch.ts";

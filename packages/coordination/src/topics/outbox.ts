@@ -2,6 +2,8 @@
  * The messages that a client has yet to write to one topic. One write is under way at a time, which keeps their order, and
  * those that arrive meanwhile share the next ones. A failed write takes all later messages with it, so a burst has no holes.
  */
+import type { KeyValueStore } from "@aspenjs/api";
+import { isOutage, originOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
@@ -11,6 +13,8 @@ import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 const BATCH_BYTES_MAX = 256 * 1_024;
 const WAITING_BYTES_MAX = 64 * 1_048_576;
 const WAITING_MESSAGES_MAX = 100_000;
+/** For all topics of a client. A message to each of thousands of topics must leave room for the client's other calls. */
+const WRITES_AT_A_TIME = 500;
 /** Subscribers read the history of the key, so the key itself is not needed. */
 const KEY_TTL_MS = 1_000;
 const NOT_APPLIED = { outcome: "not_applied" };
@@ -29,6 +33,13 @@ interface Outbox {
 
 /** Only topics with waiting messages have one. */
 const OUTBOXES = new WeakMap<Context, Map<string, Outbox>>();
+
+interface Writes {
+  count: number;
+  readonly waiting: PromiseWithResolvers<void>[];
+}
+
+const WRITES = new WeakMap<KeyValueStore, Writes>();
 
 export function post(context: Context, key: string, message: Uint8Array): Promise<void> {
   throwIfAborted(context.closing);
@@ -62,20 +73,48 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
   return batch.promise;
 }
 
-async function writeNext({ store, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
+async function writeNext({ store, origin, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
   // The other messages of this turn of the event loop join.
   await new Promise<void>((resolve) => retryClock.defer(resolve));
   const batch = outbox.batches.shift() as Batch;
   try {
-    await store.write({ kind: "set", key, value: encodeMessageBatch(batch.messages), ttlMs: KEY_TTL_MS });
+    await inTurn(originOf(origin).store, () =>
+      store.write({ kind: "set", key, value: encodeMessageBatch(batch.messages), ttlMs: KEY_TTL_MS }),
+    );
     outbox.bytes -= batch.bytes;
     outbox.count -= batch.messages.length;
     batch.resolve();
   } catch (cause) {
     batch.reject(cause);
-    const code = cause instanceof AspenError ? cause.code : "internal";
-    const error = new AspenError(code, "an earlier message could not be published", { details: NOT_APPLIED, cause });
-    for (const later of outbox.batches.splice(0)) later.reject(error);
+    rejectAfter(cause, outbox.batches.splice(0));
     outbox.bytes = outbox.count = 0;
   }
+}
+
+async function inTurn(client: KeyValueStore, write: () => Promise<unknown>): Promise<void> {
+  const writes = WRITES.get(client) ?? { count: 0, waiting: [] };
+  WRITES.set(client, writes);
+  if (writes.count < WRITES_AT_A_TIME) writes.count += 1;
+  else {
+    const turn = Promise.withResolvers<void>();
+    writes.waiting.push(turn);
+    await turn.promise;
+  }
+  try {
+    await write();
+  } catch (cause) {
+    // Otherwise each group of writes would wait out a deadline of its own.
+    if (isOutage(cause)) rejectAfter(cause, writes.waiting.splice(0));
+    throw cause;
+  } finally {
+    const next = writes.waiting.shift();
+    if (next) next.resolve();
+    else writes.count -= 1;
+  }
+}
+
+function rejectAfter(cause: unknown, waiting: readonly PromiseWithResolvers<void>[]): void {
+  const code = cause instanceof AspenError ? cause.code : "internal";
+  const error = new AspenError(code, "an earlier message could not be published", { details: NOT_APPLIED, cause });
+  for (const later of waiting) later.reject(error);
 }

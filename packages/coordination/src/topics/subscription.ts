@@ -1,0 +1,111 @@
+import { originOf } from "@aspenjs/api/internal";
+import type { Codec, IterablePromise } from "@aspenjs/api/views";
+import { AspenError } from "@aspenjs/runtime";
+import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { assertOptions } from "../arguments.ts";
+import type { Context } from "../context.ts";
+import { AnySignal, type WaitOptions } from "../signals.ts";
+import { decodeWith } from "../transactions/codecs.ts";
+import { inboxesOf } from "./inboxes.ts";
+
+/**
+ * Messages in order, each once. Leaving a `for await` loop closes the subscription. The loop ends without an error when the
+ * signal aborts or the client is closed. It throws `lagged` if the subscriber has fallen too far behind.
+ */
+export interface TopicSubscription<Message> extends AsyncIterable<Message>, AsyncDisposable {
+  close(): Promise<void>;
+}
+
+const DONE = { done: true, value: undefined } as const;
+
+export function subscribe<Message>(
+  context: Context,
+  key: string,
+  codec: Codec<Message>,
+  options: WaitOptions | undefined,
+): IterablePromise<TopicSubscription<Message>, Message> {
+  let stop: AnySignal | undefined;
+  let isClosed = false;
+  const close = async (): Promise<void> => {
+    isClosed = true;
+    stop?.abort();
+  };
+  const start = async (): Promise<TopicSubscription<Message>> => {
+    assertOptions(options, ["signal"]);
+    stop = new AnySignal(options?.signal, context.closing);
+    try {
+      const messages = await messagesOf(context, key, codec, stop);
+      const iterator = iteratorOf(() => messages.next(), close);
+      return { close, [Symbol.asyncDispose]: close, [Symbol.asyncIterator]: () => iterator };
+    } catch (error) {
+      stop.abort();
+      throw error;
+    }
+  };
+  const started = start();
+  const iterate = (): AsyncIterator<Message> => {
+    const opened = started.then((subscription) => subscription[Symbol.asyncIterator]());
+    // `next` reports a failure, and a consumer may end without having called it.
+    opened.catch(() => {});
+    const unlessClosed = (error: unknown) => (isClosed ? DONE : Promise.reject(error));
+    return iteratorOf(() => opened.then((messages) => messages.next(), unlessClosed), close);
+  };
+  return Object.assign(started, { [Symbol.asyncIterator]: iterate });
+}
+
+/** A generator would queue `return` and `throw` behind a `next` that waits for a message. */
+function iteratorOf<Message>(
+  next: () => Promise<IteratorResult<Message>>,
+  close: () => Promise<void>,
+): AsyncIterableIterator<Message> {
+  const iterator = {
+    next,
+    return: () => close().then(() => DONE),
+    throw: (error: unknown) => close().then(() => Promise.reject(error)),
+    [Symbol.asyncIterator]: () => iterator,
+  };
+  return iterator;
+}
+
+/** Resolves when the subscription has started. It holds its place in the inbox until `stop` aborts. */
+async function messagesOf<Message>(
+  context: Context,
+  key: string,
+  codec: Codec<Message>,
+  stop: AnySignal,
+): Promise<AsyncIterator<Message>> {
+  const { signal } = stop;
+  throwIfAborted(signal);
+  const { store, prefix } = originOf(context.origin);
+  const inboxes = inboxesOf(store);
+  const inbox = inboxes.join(prefix + key);
+  const cursor = inbox.backlog.open();
+  onAbort(signal, () => {
+    stop.detach();
+    inbox.backlog.close(cursor);
+    inbox.leave();
+  });
+  const afterRevision = await unlessAborted(inbox.start(), signal);
+  async function* read(): AsyncGenerator<Message, void> {
+    try {
+      while (!signal.aborted) {
+        const batch = inbox.backlog.read(cursor, afterRevision);
+        if (batch instanceof Promise) await batch;
+        else {
+          for (const message of batch) {
+            const nextTurn = inboxes.pace();
+            if (nextTurn) await nextTurn;
+            if (signal.aborted) return;
+            // Each subscriber decodes a copy, so none sees what another does to a message.
+            yield decodeWith(codec, new Uint8Array(message), { key });
+          }
+        }
+      }
+    } catch (error) {
+      if (!AspenError.isCode(error, "shutting_down")) throw error;
+    } finally {
+      stop.abort();
+    }
+  }
+  return read();
+}
