@@ -1,18 +1,18 @@
-import { text } from "@aspenjs/api/views";
-import type { Topic } from "@aspenjs/coordination";
-import { AspenError } from "@aspenjs/runtime";
+import { bindToContext } from "@aspenjs/runtime/internal";
 import {
-  ClusterAdapterWithHeartbeat,
+  ClusterAdapter,
   MessageType,
   type Adapter,
   type BroadcastOptions,
   type ClusterMessage,
   type ClusterResponse,
 } from "socket.io-adapter";
-import { namespaceOf, warn, type AdapterClient, type AdapterOptions } from "../client.ts";
-import { follow } from "../follow.ts";
-import { keyOf } from "../items.ts";
-import { messageOf, textOf } from "./message-text.ts";
+import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
+import type { Message } from "./messages.ts";
+import { ServerLink, type Receiver } from "./server-link.ts";
+
+/** As in the other adapters of Socket.IO. */
+const TIMEOUT_MS_DEFAULT = 5_000;
 
 /** The options of the adapter. The default namespace is `socket.io`. */
 export interface SocketAdapterOptions extends AdapterOptions {
@@ -26,52 +26,52 @@ export interface SocketAdapterOptions extends AdapterOptions {
  * const io = new Server(server, { adapter: createAdapter(aspen) });
  */
 export function createAdapter(
-  client: AdapterClient,
+  client: ClientSource,
   options: SocketAdapterOptions = {},
 ): (namespace: { readonly name: string }) => Adapter {
-  const keys = namespaceOf(client, options, "socket.io", ["onError"]);
+  const keys = lazyNamespaceOf(client, options, "socket.io", ["onError"]);
+  // Several servers may be given the same result.
+  const links = new WeakMap<object, ServerLink>();
   // Socket.IO calls it with `new`.
-  return function (namespace) {
-    return new TopicAdapter(namespace, keys.topic(keyOf(namespace.name), { codec: text() }), options.onError ?? warn);
+  return function (namespace: { readonly name: string; readonly server?: object }) {
+    const { server = namespace } = namespace;
+    let link = links.get(server);
+    if (link === undefined || link.isClosed) link = new ServerLink(keys, options.onError ?? warn);
+    links.set(server, link);
+    return new TopicAdapter(namespace, link);
   };
 }
 
-class TopicAdapter extends ClusterAdapterWithHeartbeat {
-  readonly #topic: Topic<string>;
-  readonly #onError: (error: unknown) => void;
-  readonly #stop = new AbortController();
-  readonly #subscribed = Promise.withResolvers<void>();
-  /** An outage fails thousands of messages at once, and is reported once. */
-  #failingWith: string | undefined;
+/**
+ * The base class serves local sockets only after the write. Then `socket.emit` would overtake a broadcast, and an outage would hold
+ * up both. So each call tells the other servers itself, and leaves only the local part to the base class.
+ */
+class TopicAdapter extends ClusterAdapter implements Receiver {
+  readonly #name: string;
+  readonly #link: ServerLink;
 
-  constructor(namespace: object, topic: Topic<string>, onError: (error: unknown) => void) {
-    super(namespace, {});
-    this.#topic = topic;
-    this.#onError = onError;
-    const { signal } = this.#stop;
-    const subscribe = async (): Promise<AsyncIterable<string>> => {
-      const subscription = await topic.subscribe({ signal });
-      // The other servers answer this greeting, so it must follow the subscription.
-      super.init();
-      this.#subscribed.resolve();
-      return subscription;
-    };
-    const receive = (message: string): void => this.onMessage(messageOf(message) as ClusterMessage);
-    void follow(subscribe, receive, onError, signal).finally(() => this.close());
+  constructor(namespace: { readonly name: string }, link: ServerLink) {
+    super(namespace);
+    this.#name = namespace.name;
+    this.#link = link;
+    link.add(this.#name, this);
   }
 
   override init(): Promise<void> {
-    return this.#subscribed.promise;
+    return this.#link.started;
   }
 
-  override close(): void {
-    super.close();
-    this.#stop.abort();
-    this.#subscribed.resolve();
+  /** It can still send afterwards: Socket.IO closes an empty namespace before it calls the last socket's `disconnect` listeners. */
+  override close(): Promise<void> {
+    return this.#link.remove(this.#name, this);
   }
 
-  override publish(message: Parameters<ClusterAdapterWithHeartbeat["publish"]>[0]): void {
-    if (!this.#stop.signal.aborted) super.publish(message);
+  receive(message: Message): void {
+    this.onMessage(message as ClusterMessage);
+  }
+
+  override async serverCount(): Promise<number> {
+    return this.#link.serverCount(this.#name);
   }
 
   override broadcast(packet: unknown, options: BroadcastOptions): Promise<void> {
@@ -90,16 +90,82 @@ class TopicAdapter extends ClusterAdapterWithHeartbeat {
     return super.disconnectSockets(this.#tellOthers(MessageType.DISCONNECT_SOCKETS, options, { close }), close);
   }
 
-  protected async doPublish(message: ClusterMessage | ClusterResponse): Promise<string> {
-    try {
-      await this.#topic.publish(textOf(message));
-      this.#failingWith = undefined;
-    } catch (error) {
-      const code = error instanceof AspenError ? error.code : String(error);
-      const isLateGoodbye = code === "shutting_down" && message.type === MessageType.ADAPTER_CLOSE;
-      if (code !== this.#failingWith && !isLateGoodbye) this.#onError(error);
-      this.#failingWith = code;
+  /**
+   * Socket.IO reads `serverCount` right after this call, and waits for that many counts of clients. Servers may come and go
+   * meanwhile. So the counts are added up here, and Socket.IO gets the sum and a zero for each further server that it expects.
+   */
+  override broadcastWithAck(
+    packet: unknown,
+    options: BroadcastOptions,
+    onClientCount: (clientCount: number) => void,
+    onAck: (response: unknown) => void,
+  ): void {
+    const serverCount = this.#link.serverCount(this.#name);
+    const counts = { local: 0, remote: 0, remoteAcks: 0 };
+    const ack = bindToContext(onAck);
+    const onResponse = ({ type, data }: Message): void => {
+      if (type === MessageType.BROADCAST_CLIENT_COUNT) counts.remote += Number(data?.["clientCount"]);
+      else {
+        counts.remoteAcks += 1;
+        ack(data?.["packet"]);
+      }
+    };
+    const answered = Promise.withResolvers<void>();
+    if (options.flags?.local === true) answered.resolve();
+    else {
+      const content = { type: MessageType.BROADCAST, data: { packet, opts: plainOptions(options) } };
+      this.#link.ask(this.#name, content, {
+        timeoutMs: options.flags?.timeout ?? TIMEOUT_MS_DEFAULT,
+        onResponse,
+        isComplete: () => counts.remoteAcks >= counts.remote,
+        onAnswered: answered.resolve,
+        // Socket.IO has a timer of its own, which tells the caller.
+        onFailed: () => {},
+      });
     }
+    super.broadcastWithAck(packet, localOptions(options), (count) => (counts.local = count), ack);
+    void answered.promise.then(() => {
+      onClientCount(counts.local + counts.remote);
+      for (let server = 1; server < serverCount; server += 1) onClientCount(0);
+    });
+  }
+
+  override async fetchSockets(options: BroadcastOptions): Promise<unknown[]> {
+    const remote: unknown[][] = [];
+    const answered = Promise.withResolvers<void>();
+    if (options.flags?.local === true) answered.resolve();
+    else {
+      const request = {
+        timeoutMs: options.flags?.timeout || TIMEOUT_MS_DEFAULT,
+        onResponse: ({ data }: Message) => void remote.push(data?.["sockets"] as unknown[]),
+        onAnswered: answered.resolve,
+        onFailed: answered.reject,
+      };
+      const content = { type: MessageType.FETCH_SOCKETS, data: { opts: plainOptions(options) } };
+      this.#link.askUnlessAlone(this.#name, content, request);
+    }
+    const [local] = await Promise.all([super.fetchSockets(localOptions(options)), answered.promise]);
+    return [local as unknown[], ...remote].flat();
+  }
+
+  override async serverSideEmit(packet: unknown[]): Promise<void> {
+    const type = MessageType.SERVER_SIDE_EMIT;
+    const last = packet.at(-1);
+    if (typeof last !== "function") return this.#link.send(this.#name, { type, data: { packet } });
+    const responses: unknown[] = [];
+    const answered = Promise.withResolvers<unknown>();
+    const content = { type, data: { packet: packet.slice(0, -1) } };
+    this.#link.ask(this.#name, content, {
+      timeoutMs: TIMEOUT_MS_DEFAULT,
+      onResponse: ({ data }) => void responses.push(data?.["packet"]),
+      onAnswered: () => answered.resolve(null),
+      onFailed: answered.resolve,
+    });
+    Reflect.apply(last, undefined, [await answered.promise, responses]);
+  }
+
+  protected async doPublish(message: ClusterMessage | ClusterResponse): Promise<string> {
+    this.#link.send(this.#name, message);
     // Offsets are for connection state recovery.
     return "";
   }
@@ -108,17 +174,18 @@ class TopicAdapter extends ClusterAdapterWithHeartbeat {
     await this.doPublish(response);
   }
 
-  /**
-   * The base class serves local sockets only after the write. Then `socket.emit` would overtake a broadcast, and an outage would
-   * hold up both. @returns the options for the local part
-   */
+  /** @returns the options for the local part */
   #tellOthers(type: MessageType, options: BroadcastOptions, data: object): BroadcastOptions {
-    const { rooms, except = [], flags } = options;
-    if (flags?.local === true) return options;
-    this.publish({
-      type,
-      data: { ...data, opts: { rooms: [...rooms], except: [...except], flags } },
-    } as ClusterMessage);
-    return { ...options, flags: { ...flags, local: true } };
+    if (options.flags?.local === true) return options;
+    this.#link.send(this.#name, { type, data: { ...data, opts: plainOptions(options) } });
+    return localOptions(options);
   }
+}
+
+function plainOptions({ rooms, except = new Set(), flags }: BroadcastOptions): object {
+  return { rooms: [...rooms], except: [...except], flags };
+}
+
+function localOptions(options: BroadcastOptions): BroadcastOptions {
+  return { ...options, flags: { ...options.flags, local: true } };
 }

@@ -1,0 +1,110 @@
+import type { ClientNamespace } from "@aspenjs/coordination";
+import { AspenError } from "@aspenjs/runtime";
+import { MessageType } from "socket.io-adapter";
+import { lazyNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
+import type { Lazy } from "../lazy.ts";
+import { textOf } from "./message-text.ts";
+import { EMITTER_UID, publishText } from "./messages.ts";
+
+/** `PacketType.EVENT` of socket.io-parser. */
+const EVENT_PACKET = 2;
+const RESERVED_EVENTS: ReadonlySet<unknown> = new Set([
+  "connect",
+  "connect_error",
+  "disconnect",
+  "disconnecting",
+  "newListener",
+  "removeListener",
+]);
+
+/**
+ * Reaches the sockets of all servers from a process that is no server. Its calls keep their order. Each resolves when the cluster has
+ * the message, and rejects as `publish` of a topic does. `Events` is the map of events from server to client, as in Socket.IO.
+ */
+export interface Emitter<Events = Record<string, (...values: unknown[]) => void>> {
+  /** All sockets of another namespace of Socket.IO. */
+  of(namespace: string): Emitter<Events>;
+  /** Only sockets in one of the rooms. Each socket is in a room with its id. */
+  to(rooms: string | readonly string[]): Emitter<Events>;
+  /** The same as `to`. */
+  in(rooms: string | readonly string[]): Emitter<Events>;
+  /** No sockets in one of the rooms. */
+  except(rooms: string | readonly string[]): Emitter<Events>;
+  /** Skips sockets that are not ready to receive. */
+  readonly volatile: Emitter<Events>;
+  compress(compress: boolean): Emitter<Events>;
+  /** @throws AspenError `invalid_request` for a reserved event or an acknowledgement */
+  emit<Event extends keyof Events>(
+    event: Event,
+    ...values: Events[Event] extends (...values: infer Values) => unknown ? Values : never
+  ): Promise<void>;
+  socketsJoin(rooms: string | readonly string[]): Promise<void>;
+  socketsLeave(rooms: string | readonly string[]): Promise<void>;
+  /** With `true`, it also closes their connections. */
+  disconnectSockets(close?: boolean): Promise<void>;
+  /** Calls the listeners of the namespace on every server. @throws AspenError as `emit` does */
+  serverSideEmit(event: string, ...values: unknown[]): Promise<void>;
+}
+
+interface Selection {
+  readonly rooms: readonly string[];
+  readonly except: readonly string[];
+  readonly flags: { readonly volatile?: boolean; readonly compress?: boolean };
+}
+
+const ALL_SOCKETS: Selection = { rooms: [], except: [], flags: {} };
+
+/**
+ * An emitter for scripts and jobs. It needs the same `namespace` as the adapter of the servers.
+ * @example
+ * await createEmitter(aspen).to("room").emit("news", "hello");
+ */
+export function createEmitter<Events = Record<string, (...values: unknown[]) => void>>(
+  client: ClientSource,
+  options: AdapterOptions = {},
+): Emitter<Events> {
+  return emitterOf(lazyNamespaceOf(client, options, "socket.io"), "/", ALL_SOCKETS);
+}
+
+function emitterOf<Events>(keys: Lazy<ClientNamespace>, nsp: string, opts: Selection): Emitter<Events> {
+  const narrowed = (change: Partial<Selection>): Emitter<Events> => emitterOf(keys, nsp, { ...opts, ...change });
+  const to: Emitter<Events>["to"] = (rooms) => narrowed({ rooms: opts.rooms.concat(rooms) });
+  const send = async (type: MessageType, data: object): Promise<void> => {
+    const text = textOf({ type, data, nsp, uid: EMITTER_UID });
+    await keys.use((opened) => publishText(opened, nsp, text));
+  };
+  return {
+    of: (name) => emitterOf(keys, name.startsWith("/") ? name : `/${name}`, ALL_SOCKETS),
+    to,
+    in: to,
+    except: (rooms) => narrowed({ except: opts.except.concat(rooms) }),
+    get volatile() {
+      return narrowed({ flags: { ...opts.flags, volatile: true } });
+    },
+    compress: (compress) => narrowed({ flags: { ...opts.flags, compress } }),
+    emit: async (...event) =>
+      send(MessageType.BROADCAST, { packet: { type: EVENT_PACKET, data: checked(event) }, opts }),
+    socketsJoin: (rooms) => send(MessageType.SOCKETS_JOIN, { rooms: [rooms].flat(), opts }),
+    socketsLeave: (rooms) => send(MessageType.SOCKETS_LEAVE, { rooms: [rooms].flat(), opts }),
+    disconnectSockets: (close = false) => send(MessageType.DISCONNECT_SOCKETS, { close, opts }),
+    serverSideEmit: async (...event) => send(MessageType.SERVER_SIDE_EMIT, { packet: checked(event) }),
+  };
+}
+
+/** A client closes its connection at an event whose name is reserved, or is neither text nor a number. */
+function checked(event: readonly unknown[]): readonly unknown[] {
+  const [name] = event;
+  if (RESERVED_EVENTS.has(name) || (typeof name !== "string" && typeof name !== "number")) {
+    throw new AspenError(
+      "invalid_request",
+      `Socket.IO does not allow an event named "${String(name)}"; choose another name`,
+    );
+  }
+  if (typeof event.at(-1) === "function") {
+    throw new AspenError(
+      "invalid_request",
+      "an emitter gets no acknowledgements; leave out the callback, or emit from a server",
+    );
+  }
+  return event;
+}

@@ -1,0 +1,119 @@
+/**
+ * Requests that wait for an answer from every other server. A server reads messages and registrations from one watch, in the
+ * order of the cluster's revisions. When it reads its own request there, it knows exactly who was registered at that revision.
+ * Each of those was listening already, because a server listens before it registers. So the request waits for them alone.
+ */
+import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
+import { MessageType } from "socket.io-adapter";
+import { NO_NAMESPACE, type Message } from "./messages.ts";
+
+export interface Request {
+  readonly timeoutMs: number;
+  readonly onResponse: (response: Message) => void;
+  /** Whether the caller has all that it needs. It is asked once all servers have answered, and after each later response. */
+  readonly isComplete?: () => boolean;
+  /** Every server has answered or is gone. */
+  readonly onAnswered: () => void;
+  /** The request has failed before that. */
+  readonly onFailed: (error: unknown) => void;
+}
+
+type Phase =
+  | { readonly kind: "sending" }
+  | { readonly kind: "waiting"; readonly missing: Set<string> }
+  | { readonly kind: "answered" };
+
+interface Pending {
+  readonly request: Request;
+  readonly cancelTimer: CancelTimer;
+  phase: Phase;
+}
+
+/** A server answers a request with one of these. The acknowledgements of its clients follow. */
+const ANSWERS: ReadonlySet<Message["type"]> = new Set([
+  MessageType.FETCH_SOCKETS_RESPONSE,
+  MessageType.SERVER_SIDE_EMIT_RESPONSE,
+  MessageType.BROADCAST_CLIENT_COUNT,
+  NO_NAMESPACE,
+]);
+
+export function isResponse({ type }: Message): boolean {
+  return ANSWERS.has(type) || type === MessageType.BROADCAST_ACK;
+}
+
+export class Requests {
+  readonly #clock: Pick<Clock, "setTimer">;
+  readonly #byId = new Map<string, Pending>();
+
+  constructor(clock: Pick<Clock, "setTimer">) {
+    this.#clock = clock;
+  }
+
+  add(id: string, request: Request): void {
+    const cancelTimer = this.#clock.setTimer(request.timeoutMs, () => this.fail(id, timeoutError(pending.phase)));
+    const pending: Pending = { request, cancelTimer, phase: { kind: "sending" } };
+    this.#byId.set(id, pending);
+  }
+
+  has(id: string): boolean {
+    return this.#byId.has(id);
+  }
+
+  /** The request is in the topic, and these servers will read it. */
+  expect(id: string, servers: Set<string>): void {
+    const pending = this.#byId.get(id);
+    if (pending?.phase.kind !== "sending") return;
+    pending.phase = { kind: "waiting", missing: servers };
+    this.#settle(id, pending);
+  }
+
+  receive(id: string, response: Message): void {
+    const pending = this.#byId.get(id);
+    if (pending === undefined) return;
+    if (response.type !== NO_NAMESPACE) pending.request.onResponse(response);
+    if (pending.phase.kind === "waiting" && ANSWERS.has(response.type)) {
+      pending.phase.missing.delete(response.serverId ?? response.uid);
+    }
+    this.#settle(id, pending);
+  }
+
+  forgetServer(serverId: string): void {
+    for (const [id, pending] of this.#byId) {
+      if (pending.phase.kind === "waiting" && pending.phase.missing.delete(serverId)) this.#settle(id, pending);
+    }
+  }
+
+  fail(id: string, error: unknown): void {
+    const pending = this.#byId.get(id);
+    if (pending === undefined) return;
+    this.#remove(id, pending);
+    if (pending.phase.kind !== "answered") pending.request.onFailed(error);
+  }
+
+  /** No more answers will arrive. The callers get those that have. */
+  close(): void {
+    for (const [id, pending] of this.#byId) {
+      this.#remove(id, pending);
+      if (pending.phase.kind !== "answered") pending.request.onAnswered();
+    }
+  }
+
+  #settle(id: string, pending: Pending): void {
+    const { phase, request } = pending;
+    if (phase.kind === "sending" || (phase.kind === "waiting" && phase.missing.size > 0)) return;
+    pending.phase = { kind: "answered" };
+    if (request.isComplete?.() !== false) this.#remove(id, pending);
+    if (phase.kind === "waiting") request.onAnswered();
+  }
+
+  #remove(id: string, { cancelTimer }: Pending): void {
+    cancelTimer();
+    this.#byId.delete(id);
+  }
+}
+
+/** The text is that of the other adapters of Socket.IO. */
+function timeoutError(phase: Phase): AspenError {
+  const reason = phase.kind === "waiting" ? `missing ${phase.missing.size} responses` : "the request was not delivered";
+  return new AspenError("timeout", `timeout reached: ${reason}`);
+}

@@ -1,0 +1,239 @@
+/**
+ * Connects all namespaces of one Socket.IO server to the other servers. It has one watch of all topics and one registration, so a
+ * namespace costs the cluster nothing, and a new one hears the others at once. It also answers requests in namespaces that its
+ * server does not have.
+ *
+ * Servers of release 0.4.0 know no registrations. They count whoever has written to a namespace in the last ten seconds, and
+ * write heartbeats. While one of them is heard, the link greets it and answers its heartbeats.
+ */
+import { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM } from "@aspenjs/api/internal";
+import type { Change } from "@aspenjs/api/views";
+import { coordinate, type ClientNamespace, type Coordination } from "@aspenjs/coordination";
+import { decodeMessageBatch, PREFIX_DEFAULT } from "@aspenjs/coordination/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { bytesToHex, bytesToText, outsideContext, sleep } from "@aspenjs/runtime/internal";
+import { MessageType } from "socket.io-adapter";
+import { follow } from "../follow.ts";
+import type { Lazy } from "../lazy.ts";
+import { messageOf, textOf } from "./message-text.ts";
+import { EMITTER_UID, NO_NAMESPACE, publishText, type Content, type Message } from "./messages.ts";
+import { Peers } from "./peers.ts";
+import { isResponse, Requests, type Request } from "./requests.ts";
+
+const SERVICE = "servers";
+const SERVERS_PREFIX = `${PREFIX_DEFAULT}service/${SERVICE}/`;
+const TOPICS_PREFIX = `${PREFIX_DEFAULT}topic/`;
+const REGISTER_RETRY_MS = 1_000;
+/** With a heartbeat of release 0.4.0 every five seconds, no pause between two answers reaches its ten. */
+const HEARTBEAT_PAUSE_MS = 2_500;
+
+/** The adapter of one namespace. */
+export interface Receiver {
+  receive(message: Message): void;
+}
+
+interface OwnNamespace {
+  readonly receiver: Receiver;
+  heartbeatAtMs: number;
+}
+
+type Deliver = (text: string, requestId: string) => Promise<void>;
+
+export class ServerLink {
+  readonly #id = bytesToHex(PLATFORM_RANDOM.bytes(8));
+  readonly #keys: Lazy<ClientNamespace>;
+  readonly #onError: (error: unknown) => void;
+  readonly #namespaces = new Map<string, OwnNamespace>();
+  readonly #requests = new Requests(PLATFORM_CLOCK);
+  readonly #peers = new Peers({ ...PLATFORM_CLOCK, ...BACKGROUND_CLOCK }, (id) => this.#requests.forgetServer(id));
+  readonly #stop = new AbortController();
+  readonly #started = Promise.withResolvers<void>();
+  /** Exists once the server listens. Its lease ends with the server, although the client may stay open. */
+  #coordination: Coordination | undefined;
+  #requestCount = 0;
+  /** An outage fails thousands of messages at once, and is reported once. */
+  #failingWith: string | undefined;
+
+  constructor(keys: Lazy<ClientNamespace>, onError: (error: unknown) => void) {
+    this.#keys = keys;
+    this.#onError = onError;
+    const listen = () => keys.use((opened) => this.#listen(opened));
+    const report = (error: unknown): void => (this.#coordination ? onError(error) : this.#report(error));
+    const { signal } = this.#stop;
+    void outsideContext(() =>
+      follow(listen, (change) => this.#onChange(change), report, signal).then(() => this.#close()),
+    );
+  }
+
+  /** Resolves when the server hears the others and has tried to register, or is closed. */
+  get started(): Promise<void> {
+    return this.#started.promise;
+  }
+
+  get isClosed(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  add(name: string, receiver: Receiver): void {
+    this.#namespaces.set(name, { receiver, heartbeatAtMs: -Infinity });
+    if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.INITIAL_HEARTBEAT });
+  }
+
+  /** The link closes with its last namespace. */
+  async remove(name: string, receiver: Receiver): Promise<void> {
+    if (this.#namespaces.get(name)?.receiver !== receiver) return;
+    if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.ADAPTER_CLOSE });
+    this.#namespaces.delete(name);
+    if (this.#namespaces.size === 0) await this.#close();
+  }
+
+  serverCount(name: string): number {
+    return 1 + this.#peers.of(name).size;
+  }
+
+  send(name: string, content: Content): void {
+    if (this.isClosed) return;
+    try {
+      this.#publish(name, this.#textOf(name, content)).catch((error: unknown) => this.#report(error));
+    } catch (error) {
+      this.#report(error);
+    }
+  }
+
+  ask(name: string, content: Content, request: Request): void {
+    this.#ask(name, content, request, (text) => this.#publish(name, text));
+  }
+
+  /** A server that knows no others confirms that by a read, which costs less than a write. Later messages may overtake the request. */
+  askUnlessAlone(name: string, content: Content, request: Request): void {
+    this.#ask(name, content, request, async (text, requestId) => {
+      const isAlone = this.serverCount(name) === 1 && (await this.#keys.use((keys) => this.#others(keys))).length === 0;
+      if (isAlone) this.#requests.expect(requestId, new Set());
+      else await this.#publish(name, text);
+    });
+  }
+
+  #ask(name: string, { type, data }: Content, request: Request, deliver: Deliver): void {
+    if (this.isClosed) return request.onAnswered();
+    this.#requestCount += 1;
+    const requestId = `${this.#id}/${this.#requestCount}`;
+    const send = async (): Promise<void> => {
+      const text = this.#textOf(name, { type, data: { ...data, requestId } });
+      // A server that does not listen yet would miss the answers.
+      if (this.#coordination === undefined) await this.started;
+      if (this.#requests.has(requestId)) await deliver(text, requestId);
+    };
+    this.#requests.add(requestId, request);
+    send().catch((error: unknown) => {
+      this.#report(error);
+      // When the client closes, the link closes next and answers the request.
+      if (!AspenError.isCode(error, "shutting_down")) this.#requests.fail(requestId, error);
+    });
+  }
+
+  /** Servers of release 0.4.0 must not count this one in a namespace that it does not have. */
+  #textOf(nsp: string, content: Content): string {
+    return textOf({ ...content, nsp, uid: this.#namespaces.has(nsp) ? this.#id : EMITTER_UID, serverId: this.#id });
+  }
+
+  async #publish(name: string, text: string): Promise<void> {
+    await this.#keys.use((keys) => publishText(keys, name, text));
+    this.#failingWith = undefined;
+  }
+
+  #report(error: unknown): void {
+    const code = error instanceof AspenError ? error.code : String(error);
+    if (code !== this.#failingWith && code !== "shutting_down") this.#onError(error);
+    this.#failingWith = code;
+  }
+
+  async #listen(keys: ClientNamespace): Promise<AsyncIterable<Change<Uint8Array>>> {
+    const { signal } = this.#stop;
+    const changes = await keys.bytes().watch(PREFIX_DEFAULT, { signal });
+    try {
+      const ids = await this.#others(keys);
+      signal.throwIfAborted();
+      this.#peers.replaceRegistered(ids);
+    } catch (error) {
+      await changes.close();
+      throw error;
+    }
+    if (this.#coordination === undefined) {
+      this.#coordination = coordinate(keys);
+      void this.#register(this.#coordination);
+      // Every server has the main namespace, so those of release 0.4.0 all answer.
+      this.send("/", { type: MessageType.INITIAL_HEARTBEAT });
+    }
+    return changes;
+  }
+
+  async #others(keys: ClientNamespace): Promise<string[]> {
+    const entries = await keys.scan(SERVERS_PREFIX);
+    return entries.map(({ key }) => key.slice(SERVERS_PREFIX.length)).filter((id) => id !== this.#id);
+  }
+
+  /** Once it has succeeded, the registration returns by itself after a lost lease. */
+  async #register(coordination: Coordination): Promise<void> {
+    while (!this.isClosed) {
+      try {
+        await coordination.service(SERVICE).register(this.#id, null, { onError: (error) => this.#report(error) });
+        return;
+      } catch (error) {
+        this.#report(error);
+        if (AspenError.isCode(error, "forbidden")) return;
+      } finally {
+        this.#started.resolve();
+      }
+      await sleep(BACKGROUND_CLOCK, REGISTER_RETRY_MS, this.#stop.signal);
+    }
+  }
+
+  #onChange({ kind, key, value }: Change<Uint8Array>): void {
+    if (key.startsWith(SERVERS_PREFIX)) {
+      const id = key.slice(SERVERS_PREFIX.length);
+      if (id !== this.#id) this.#peers.setRegistered(id, kind === "put");
+    } else if (key.startsWith(TOPICS_PREFIX) && value !== undefined) {
+      for (const bytes of decodeMessageBatch(value)) {
+        try {
+          if (!this.isClosed) this.#onMessage(messageOf(bytesToText(bytes)) as Message);
+        } catch (error) {
+          this.#onError(error);
+        }
+      }
+    }
+  }
+
+  #onMessage(message: Message): void {
+    const { nsp, uid, serverId, data: { requestId } = {} } = message;
+    if (serverId === undefined && typeof uid === "string" && uid !== EMITTER_UID) this.#onEarlierRelease(message);
+    if (requestId !== undefined && isResponse(message)) this.#requests.receive(requestId, message);
+    else if (serverId === this.#id) {
+      if (requestId !== undefined) this.#requests.expect(requestId, this.#peers.of(nsp));
+    } else if (this.#namespaces.has(nsp)) {
+      if (message.data !== undefined) this.#namespaces.get(nsp)?.receiver.receive(message);
+    } else if (requestId !== undefined && serverId !== undefined) {
+      this.send(nsp, { type: NO_NAMESPACE, data: { requestId } });
+    }
+  }
+
+  #onEarlierRelease({ type, nsp, uid }: Message): void {
+    if (type === MessageType.ADAPTER_CLOSE) return this.#peers.forgetEarlier(nsp, uid);
+    const isFirst = !this.#peers.hasEarlierRelease;
+    this.#peers.noteEarlier(nsp, uid);
+    if (isFirst) for (const name of this.#namespaces.keys()) this.send(name, { type: MessageType.INITIAL_HEARTBEAT });
+    const own = this.#namespaces.get(nsp);
+    const nowMs = PLATFORM_CLOCK.nowMs();
+    if (own && (type === MessageType.INITIAL_HEARTBEAT || nowMs - own.heartbeatAtMs >= HEARTBEAT_PAUSE_MS)) {
+      own.heartbeatAtMs = nowMs;
+      this.send(nsp, { type: MessageType.HEARTBEAT });
+    }
+  }
+
+  async #close(): Promise<void> {
+    this.#stop.abort();
+    this.#started.resolve();
+    this.#peers.clear();
+    this.#requests.close();
+    await this.#coordination?.close();
+  }
+}
