@@ -22,5 +22,6 @@ for (const start of [() => openMemory(), () => open(options)]) {
 const again = await open(options);
 assert.equal(await again.get("greeting"), "hello");
 assert.ok(film.equals((await again.bytes().get("film")) ?? new Uint8Array()));
+await again.backup(`${options.directory}.backup`);
 await again.close();
 console.log("done");

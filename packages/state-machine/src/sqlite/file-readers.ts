@@ -63,8 +63,8 @@ export class FileReaders {
       // Each backup freezes a memtable. During a slow flush they would add up without a limit.
       if (assertUsable().frozenCount > 1) await flusher.settled();
       try {
-        return await ExportReader.open(join(dirname(databasePath), SNAPSHOTS_FOLDER), (descriptor) =>
-          this.#start("export", (thread, stop) => this.#exportTo(descriptor, thread, stop)),
+        return await ExportReader.open(join(dirname(databasePath), SNAPSHOTS_FOLDER), (path) =>
+          this.#start("export", (thread, stop) => this.#exportTo(path, thread, stop)),
         );
       } finally {
         // The export has held up the checkpoint of its own flush, and an idle node would keep that WAL.
@@ -74,14 +74,14 @@ export class FileReaders {
   }
 
   /** Reads the memtables instead of waiting for their flush, which may take longer than the export (MQ10). */
-  async #exportTo(descriptor: number, thread: Maintenance, stop: Int32Array): Promise<MaintenanceOutcome<"export">> {
+  async #exportTo(path: string, thread: Maintenance, stop: Int32Array): Promise<MaintenanceOutcome<"export">> {
     const { databasePath, flusher, assertUsable } = this.#parts;
     const pinning = thread.run({ kind: "pin", databasePath });
     // Freezes the active memtable, and keeps later ones out of the file until it is pinned.
     void flusher.atThisPosition(() => Promise.allSettled([pinning]));
     const unflushed = assertUsable().lendUnflushed();
     const pinned = await pinning;
-    return pinned.kind === "fault" ? pinned : thread.run<"export">({ kind: "export", descriptor, stop, unflushed });
+    return pinned.kind === "fault" ? pinned : thread.run<"export">({ kind: "export", path, stop, unflushed });
   }
 
   async query(processes: SqlProcessPool, reading: SqlReading): Promise<SqlReadResult> {

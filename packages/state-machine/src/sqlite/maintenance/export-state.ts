@@ -3,7 +3,7 @@
  * encodes them. So damage shows before a backup begins, and a slow client does not keep the WAL from being emptied.
  */
 import { Buffer } from "node:buffer";
-import { writeFileSync } from "node:fs";
+import { closeSync, openSync, unlinkSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import {
   decodeValueBlob,
@@ -61,14 +61,29 @@ export interface Unflushed {
 
 /**
  * @param database in a read transaction
- * @param descriptor of an empty file on the disk of the database
+ * @param path of an empty file on the disk of the database. The caller keeps the file open, because this removes its name.
  * @param stop ends it when another thread sets the first number
  */
 export async function exportState(
   database: Database,
-  descriptor: number,
+  path: string,
   stop: Int32Array,
   unflushed?: Unflushed,
+): Promise<StateExport> {
+  const descriptor = openSync(path, "r+");
+  try {
+    unlinkSync(path);
+    return await writeExport(database, descriptor, stop, unflushed);
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+async function writeExport(
+  database: Database,
+  descriptor: number,
+  stop: Int32Array,
+  unflushed: Unflushed | undefined,
 ): Promise<StateExport> {
   await assertRoom(spaceOf(database).usedBytes + (unflushed?.diskBytes ?? 0), 0, dirname(database.name));
   // This format has no checksums of the index.

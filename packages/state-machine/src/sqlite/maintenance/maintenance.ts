@@ -39,7 +39,7 @@ export type MaintenanceTask =
   /** Verifies the pinned state. It gives up when another thread sets `stop[0]`, as an export does. */
   | { readonly kind: "checksum"; readonly stop: Int32Array }
   /** Writes the pinned state to an open file, for a backup. */
-  | { readonly kind: "export"; readonly descriptor: number; readonly stop: Int32Array; readonly unflushed?: Unflushed };
+  | { readonly kind: "export"; readonly path: string; readonly stop: Int32Array; readonly unflushed?: Unflushed };
 
 export interface MaintenanceResults extends WritingResults {
   readonly copy: SnapshotMeta;
@@ -107,9 +107,7 @@ export class MaintenanceWork {
         return (await verifyState(this.#pinned, task.stop).finally(() => this.#pinned?.close())).checksum;
       case "export":
         assert(this.#pinned !== undefined, "an export follows a pin");
-        return exportState(this.#pinned, task.descriptor, task.stop, task.unflushed).finally(() =>
-          this.#pinned?.close(),
-        );
+        return exportState(this.#pinned, task.path, task.stop, task.unflushed).finally(() => this.#pinned?.close());
       default:
         return unreachable(task);
     }

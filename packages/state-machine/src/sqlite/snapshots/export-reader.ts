@@ -26,8 +26,12 @@ export class ExportReader implements SnapshotReader {
     this.contents = exported.contents;
   }
 
-  /** @param folder of the snapshots, where the next start removes a file that still has its name @throws AspenError */
-  static async open(folder: string, fill: (descriptor: number) => Promise<StateExport>): Promise<ExportReader> {
+  /**
+   * @param folder of the snapshots, where the next start removes a file that still has its name
+   * @param fill writes the file in another thread. It gets a path, because the threads of Deno share no descriptors.
+   * @throws AspenError
+   */
+  static async open(folder: string, fill: (path: string) => Promise<StateExport>): Promise<ExportReader> {
     readerCount += 1;
     const path = join(folder, `reading-${readerCount}`);
     const file = await open(path, "w+", PRIVATE_FILE_MODE).catch((error: unknown) => {
@@ -35,10 +39,11 @@ export class ExportReader implements SnapshotReader {
       return throwDiskError(error);
     });
     try {
-      await rm(path).catch(throwDiskError);
-      return new ExportReader(file, await fill(file.fd));
+      return new ExportReader(file, await fill(path));
     } catch (error) {
       await file.close();
+      // A thread removes the name as soon as it has opened the file, but it may have failed before that.
+      await rm(path, { force: true }).catch(throwDiskError);
       throw error;
     }
   }

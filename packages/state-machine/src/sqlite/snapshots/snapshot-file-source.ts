@@ -48,12 +48,12 @@ export class SnapshotFileSource implements SnapshotSource {
   }
 
   openReader(): Promise<SnapshotReader> {
-    return ExportReader.open(dirname(this.#path), async (descriptor) => {
+    return ExportReader.open(dirname(this.#path), async (path) => {
       const thread = new MaintenanceThread("maintenance-worker");
       try {
         const pinned = await thread.run({ kind: "pin", databasePath: this.#path });
         const stop = new Int32Array(1);
-        const outcome = pinned.kind === "fault" ? pinned : await thread.run({ kind: "export", descriptor, stop });
+        const outcome = pinned.kind === "fault" ? pinned : await thread.run({ kind: "export", path, stop });
         if (outcome.kind === "done") return outcome.result;
         if (await isPresent(this.#path)) throw storageFaultError(outcome.fault);
         throw new AspenError("unavailable", "a newer snapshot has replaced this one");
