@@ -18,7 +18,7 @@ overrides:
   '@keyv/test-suite>sqlite3': '-'
   '@keyv/test-suite>vitest': '-'
 
-pnpmfileChecksum: sha256-cG33lDB4vYvq1mv90A67GJNm20I1/T3/4lDriySxtps=
+pnpmfileChecksum: sha256-1zCqIzRG1lLi35kOoxPVuIAPhzxTEWBlfyNp+iInL1g=
 
 importers:
 
@@ -166,9 +166,6 @@ importers:
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6
-      '@libp2p/upnp-nat':
-        specifier: 4.0.28
-        version: 4.0.28
       '@streamparser/json':
         specifier: 0.0.26
         version: 0.0.26
@@ -221,9 +218,6 @@ importers:
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6
-      '@libp2p/upnp-nat':
-        specifier: 4.0.28
-        version: 4.0.28
       '@opentelemetry/api':
         specifier: 1.9.1
         version: 1.9.1
@@ -282,9 +276,6 @@ importers:
       '@chainsafe/libp2p-quic':
         specifier: 2.1.6
         version: 2.1.6
-      '@libp2p/upnp-nat':
-        specifier: 4.0.28
-        version: 4.0.28
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -831,6 +822,9 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
+      '@chainsafe/libp2p-quic':
+        specifier: 2.1.6
+        version: 2.1.6
       better-sqlite3:
         specifier: 13.2.0
         version: 13.2.0

@@ -2,17 +2,19 @@
  * The one build of the packages, each into its own `dist`. Turbo runs it for each package. The installation from git has
  * neither pnpm nor Turbo, and runs it for all at once.
  */
-import { globSync, readFileSync, rmSync } from "node:fs";
+import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import { build as esbuild, type Metafile, type Plugin } from "esbuild";
 import { build as tsup } from "tsup";
 import { allEntrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
-import { NODE_THREAD_SOURCE, withBundledScripts } from "./bundled-scripts.ts";
+import { bundleProblems } from "./bundle-problems.ts";
 import { writeDeclarations } from "./declarations.ts";
+import { licenseTexts } from "./license-texts.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
 import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
-import { bundleProgram, PROGRAMS, SCRIPTS } from "./program-bundle.ts";
+import { bundleProgram, PROGRAMS } from "./program-bundle.ts";
+import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
 export async function buildPackages(targets: readonly WorkspacePackage[]): Promise<void> {
   for (const { directory } of targets) rmSync(join(directory, "dist"), { recursive: true, force: true });
@@ -27,7 +29,7 @@ export function buildCode(target: WorkspacePackage): Promise<void> {
   return target.folder === LIGHT_CLIENT_FOLDER ? bundleLightClient(output) : buildLibrary(target, output);
 }
 
-/** A file for each module: a user's bundler drops unused files, and a script stays next to the module that starts it. */
+/** Each module becomes a file, so that a user's bundler drops the unused ones. */
 async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<void> {
   const modules = await reachedModules(target);
   const sources = new Map(Object.keys(modules).map((source) => [join(ROOT_DIRECTORY, source), source]));
@@ -53,18 +55,23 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
     bundle: false,
     splitting: false,
     silent: true,
-    esbuildPlugins: [withBundledScripts, builtImports],
+    esbuildPlugins: [withScriptTexts, builtImports],
   });
+  const scripts = await scriptMetafiles(Object.keys(modules));
+  const problems = scripts.flatMap((metafile) => bundleProblems(metafile, installedWith(target)));
+  if (problems.length > 0) {
+    throw new Error(`the scripts of ${target.folder} cannot be bundled:\n${problems.join("\n")}`);
+  }
+  if (scripts.length > 0) writeFileSync(join(outDir, "THIRD-PARTY-LICENSES.txt"), licenseTexts(scripts));
 }
 
-/** What the entry points and scripts of a package import, apart from its dependencies. */
+/** What the entry points of a package import, apart from its dependencies. */
 async function reachedModules(target: WorkspacePackage): Promise<Metafile["inputs"]> {
-  const scripts = [...SCRIPTS, NODE_THREAD_SOURCE].filter((source) => source.startsWith(`${target.folder}/`));
   // The user's runtime or bundler chooses among these, by `imports`.
   const platforms = globSync(posix.join(target.folder, "src/platform/*/!(*.test).ts"), { cwd: ROOT_DIRECTORY });
   const { metafile } = await esbuild({
     ...BUNDLE_OPTIONS,
-    entryPoints: [...new Set([...allEntrySources(target), ...scripts, ...platforms])],
+    entryPoints: [...new Set([...allEntrySources(target), ...platforms])],
     external: ["#platform/*", ...installedWith(target)],
     format: "esm",
     outdir: "unused",

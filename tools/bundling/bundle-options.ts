@@ -5,12 +5,9 @@ import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 export const INSTALLED_PACKAGES = [
   // They find native code, scripts of threads or manifests in their own folders.
   "@chainsafe/libp2p-quic",
-  "@libp2p/upnp-nat",
   "better-sqlite3",
   "lmdb",
   "pino",
-  // The user's SDK brings it too.
-  "@opentelemetry/api",
 ];
 
 export const BUNDLE_OPTIONS = {

@@ -5,8 +5,8 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
-/** Commander names its place in comments. */
-const SELF_CONTAINED = /node_modules\/commander\/(?!node_modules)/;
+/** Commander names its place only in comments, and `library-plugins.ts` replaces the one use of the library for UPnP. */
+const SELF_CONTAINED = /node_modules\/(commander\/(?!node_modules)|@achingbrain\/ssdp\/dist\/src\/ssdp\.js$)/;
 
 /** What would fail only when an installed program reaches it, in words. */
 export function bundleProblems({ outputs }: Metafile, dependencies: readonly string[]): string[] {
@@ -20,7 +20,7 @@ export function bundleProblems({ outputs }: Metafile, dependencies: readonly str
     .filter((path) => !SELF_CONTAINED.test(path))
     .filter((path) => OWN_PLACE.test(readFileSync(resolve(ROOT_DIRECTORY, path), "utf8")));
   return [
-    ...missing.map((name) => `the bundle loads ${name}: add it to the dependencies of the program`),
+    ...missing.map((name) => `the bundle loads ${name}: add it to the dependencies of its package`),
     ...misplaced.map((path) => `${path} looks for files next to itself: add its package to INSTALLED_PACKAGES`),
   ];
 }

@@ -7,6 +7,9 @@ import { writeFileSync } from "node:fs";
 import { basename, extname, join, sep } from "node:path";
 import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
+import { clientWithoutPrimitives } from "./client-without-primitives.ts";
+import { FOR_LIBRARIES } from "./library-plugins.ts";
+import { withScriptTexts } from "./script-text.ts";
 
 const OPTIONS = {
   ...BUNDLE_OPTIONS,
@@ -43,7 +46,15 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
     format: "esm",
     splitting: true,
     outExtension: { ".js": ".cjs" },
-    plugins: [dataDirectoryModule, quicModule, clientWithoutPrimitives, lazyStringWidth, lazyChildProcess],
+    plugins: [
+      dataDirectoryModule,
+      quicModule,
+      clientWithoutPrimitives,
+      lazyStringWidth,
+      lazyChildProcess,
+      withScriptTexts,
+      ...FOR_LIBRARIES,
+    ],
     write: false,
   });
   const files = new Map<string, string>();
@@ -150,22 +161,6 @@ const quicModule: Plugin = {
   name: "quic-module",
   setup(context) {
     context.onResolve({ filter: /^@chainsafe\/libp2p-quic$/ }, () => ({ path: "./quic.mjs", external: true }));
-  },
-};
-
-/**
- * As methods of the client, locks and queues would be loaded by every start. The commands for them call `coordinate` themselves,
- * and the thread of a node never hands its client to a program.
- */
-export const clientWithoutPrimitives: Plugin = {
-  name: "client-without-primitives",
-  setup(context) {
-    context.onResolve({ filter: /^@aspenjs\/coordination(\/|$)/ }, ({ importer }) =>
-      importer.includes(`${sep}packages${sep}client${sep}`) ? { path: "none", namespace: "no-primitives" } : undefined,
-    );
-    context.onLoad({ filter: /./, namespace: "no-primitives" }, () => ({
-      contents: "export const clientPrimitives = () => ({});",
-    }));
   },
 };
 

@@ -6,6 +6,7 @@
  *
  * V8 refuses code of another V8 or made with other flags, but it trusts the rest: it compares only the length of the source,
  * and damaged code ends the process. So a file ends with a checksum over the release of Node.js, the source and the code.
+ * It covers the name of the source too, because stacks show the name that the code was compiled with.
  * A file that does not fit is ignored and replaced. That also covers one that a power cut has left half-written, so nothing is synced.
  */
 import { isAscii } from "node:buffer";
@@ -44,7 +45,7 @@ const FILES_MAX = 32;
  * Other users must be unable to change its directory.
  */
 export function compileScript(source: Buffer, filename: string, codePrefix: string | undefined): CompiledScript {
-  const identity = crc32(source, crc32(`${process.version} ${process.arch}`));
+  const identity = crc32(source, crc32(`${process.version} ${process.arch} ${filename}`));
   // Windows does not tell who owns a file.
   const isKept = codePrefix !== undefined && process.geteuid !== undefined;
   const codeFile = isKept ? `${codePrefix}-${identity.toString(16)}${EXTENSION}` : undefined;

@@ -57,7 +57,7 @@ function copyReached(target: WorkspacePackage, compiled: string): void {
     const file = join(target.directory, "dist", `${place}.d.ts`);
     const isCopy = place.startsWith("inlined/") || target.folder === HAS_COPIES;
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, withDisposable(isCopy ? asCopy(text) : text));
+    writeFileSync(file, withDisposable(withOptionalGossipsub(isCopy ? asCopy(text) : text)));
   }
 }
 
@@ -69,6 +69,11 @@ function asCopy(text: string): string {
       // An index brings files along that the package does not use. They must not make users install the types of Node.js.
       .replaceAll(/^import .* from "node:/gm, "// @ts-ignore\n$&")
   );
+}
+
+/** An installation from git has gossipsub only inside its bundles. These types matter to those who have their own libp2p, and install it. */
+function withOptionalGossipsub(text: string): string {
+  return text.replaceAll(/^import .* from "@libp2p\/gossipsub"/gm, "// @ts-ignore\n$&");
 }
 
 /** The default libraries of the compiler do not have it yet. */

@@ -1,34 +1,26 @@
 /**
- * The built libraries as Node.js loads them from the installed `aspen`: one flat folder of chunks, in which all entry points share one
+ * The built libraries as Node.js and the bundlers of servers load them from the installed `aspen`: one flat folder of chunks, in which all entry points share one
  * copy of each module. Each chunk also exists as CommonJS, for loaders that cannot require an ES module, such as Jest's.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
-import { basename, join, relative } from "node:path";
-import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
+import { join, relative } from "node:path";
+import { build, transform, type Plugin } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { anyRealm } from "./any-realm.ts";
 import { BUNDLE_OPTIONS, COMPACT, INSTALLED_PACKAGES } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
-import { NODE_THREAD_SOURCE } from "./bundled-scripts.ts";
+import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { licenseTexts } from "./license-texts.ts";
-import { SCRIPTS } from "./program-bundle.ts";
-import { bundleNodeThread } from "./thread-bundle.ts";
+import { reexportOf } from "./reexport.ts";
+import { scriptMetafiles } from "./script-text.ts";
 
 const MAIN_MODULE = join("packages", "embedded", "dist", "index.js");
 const INSTANCE_CHECK = new RegExp(`\\binstanceof (${Object.keys(anyRealm).join("|")})\\b(?![.$])`, "g");
 
-/**
- * @param entryPoints source files by the names of their bundles
- * @param scriptTexts the built `bundled-scripts.ts`, relative to `output`
- */
-export async function bundleLibrary(
-  entryPoints: Readonly<Record<string, string>>,
-  scriptTexts: string,
-  output: string,
-): Promise<void> {
+/** @param entryPoints source files by the names of their bundles */
+export async function bundleLibrary(entryPoints: Readonly<Record<string, string>>, output: string): Promise<void> {
   const { dependencies = {}, peerDependencies = {} } = readManifest(ROOT_DIRECTORY);
-  const options = {
+  const { metafile, outputFiles } = await build({
     ...BUNDLE_OPTIONS,
     ...COMPACT,
     conditions: [],
@@ -36,40 +28,24 @@ export async function bundleLibrary(
     outdir: output,
     format: "esm",
     splitting: true,
-    plugins: [requiredBuiltins, onlyBlake3, withoutCopies],
-  } satisfies BuildOptions;
-  const [library, scripts, thread] = await Promise.all([
-    build({
-      ...options,
-      entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
-      write: false,
-      inject: [join(import.meta.dirname, "any-realm.ts")],
-      // The simulation installs the fault points, of which the build has none.
-      logOverride: { "assign-to-define": "silent" },
-      plugins: [...options.plugins, withoutScriptTexts, clientInOneChunk, acrossRealms],
-    }),
-    // A thread shares no module with its host, so it gets only the code that it uses.
-    build({ ...options, entryPoints: SCRIPTS.map(builtOf), entryNames: "[name]", chunkNames: "script-[name]-[hash]" }),
-    bundleNodeThread(builtOf(NODE_THREAD_SOURCE), options, output),
-  ]);
-  const metafiles = [library.metafile, scripts.metafile, thread];
-  const problems = metafiles.flatMap((metafile) => bundleProblems(metafile, Object.keys(dependencies)));
+    entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
+    write: false,
+    inject: [join(import.meta.dirname, "any-realm.ts")],
+    // The simulation installs the fault points, of which the build has none.
+    logOverride: { "assign-to-define": "silent" },
+    plugins: [...FOR_LIBRARIES, withoutCopies, clientInOneChunk, acrossRealms],
+  });
+  const sources = Object.keys(metafile.inputs).map((built) => built.replace(/\/dist\/(.+)\.js$/, "/src/$1.ts"));
+  const metafiles = [metafile, ...(await scriptMetafiles(sources.filter((path) => path.startsWith("packages/"))))];
+  const problems = metafiles.flatMap((each) => bundleProblems(each, Object.keys(dependencies)));
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
-  await Promise.all(library.outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
-  writeFileSync(join(output, "bundled-scripts.js"), scriptList(scriptTexts, thread));
+  await Promise.all(outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
 }
 
 function builtOf(source: string): string {
   return source.replace(/\/src\/(.+)\.ts$/, "/dist/$1.js");
-}
-
-/** A standalone build of Next.js copies only the files that some module imports. */
-function scriptList(scriptTexts: string, thread: Metafile): string {
-  const scripts = [NODE_THREAD_SOURCE, ...SCRIPTS].map((source) => `${basename(source, ".ts")}.js`);
-  const imports = [...scripts, ...Object.keys(thread.outputs)].map((path) => `import("./${basename(path)}")`);
-  return `export * from "${scriptTexts}";\nconst forFileTracers = () => [${imports.join(", ")}];\n`;
 }
 
 /** A class that names itself becomes `AspenError = class _AspenError`, and logs would show that name. */
@@ -90,19 +66,6 @@ async function writeBothFormats(path: string, text: string): Promise<void> {
   writeFileSync(path.replace(/\.js$/, ".cjs"), code);
 }
 
-/** For dependencies that are CommonJS modules. `createRequire` would fail once a user bundles the chunks as CommonJS. */
-const requiredBuiltins: Plugin = {
-  name: "required-builtins",
-  setup(context) {
-    context.onResolve({ filter: /^[a-z][\w:/]*$/ }, ({ path, kind }) =>
-      kind === "require-call" && isBuiltin(path) ? { path, namespace: "builtin" } : undefined,
-    );
-    context.onLoad({ filter: /./, namespace: "builtin" }, ({ path }) => ({
-      contents: `module.exports = process.getBuiltinModule("${path}");`,
-    }));
-  },
-};
-
 /** Here the packages are at hand of which others contain a part. */
 const withoutCopies: Plugin = {
   name: "without-copies",
@@ -115,28 +78,11 @@ const withoutCopies: Plugin = {
   },
 };
 
-const withoutScriptTexts: Plugin = {
-  name: "without-script-texts",
-  setup(context) {
-    context.onResolve({ filter: /\/bundled-scripts\.js$/ }, () => ({ path: "./bundled-scripts.js", external: true }));
-  },
-};
-
 const acrossRealms: Plugin = {
   name: "across-realms",
   setup(context) {
     context.onLoad({ filter: /packages.[\w-]+.dist..*\.js$/ }, ({ path }) => ({
       contents: readFileSync(path, "utf8").replaceAll(INSTANCE_CHECK, "instanceof anyRealm.$1"),
-    }));
-  },
-};
-
-/** The package has twenty hash functions, of which a bundler drops none. An import of another one fails the build. */
-const onlyBlake3: Plugin = {
-  name: "only-blake3",
-  setup(context) {
-    context.onLoad({ filter: /hash-wasm.dist.index\.[\w.]+$/ }, () => ({
-      contents: `export { createBLAKE3 } from "./blake3.umd.min.js";`,
     }));
   },
 };
@@ -157,7 +103,7 @@ const clientInOneChunk: Plugin = {
     // Without a manifest that denies side effects, so that the import stays.
     context.onResolve({ filter: /^aspen-main$/ }, () => ({ path: MAIN_MODULE, namespace: "entry" }));
     context.onLoad({ filter: /./, namespace: "entry" }, ({ path }) => ({
-      contents: `import "aspen-main"; export * from ${JSON.stringify(`./${path}`)};`,
+      contents: `import "aspen-main"; ${reexportOf(path, `./${path}`)}`,
       resolveDir: ROOT_DIRECTORY,
     }));
   },

@@ -1,40 +1,28 @@
 /**
- * The one recipe for the programs of `apps`. Their packages, the installation from git and the tests all use it. A bundle
- * is one flat folder, so a module finds the scripts that it starts next to itself, as it does in the sources.
+ * The one recipe for the programs of `apps`. Their packages, the installation from git and the tests all use it.
  */
-import { writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { rmSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
-import { BUNDLE_OPTIONS } from "./bundle-options.ts";
+import { BUNDLE_OPTIONS, COMPACT } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { bundleCommandLine } from "./command-line-bundle.ts";
+import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { licenseTexts } from "./license-texts.ts";
+import { reachedOutputs } from "./reached-outputs.ts";
+import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
 export const PROGRAMS = ["cli", "node", "tui"] as const;
 export type Program = (typeof PROGRAMS)[number];
-
-/** Threads and processes that are started by path. */
-export const SCRIPTS = [
-  "packages/blobs/src/fs/workers/store-worker.ts",
-  "packages/data-directory/src/fs/examination/examination-process.ts",
-  "packages/iroh/src/system/process/iroh-process.ts",
-  "packages/log-store/src/lmdb/audit/probe.ts",
-  "packages/state-machine/src/sqlite/maintenance/maintenance-worker.ts",
-  "packages/state-machine/src/sqlite/maintenance/writing-worker.ts",
-  "packages/state-machine/src/sqlite/queries/sql-process.ts",
-  "packages/state-machine/src/sqlite/queries/sql-watchdog.ts",
-];
-
-const SCRIPT_ENTRY_POINTS = Object.fromEntries(SCRIPTS.map((source) => [basename(source, ".ts"), source]));
 
 /** Source files by the names of their bundles. */
 type EntryPoints = Readonly<Record<string, string>>;
 
 /** The entry points that become ES modules. `bundleCommandLine` makes the rest of `aspen`. */
 const MODULES: Readonly<Record<Program, EntryPoints>> = {
-  cli: { "data-directory": "packages/data-directory/src/fs/index.ts", ...SCRIPT_ENTRY_POINTS },
-  node: { main: "apps/node/src/main.ts", ...SCRIPT_ENTRY_POINTS },
+  cli: { "data-directory": "packages/data-directory/src/fs/index.ts" },
+  node: { main: "apps/node/src/main.ts" },
   tui: { main: "apps/tui/src/main.ts", index: "apps/tui/src/index.ts" },
 };
 
@@ -43,10 +31,12 @@ const REQUIRE = `import { createRequire as requireFrom } from "node:module"; con
 
 /** @param output the folder `dist` of the program's package */
 export async function bundleProgram(program: Program, output: string): Promise<void> {
-  const metafiles = await Promise.all([
+  const bundles = await Promise.all([
     bundleModules(MODULES[program], output),
     ...(program === "cli" ? [bundleCommandLine(output)] : []),
   ]);
+  const modules = bundles.flatMap(({ outputs }) => Object.values(outputs)).flatMap(({ inputs }) => Object.keys(inputs));
+  const metafiles = [...bundles, ...(await scriptMetafiles(modules))];
   const { dependencies = {} } = readManifest(join(ROOT_DIRECTORY, "apps", program));
   const problems = metafiles.flatMap((metafile) => bundleProblems(metafile, Object.keys(dependencies)));
   if (problems.length > 0) throw new Error(`apps/${program} cannot be bundled:\n${problems.join("\n")}`);
@@ -56,11 +46,20 @@ export async function bundleProgram(program: Program, output: string): Promise<v
 async function bundleModules(entryPoints: EntryPoints, output: string): Promise<Metafile> {
   const { metafile } = await build({
     ...BUNDLE_OPTIONS,
+    ...COMPACT,
     entryPoints,
     outdir: output,
     format: "esm",
     splitting: true,
     banner: { js: REQUIRE },
+    plugins: [withScriptTexts, ...FOR_LIBRARIES],
   });
+  const names = Object.keys(entryPoints).map((name) => `${name}.js`);
+  const paths = Object.keys(metafile.outputs);
+  const reached = reachedOutputs(
+    metafile,
+    paths.filter((path) => names.includes(basename(path))),
+  );
+  for (const path of paths) if (!(path in reached)) rmSync(resolve(ROOT_DIRECTORY, path));
   return metafile;
 }

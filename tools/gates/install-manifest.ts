@@ -7,7 +7,8 @@ const CONTAINS_LIBRARIES = "@aspenjs/runtime";
 
 /**
  * What keeps the root from being installed as a package, in words. npm knows nothing of the workspace: the root has to
- * repeat the dependencies of all packages, in the same versions, and all have its version.
+ * repeat the dependencies of all packages, in the same versions, and all have its version. A library that users get only inside
+ * the bundles is among the root's `devDependencies`, so that it is installed for the build alone.
  */
 export function installProblems(
   root: Manifest,
@@ -24,15 +25,20 @@ export function installProblems(
     }
   }
   const { dependencies = {}, devDependencies = {} } = root;
-  const missing = [...needed].filter(([name, version]) => dependencies[name] !== version);
+  const missing = [...needed].filter(([name, version]) => (dependencies[name] ?? devDependencies[name]) !== version);
   const surplus = Object.keys(dependencies).filter((name) => !needed.has(name));
-  const tools = Object.keys(devDependencies).filter((name) => !BUILD_TOOLS.includes(name));
+  const tools = Object.keys(devDependencies).filter((name) => !BUILD_TOOLS.includes(name) && !needed.has(name));
+  const checkoutTools = root.checkout?.devDependencies ?? {};
+  const otherTools = BUILD_TOOLS.filter((name) => devDependencies[name] !== checkoutTools[name]);
   const otherVersions = packages.filter(({ version }) => version !== root.version);
   return [
     ...otherVersions.map(({ name, version }) => `version is ${root.version}, but that of ${name} is ${version}`),
-    ...missing.map(([name, version]) => `dependencies must have "${name}": "${version}", as the packages do`),
+    ...missing.map(
+      ([name, version]) => `dependencies or devDependencies must have "${name}": "${version}", as the packages do`,
+    ),
     ...surplus.map((name) => `dependencies must not have "${name}", which no package needs`),
     ...tools.map((name) => `"${name}" belongs to checkout.devDependencies: the package is built without it`),
+    ...otherTools.map((name) => `"${name}" must have one version in devDependencies and checkout.devDependencies`),
   ];
 }
 

@@ -3,8 +3,10 @@
  * `devDependencies`.
  *
  * `dist/exports` offers the entry points of the packages: `aspen/client` is `@aspenjs/client`, and `aspen` is
- * `@aspenjs/embedded`. They lead compilers and bundlers to the built packages in `dist/node_modules`, which `aspen-pack`
- * packs. They lead Node.js to `dist/chunks`, where the same modules are joined so that they load fast.
+ * `@aspenjs/embedded`. They lead Node.js and the bundlers of servers to `dist/chunks`, where the modules are joined with libp2p and
+ * most other libraries, so that they load fast. They lead compilers and the bundlers of pages to the built packages in
+ * `dist/node_modules`, which `aspen-pack` packs. The root's `dependencies` are only what these two need besides: native code,
+ * and the libraries of pages and of types.
  */
 import { copyFileSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

@@ -2,14 +2,12 @@
  * A project in which Node.js finds `aspen` as after an installation from git, built from the working tree in seconds. It has
  * the same chunks, but neither types nor programs, and it links to the dependencies of the checkout.
  */
-import { copyFileSync, cpSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { copyFileSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { buildCode } from "../bundling/build-packages.ts";
 import { INSTALLED_PACKAGES } from "../bundling/bundle-options.ts";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { buildChunks, LIBRARIES, offerEntryPoints } from "./entry-points.ts";
-
-const SCRIPT_TEXTS = "embedded/dist/system/bundled-scripts.js";
 
 /** Replaces `node_modules/aspen` in the project. */
 export async function buildProject(project: string): Promise<void> {
@@ -20,7 +18,6 @@ export async function buildProject(project: string): Promise<void> {
   await buildChunks(dist);
   offerEntryPoints(dist);
   copyFileSync(join(ROOT_DIRECTORY, "package.json"), join(installed, "package.json"));
-  cpSync(join(ROOT_DIRECTORY, "packages", SCRIPT_TEXTS), join(dist, "node_modules/@aspenjs", SCRIPT_TEXTS));
   linkInstalledPackages(installed);
 }
 

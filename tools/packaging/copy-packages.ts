@@ -10,7 +10,8 @@ import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/worksp
 export function copyPackages(modules: string): void {
   const packages = readWorkspace();
   const versions = new Map(packages.map(({ manifest }) => [manifest.name, manifest.version]));
-  const pinned = readManifest(ROOT_DIRECTORY).dependencies;
+  const root = readManifest(ROOT_DIRECTORY);
+  const pinned = { ...root.dependencies, ...root.devDependencies };
   for (const { directory, manifest } of packages) {
     const copy = join(modules, manifest.name ?? "");
     for (const file of [...(manifest.files ?? []), "README.md"]) {
@@ -24,7 +25,7 @@ export function copyPackages(modules: string): void {
     const peerDependencies: Record<string, string | undefined> = { ...published.peerDependencies };
     for (const name of Object.keys({ ...published.dependencies, ...peerDependencies })) {
       if (versions.has(name)) peerDependencies[name] = versions.get(name);
-      else if (!(name in peerDependencies)) dependencies[name] = pinned?.[name];
+      else if (!(name in peerDependencies)) dependencies[name] = pinned[name];
     }
     writeFileSync(
       join(copy, "package.json"),

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bundleLibrary } from "../bundling/library-bundle.ts";
 import { LIGHT_CLIENT_FOLDER } from "../bundling/light-client.ts";
+import { reexportOf } from "../bundling/reexport.ts";
 import { entryPoints, entrySources, readWorkspace } from "../workspace/workspace.ts";
 
 /** The entry points whose types occur in the signatures of other packages. */
@@ -19,11 +20,7 @@ const offered = packages.flatMap(({ manifest }) => entryPoints(manifest).map((na
 /** @param output the folder `dist` of `aspen`. The libraries must be built. */
 export function buildChunks(output: string): Promise<void> {
   const entries = Object.fromEntries([...chunkSources].map(([entryPoint, source]) => [chunkOf(entryPoint), source]));
-  return bundleLibrary(
-    entries,
-    "../node_modules/@aspenjs/embedded/dist/system/bundled-scripts.js",
-    join(output, "chunks"),
-  );
+  return bundleLibrary(entries, join(output, "chunks"));
 }
 
 /** @param output the folder `dist` of `aspen` */
@@ -38,12 +35,14 @@ function chunkOf(entryPoint: string): string {
 
 function offer(output: string, name: string, entryPoint: string): void {
   const path = join(output, "exports", name);
-  const code = `export * from "${entryPoint}";\n`;
+  const source = chunkSources.get(entryPoint);
+  const reexport = (from: string): string => reexportOf(source, from);
+  const code = reexport(entryPoint);
   const dist = "../".repeat(name.split("/").length);
   const chunk = `${dist}chunks/${chunkOf(entryPoint)}`;
-  const isChunk = chunkSources.has(entryPoint);
+  const isChunk = source !== undefined;
   write(`${path}.js`, code);
-  write(`${path}.mjs`, isChunk ? `export * from "${chunk}.js";\n` : code);
+  write(`${path}.mjs`, isChunk ? reexport(`${chunk}.js`) : code);
   write(`${path}.cjs`, `module.exports = require("${isChunk ? `${chunk}.cjs` : entryPoint}");\n`);
   // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
   const library = `/// <reference lib="esnext.disposable" />\n`;

@@ -76,7 +76,8 @@ function manifestsFor(
 function withNeeded(names: readonly string[], packages: ReadonlyMap<string, Manifest>): Manifest[] {
   const needed = new Set(names);
   for (const name of needed) {
-    for (const peer of Object.keys(packages.get(name)?.peerDependencies ?? {})) needed.add(peer);
+    const { peerDependencies = {}, peerDependenciesMeta = {} } = packages.get(name) ?? {};
+    for (const peer of Object.keys(peerDependencies)) if (!(peer in peerDependenciesMeta)) needed.add(peer);
   }
   return [...needed].sort().flatMap((name) => packages.get(name) ?? []);
 }

@@ -18,6 +18,8 @@ export interface Manifest {
   readonly exports?: ExportsMap;
   readonly imports?: ExportsMap;
   readonly typesVersions?: object;
+  /** Only the root has it. pnpm takes the tools of a checkout from there (`.pnpmfile.mjs`). */
+  readonly checkout?: Pick<Manifest, "devDependencies">;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   /** What users install themselves for some entry points. */

@@ -37,8 +37,6 @@ export async function open(
 }
 
 /** Importing the package loads none of this. */
-export async function loadNodeCode(): Promise<typeof OpenNode> {
-  const { prepareBundle } = await import("./system/prepare-bundle.ts");
-  await prepareBundle();
+export function loadNodeCode(): Promise<typeof OpenNode> {
   return import("./system/open-node.ts");
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { expect } from "vitest";
-import { withBundledScripts } from "../../../tools/bundling/bundled-scripts.ts";
+import { withScriptTexts } from "../../../tools/bundling/script-text.ts";
 import { scratchDirectory } from "./places.ts";
 
 /** The modules that the frameworks guide tells users to leave out of the bundle, and a package that has each. */
@@ -25,7 +25,7 @@ export async function expectWorkingBundle(format: "esm" | "cjs"): Promise<void> 
       bundle: true,
       platform: "node",
       conditions: ["@aspenjs/source"],
-      plugins: [withBundledScripts],
+      plugins: [withScriptTexts],
       logLevel: "error",
     },
   });

@@ -1,18 +1,16 @@
 import { globSync, readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { build } from "esbuild";
 import { expect, test } from "vitest";
 import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "../bundle-options.ts";
 import { bundleProblems } from "../bundle-problems.ts";
-import { NODE_THREAD_SOURCE } from "../bundled-scripts.ts";
-import { SCRIPTS } from "../program-bundle.ts";
 
-test("the programs have every script that a package starts by its path", () => {
-  const sources = globSync("packages/*/src/**/!(*.test).ts", { cwd: ROOT_DIRECTORY });
-  const text = sources.map((source) => readFileSync(join(ROOT_DIRECTORY, source), "utf8")).join("");
-  const started = new Set(text.match(/(?<=\b(startThread|processScript)\(")[\w-]+|(?<=")\w+-worker(?=")/g));
-  expect(new Set([...SCRIPTS, NODE_THREAD_SOURCE].map((source) => basename(source, ".ts")))).toEqual(started);
+test("no package starts a thread or Node.js by itself, or names a file of its own outside a script's module", () => {
+  const sources = globSync("packages/*/src/**/!(*.test|*.script).ts", { cwd: ROOT_DIRECTORY });
+  const guess = /new (threads\.)?Worker\(|\(process\.execPath|\bfork\(|, import\.meta\.url/;
+  const found = sources.filter((source) => guess.test(readFileSync(join(ROOT_DIRECTORY, source), "utf8")));
+  expect(found).toEqual([join("packages/runtime/src/fs/scripts.ts")]);
 });
 
 async function problemsOfDriver(external: string[], dependencies: readonly string[]): Promise<string[]> {

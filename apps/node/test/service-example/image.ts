@@ -5,7 +5,7 @@
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
-import { withBundledScripts } from "../../../../tools/bundling/bundled-scripts.ts";
+import { withScriptTexts } from "../../../../tools/bundling/script-text.ts";
 import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../../../../tools/workspace/workspace.ts";
 import { EXAMPLE, PROGRAM } from "./setups.ts";
 
@@ -18,7 +18,7 @@ async function bundleProgram(): Promise<Uint8Array> {
     entryPoints: [join(ROOT_DIRECTORY, EXAMPLE, PROGRAM)],
     alias: { aspen: join(ROOT_DIRECTORY, "packages/embedded/src/index.ts") },
     conditions: [SOURCE_CONDITION],
-    plugins: [withBundledScripts],
+    plugins: [withScriptTexts],
     external: NATIVE,
     bundle: true,
     format: "esm",

@@ -8,6 +8,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { AspenError } from "@aspenjs/api";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import {
+  assertSqliteCanRun,
   CheckedTable,
   createEmptyFile,
   makeDirectory,
@@ -61,6 +62,7 @@ export class SqliteStore implements SortedStore {
     let unlock: (() => void) | undefined;
     try {
       await makeDirectory(dirname(namedPath));
+      assertSqliteCanRun();
       const path = await databasePath(namedPath);
       // Before SQLite, which would take the write-ahead log away from an owner that has lost its lock of the file.
       unlock = options.isDirectoryLocked === true ? () => {} : await takeClaim(`${path}-claim`);

@@ -50,8 +50,8 @@ export async function buildNode(
 }
 
 /**
- * Keeps the code that the thread has compiled for later starts: a while from now, or before the node stops. Only the installed
- * `aspen` has the loader that does this (`tools/bundling/thread-loader.ts`).
+ * Keeps the code that the thread has compiled for later starts: a while from now, or before the node stops. Only a built
+ * package has the loader that does this (`tools/bundling/script-loader.ts`).
  */
 export function keepCompiledCode(stopping: Promise<unknown>): void {
   const { aspenKeepCompiledCode } = globalThis as { readonly aspenKeepCompiledCode?: () => void };

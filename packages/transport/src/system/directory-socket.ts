@@ -12,7 +12,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
-import { ifPresent, isPresent, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { ifPresent, isPresent, mayUseDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
 import { silentOwnerError, type OwnerSilence } from "./owner-silence.ts";
 
@@ -24,11 +24,18 @@ const GREETING_MS = 30_000;
 /** Systems delete old temporary files, so the socket is made again if it is gone. */
 const CHECK_MS = 5_000;
 
+/** The folders in which the socket of a directory may be made, the best first. A container may have no writable /tmp. */
+export function socketFoldersOf(directory: string): string[] {
+  if (process.platform === "win32") return ["\\\\.\\pipe"];
+  return [absolute(tmpdir()), "/tmp", "/dev/shm", directory].filter(mayUseDirectory);
+}
+
 /** Call it, and the function that it returns, while the directory is locked. @throws Error with the system's code */
 export async function listenForDirectory(
   directory: string,
   onSocket: (socket: Socket) => void,
   onError: (error: unknown) => void,
+  folders: readonly string[] = socketFoldersOf(directory),
 ): Promise<() => Promise<void>> {
   const [callerToken, nodeToken] = [randomUUID(), randomUUID()];
   const expected = await proofOf(directory, callerToken);
@@ -42,13 +49,13 @@ export async function listenForDirectory(
   };
   const server = createServer((socket) => void greet(socket.on("error", onError)).catch(onError));
   await removeAbandoned(directory).catch(onError);
-  let path = await listen(server.on("error", onError), directory);
+  let path = await listen(server.on("error", onError), directory, folders);
   let published: string | undefined;
   const publish = async (): Promise<void> => {
     if (process.platform !== "win32" && !(await isPresent(path))) {
       server.close();
       await removeSocket(path).catch(onError);
-      path = await listen(server, directory);
+      path = await listen(server, directory, folders);
     }
     if (published === path) return;
     await replaceFile(join(directory, ADDRESS_FILE), `1 ${process.pid} ${callerToken} ${nodeToken} ${path}\n`);
@@ -149,11 +156,10 @@ function dial(path: string): Promise<Socket | undefined> {
   });
 }
 
-async function listen(server: Server, directory: string): Promise<string> {
+async function listen(server: Server, directory: string, folders: readonly string[]): Promise<string> {
   const isPipe = process.platform === "win32";
   let failure: unknown;
-  // A container may have no writable /tmp.
-  for (const parent of isPipe ? ["\\\\.\\pipe"] : [absolute(tmpdir()), "/tmp", "/dev/shm", directory]) {
+  for (const parent of folders) {
     const path = join(parent, `aspen-${randomUUID().slice(-12)}`, "socket");
     if (Buffer.byteLength(path) > PATH_BYTES_MAX) continue;
     try {
@@ -171,7 +177,9 @@ async function listen(server: Server, directory: string): Promise<string> {
       failure ??= error;
     }
   }
-  throw failure;
+  if (failure instanceof Error) throw failure;
+  const remedy = `permit the program to read and write ${tmpdir()}, or use a shorter path`;
+  throw new AspenError("forbidden", `the path ${directory} is too long for a socket: ${remedy}`);
 }
 
 /** A process that was killed has left its socket behind. */

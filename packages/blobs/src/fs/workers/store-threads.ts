@@ -7,6 +7,7 @@ import { Blake3 } from "../../blake3/blake3.ts";
 import type { HashedSpan } from "../../tree/span.ts";
 import { storageError } from "../storage-error.ts";
 import { hashFileSpan, type HashTask, type TaskOutcome, type ThreadTask } from "./thread-task.ts";
+import { script } from "./store-worker.script.ts";
 
 const THREADS_MAX = 4;
 
@@ -66,7 +67,7 @@ export class StoreThreads {
 
   #startThread(): StoreThread {
     const thread: StoreThread = {
-      worker: startThread("store-worker", import.meta.url, { name: "aspen-blobs" }),
+      worker: startThread(script, { name: "aspen-blobs" }),
       waiting: [],
     };
     const { worker, waiting } = thread;

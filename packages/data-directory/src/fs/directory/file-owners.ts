@@ -97,7 +97,9 @@ export async function asOwnerOfDataDirectory<Result>(directory: string, work: ()
   try {
     process.setegid?.(owners.owner.gid);
     process.seteuid?.(owners.owner.uid);
-    const reached = await Promise.all([resolve(directory), import.meta.filename, process.execPath].map(canRead));
+    // A CommonJS bundle has no `import.meta`.
+    const { filename: ownFile = process.execPath } = import.meta as Partial<ImportMeta>;
+    const reached = await Promise.all([resolve(directory), ownFile, process.execPath].map(canRead));
     if (reached.includes(false)) becomeRoot();
     return await work();
   } finally {

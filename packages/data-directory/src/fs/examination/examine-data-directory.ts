@@ -6,6 +6,7 @@ import { AspenError } from "@aspenjs/api";
 import { processScript } from "@aspenjs/runtime/internal/fs";
 import type { DirectoryExamination, ExaminationProgress, ExaminationTask } from "./examination.ts";
 import type { ExaminationMessage } from "./examination-process.ts";
+import { script } from "./examination-process.script.ts";
 
 const SCRATCH_PREFIX = "aspen-doctor-";
 /** No examination takes this long. */
@@ -61,10 +62,14 @@ function runProcess(
   { onProgress, signal }: ExamineDataDirectoryOptions,
 ): Promise<DirectoryExamination> {
   signal?.throwIfAborted();
-  const child = spawn(process.execPath, processScript("examination-process", import.meta.url).words, {
+  const { command, words, variables, input } = processScript(script);
+  const child = spawn(command, words, {
+    env: { ...process.env, ...variables },
     serialization: "advanced",
-    stdio: ["ignore", "ignore", "inherit", "ipc"],
+    stdio: ["pipe", "ignore", "inherit", "ipc"],
   });
+  // The end of the process reports the failure.
+  child.stdin?.on("error", () => {}).end(input);
   const kill = (): void => void child.kill("SIGKILL");
   signal?.addEventListener("abort", kill, { once: true });
   let end: Exclude<ExaminationMessage, { kind: "progress" }> | undefined;

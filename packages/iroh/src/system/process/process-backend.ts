@@ -6,6 +6,7 @@ import { limits } from "../../limits.ts";
 import { BackendBase } from "../backend-base.ts";
 import type { FromProcess, ToProcess } from "./messages.ts";
 import { ProcessLink } from "./process-link.ts";
+import { script } from "./iroh-process.script.ts";
 
 /** Runs iroh in a child process, which ends with this thread, and is replaced if it ends earlier. */
 export class ProcessBackend extends BackendBase {
@@ -98,10 +99,14 @@ export class ProcessBackend extends BackendBase {
 
 function startProcess(): ChildProcess {
   const { NODE_OPTIONS: _flags, WATCH_REPORT_DEPENDENCIES: _watch, ...env } = process.env;
-  return spawn(process.execPath, processScript("iroh-process", import.meta.url).words, {
-    env,
+  const { command, words, variables, input } = processScript(script);
+  const child = spawn(command, words, {
+    env: { ...env, ...variables },
     serialization: "advanced",
-    stdio: ["ignore", "ignore", "inherit", "ipc"],
+    stdio: ["pipe", "ignore", "inherit", "ipc"],
     windowsHide: true,
   });
+  // The end of the process reports the failure.
+  child.stdin?.on("error", () => {}).end(input);
+  return child;
 }

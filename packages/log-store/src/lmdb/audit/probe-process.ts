@@ -5,6 +5,7 @@ import { processScript } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../../store/storage-faults.ts";
 import { lmdbFault, namedDiskFull } from "../lmdb-fault.ts";
 import { DAMAGED_EXIT_CODE, WITHOUT_LMDB } from "./probe-protocol.ts";
+import { script } from "./probe.script.ts";
 
 const OUTPUT_BYTES_MAX = 4_096;
 const PROBE_MS_MIN = 30_000;
@@ -70,10 +71,12 @@ function endText({ exitCode, signal, output }: ProbeEnd): string {
 }
 
 function runProbe(parameters: readonly string[], timeoutMs: number): Promise<ProbeEnd> {
-  return new Promise((resolve) => {
+  const end = { exitCode: null, signal: null, isTimedOut: false, startError: undefined };
+  const running = new Promise<ProbeEnd>((resolve) => {
     // The probe gets none of the flags of this process.
-    const { words, input } = processScript("probe", import.meta.url);
-    const child = spawn(process.execPath, [...words, String(process.pid), ...parameters], {
+    const { command, words, variables, input } = processScript(script);
+    const child = spawn(command, [...words, String(process.pid), ...parameters], {
+      env: { ...process.env, ...variables },
       stdio: ["pipe", "ignore", "pipe"],
       timeout: timeoutMs,
       killSignal: "SIGKILL",
@@ -86,9 +89,9 @@ function runProbe(parameters: readonly string[], timeoutMs: number): Promise<Pro
     child.stderr?.on("data", (chunk: string) => {
       output = (output + chunk).slice(0, OUTPUT_BYTES_MAX);
     });
-    const end = { exitCode: null, signal: null, isTimedOut: false, startError: undefined };
     child.once("error", (startError) => resolve({ ...end, output, startError }));
     // Only the time limit kills the process from here.
     child.once("close", (exitCode, signal) => resolve({ ...end, exitCode, signal, output, isTimedOut: child.killed }));
   });
+  return running.catch((error: unknown) => ({ ...end, output: "", startError: error as Error }));
 }

@@ -61,7 +61,7 @@ async function check(): Promise<void> {
   else await probe(file);
 }
 
-// No top-level `await`: bundles of programs have this script as CommonJS.
+// No top-level `await`: the build makes CommonJS of this script.
 check().catch((error: unknown) => {
   writeSync(STANDARD_ERROR, error instanceof Error ? error.message : String(error));
   const isDamage = error instanceof PageDamage || lmdbFault("", error).code === "corrupt";

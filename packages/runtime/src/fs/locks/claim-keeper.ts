@@ -4,7 +4,7 @@
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { basename } from "node:path";
+import { nodeExecutable } from "../node-executable.ts";
 
 /** A signal to the whole group must not end it while its parent still closes the stores. */
 const SCRIPT = `
@@ -45,9 +45,10 @@ export async function lockInKeeper(path: string): Promise<(() => void) | undefin
 }
 
 async function startKeeper(): Promise<ChildProcess> {
-  // A single executable would run the whole program again.
-  if (!/^node(js)?$/.test(basename(process.execPath))) throw new Error("the command flock is missing");
-  const child = spawn(process.execPath, ["-e", SCRIPT], { env: {}, stdio: ["ignore", "ignore", "ignore", "ipc"] });
+  // The script relies on the POSIX locks of the SQLite in Node.js.
+  if ("bun" in process.versions || "deno" in process.versions) throw new Error("the command flock is missing");
+  const { command, variables } = nodeExecutable();
+  const child = spawn(command, ["-e", SCRIPT], { env: variables, stdio: ["ignore", "ignore", "ignore", "ipc"] });
   await once(child, "spawn");
   child.on("message", (answer: Answer) => waiting.shift()?.(answer));
   child.on("exit", () => {

@@ -4,8 +4,11 @@ import { assert } from "@aspenjs/runtime/internal";
 import { startThread } from "@aspenjs/runtime/internal/fs";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 import { buffersOf } from "./writing-work.ts";
+import { script as maintenanceWorker } from "./maintenance-worker.script.ts";
+import { script as writingWorker } from "./writing-worker.script.ts";
 
-type Script = "maintenance-worker" | "writing-worker";
+const SCRIPTS = { "maintenance-worker": maintenanceWorker, "writing-worker": writingWorker };
+type Script = keyof typeof SCRIPTS;
 
 /**
  * The garbage of the batches that the thread gets. Left to itself, V8 lets it grow to more than 100 MiB, and the thread
@@ -52,7 +55,7 @@ export class MaintenanceThread implements Maintenance {
 
   #started(): Worker {
     if (this.#worker !== undefined) return this.#worker;
-    const worker = startThread(this.#script, import.meta.url, {
+    const worker = startThread(SCRIPTS[this.#script], {
       name: `aspen-state-${this.#script}`,
       resourceLimits: HEAP_LIMITS[this.#script],
     });

@@ -9,6 +9,7 @@
  */
 import { AspenError, type SqlReadResult } from "@aspenjs/api";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
+import { nodeExecutable } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits as limits } from "../../limits.ts";
 import { SqlJob, type FileReading } from "./sql-job.ts";
 import { SqlProcessHandle } from "./sql-process-handle.ts";
@@ -41,6 +42,8 @@ export class SqlProcessPool {
 
   async read(reading: FileReading): Promise<SqlReadResult> {
     if (this.#isClosed) throw closedError();
+    // This throws if no process can be started, before the query would wait for one.
+    nodeExecutable();
     this.#waiting = this.#waiting.filter((job) => !job.isEnded);
     // Each process that is starting will take one of them.
     if (this.#waiting.length - this.#starting.size >= limits.sqlQueriesWaitingMax) {

@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess, type SpawnOptions } from "node:child_process";
-import { processScript } from "@aspenjs/runtime/internal/fs";
+import { processScript, type ScriptProcess } from "@aspenjs/runtime/internal/fs";
 import { stateMachineLimits as limits } from "../../limits.ts";
+import { script } from "./sql-process.script.ts";
 
 const SCRIPT_ARGUMENTS = [String(limits.sqlProcessGraceMs), String(limits.sqlProcessBytesMax)];
 const HEAP_MEBIBYTES_MAX = 128;
@@ -18,18 +19,19 @@ const OPTIONS = {
 /** Waits for a line, and becomes the program that its arguments name. Without its parent it reads the end, and exits. */
 const WAITING_SHELL = ["-c", `trap "" INT; read -r _ && unset PWD OLDPWD && exec "$@"`, "aspen-sql"];
 
+/** @throws AspenError `unsupported` if this program cannot start Node.js */
 export function startSqlProcess(): ChildProcess {
-  const { words, input } = sqlProgram();
-  const child = spawn(process.execPath, words, { ...OPTIONS, stdio: ["pipe", "ignore", "inherit", "ipc"] });
+  const { command, words, variables, input } = sqlProgram();
+  const env = { ...OPTIONS.env, ...variables };
+  const child = spawn(command, words, { ...OPTIONS, env, stdio: ["pipe", "ignore", "inherit", "ipc"] });
   // The end of the process reports the failure.
   child.stdin?.on("error", () => {}).end(input);
   return child;
 }
 
-/** The arguments of Node.js, and its standard input. */
-function sqlProgram(): { readonly words: string[]; readonly input: string } {
-  const { words, input } = processScript("sql-process", import.meta.url);
-  return { words: [`--max-old-space-size=${HEAP_MEBIBYTES_MAX}`, ...words, ...SCRIPT_ARGUMENTS], input };
+function sqlProgram(): ScriptProcess {
+  const program = processScript(script);
+  return { ...program, words: [`--max-old-space-size=${HEAP_MEBIBYTES_MAX}`, ...program.words, ...SCRIPT_ARGUMENTS] };
 }
 
 /**
@@ -69,15 +71,16 @@ export class PreparedSqlProcesses {
     try {
       while (this.#waiting.length < count) this.#waiting.push(prepareProcess());
     } catch {
-      // The system has no memory for a process, or forbids one. A query then tries it again, and reports the reason.
+      // The system has no memory for a process, or the program cannot start one. A query then tries it again, and reports the reason.
     }
   }
 }
 
 function prepareProcess(): ChildProcess {
-  const program = [process.execPath, ...sqlProgram().words];
-  const shell = spawn("/bin/sh", [...WAITING_SHELL, ...program], {
+  const { command, words, variables } = sqlProgram();
+  const shell = spawn("/bin/sh", [...WAITING_SHELL, command, ...words], {
     ...OPTIONS,
+    env: { ...OPTIONS.env, ...variables },
     stdio: ["pipe", "ignore", "inherit", "ipc"],
   });
   // It does not keep this process alive.

@@ -15,13 +15,14 @@ import { startThread } from "@aspenjs/runtime/internal/fs";
 import { SqlStatementGate } from "./sql-statement-gate.ts";
 import { performSqlTask, type SqlProcessMessage, type SqlTask, type SqlTaskOutcome } from "./sql-task.ts";
 import type { SqlWatchdogOptions } from "./sql-watchdog.ts";
+import { script } from "./sql-watchdog.script.ts";
 
 assert(process.send !== undefined, "the query process has a channel to its parent");
 const send = process.send.bind(process);
 const [graceMs, memoryBytesMax] = process.argv.slice(2).map(Number);
 assert(graceMs !== undefined && memoryBytesMax !== undefined, "the parent gives the limits of the process");
 const workerData: SqlWatchdogOptions = { parentPid: process.ppid, graceMs, memoryBytesMax };
-const watchdog = startThread("sql-watchdog", import.meta.url, {
+const watchdog = startThread(script, {
   name: "aspen-sql-watchdog",
   workerData,
 });

@@ -1,16 +1,24 @@
-/** `open` with the thread of its node bundled as in the installed `aspen`. */
+/** `open` with the thread of its node as text, as in a built package. */
 import { execFile } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { linkInstalledPackages } from "../../packaging/built-project.ts";
 import { BUNDLE_OPTIONS } from "../bundle-options.ts";
-import { NODE_THREAD_SOURCE } from "../bundled-scripts.ts";
-import { SCRIPTS } from "../program-bundle.ts";
-import { bundleNodeThread } from "../thread-bundle.ts";
+import { withScriptTexts } from "../script-text.ts";
 
 const PROGRAM = `
   import { open } from "./index.js";
@@ -19,6 +27,7 @@ const PROGRAM = `
   if (process.env.USE_ALL) {
     await aspen.store.write({ kind: "set", key: "large", value: new Uint8Array(9_000_000) });
     console.log((await aspen.sql.query({ sql: "select count(*) from kv" })).rows[0][0]);
+    await aspen.backup(process.argv[2] + "/../" + Math.random() + ".backup");
   }
   if (process.env.STAY) await new Promise((resolve) => process.stdin.on("end", resolve).resume());
   await aspen.close();`;
@@ -26,20 +35,15 @@ const PROGRAM = `
 let root: string;
 beforeAll(async () => {
   root = mkdtempSync(join(tmpdir(), "aspen-thread-"));
-  const entryPoints = ["packages/embedded/src/index.ts", "packages/embedded/src/system/bundled-scripts.ts", ...SCRIPTS];
-  const banner = { js: `const require = process.getBuiltinModule;` };
-  await Promise.all([
-    bundleNodeThread(NODE_THREAD_SOURCE, BUNDLE_OPTIONS, root),
-    build({
-      ...BUNDLE_OPTIONS,
-      entryPoints,
-      entryNames: "[name]",
-      outdir: root,
-      format: "esm",
-      splitting: true,
-      banner,
-    }),
-  ]);
+  const entryPoints = ["packages/embedded/src/index.ts"];
+  await build({
+    ...BUNDLE_OPTIONS,
+    entryPoints,
+    outdir: root,
+    format: "esm",
+    splitting: true,
+    plugins: [withScriptTexts],
+  });
   linkInstalledPackages(root);
   writeFileSync(join(root, "package.json"), `{ "type": "module" }`);
   writeFileSync(join(root, "main.js"), PROGRAM);
@@ -112,4 +116,51 @@ test("no code is kept in a directory that others may write, without a home, or w
   expect(kept()).toEqual({});
   writeFileSync(join(home, "file"), "");
   expect((await start({ HOME: join(home, "file") })).stderr).toBe("");
+});
+
+/** Runs the program with flags of Node.js, in a home and with a temporary folder of its own. */
+function startWithFlags(flagsOf: (writable: string) => string[], options: object = {}) {
+  const [home, writable] = [mkdtempSync(join(root, "home-")), mkdtempSync(join(root, "w-"))];
+  const words = ["--no-warnings", ...flagsOf(writable), "main.js", join(writable, "data"), JSON.stringify(options)];
+  const env = { HOME: home, TMPDIR: home, USE_ALL: "1", STAY: "1" };
+  return { home, writable, running: promisify(execFile)(process.execPath, words, { cwd: root, env }) };
+}
+
+const PERMISSIONS = ["--permission", "--allow-fs-read=*", "--allow-worker", "--allow-addons", "--allow-child-process"];
+
+test("under --permission, a node works, and writes only where the program may", async () => {
+  const { home, writable, running } = startWithFlags((path) => [...PERMISSIONS, `--allow-fs-write=${path}`], {
+    shared: true,
+  });
+  await Promise.race([running, new Promise((resolve) => running.child.stdout?.once("data", resolve))]);
+  expect(readFileSync(join(writable, "data/node.address"), "utf8")).toContain(` ${writable}/data/aspen-`);
+  running.child.stdin?.end();
+  expect((await running).stdout).toBe("2\n");
+  expect(readdirSync(home)).toEqual([]);
+  expect(readdirSync(writable).filter((name) => name.endsWith(".backup"))).toHaveLength(1);
+});
+
+test.each([
+  [PERMISSIONS, /also needs --allow-fs-write=".*data\/\*"\n/],
+  [
+    ["--permission", "--allow-fs-read=*", "--allow-fs-write=*"],
+    /needs --allow-worker --allow-addons --allow-child-process\n/,
+  ],
+  [["--disallow-code-generation-from-strings"], /start Node.js without --disallow-code-generation-from-strings/],
+])("open names what to change in %j, and writes nothing", async (flags, remedy) => {
+  const { writable, running } = startWithFlags(() => flags);
+  running.child.stdin?.end();
+  await expect(running).rejects.toThrow(remedy);
+  expect(readdirSync(writable)).toEqual([]);
+});
+
+test("a bundle that was moved away from the native modules says where to install them", async () => {
+  const elsewhere = mkdtempSync(join(tmpdir(), "aspen-moved-"));
+  onTestFinished(() => rmSync(elsewhere, { recursive: true }));
+  for (const name of readdirSync(root).filter((file) => /\.js(on)?$/.test(file))) {
+    cpSync(join(root, name), join(elsewhere, name));
+  }
+  const running = promisify(execFile)(process.execPath, ["main.js", "data", "{}"], { cwd: elsewhere, env: {} });
+  await expect(running).rejects.toThrow(`the package better-sqlite3 cannot be loaded: install it in ${elsewhere}`);
+  await expect(running).rejects.toThrow("code: 'unsupported'");
 });

@@ -1,0 +1,45 @@
+/** Refuses at once what the flags of Node.js would make fail later, or what Aspen's threads would do in spite of them. */
+import { AspenError } from "../errors/aspen-error.ts";
+
+/** @throws AspenError `unsupported` if the driver of SQLite cannot compile the functions with which it builds rows */
+export function assertSqliteCanRun(): void {
+  try {
+    process.getBuiltinModule("node:vm").runInThisContext('Function("")');
+  } catch (cause) {
+    const remedy =
+      "start Node.js without --disallow-code-generation-from-strings, or use connect, which needs no SQLite";
+    throw new AspenError("unsupported", `better-sqlite3 generates code from strings: ${remedy}`, { cause });
+  }
+}
+
+/** Whether the program may read and write everything below the directory. It may, unless it runs with `--permission`. */
+export function mayUseDirectory(directory: string): boolean {
+  return missingDirectoryFlags(directory).length === 0;
+}
+
+/**
+ * A node runs in threads to which `--permission` does not apply, and its native code could not be held back anyway. So the
+ * program must have the permissions for all that the node does.
+ * @throws AspenError `forbidden`, with the flags that are missing
+ */
+export function assertNodeIsPermitted(directory: string, usesSockets: boolean): void {
+  if (!("permission" in process)) return;
+  // Node.js restricts the network from version 25 on.
+  const needsNet = usesSockets && process.allowedNodeEnvironmentFlags.has("--allow-net");
+  const scopes = { worker: "worker", addon: "addons", child: "child-process", ...(needsNet && { net: "net" }) };
+  const missing = Object.entries(scopes).flatMap(([scope, flag]) =>
+    process.permission.has(scope) ? [] : `--allow-${flag}`,
+  );
+  missing.push(...missingDirectoryFlags(directory));
+  if (missing.length === 0) return;
+  throw new AspenError("forbidden", `under --permission, a node in ${directory} also needs ${missing.join(" ")}`, {
+    retryable: false,
+  });
+}
+
+function missingDirectoryFlags(directory: string): string[] {
+  if (!("permission" in process)) return [];
+  // Without the star, a flag covers the content of a directory only if that exists when the program starts.
+  const isPermitted = (access: string): boolean => process.permission.has(`fs.${access}`, `${directory}/any/file`);
+  return ["read", "write"].flatMap((access) => (isPermitted(access) ? [] : `--allow-fs-${access}="${directory}/*"`));
+}
