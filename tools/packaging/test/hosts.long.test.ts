@@ -7,7 +7,9 @@ import { requireCommand } from "../../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { NPM_FLAGS } from "../checks.ts";
 import { installFromGit } from "../git-installation.ts";
+import { DEPLOYS } from "./deploys.ts";
 import { HOST_PACKAGES, HOSTS, SHELL_FUNCTIONS } from "./hosts.ts";
+import { runInSlimImage, SLIM_INSTALLS } from "./slim-image.ts";
 
 /** Next.js and PM2 look for updates, and PM2 leaves a daemon. Here they reach no network, and end with their script. */
 const NAMESPACES = ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
@@ -26,7 +28,11 @@ describe.skipIf(!hasNamespaces)("the installed package, in namespaces of Linux",
   }, INSTALL_MS_MAX);
   afterAll(() => rmSync(scratch, { recursive: true }));
 
-  test.each(Object.entries(HOSTS))("works in %s", (_name, { files, script }) => {
+  test.each(Object.entries(SLIM_INSTALLS))("installs without Python, by %s", async (_name, commands) => {
+    expect(await runInSlimImage(project, scratch, commands)).toBe("1\n");
+  });
+
+  test.each(Object.entries({ ...HOSTS, ...DEPLOYS }))("works in %s", (_name, { files, script }) => {
     const cwd = mkdtempSync(join(project, "host-"));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
     for (const [path, text] of Object.entries({ "package.json": "{}", ...files })) {
@@ -38,6 +44,9 @@ describe.skipIf(!hasNamespaces)("the installed package, in namespaces of Linux",
       PATH: [join(project, "node_modules/.bin"), dirname(process.execPath), process.env["PATH"]].join(delimiter),
       ...{ HOME: home, DATA: join(cwd, "data"), ELSEWHERE: join(home, "build") },
       ...{ NEXT_TELEMETRY_DISABLED: "1", PM2_DISABLE_VERSION_CHECK: "true", NO_COLOR: "1" },
+      NUXT_TELEMETRY_DISABLED: "1",
+      PROJECT: project,
+      NEWEST_NODE: join(ROOT_DIRECTORY, "tools/sim/node_modules/other-node-linux-x64/bin/node"),
       ESBUILD: join(ROOT_DIRECTORY, "node_modules/.bin/esbuild"),
     };
     const command = [...NAMESPACES, "bash", "-ec", `exec 2>&1; ip link set lo up ${SHELL_FUNCTIONS}\n${script}`];
@@ -49,7 +58,8 @@ describe.skipIf(!hasNamespaces)("the installed package, in namespaces of Linux",
 async function install(scratch: string): Promise<string> {
   const cwd = await installFromGit(scratch);
   if (cwd === undefined) throw new Error("the installation from git has failed");
-  const flags = [...NPM_FLAGS, "--ignore-scripts"];
+  // SvelteKit names a newer TypeScript as its peer than NestJS is tested with.
+  const flags = [...NPM_FLAGS, "--ignore-scripts", "--legacy-peer-deps"];
   await requireCommand("npm", ["install", ...flags, ...HOST_PACKAGES], { cwd, timeoutMs: INSTALL_MS_MAX });
   return cwd;
 }

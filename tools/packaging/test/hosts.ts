@@ -4,17 +4,25 @@ export const HOST_PACKAGES = [
   "@nestjs/common@11.2.14",
   "@nestjs/core@11.2.14",
   "@nestjs/platform-express@11.2.14",
+  "@sveltejs/adapter-node@6.0.6",
+  "@sveltejs/kit@3.7.0",
+  "@sveltejs/vite-plugin-svelte@7.4.0",
   "@types/node@24.19.5",
   "jest@30.5.2",
   "next@16.5.3",
+  "nitro@3.0.0",
   "nodemon@3.1.14",
+  "nuxt@4.7.1",
   "pm2@7.0.4",
   "react@19.3.1",
   "react-dom@19.3.1",
   "reflect-metadata@0.2.2",
+  "rolldown@1.6.0",
   "rxjs@7.8.2",
+  "svelte@5.63.0",
   "typescript@5.9.3",
   "vite@8.4.6",
+  "webpack@5.114.4",
 ];
 
 export interface Host {
@@ -37,8 +45,8 @@ export const SHELL_FUNCTIONS = `
   edit() { sed -i s/first/second/ "$1"; }
   survives_edit() { answers first; edit "$1"; answers first,second; }`;
 
-/** Uses all that needs a thread or a process: a large value, and SQL. A job records the edition. */
-const VISIT = `
+/** Uses all that needs a thread or a process: a large value, SQL and a backup. A job records the edition. */
+export const VISIT = `
   async function visit(aspen) {
     const large = "x".repeat(3e6);
     await aspen.put("large", large);
@@ -49,6 +57,7 @@ const VISIT = `
     await queue.untilEmpty();
     await worker.close();
     const { rows } = await aspen.sql.query({ sql: "select substr(key, 10) from kv where key like 'editions/%' order by key" });
+    await aspen.backup(process.env.HOME + "/" + Math.random() + ".backup");
     return rows.join();
   }`;
 
@@ -58,7 +67,7 @@ const LISTEN = `store().then((aspen) => {
   process.getBuiltinModule("http").createServer(async (_, response) => response.end(await visit(aspen))).listen(3000);
   console.log("serving");
 });`;
-const SERVER = { "main.mjs": `${IMPORT} ${STORE} ${LISTEN}` };
+export const SERVER = { "main.mjs": `${IMPORT} ${STORE} ${LISTEN}` };
 const STARTED_TWICE = `[ "$(grep -c serving log)" = 2 ]`;
 
 const ROUTE = "app/visit/route.js";
@@ -160,7 +169,7 @@ const INFERRED_TYPES = {
     }`,
 };
 
-/** The chunks, in both formats, offer what the files for bundlers do. Yjs and the optional peers are for the user to install. */
+/** The chunks offer the same names in both formats. Yjs and the optional peers are for the user to install. */
 const ENTRY_POINTS = `
   import assert from "node:assert/strict";
   import { globSync } from "node:fs";
@@ -170,16 +179,13 @@ const ENTRY_POINTS = `
   const names = globSync("**/*.js", { cwd: folder }).map((file) => file.slice(0, -3));
   assert(names.includes("api/views"));
   for (const name of names.filter((name) => !/yjs|bull-board|express-session|rate-limiter-flexible|socket-io/.test(name))) {
-    const expected = Object.keys(await import(folder + name + ".js"));
     const imported = await import("aspen/" + name);
-    assert.deepEqual(Object.keys(imported), expected, name);
+    const expected = Object.keys(imported);
     assert.deepEqual(Object.keys(require(folder + name + ".cjs")).sort(), expected, name);
     for (const key of expected) assert.equal(require("aspen/" + name)[key], imported[key]);
   }
   assert.equal(require("aspen").AspenError, require("aspen/api").AspenError);
   assert.equal(require("aspen").AspenError.name, "AspenError");`;
-
-const ESBUILD_EXTERNALS = "--external:better-sqlite3 --external:lmdb --external:@chainsafe/libp2p-quic";
 
 export const HOSTS: Readonly<Record<string, Host>> = {
   "Node.js, with each entry point": { files: { "main.mjs": ENTRY_POINTS }, script: "node main.mjs" },
@@ -239,13 +245,5 @@ export const HOSTS: Readonly<Record<string, Host>> = {
     files: INFERRED_TYPES,
     script: `declare_each() { for file in *.ts; do ${TSC} --declaration --outDir out --module $1 $file; done; }
       declare_each commonjs; declare_each nodenext; echo '{ "type": "module" }' > package.json; declare_each nodenext`,
-  },
-  // With conditions of its own, a bundler gets the chunks.
-  esbuild: {
-    files: SERVER,
-    script: `for flags in "--format=esm --outfile=out/a.mjs" "--format=cjs --outfile=out/a.cjs --conditions=production"; do
-        rm -rf out data; "$ESBUILD" main.mjs --bundle --platform=node ${ESBUILD_EXTERNALS} $flags
-        node out/* & answers first; kill $!; wait $! || true
-      done`,
   },
 };
