@@ -35,7 +35,7 @@ afterAll(async () => {
 
 test("it has the exports of the full client, and the licences of what it contains", () => {
   expect(Object.keys(light).toSorted()).toEqual(Object.keys(full).toSorted());
-  expect(readFileSync(join(directory, "THIRD-PARTY-LICENSES.txt"), "utf8")).toMatch(/^croner /m);
+  expect(readFileSync(join(directory, "THIRD-PARTY-LICENSES.txt"), "utf8")).toMatch(/^@noble\/hashes /m);
 });
 
 test("each copy of AspenError knows the errors of the other", async () => {

@@ -1,4 +1,3 @@
-import { Cron } from "croner";
 import { expect, test } from "vitest";
 import { occurrencesOf } from "../src/queue/schedules/occurrences.ts";
 import { setUp } from "./queue-world.ts";
@@ -13,7 +12,7 @@ test.each([
   ["*/30 * * * *", "Europe/Berlin", "2026-10-25T00:10Z", ["00:30", "01:00", "01:30"]],
   ["5/20 * * * *", "UTC", "2027-01-01T00:00Z", ["00:05", "00:25", "00:45"]],
 ])("the occurrences of %s in %s after %s", (cron, timeZone, start, times) => {
-  const next = occurrencesOf(Cron, { cron, timeZone });
+  const next = occurrencesOf({ cron, timeZone });
   let atMs = Date.parse(start);
   expect(times.map(() => new Date((atMs = next(atMs))).toISOString().slice(11, 16))).toEqual(times);
 });

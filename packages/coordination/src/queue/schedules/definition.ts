@@ -51,9 +51,8 @@ export function definitionOf<Job>(
   };
 }
 
-/** The part of the check that needs no cron library, which a page loads later. @throws AspenError `invalid_request` */
+/** The part of the check that needs no parser, which a page loads later. @throws AspenError `invalid_request` */
 export function assertCronTexts(cron: string, timeZone: string): void {
-  // The library would take a text with a colon for a single date.
   if (
     typeof cron !== "string" ||
     cron === "" ||

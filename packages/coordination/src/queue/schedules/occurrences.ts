@@ -1,42 +1,18 @@
-/** The adapter of the cron library. It takes dates, which are made from the given times and never from a clock. */
-import { AspenError } from "@aspenjs/runtime";
-import type { Cron } from "croner";
-import { messageOf } from "../problems.ts";
+/** The occurrences of a schedule. They follow from the given times, and never from a clock. */
+import { parseCron } from "./cron-expression.ts";
+import { cronTimes, type NextOccurrence } from "./cron-times.ts";
 import { assertCronTexts } from "./definition.ts";
-import { withSkippedTimes, type NextOccurrence } from "./skipped-times.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
 
-export type { NextOccurrence };
-
-/** What `loadCron` of the platform returns. */
-export type CronLibrary = typeof Cron;
-
 /** @throws AspenError `invalid_request` */
-export function occurrencesOf(
-  Library: CronLibrary,
-  { cron, timeZone, everyMs }: Pick<ScheduleHeader, "cron" | "timeZone" | "everyMs">,
-): NextOccurrence {
+export function occurrencesOf({
+  cron,
+  timeZone,
+  everyMs,
+}: Pick<ScheduleHeader, "cron" | "timeZone" | "everyMs">): NextOccurrence {
   if (everyMs !== undefined) return (afterMs) => (Math.floor(afterMs / everyMs) + 1) * everyMs;
   assertCronTexts(cron, timeZone);
-  try {
-    // As in crontab, a list of times such as `0 2,14 * * *` is neither skipped nor repeated for daylight saving time.
-    // `sloppyRanges` allows steps such as `0/5`, which other schedulers for Node.js accept.
-    const pattern = new Library(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
-    const inZone: NextOccurrence = (afterMs) => pattern.nextRun(new Date(afterMs))?.getTime();
-    const hasFixedTimes = !/[*/]/.test(cron.trim().split(/\s+/).slice(0, -3).slice(0, 3).join(""));
-    const onWall = new Library(cron, { timezone: "UTC", sloppyRanges: true });
-    const next =
-      timeZone === "UTC" || !hasFixedTimes
-        ? inZone
-        : withSkippedTimes(inZone, (wallMs) => onWall.nextRun(new Date(wallMs))?.getTime(), timeZone);
-    // The time zone is checked when it is first used.
-    next(0);
-    return next;
-  } catch (cause) {
-    throw new AspenError("invalid_request", `the cron expression or its time zone is not valid: ${messageOf(cause)}`, {
-      cause,
-    });
-  }
+  return cronTimes(parseCron(cron), timeZone);
 }
 
 /** The last occurrence up to `untilMs`, by a binary search: a schedule may have missed millions. */

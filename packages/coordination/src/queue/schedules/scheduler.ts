@@ -5,13 +5,12 @@
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
-import { loadCron } from "#platform/cron";
 import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
-import { retryInOutage, retryLoading, retryUntilStored } from "../../retry.ts";
+import { retryInOutage, retryUntilStored } from "../../retry.ts";
 import { AnySignal } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
@@ -19,7 +18,7 @@ import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import { storedValue, type Stored } from "../stored-job.ts";
-import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf, type CronLibrary } from "./occurrences.ts";
+import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf } from "./occurrences.ts";
 import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */
@@ -30,7 +29,7 @@ const JOBS_MAX = 100;
 const WRITES_AT_A_TIME = 64;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
-type Known = Stored<ScheduleHeader> & { readonly modRevision: number; readonly library: CronLibrary };
+type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
 /** A worker, or the id of a schedule that was defined here. */
 type User = object | string;
 
@@ -66,7 +65,6 @@ class Scheduler {
   readonly #known = new Map<string, Known>();
   readonly #ahead = new Set<string>();
   #sleep: AnySignal | undefined;
-  #library: CronLibrary | undefined;
 
   constructor(parts: Parts, report: (error: unknown) => void, users = new Set<User>()) {
     this.users = users;
@@ -114,13 +112,6 @@ class Scheduler {
 
   async #note(listed: KeyValueEntry): Promise<void> {
     const { key } = listed;
-    // Not only when the schedule is due: by then, an update of the site may have removed the script.
-    const library = (this.#library ??= await retryLoading(
-      this.#parts.context,
-      this.#stopping.signal,
-      this.#report,
-      loadCron,
-    ));
     const entry = await wholeEntry(this.#parts.context.store, listed, { signal: this.#stopping.signal });
     this.#known.delete(key);
     if (entry === undefined) return;
@@ -128,7 +119,7 @@ class Scheduler {
     const schedule = scheduleOf(value);
     if (schedule === undefined) {
       this.#report(noScheduleError(key));
-    } else this.#known.set(key, { ...schedule, modRevision, library });
+    } else this.#known.set(key, { ...schedule, modRevision });
   }
 
   async #run(): Promise<void> {
@@ -187,8 +178,8 @@ class Scheduler {
     await retryUntilStored(context, signal, this.#report, () => context.store.write(command, { signal }));
   }
 
-  #stepsOf(key: string, { header, payload, library }: Known, nowMs: number): TransactionOperation[] {
-    const nextAfter = occurrencesOf(library, header);
+  #stepsOf(key: string, { header, payload }: Known, nowMs: number): TransactionOperation[] {
+    const nextAfter = occurrencesOf(header);
     let atMs = header.next ?? undefined;
     if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
     if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {

@@ -1,4 +1,3 @@
-import { loadCron } from "#platform/cron";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../../arguments.ts";
@@ -68,7 +67,7 @@ async function define(
   const { store, clock } = context;
   const { cron, timeZone } = settings;
   const call = signal === undefined ? {} : { signal };
-  const nextAfter = occurrencesOf(await loadCron(signal, context.closing), settings);
+  const nextAfter = occurrencesOf(settings);
   for (;;) {
     const { entry } = await store.get({ key }, call);
     const clusterMs = await store.clusterTime?.(call);
