@@ -13,6 +13,7 @@ import { writeDeclarations } from "./declarations.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
 import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
+import { joinOnDemandCode, ON_DEMAND_FOLDER } from "./on-demand-file.ts";
 import { bundleProgram, PROGRAMS } from "./program-bundle.ts";
 import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
@@ -63,6 +64,7 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
     throw new Error(`the scripts of ${target.folder} cannot be bundled:\n${problems.join("\n")}`);
   }
   if (scripts.length > 0) writeFileSync(join(outDir, "THIRD-PARTY-LICENSES.txt"), licenseTexts(scripts));
+  if (target.folder === ON_DEMAND_FOLDER) await joinOnDemandCode(outDir);
 }
 
 /** What the entry points of a package import, apart from its dependencies. */
