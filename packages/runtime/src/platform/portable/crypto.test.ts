@@ -57,12 +57,9 @@ test("a random number is drawn again where it would favor small results", () => 
   expect(() => portable.randomBelow(0)).toThrow("a bound");
 });
 
-test("public keys are those of Node.js before and after the first signature", async () => {
-  vi.resetModules();
-  const { ed25519Signer } = await import("./ed25519.ts");
-  const seeds = Array.from({ length: 8 }, (_, byte) => new Uint8Array(32).fill(byte));
-  const keysOf = (signer: typeof ed25519Signer) => seeds.map((seed) => Array.from(signer(seed).publicKey));
-  expect(keysOf(ed25519Signer)).toEqual(keysOf(native.ed25519Signer));
-  ed25519Signer(new Uint8Array(32)).sign(new Uint8Array(1));
-  expect(keysOf(ed25519Signer)).toEqual(keysOf(native.ed25519Signer));
+test("a signer keeps its key when the caller erases the seed", () => {
+  const seed = new Uint8Array(32).fill(7);
+  const [signer, expected] = [portable.ed25519Signer(seed), native.ed25519Signer(seed).sign(Uint8Array.of(1))];
+  seed.fill(0);
+  expect([...signer.sign(Uint8Array.of(1))]).toEqual([...expected]);
 });

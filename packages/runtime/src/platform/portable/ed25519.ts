@@ -1,17 +1,15 @@
 /**
- * Ed25519 (RFC 8032) on the curve arithmetic of noble, with the rules of OpenSSL for what the RFC leaves open. Neither mode
- * of noble's own `verify` has these rules: both multiply by the cofactor, and so accept signatures that Node.js refuses.
+ * Ed25519 (RFC 8032). noble signs. Checks use its curve arithmetic with the rules of OpenSSL for what the RFC leaves open: both
+ * modes of noble's own `verify` multiply by the cofactor, and so accept signatures that Node.js refuses.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
-import { abytes, bytesToNumberLE, equalBytes } from "@noble/curves/utils.js";
+import { bytesToNumberLE, equalBytes } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
-import { concatBytes } from "../../collections/concat-bytes.ts";
 import type { Ed25519Signer, Ed25519Verifier } from "../../crypto/primitives.ts";
 
 type Point = typeof ed25519.Point.BASE;
 
 const POINT_BYTES = 32;
-const SEED_BYTES = 32;
 const SIGNATURE_BYTES = 64;
 /** A table of multiples of a key costs as much as several checks without it, and makes each further one much faster. */
 export const CHECKS_BEFORE_TABLE = 16;
@@ -21,28 +19,11 @@ export const TABLES_MAX = 16;
 
 /** Drops the table of a key, the oldest first. */
 const tableDrops: (() => void)[] = [];
-/** noble builds a table for the base point at its first use. That takes long, and a page that only reads never signs. */
-let hasBaseTable = false;
 
-/** The `sign` of noble derives the public key again for each message, which doubles its time. */
 export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
-  const { BASE, Fn } = ed25519.Point;
-  const hash = sha512(abytes(seed, SEED_BYTES, "seed"));
-  const prefix = hash.subarray(SEED_BYTES);
-  // RFC 8032, 5.1.5: bits 0 to 2 and 255 are cleared, and bit 254 is set.
-  const scalar = Fn.create((bytesToNumberLE(hash.subarray(0, SEED_BYTES)) & ((1n << 254n) - 8n)) | (1n << 254n));
-  const pointBytes = (hasBaseTable ? BASE : ed25519.Point.fromAffine(BASE.toAffine())).multiply(scalar).toBytes();
-  return {
-    // A copy, because two signatures of one message with different public keys would disclose the private key.
-    publicKey: pointBytes.slice(),
-    sign: (message) => {
-      hasBaseTable = true;
-      const nonce = scalarOf(prefix, message);
-      const commitment = BASE.multiply(nonce).toBytes();
-      const response = Fn.create(nonce + scalarOf(commitment, pointBytes, message) * scalar);
-      return concatBytes([commitment, Fn.toBytes(response)]);
-    },
-  };
+  // The caller may erase or reuse its bytes.
+  const secretKey = new Uint8Array(seed);
+  return { publicKey: ed25519.getPublicKey(secretKey), sign: (message) => ed25519.sign(message, secretKey) };
 }
 
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
