@@ -10,6 +10,7 @@ import { allEntrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../works
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { writeDeclarations } from "./declarations.ts";
+import { leanModule } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
 import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
@@ -37,13 +38,13 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
   const builtImports: Plugin = {
     name: "built-imports",
     setup(context) {
-      context.onLoad({ filter: /./ }, ({ path }) => {
+      context.onLoad({ filter: /./ }, async ({ path }) => {
         const source = sources.get(path) ?? path;
         const find = (specifier: string): string | undefined =>
           modules[source]?.imports.find(({ original }) => original === specifier)?.path;
         // Fault points are for simulations.
         const text = readFileSync(path, "utf8").replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
-        return { contents: withBuiltImports(target, source, text, find), loader: "default" };
+        return { contents: withBuiltImports(target, source, await leanModule(path, text), find), loader: "default" };
       });
     },
   };

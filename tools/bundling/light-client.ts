@@ -9,6 +9,7 @@ import { build, type Metafile, type Plugin } from "esbuild";
 import { BROWSER_CONDITION, entrySources, readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
+import { leanModules } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
 
 export const LIGHT_CLIENT_FOLDER = "packages/connect";
@@ -43,6 +44,7 @@ async function bundleForPages(output: string): Promise<Metafile> {
     format: "esm",
     // Keeps each `import()`, so that the user's bundler can split the page there.
     splitting: true,
+    plugins: [leanModules],
   });
   return metafile;
 }

@@ -17,6 +17,8 @@ const LOADER = "platform/portable/on-demand.js";
 const DOWNLOAD = 'import("../../on-demand.js")';
 const IMPORTS = /^import \{([^}]*)\} from "([^"]+)";\n/gm;
 const EXPORTS = /^export \{([\w,\s]*)\};\n/m;
+/** A bundler cannot know the value of a parameter, so it would keep the messages of assertions. */
+const MESSAGE_GUARD = /\bHAS_ASSERTION_MESSAGES\d* &&/g;
 
 /** The names that the on-demand code takes from each module. A relative path starts at `dist`. */
 type SharedNames = Map<string, ReadonlySet<string>>;
@@ -30,7 +32,7 @@ export async function joinOnDemandCode(output: string): Promise<void> {
   const code = await bundle(output, loadedAtFirst, shared);
   const imports = Array.from(code.matchAll(IMPORTS), ([, names = "", from = ""]) => ({ names, from }));
   const parameters = imports.flatMap(({ names }) => names.match(/[\w$]+(?=\s*(?:,|$))/g) ?? []).join(", ");
-  const body = code.replaceAll(IMPORTS, "").replace(EXPORTS, "return {$1};\n");
+  const body = code.replaceAll(IMPORTS, "").replace(EXPORTS, "return {$1};\n").replaceAll(MESSAGE_GUARD, "false &&");
   const loader = readFileSync(join(output, LOADER), "utf8");
   if (/^(import|export) /m.test(body) || !loader.includes(DOWNLOAD)) {
     throw new Error(`the on-demand code of ${ON_DEMAND_FOLDER} or its loader has a form that cannot be joined`);

@@ -1,0 +1,45 @@
+/**
+ * Rewrites the modules of the client while they are built, so that a user's bundler can leave more out of a page. What the
+ * code does stays the same, except that a failed assertion in a page has a stack and no message of its own.
+ *
+ * - The message of an `assert` depends on a constant, which is true on Node.js and false in a page.
+ * - Numeric constants and limits are replaced by their values.
+ * - The copy of noble, which only pages use, loses the messages of its errors. Aspen catches those that input can cause.
+ */
+import { readFileSync } from "node:fs";
+import { relative, sep } from "node:path";
+import type { Plugin } from "esbuild";
+import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { inlineNumbers } from "./inline-numbers.ts";
+
+const CLIENT_MODULE = /^packages\/(api|blobs|client|codec|coordination|protocol|runtime|transport)\/src\/.*\.ts$/;
+const NOBLE_MODULE = /node_modules\/@noble\/.*\.js$/;
+
+const ASSERT_IMPORT = /^import \{(?=[^}]*\bassert\b[^}]*\} from "(?:@aspenjs\/runtime\/internal|[^"]*\/assert\.ts)")/m;
+const ASSERT_MESSAGE = /(?<=^.*(?<![\w.])assert\((?:[^;]|;(?!\n))*,\s+)(?:"[^"\n]*"|`[^`\n]*`)(?=,?\s*\);$)/gm;
+const THROWN_MESSAGE = /(?<=^ *throw new \w*Error\()[^;]*(?=\);$)/gm;
+
+/** @returns other modules than those of the client as they are */
+export async function leanModule(path: string, text: string): Promise<string> {
+  const source = relative(ROOT_DIRECTORY, path).replaceAll(sep, "/");
+  if (NOBLE_MODULE.test(source)) return text.replaceAll(THROWN_MESSAGE, "");
+  if (!CLIENT_MODULE.test(source)) return text;
+  return inlineNumbers(path, withOptionalMessages(text));
+}
+
+export const leanModules: Plugin = {
+  name: "lean-modules",
+  setup(context) {
+    context.onLoad({ filter: /\.[jt]s$/ }, async ({ path }) => ({
+      contents: await leanModule(path, readFileSync(path, "utf8")),
+      loader: "default",
+    }));
+  },
+};
+
+function withOptionalMessages(text: string): string {
+  if (!ASSERT_IMPORT.test(text)) return text;
+  return text
+    .replace(ASSERT_IMPORT, "import { HAS_ASSERTION_MESSAGES,")
+    .replaceAll(ASSERT_MESSAGE, "HAS_ASSERTION_MESSAGES && $&");
+}

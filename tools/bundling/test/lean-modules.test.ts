@@ -1,0 +1,46 @@
+import { join } from "node:path";
+import { limits } from "../../../packages/api/src/limits.ts";
+import { expect, test } from "vitest";
+import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
+import { leanModule } from "../lean-modules.ts";
+
+async function lean(text: string, source = "packages/client/src/example.ts"): Promise<string> {
+  return (await leanModule(join(ROOT_DIRECTORY, source), text)).replaceAll(/\s+/g, " ").trim();
+}
+
+test("constants and limits become their values, except where a name means something else", async () => {
+  const code = await lean(`import { limits } from "@aspenjs/api";
+const KIB = 1_024;
+const BOTH = 2 * KIB + limits.keyBytesMax;
+const { peersMax: most } = limits;
+use({ KIB }, BOTH, most, "KIB", other.KIB, (KIB: number, limits: Limits) => KIB + limits.keyBytesMax);`);
+  expect(code).toContain(`const most = ${limits.peersMax};`);
+  expect(code).toContain(`use({ KIB: 1024 }, ${2_048 + limits.keyBytesMax}, most, "KIB", other.KIB, (`);
+  expect(code).toMatch(/\((KIB\d*), (limits\d*)\) => \1 \+ \2\.keyBytesMax/);
+});
+
+test("code that needs a whole table still imports it, and other limits stay", async () => {
+  const code = await lean(`import { limits } from "@aspenjs/api";
+import { limits as others } from "@aspenjs/transport";
+use(limits, others.streamsMax);`);
+  expect(code).toContain(`import { limits as limitsTable } from "@aspenjs/api";`);
+  expect(code).toContain("use(limitsTable, others.streamsMax);");
+});
+
+test("only the message of an assertion depends on the platform", async () => {
+  const code = await lean(`import { assert } from "@aspenjs/runtime/internal";
+assert(
+  isOne(kind, "a"),
+  \`\${kind} is known\`,
+);
+assert(isOne(kind, "b"), problem);
+refuse(kind, "a refusal");`);
+  expect(code).toContain('assert( isOne(kind, "a"), HAS_ASSERTION_MESSAGES && `${kind} is known` );');
+  expect(code).toContain('assert(isOne(kind, "b"), problem); refuse(kind, "a refusal");');
+});
+
+test("noble throws where it did, and the modules of nodes stay as they are", async () => {
+  const thrown = `if (bad)\n    throw new TypeError('a' +\n  f(b));\nnext("c");`;
+  expect(await lean(thrown, "node_modules/@noble/hashes/utils.js")).toBe('if (bad) throw new TypeError(); next("c");');
+  expect(await lean("const A = 1;\nuse(A);", "packages/raft/src/example.ts")).toBe("const A = 1; use(A);");
+});
