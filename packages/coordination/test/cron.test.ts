@@ -61,7 +61,7 @@ test("expressions have the occurrences that croner gives them", () => {
 });
 
 test("damaged expressions are refused exactly if croner refuses them", () => {
-  const inserted = fc.constantFrom("", ..."0179*?/-,#+LWx @", "jan", "sun");
+  const inserted = fc.constantFrom("", ..."0179*?/-,#+LWx @".split(""), "jan", "sun");
   const damaged = fc.tuple(expression, fc.nat(), fc.nat(1), inserted).map(([text, position, length, added]) => {
     const at = position % text.length;
     return text.slice(0, at) + added + text.slice(at + length);

@@ -31,11 +31,11 @@ test("only the message of an assertion depends on the platform", async () => {
   const code = await lean(`import { assert } from "@aspenjs/runtime/internal";
 assert(
   isOne(kind, "a"),
-  \`\${kind} is known\`,
+  \`it is known\`,
 );
 assert(isOne(kind, "b"), problem);
 refuse(kind, "a refusal");`);
-  expect(code).toContain('assert( isOne(kind, "a"), HAS_ASSERTION_MESSAGES && `${kind} is known` );');
+  expect(code).toContain('assert( isOne(kind, "a"), HAS_ASSERTION_MESSAGES && `it is known` );');
   expect(code).toContain('assert(isOne(kind, "b"), problem); refuse(kind, "a refusal");');
 });
 

@@ -141,8 +141,9 @@ function dayOfWeekOf(item: string): Test<Day> {
 
 function rangeOf(field: Field, item: string): Test<number> {
   const [, start, end, stepText] = /^(\*|\w+|(?=\/))(?:(?<=\w)-(\w+))?(?:\/(\d+))?$/.exec(item) ?? [];
-  if (start === undefined)
+  if (start === undefined) {
     throw invalidCron(`"${item}" is not a valid ${field.name}; give *, a value or a range, with an optional /step`);
+  }
   const step = Number(stepText ?? 1);
   // A step without an end stops at Saturday, so that `1/2` does not include Sunday.
   const openEnd = field === WEEKDAY ? SATURDAY : field.max;
