@@ -19,12 +19,18 @@ const ASSERT_IMPORT = /^import \{(?=[^}]*\bassert\b[^}]*\} from "(?:@aspenjs\/ru
 const ASSERT_MESSAGE = /(?<=^.*(?<![\w.])assert\((?:[^;]|;(?!\n))*,\s+)(?:"[^"\n]*"|`[^`\n]*`)(?=,?\s*\);$)/gm;
 const THROWN_MESSAGE = /(?<=^ *throw new \w*Error\()[^;]*(?=\);$)/gm;
 
+/** Only built code uses the constant, and takes it from where it takes `assert`. */
+const SWITCH_EXPORTS = new Map([
+  ["packages/runtime/src/errors/assert.ts", "export { HAS_ASSERTION_MESSAGES };\n"],
+  ["packages/runtime/src/internal.ts", 'export { HAS_ASSERTION_MESSAGES } from "./errors/assert.ts";\n'],
+]);
+
 /** @returns other modules than those of the client as they are */
 export async function leanModule(path: string, text: string): Promise<string> {
   const source = relative(ROOT_DIRECTORY, path).replaceAll(sep, "/");
   if (NOBLE_MODULE.test(source)) return text.replaceAll(THROWN_MESSAGE, "");
   if (!CLIENT_MODULE.test(source)) return text;
-  return inlineNumbers(path, withOptionalMessages(text));
+  return inlineNumbers(path, withOptionalMessages(text) + (SWITCH_EXPORTS.get(source) ?? ""));
 }
 
 export const leanModules: Plugin = {

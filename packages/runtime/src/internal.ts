@@ -21,7 +21,7 @@ export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";
 export { bindCallbacks, bindLogger, bindToContext, outsideContext } from "./context/async-context.ts";
 export { abandonedError } from "./errors/aspen-error.ts";
-export { assert, HAS_ASSERTION_MESSAGES, unreachable } from "./errors/assert.ts";
+export { assert, unreachable } from "./errors/assert.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";
 export type { NodeInstance } from "./ports/node-instance.ts";

@@ -1,7 +1,5 @@
 import { HAS_ASSERTION_MESSAGES } from "#platform/assertion-messages";
 
-export { HAS_ASSERTION_MESSAGES };
-
 const IN_PAGE = "a bug in Aspen; please report it with this stack, which shows the check that has failed";
 
 /** A bug in Aspen, never an operating fault or bad input. Only the program catches it, and stops. */
