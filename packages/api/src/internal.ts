@@ -93,7 +93,7 @@ export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/date
 export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/surplus.ts";
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
-export { BORROWS_VALUES } from "./views/codecs/borrowed-values.ts";
+export { BORROWS_VALUES, isBorrowing } from "./views/codecs/borrowed-values.ts";
 export { LIFETIME_SETTERS } from "./views/short-forms/lifetimes.ts";
 export { isOutage, pauseMs } from "./views/environment/retries.ts";
 export { changedKey } from "./watches/watch.ts";

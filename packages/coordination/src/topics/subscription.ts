@@ -1,4 +1,4 @@
-import { originOf } from "@aspenjs/api/internal";
+import { isBorrowing, originOf } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
@@ -86,6 +86,8 @@ async function messagesOf<Message>(
     inbox.leave();
   });
   const afterRevision = await unlessAborted(inbox.start(), signal);
+  // The bytes are shared with other subscribers. A codec that may keep or change them gets a copy.
+  const needsCopy = !isBorrowing(codec);
   async function* read(): AsyncGenerator<Message, void> {
     try {
       while (!signal.aborted) {
@@ -96,8 +98,7 @@ async function messagesOf<Message>(
             const nextTurn = inboxes.pace();
             if (nextTurn) await nextTurn;
             if (signal.aborted) return;
-            // Each subscriber decodes a copy, so none sees what another does to a message.
-            yield decodeWith(codec, new Uint8Array(message), { key });
+            yield decodeWith(codec, needsCopy ? new Uint8Array(message) : message, { key });
           }
         }
       }

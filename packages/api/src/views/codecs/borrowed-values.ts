@@ -16,6 +16,10 @@ export function borrowing<Value>(codec: Codec<Value>): Codec<Value> {
   return codec;
 }
 
+export function isBorrowing(codec: object): boolean {
+  return codecs.has(codec);
+}
+
 export function scanOptionsFor(codec: object, options: CallOptions | undefined): CallOptions | undefined {
   const borrowed = options ? { ...options, ...ONLY_BORROWS } : ONLY_BORROWS;
   return codecs.has(codec) ? borrowed : options;
