@@ -1,4 +1,7 @@
-/** Code that few pages use: all of a queue that a producer does not need, and the members of partitions. A page loads it at its first use. */
+/**
+ * Code that few pages use: all of a queue that a producer does not need, the members of partitions, and the receiving side of
+ * topics. A page loads it at its first use.
+ */
 export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue, wakeJob } from "./queue/jobs/control.ts";
 export { listDead, removeDead, retryAllDead, retryDead } from "./queue/jobs/dead-letters.ts";
 export {
@@ -17,3 +20,4 @@ export { addSchedule, listSchedules, removeSchedule } from "./queue/schedules/sc
 export { WorkerLoop } from "./queue/worker/worker-loop.ts";
 export { addEach, addFirstJobs, planJobs } from "./queue/jobs/replace.ts";
 export { joinPartitions } from "./members/partition-member.ts";
+export { inboxesOf } from "./topics/inboxes.ts";

@@ -1,3 +1,4 @@
+import { loadOnDemand } from "#platform/on-demand";
 import { isBorrowing, originOf } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
@@ -6,7 +7,6 @@ import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { decodeWith } from "../transactions/codecs.ts";
-import { inboxesOf } from "./inboxes.ts";
 
 /**
  * Messages in order, each once. Leaving a `for await` loop closes the subscription. The loop ends without an error when the
@@ -75,6 +75,7 @@ async function messagesOf<Message>(
   stop: AnySignal,
 ): Promise<AsyncIterator<Message>> {
   const { signal } = stop;
+  const { inboxesOf } = await loadOnDemand(signal);
   throwIfAborted(signal);
   const { store, prefix } = originOf(context.origin);
   const inboxes = inboxesOf(store);
