@@ -3,12 +3,28 @@ import type { Logger, StateMachine, StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { replaceFile, isShortage } from "@aspenjs/runtime/internal/fs";
 
-/** Starts the message of damage that concerns the whole state. */
+// The damage file holds one message. The two markers below are part of its stored format, so they must never change.
+// They are interpreted only when the file is read.
+
+/** The file begins with this marker if no part of the state can be trusted. */
 const TOTAL = "the state must be replaced: ";
-/** Ends the message when the state lacks a write that the log has. Only a recovery removes such a record. */
+/** The file ends with this marker if the state lacks a write that the log has. Only a recovery removes such a file. */
 export const FINAL_DAMAGE = "; writes were refused";
 
 type Damage = StateMachine<unknown>["damage"];
+
+interface StoredDamage {
+  readonly fault: Damage;
+  readonly isTotal: boolean;
+}
+
+function decodeDamageFile(content: string): StoredDamage {
+  const fault: StorageFault = { code: "corrupt", message: content };
+  return {
+    fault: content.endsWith(FINAL_DAMAGE) ? { ...fault, isFinal: true } : fault,
+    isTotal: content.startsWith(TOTAL),
+  };
+}
 
 /**
  * The first damage that was found in the state. A file next to the state keeps it, so that the next start knows of it
@@ -20,21 +36,23 @@ export class DamageRecord {
   readonly #path: string;
   readonly #logger: Logger;
   #fault: Damage;
+  #isTotal: boolean;
   /** One write after the other. */
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(path: string, logger: Logger, fault: StorageFault | undefined) {
+  private constructor(path: string, logger: Logger, stored: StoredDamage | undefined) {
     this.#path = path;
     this.#logger = logger;
-    this.#fault = fault?.message.endsWith(FINAL_DAMAGE) === true ? { ...fault, isFinal: true } : fault;
+    this.#fault = stored?.fault;
+    this.#isTotal = stored?.isTotal ?? false;
   }
 
   static async open(path: string, logger: Logger): Promise<DamageRecord> {
-    const message = await readFile(path, "utf8").catch((error: unknown) => {
+    const content = await readFile(path, "utf8").catch((error: unknown) => {
       if (isShortage(error)) throw error;
       return undefined;
     });
-    return new DamageRecord(path, logger, message === undefined ? undefined : { code: "corrupt", message });
+    return new DamageRecord(path, logger, content === undefined ? undefined : decodeDamageFile(content));
   }
 
   get fault(): Damage {
@@ -43,13 +61,15 @@ export class DamageRecord {
 
   /** Whether no part of the state can be trusted. */
   get isTotal(): boolean {
-    return this.#fault?.message.startsWith(TOTAL) === true;
+    return this.#isTotal;
   }
 
   /** @param isKept `false` for a problem that the next start finds again by itself, unless it was fixed */
   noteTotal(message: string, isKept = true): void {
+    if (this.#isTotal) return;
+    this.#isTotal = true;
     const end = this.#fault?.isFinal ? FINAL_DAMAGE : "";
-    if (!this.isTotal) this.#set({ ...this.#fault, code: "corrupt", message: TOTAL + message + end }, isKept);
+    this.#set({ ...this.#fault, code: "corrupt", message: TOTAL + message + end }, isKept);
   }
 
   note(fault: StorageFault): void {
@@ -76,6 +96,7 @@ export class DamageRecord {
   clear(): void {
     if (this.#fault === undefined || this.#fault.isFinal) return;
     this.#fault = undefined;
+    this.#isTotal = false;
     this.onChange();
     this.#write(() => rm(this.#path, { force: true }));
   }

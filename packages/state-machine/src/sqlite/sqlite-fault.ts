@@ -54,6 +54,18 @@ function errorCode(error: unknown): string | undefined {
   return typeof error.code === "string" ? error.code : undefined;
 }
 
+/** The fields of an error of SQLite or of the system that tell a passing shortage from a failure of the disk. */
+export interface ErrorOrigin {
+  readonly code: string;
+  readonly syscall?: string | undefined;
+}
+
+/** Extracts the code and the system call of an error as plain data, which can be sent to another thread. */
+export function originOf(error: unknown): ErrorOrigin | undefined {
+  const code = errorCode(error);
+  return code === undefined ? undefined : { code, syscall: (error as NodeJS.ErrnoException).syscall };
+}
+
 /** Without the cause, which cannot be sent to another thread. */
 export function withoutCause({ code, message }: StorageFault): StorageFault {
   return { code, message };

@@ -2,6 +2,7 @@ import type { Worker } from "node:worker_threads";
 import type { StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { startThread } from "@aspenjs/runtime/internal/fs";
+import type { ErrorOrigin } from "../sqlite-fault.ts";
 import type { AnyMaintenanceOutcome, Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 import { buffersOf } from "./writing-work.ts";
 import { script as maintenanceWorker } from "./maintenance-worker.script.ts";
@@ -70,25 +71,26 @@ export class MaintenanceThread implements Maintenance {
       settle(outcome);
     });
     worker.on("error", (cause) => {
+      if (hasStarted) return this.#end(worker, "the maintenance thread failed", cause);
       // Without a free descriptor, Node.js may also report a module as missing.
-      const notStarted = `ERR_WORKER_INIT_FAILED: the maintenance thread cannot start: ${String(cause)}`;
-      this.#end(worker, hasStarted ? "the maintenance thread failed" : notStarted, cause);
+      const code = "ERR_WORKER_INIT_FAILED";
+      this.#end(worker, `${code}: the maintenance thread cannot start: ${String(cause)}`, cause, { code });
     });
     worker.on("exit", () => this.#end(worker, "the maintenance thread ended", undefined));
     this.#worker = worker;
     return worker;
   }
 
-  #end(worker: Worker, message: string, cause: unknown): void {
+  #end(worker: Worker, message: string, cause: unknown, origin?: ErrorOrigin): void {
     if (this.#worker !== worker) return;
     this.#worker = undefined;
-    this.#fail({ code: "io_failed", message, cause });
+    this.#fail({ code: "io_failed", message, cause }, origin);
   }
 
-  #fail(fault: StorageFault): void {
+  #fail(fault: StorageFault, origin?: ErrorOrigin): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    for (const settle of waiting) settle({ kind: "fault", fault });
+    for (const settle of waiting) settle({ kind: "fault", fault, origin });
   }
 }
 

@@ -9,7 +9,7 @@ import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { Database } from "better-sqlite3";
 import { openBeside } from "../database/open-database.ts";
 import type { StateFormat } from "../database/state-schema.ts";
-import { withoutCause } from "../sqlite-fault.ts";
+import { originOf, withoutCause, type ErrorOrigin } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
 import { insertPacked, type PackedEntries } from "./entry-batch.ts";
 import { exportState, type StateExport, type Unflushed } from "./export-state.ts";
@@ -54,7 +54,7 @@ export interface MaintenanceResults extends WritingResults {
 
 export type MaintenanceOutcome<Kind extends MaintenanceTask["kind"]> =
   | { readonly kind: "done"; readonly result: MaintenanceResults[Kind] }
-  | { readonly kind: "fault"; readonly fault: StorageFault };
+  | { readonly kind: "fault"; readonly fault: StorageFault; readonly origin?: ErrorOrigin | undefined };
 
 export type AnyMaintenanceOutcome = MaintenanceOutcome<MaintenanceTask["kind"]>;
 
@@ -75,7 +75,7 @@ export class MaintenanceWork {
     try {
       return { kind: "done", result: await this.#run(task) };
     } catch (error) {
-      return { kind: "fault", fault: withoutCause(storageFaultOf(error)) };
+      return { kind: "fault", fault: withoutCause(storageFaultOf(error)), origin: originOf(error) };
     }
   }
 

@@ -1,11 +1,10 @@
 import { access, constants } from "node:fs/promises";
 import { AspenError } from "@aspenjs/runtime";
 import { isShortage, outlastShortage, systemErrorCode, type ShortageWait } from "@aspenjs/runtime/internal/fs";
+import { originOf, type ErrorOrigin } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 
-/** Only the message of a fault comes from another thread. It begins with the code, and names the system call. */
-const FAULT_START = /^(?<code>\w+): (?:.*?, (?<syscall>\w+))?/;
 /** SQLite does not say why it cannot open a file, and after a failure it tries to open it for reading only. */
 const NOT_OPENED = /^SQLITE_(CANTOPEN|READONLY)/;
 
@@ -41,10 +40,11 @@ export class PatientMaintenance implements Maintenance {
     task: Extract<MaintenanceTask, { kind: Kind }>,
     path: string,
   ): Promise<MaintenanceOutcome<Kind>> {
-    return outlastShortage(async () => {
+    return outlastShortage(async (): Promise<MaintenanceOutcome<Kind>> => {
       const outcome = await this.#inner.run(task);
-      if (outcome.kind === "fault") await throwIfShortage(outcome.fault.message, path);
-      return outcome;
+      if (outcome.kind === "done") return outcome;
+      await throwIfShortage(outcome.fault.message, outcome.origin, path);
+      return { kind: "fault", fault: outcome.fault };
     }, this.#wait).catch((error: unknown) => {
       if (!isShortage(error)) throw error;
       return { kind: "fault", fault: { code: "closed", message: String(error) } };
@@ -57,17 +57,21 @@ export function reopenPatiently<State>(path: string, open: () => Promise<State>,
   return outlastShortage(
     () =>
       open().catch(async (error: unknown) => {
-        await throwIfShortage(storageFaultOf(error).message, path);
+        await throwIfShortage(storageFaultOf(error).message, originOf(error), path);
         throw error;
       }),
     wait,
   );
 }
 
-/** @param message of a fault @param path the database of the work that has failed */
-async function throwIfShortage(message: string, path: string): Promise<void> {
-  const isPassing = NOT_OPENED.test(message)
+/**
+ * Throws `resource_exhausted` if an error came from a passing shortage, so that the caller repeats the work.
+ * @param path the database of the work that has failed
+ */
+async function throwIfShortage(message: string, origin: ErrorOrigin | undefined, path: string): Promise<void> {
+  if (origin === undefined) return;
+  const isPassing = NOT_OPENED.test(origin.code)
     ? (await access(path, constants.R_OK | constants.W_OK).catch(systemErrorCode)) === undefined
-    : isShortage(Object.assign(new Error(message), FAULT_START.exec(message)?.groups));
+    : isShortage(Object.assign(new Error(message), origin));
   if (isPassing) throw new AspenError("resource_exhausted", message);
 }
