@@ -102,7 +102,8 @@ export class SortedKeys {
   }
 
   #blockOf(key: string): number {
-    const [block, last] = [this.#lastBlock, this.#blocks.length - 1];
+    const block = this.#lastBlock;
+    const last = this.#blocks.length - 1;
     const isBelow = (candidate: number): boolean => compareKeys(key, this.#at(candidate + 1).start) < 0;
     if (block <= last && (block === last || isBelow(block)) && (block === 0 || !isBelow(block - 1))) return block;
     return (this.#lastBlock = lowest(last, isBelow));

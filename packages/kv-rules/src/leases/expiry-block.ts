@@ -119,7 +119,8 @@ export function withRecord(
 
 /** The entries of an index that has these leases. @param leases by number */
 export function* expiryEntries(leases: Iterable<StoredLease>): Generator<KeyValueEntry> {
-  let [lastId, records]: [LeaseId, Uint8Array] = [0, NO_VALUE];
+  let lastId: LeaseId = 0;
+  let records: Uint8Array = NO_VALUE;
   const entriesOfBlock = (block: number): KeyValueEntry[] =>
     records.length === 0
       ? []
@@ -129,7 +130,8 @@ export function* expiryEntries(leases: Iterable<StoredLease>): Generator<KeyValu
       yield* entriesOfBlock(blockOf(lastId));
       records = NO_VALUE;
     }
-    [lastId, records] = [lease.leaseId, withRecord(records, lease.leaseId, lease)];
+    lastId = lease.leaseId;
+    records = withRecord(records, lease.leaseId, lease);
   }
   if (lastId > 0) yield* [...entriesOfBlock(blockOf(lastId)), nextNumberEntry(lastId + 1)];
 }

@@ -96,7 +96,10 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
   if (lost.includes(WRITE_LEVEL_KEY)) insertEntries(database, [writeLevelEntry(WRITE_LEVEL_MAX)], 6);
   const { listed, unboundKeys } = matchLeases(database, leases);
   insertState(database, {
-    ...{ lastApplied: { term, index }, revision, logTimeMs, leases: { leases: listed, extendedAtMs } },
+    lastApplied: { term, index },
+    revision,
+    logTimeMs,
+    leases: { leases: listed, extendedAtMs },
     membership: salvageMembership(records()) ?? SAVED_STATE_EMPTY.membership,
     changes: [{ revision, logTimeMs, content: encodeRow([]) }],
   });
@@ -133,7 +136,9 @@ function readOthers(database: Database, records: Iterable<FoundRecord>) {
   // If only one of the two is missing, the damage is in the index.
   const copied = database.prepare("SELECT 1 FROM entries WHERE key = ? UNION ALL SELECT 1 FROM copied WHERE id = ?");
   const run = statementRunner(database);
-  const [lost, leases, blocks] = [new Set<string>(), new Map<LeaseId, SavedLease>(), new Map<string, KeyBlock>()];
+  const lost = new Set<string>();
+  const leases = new Map<LeaseId, SavedLease>();
+  const blocks = new Map<string, KeyBlock>();
   let applied: AppliedRow | undefined;
   let newest = { revision: 0, logTimeMs: 0 };
   for (const { rowId = 0, cells } of records) {

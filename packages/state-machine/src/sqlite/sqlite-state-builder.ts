@@ -98,7 +98,9 @@ export class SqliteStateBuilder {
       database.exec("BEGIN");
       insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 6);
       insertState(database, {
-        ...{ lastApplied, revision, logTimeMs },
+        lastApplied,
+        revision,
+        logTimeMs,
         membership: { logId: lastApplied, membership },
         leases: {
           leases: leases

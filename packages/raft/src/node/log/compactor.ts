@@ -22,8 +22,12 @@ export interface CompactorDeps {
  * usual count or size.
  */
 const QUIET = {
-  ...{ periodMs: 10_000, appliedMax: 100, appliedBytesMax: 1_048_576 },
-  ...{ share: 1 / 4, entriesMin: 10_000, bytesMin: 8 * 1_048_576 },
+  periodMs: 10_000,
+  appliedMax: 100,
+  appliedBytesMax: 1_048_576,
+  share: 1 / 4,
+  entriesMin: 10_000,
+  bytesMin: 8 * 1_048_576,
 };
 
 /**

@@ -35,13 +35,15 @@ export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf
       `INSERT OR FAIL INTO entries (${COLUMNS}) VALUES ${"(?,?,?,?,?,?,?),".repeat(rowCount).slice(0, -1)}`,
     );
   let insertMany: Statement<Cell[]> | undefined;
-  let [cells, rowCount]: [Cell[], number] = [[], 0];
+  let cells: Cell[] = [];
+  let rowCount = 0;
   for (const row of rows) {
     cells.push(...cellsOf(row));
     rowCount += 1;
     if (rowCount < ROWS_PER_INSERT) continue;
     (insertMany ??= insert(ROWS_PER_INSERT)).run(...cells);
-    [cells, rowCount] = [[], 0];
+    cells = [];
+    rowCount = 0;
   }
   if (rowCount > 0) insert(rowCount).run(...cells);
 }
@@ -101,7 +103,8 @@ export class KeyBlockWriter {
   /** @returns the starts of the blocks that have become too small or too large, or need a new filter */
   *#count(keys: readonly string[], sign: 1 | -1): Generator<string> {
     for (let next = 0; next < keys.length;) {
-      const [first, block] = [next, this.#blocks.at(keys[next] as string)];
+      const first = next;
+      const block = this.#blocks.at(keys[next] as string);
       let sum = 0;
       for (; next < keys.length && isWithin(keys[next] as string, block); next += 1) {
         const hash = hashOf(keys[next]);

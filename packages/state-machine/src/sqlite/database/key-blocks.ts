@@ -114,11 +114,13 @@ export class KeyBlocks {
 
   count(bounds: KeyBounds): number {
     if (bounds.upper !== undefined && compareKeys(bounds.lower, bounds.upper) >= 0) return 0;
-    const [first, last] = [this.#recentAt(bounds.lower), this.#recentBefore(bounds.upper)];
+    const first = this.#recentAt(bounds.lower);
+    const last = this.#recentBefore(bounds.upper);
     const within = (recent: RecentBlock): number => this.#keysWithin(recent, bounds).length;
     if (first.block.lower === last.block.lower) return within(first);
     const ranks = (this.#ranks ??= this.#readRanks());
-    const [from, to] = [ranks.get(first.block.lower), ranks.get(last.block.lower)];
+    const from = ranks.get(first.block.lower);
+    const to = ranks.get(last.block.lower);
     if (from === undefined || to === undefined) throw damagedIndex();
     return within(first) + (to - from - first.block.keyCount) + within(last);
   }

@@ -14,7 +14,8 @@ export function emptyFilter(): Uint8Array {
 
 export function addToFilter(filter: Uint8Array, hash: number): void {
   for (const shift of SHIFTS) {
-    const [index, mask] = [(hash >>> (shift + 3)) % FILTER_BYTES, 1 << ((hash >>> shift) & 7)];
+    const index = (hash >>> (shift + 3)) % FILTER_BYTES;
+    const mask = 1 << ((hash >>> shift) & 7);
     filter[index] = (filter[index] as number) | mask;
   }
 }

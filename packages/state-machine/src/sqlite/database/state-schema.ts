@@ -92,7 +92,8 @@ export function createSchema(database: Database): void {
 
 /** Creates and drops tables. Call it in a transaction that also converts the rows. */
 export function changeSchema(database: Database, format: StateFormat): void {
-  const [from, to] = [ADDED_TABLES[formatOf(database)], ADDED_TABLES[format]];
+  const from = ADDED_TABLES[formatOf(database)];
+  const to = ADDED_TABLES[format];
   for (const name of Object.keys(from)) if (!(name in to)) database.exec(`DROP TABLE ${name}`);
   for (const [name, sql] of Object.entries(to)) if (!(name in from)) database.exec(sql);
   database.pragma(`user_version = ${format}`);

@@ -34,11 +34,14 @@ export function* verifiedEntries(database: Database, { isReplaced }: Selection =
   const revision = database.prepare<[], Revision>("SELECT revision FROM applied").pluck().get() ?? 0;
   const audit = format === 6 ? new BlockAudit(new KeyBlocks(database, revision)) : undefined;
   const largeValue = database.prepare<[string]>("SELECT value FROM entries WHERE key = ?").pluck();
-  let [lastKey, rowCount] = ["", 0];
+  let lastKey = "";
+  let rowCount = 0;
   for (const [columns, values] of pagesOf(database)) {
     const [keys, createRevisions, modRevisions, versions, leaseIds, checksums, lengths] = columns as Columns;
     for (let at = 0, start = 0; at < keys.length; at += 1) {
-      const [key, length, leaseId] = [keys[at] as string, lengths[at] as number, leaseIds[at] ?? null];
+      const key = keys[at] as string;
+      const length = lengths[at] as number;
+      const leaseId = leaseIds[at] ?? null;
       if (typeof key !== "string" || compareKeys(lastKey, key) >= 0) throw damagedIndex();
       const isJoined = length <= JOINED_VALUE_BYTES_MAX;
       const unbound = {

@@ -179,11 +179,13 @@ export class Flusher {
 
 /** At least one batch. Each has the memory of its values to itself, so that it can move to another thread. */
 function* batchesOf(statements: Iterable<BoundStatement>): Generator<[batch: BoundStatement[], isLast: boolean]> {
-  let [batch, byteLength]: [BoundStatement[], number] = [[], 0];
+  let batch: BoundStatement[] = [];
+  let byteLength = 0;
   for (const [name, ...cells] of statements) {
     if (byteLength >= BATCH_BYTES_MAX) {
       yield [batch, false];
-      [batch, byteLength] = [[], 0];
+      batch = [];
+      byteLength = 0;
     }
     byteLength += cells.reduce<number>(
       (sum, cell) => sum + (cell instanceof Uint8Array ? cell.length : 0),

@@ -122,7 +122,8 @@ export class LiveState {
   }
 
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys {
-    const [keyCount, keys] = [this.leases.keyCount(leaseId), this.#active.leaseKeys(leaseId, limit)];
+    const keyCount = this.leases.keyCount(leaseId);
+    const keys = this.#active.leaseKeys(leaseId, limit);
     if (keys.length !== Math.min(limit, keyCount)) throw damagedIndex();
     return { keyCount, keys };
   }

@@ -44,7 +44,8 @@ export class EntryBatch {
   }
 
   add(entry: KeyValueEntry): void {
-    const [numbers, at] = [this.#numbers, NUMBERS * this.#keys.length];
+    const numbers = this.#numbers;
+    const at = NUMBERS * this.#keys.length;
     this.#keys.push(entry.key);
     this.#values.set(entry.value, this.#valueBytes);
     this.#keyUnits += entry.key.length;

@@ -93,7 +93,8 @@ async function writeExport(
   const append = <Name>(bytes: Uint8Array, first: Name | undefined, last: Name | undefined): ExportedPart<Name> => {
     if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the backup was cancelled" });
     writeFileSync(descriptor, bytes);
-    const [byteLength, crc] = [bytes.byteLength, contentCrc(bytes)];
+    const byteLength = bytes.byteLength;
+    const crc = contentCrc(bytes);
     freeBytes(bytes);
     offset += byteLength;
     return {
@@ -141,7 +142,8 @@ function positionOf(database: Database, unflushed: Unflushed | undefined): Unflu
 
 /** Each has as many entries as one part of a backup holds. The other entries go to `leasePages`. */
 function* entryPagesOf(entries: Iterable<KeyValueEntry>, leasePages: LeasePages): Generator<readonly KeyValueEntry[]> {
-  let [page, byteLength]: [KeyValueEntry[], number] = [[], 0];
+  let page: KeyValueEntry[] = [];
+  let byteLength = 0;
   for (const entry of entries) {
     if (!isBackedUp(entry.key)) {
       leasePages.note(entry);
@@ -151,7 +153,8 @@ function* entryPagesOf(entries: Iterable<KeyValueEntry>, leasePages: LeasePages)
     byteLength += entry.key.length + entry.value.byteLength;
     if (byteLength < protocolLimits.backupPartBytes && page.length < protocolLimits.backupPartEntriesMax) continue;
     yield page;
-    [page, byteLength] = [[], 0];
+    page = [];
+    byteLength = 0;
   }
   if (page.length > 0) yield page;
 }

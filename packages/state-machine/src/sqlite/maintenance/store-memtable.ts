@@ -18,7 +18,9 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
   const format = formatOf(database);
   const records = new EntryRecords(new RowMemory());
   for (const piece of pieces) records.memory.append(piece);
-  const [added, updated, deleted]: [Rows, Rows, Rows] = [new Map(), new Map(), new Map()];
+  const added: Rows = new Map();
+  const updated: Rows = new Map();
+  const deleted: Rows = new Map();
   for (const row of records.memory.positions()) {
     if (!records.hasFlag(row, IS_LINKED)) continue;
     const existing = records.hasFlag(row, IS_DELETED) ? deleted : updated;
@@ -27,7 +29,8 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
   const entriesOf = function* (keys: Iterable<string>, rows: Rows): Generator<KeyValueEntry> {
     for (const key of keys) yield records.view(rows.get(key) as number, key);
   };
-  const [addedKeys, deletedKeys] = [[...added.keys()].sort(), [...deleted.keys()].sort()];
+  const addedKeys = [...added.keys()].sort();
+  const deletedKeys = [...deleted.keys()].sort();
   // Deletions come first, so that new entries reuse the freed pages.
   const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
   for (const key of deletedKeys) if (remove.run(key).changes !== 1) throw damagedIndex();

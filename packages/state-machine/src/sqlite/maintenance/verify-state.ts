@@ -28,7 +28,8 @@ export async function verifyState(database: Database, stop: Int32Array = new Int
   const state = loadState(database, keyCounts);
   const listed = new Set(state.leases.leases.map(({ leaseId }) => leaseId));
   const audit = new ExpiryAudit((leaseId) => listed.has(leaseId));
-  let [rowCount, entryCount] = [0, 0];
+  let rowCount = 0;
+  let entryCount = 0;
   const counted = function* (): Generator<KeyValueEntry> {
     for (const entry of verifiedEntries(database)) {
       if (Atomics.load(stop, 0) !== 0) throw new FaultError({ code: "closed", message: "the checksum was cancelled" });

@@ -76,7 +76,8 @@ class SlotTable {
 
   /** Frees the slot. A later record moves into the gap if its search would otherwise end there, and leaves the next gap. */
   free(slot: number): void {
-    const [words, mask] = [this.#words, this.#mask];
+    const words = this.#words;
+    const mask = this.#mask;
     let gap = 2 * slot;
     for (let at = (gap + 2) & mask; words[at + 1] !== FREE; at = (at + 2) & mask) {
       const hash = words[at] as number;

@@ -55,7 +55,10 @@ export function hashOf(key: string): number {
 }
 
 function hashAnew({ words, count }: KeyWords, lastWord: number, low: number, high: number): number {
-  let [v0, v1, v2, v3] = [low, high, low ^ 0x6c796765, high ^ 0x74656462];
+  let v0 = low;
+  let v1 = high;
+  let v2 = low ^ 0x6c796765;
+  let v3 = high ^ 0x74656462;
   for (let index = 0, left = FINAL_ROUNDS; left > 0; index += 1) {
     let word = 0;
     if (index < count) word = (words[index] as number) | 0;

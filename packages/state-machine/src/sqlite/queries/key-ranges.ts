@@ -29,7 +29,9 @@ export function namedRanges(sql: string, parameters: readonly SqlParameter[]): N
     return typeof value === "string" && value.isWellFormed() ? value : undefined;
   };
   let ranges = EVERY_KEY;
-  let [lowerCount, upperCount, knownCount] = [0, 0, 0];
+  let lowerCount = 0;
+  let upperCount = 0;
+  let knownCount = 0;
   for (const term of termsOf(clauses["where"] ?? [])) {
     const shape = term.map((token) => (textOf(token) === undefined ? token.text : "$")).join(" ");
     const texts = term.flatMap((token) => textOf(token) ?? []);
@@ -68,7 +70,8 @@ function termsOf(where: readonly Token[]): readonly (readonly Token[])[] {
   // END is also a valid name, so the end of a CASE is not certain.
   if (where.some(({ text }) => text === "case")) return [];
   const terms: Token[][] = [[]];
-  let [depth, openBetweens] = [0, 0];
+  let depth = 0;
+  let openBetweens = 0;
   for (const token of where) {
     if (token.text === "(") depth += 1;
     if (token.text === ")") depth -= 1;

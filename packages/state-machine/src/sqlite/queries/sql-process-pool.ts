@@ -100,7 +100,8 @@ export class SqlProcessPool {
     this.#running.set(process, job);
     job.onInterrupted = () => process.kill();
     const { sql, parameters, keyPrefixes, appliedIndexMin, isFileVerified } = job.reading;
-    const [databasePath, deadlineMs] = [this.#databasePath, job.remainingMs];
+    const databasePath = this.#databasePath;
+    const deadlineMs = job.remainingMs;
     process.post({ databasePath, sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs, isFileVerified });
   }
 

@@ -47,7 +47,8 @@ function answer(task: SqlTask): SqlTaskOutcome {
 
 function walHeader({ databasePath }: SqlTask): string {
   if (!existsSync(`${databasePath}-wal`)) return "";
-  const [file, header] = [openSync(`${databasePath}-wal`, "r"), Buffer.alloc(WAL_HEADER_BYTES)];
+  const file = openSync(`${databasePath}-wal`, "r");
+  const header = Buffer.alloc(WAL_HEADER_BYTES);
   const length = readSync(file, header);
   closeSync(file);
   return header.toString("hex", 0, length);

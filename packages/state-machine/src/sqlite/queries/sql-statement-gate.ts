@@ -38,9 +38,31 @@ const JSON_TABLE = /jsonb?_(?:each|tree)/;
 const MAIN_DATABASE = 0;
 
 const WRITING_OPCODES: ReadonlySet<string> = new Set([
-  ...["OpenWrite", "AutoCommit", "Savepoint", "Checkpoint", "JournalMode", "Vacuum", "IncrVacuum", "CreateBtree"],
-  ...["SetCookie", "ParseSchema", "LoadAnalysis", "Destroy", "Clear", "Expire", "SqlExec", "IntegrityCk"],
-  ...["VBegin", "VCreate", "VDestroy", "VRename", "VUpdate", "VCheck", "Pagecount", "MaxPgcnt", "ReadCookie"],
+  "OpenWrite",
+  "AutoCommit",
+  "Savepoint",
+  "Checkpoint",
+  "JournalMode",
+  "Vacuum",
+  "IncrVacuum",
+  "CreateBtree",
+  "SetCookie",
+  "ParseSchema",
+  "LoadAnalysis",
+  "Destroy",
+  "Clear",
+  "Expire",
+  "SqlExec",
+  "IntegrityCk",
+  "VBegin",
+  "VCreate",
+  "VDestroy",
+  "VRename",
+  "VUpdate",
+  "VCheck",
+  "Pagecount",
+  "MaxPgcnt",
+  "ReadCookie",
 ]);
 const OUTWARD_FUNCTIONS: ReadonlySet<string> = new Set(["load_extension", "fts3_tokenizer", "readfile", "writefile"]);
 

@@ -16,13 +16,17 @@ import { isStatementName, type BoundStatement } from "../database/statements.ts"
 import { STATE_FILE } from "../state-directory.ts";
 
 const NAME_PART = ".changes-";
-const [POSITION, ROWS, STATEMENTS] = [1, 2, 3];
+const POSITION = 1;
+const ROWS = 2;
+const STATEMENTS = 3;
 const HEAD_BYTES = 12;
 const STATEMENT_CELLS_MAX = 2 ** 20;
 const POSITION_BYTES_MAX = 32;
 const UNIT_BYTES = 8;
 const ROW_HEAD_BYTES = 64;
-const [HAS_LEASE, IS_WIDE, IS_DELETED] = [2, 4, 16];
+const HAS_LEASE = 2;
+const IS_WIDE = 4;
+const IS_DELETED = 16;
 
 export interface SavedRow {
   readonly key: string;

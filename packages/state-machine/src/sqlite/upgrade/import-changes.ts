@@ -59,7 +59,8 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
   const cacheSize = readNumber(database, "cache_size");
   database.pragma(`cache_size = -${IMPORT_CACHE_KIBIBYTES}`);
   database.transaction(() => {
-    let [frameNumber, next] = [0, 0];
+    let frameNumber = 0;
+    let next = 0;
     for (const frame of framesAfter(database.name, from)) {
       const flush = flushes[next];
       frameNumber += 1;
@@ -80,7 +81,8 @@ export function importChanges(database: Database, { from, flushes }: ImportPlan)
 
 function summarize(frames: Iterable<Frame | undefined>): readonly FlushSummary[] {
   const flushes: FlushSummary[] = [];
-  let [lastFrame, firstFrame] = [0, 1];
+  let lastFrame = 0;
+  let firstFrame = 1;
   let rowFrames: [number, number][] = [];
   let applied: readonly Cell[] | undefined;
   for (const frame of frames) {
@@ -94,7 +96,9 @@ function summarize(frames: Iterable<Frame | undefined>): readonly FlushSummary[]
         if (applied?.[2] !== frame.position.index) break;
         flushes.push({ position: frame.position, firstFrame, lastFrame, revision: Number(applied[3]), rowFrames });
       }
-      [firstFrame, rowFrames, applied] = [lastFrame + 1, [], undefined];
+      firstFrame = lastFrame + 1;
+      rowFrames = [];
+      applied = undefined;
     }
   }
   return flushes;

@@ -35,7 +35,8 @@ export const historyDurabilityCases: readonly AcceptanceCase<StateMachineSubject
   {
     name: "the history survives a restart, and continues like that of a machine that never stopped",
     async run(subject) {
-      const [replica, steady] = [await subject.openReplica(), await subject.openReplica()];
+      const replica = await subject.openReplica();
+      const steady = await subject.openReplica();
       const log = new LogScript();
       for (let run = 0; run < 4; run += 1) {
         await applyRest(replica, fill(log, 10));
@@ -51,7 +52,8 @@ export const historyDurabilityCases: readonly AcceptanceCase<StateMachineSubject
   {
     name: "after a power cut the history matches the state, and applying the rest of the log restores it",
     async run(subject) {
-      const [replica, steady] = [await subject.openReplica(), await subject.openReplica()];
+      const replica = await subject.openReplica();
+      const steady = await subject.openReplica();
       const log = fill(new LogScript(), 10);
       await applyRest(replica, log);
       await replica.machine.flush();
@@ -67,7 +69,8 @@ export const historyDurabilityCases: readonly AcceptanceCase<StateMachineSubject
   {
     name: "a snapshot replaces the history",
     async run(subject) {
-      const [donor, target] = [await subject.openReplica(), await subject.openReplica()];
+      const donor = await subject.openReplica();
+      const target = await subject.openReplica();
       const log = fill(new LogScript(), 4);
       await applyRest(target, log);
       await applyRest(donor, fill(log, 10));

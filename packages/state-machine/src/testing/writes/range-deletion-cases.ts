@@ -84,7 +84,8 @@ export const rangeDeletionCases: readonly AcceptanceCase<StateMachineSubject>[] 
       await fill(machine, log, "x/", changedKeysMax - 1);
       await fill(machine, log, "y/", 2);
       const { revision } = machine;
-      const [x, y] = [rangeDeletion(prefixOf("x/")), rangeDeletion(prefixOf("y/"))];
+      const x = rangeDeletion(prefixOf("x/"));
+      const y = rangeDeletion(prefixOf("y/"));
       for (const command of [rangeDeletion(prefixOf("")), transactionOf(x, y), transactionOf(y, plainSet("n"), x)]) {
         assert.deepEqual(await resultOf(machine, log.write(command)), TOO_MANY);
         assert.deepEqual([machine.revision, machine.get("n")], [revision, undefined]);
