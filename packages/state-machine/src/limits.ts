@@ -4,13 +4,13 @@ import { protocolLimits } from "@aspenjs/protocol";
 import { COMMAND_RESULT_BYTES_MAX, LOG_COMMAND_BYTES_MAX } from "@aspenjs/protocol/internal";
 
 const HISTORY_PREVIOUS_BYTES_MAX = 1_048_576;
-/** A transaction changes the most keys: those that it names, and those in its ranges. */
+/** The most keys that one command can change. A transaction changes the keys that it names, and those in its ranges. */
 const CHANGES_MAX = Math.max(limits.transactionItemsMax, limits.batchItemsMax) + limits.changedKeysMax;
-/** Heads and numbers of one change and of its two entries, without keys and values. */
+/** The maximum encoded size of one change with its new and previous entry, not counting their keys and values. */
 const CHANGE_OVERHEAD_BYTES_MAX = 128;
 /**
- * The list head, the kind and two entries of 13 cells: a list head, key and value, which weigh four each, and four
- * numbers.
+ * What one change counts towards the decoder's limit on cells: its list head, its kind, and two entries of 13 cells. An
+ * entry has a list head, four numbers, and a key and a value that count four cells each.
  */
 const CHANGE_CELLS = 2 + 2 * 13;
 
@@ -20,38 +20,48 @@ const CHANGE_CELLS = 2 + 2 * 13;
  */
 export const stateMachineLimits = {
   sessionsMax: 10_000,
-  /** In log time since the last command of the session. */
+  /** A session ends when no command has used it for this long, measured in log time. */
   sessionIdleMsMax: 3_600_000,
   /** How far a sequence number may be ahead of the acknowledged one. */
   sessionWindowMax: protocolLimits.sessionWindowMax,
-  /** Unacknowledged results of one session. Beyond it the client must acknowledge some before it may write. */
+  /**
+   * The size of one session's unacknowledged results. Beyond it the client must acknowledge some before it may write.
+   */
   sessionResultBytesMax: 4 * 1_048_576,
-  /** Unacknowledged results of all sessions. Beyond it the least recently used session ends. */
+  /** The size of the unacknowledged results of all sessions. Beyond it the least recently used session ends. */
   sessionTableBytesMax: 256 * 1_048_576,
   sessionRowBytesMax: 16 * 1_048_576,
-  /** Results may have many tiny entries, so a session may have as many cells as its bytes can hold. */
+  /**
+   * The decoder's limit on cells for a stored session. It fits any session, even one whose results have many tiny
+   * entries.
+   */
   sessionRowCellsMax: 4 * 16 * 1_048_576,
   /** Revisions that the history keeps, for all keys together. */
   historyRevisionsMax: 65_536,
-  /** The size of their changes. */
+  /** The total size of the changes that the history keeps. */
   historyBytesMax: 32 * 1_048_576,
-  /** Their age in log time, which counts downtime. */
+  /**
+   * The history drops revisions that are older than this in log time, which includes the time that the cluster was
+   * down.
+   */
   historyAgeMsMax: 3_600_000,
-  /** Previous entries of one revision, keys and values. Beyond it none of them is kept. */
+  /**
+   * The size of the previous keys and values that the history keeps for one revision. Beyond it none of them is kept.
+   */
   historyPreviousBytesMax: HISTORY_PREVIOUS_BYTES_MAX,
-  /** Keys that one revision can change, and the row of its changes. */
+  /** The most keys that one revision can change, and the bounds on the encoding of those changes. */
   changesMax: CHANGES_MAX,
   changeRowBytesMax: 24 * 1_048_576,
   changeRowCellsMax: CHANGES_MAX * CHANGE_CELLS + 1,
-  /** Revisions, and about how many bytes, that share a row of the state file. */
+  /** One row of the state file holds the changes of at most this many revisions, and of about this many bytes. */
   chunkRevisionsMax: 1_024,
   chunkBytesMax: 262_144,
-  /** Memory that a short value in the table of keys may retain. Values share slabs of this size. */
+  /** Short values share buffers of this size, so this is the most memory that one stored value can keep alive. */
   valueSlabBytes: 4_096,
   membershipRowBytesMax: 4 * 1_048_576,
   membershipNodesMax: 1_024,
   snapshotMetaBytesMax: 4 * 1_048_576 + 1_024,
-  /** One `SnapshotSource.read`. */
+  /** The most bytes that one call of `SnapshotSource.read` may ask for. */
   snapshotReadBytesMax: 16 * 1_048_576,
   /** Free disk space that taking a snapshot leaves for the log. */
   snapshotReserveBytes: 16 * 1_048_576,
@@ -60,28 +70,39 @@ export const stateMachineLimits = {
   flushAfterLogBytes: 256 * 1_048_576,
   flushAfterBytes: 32 * 1_048_576,
   flushAfterMs: 10_000,
-  /** With a large cache, the memtable may take this share of it instead, up to the bound below. */
+  /**
+   * With a large cache, the memtable may grow to this share of the cache's size before a flush, up to
+   * `flushAfterBytesMax`.
+   */
   flushCacheShare: 1 / 8,
   flushAfterBytesMax: 192 * 1_048_576,
-  /** A flush that writes this much of the file again is postponed, until at most this many entries come in `flushAfterMs`. */
+  /**
+   * A flush that would rewrite this much of the file is postponed while the node is busy, that is, while it applies
+   * more than `quietEntriesMax` entries in `flushAfterMs`.
+   */
   expensiveFlushBytesMin: 128 * 1_048_576,
   quietEntriesMax: 1_000,
-  /** With more changed keys, closing leaves them to the log. Supervisors kill a process that takes 10 s to stop. */
+  /**
+   * With more changed keys than this, `close` skips the flush and the next start replays the log. The flush could take
+   * too long: supervisors kill a process that needs 10 s to stop.
+   */
   flushedAtCloseKeysMax: 100_000,
   /** A checksum or the copy for a backup is cancelled when it has made the WAL this much longer than twice the state. */
   pinnedWalBytesMax: 1_073_741_824,
-  /** Entries in memory take at most this part of what the process may use, or the least bound. */
+  /** By default the cache takes this share of the memory that the process may use, but at least `cacheBytesMin`. */
   cacheMemoryShare: 1 / 8,
   cacheBytesMin: 16 * 1_048_576,
   /** Length of the WAL after which a checkpoint starts. */
   checkpointAfterBytes: 32 * 1_048_576,
   /** A state file with at least this many free bytes, and more free than used, is rewritten when it is opened. */
   freeBytesMin: 64 * 1_048_576,
-  /** Used bytes up to which that happens at a start, which waits for it. */
+  /**
+   * Opening rewrites a mostly free state file only if at most this much of it is used, because the start waits for it.
+   */
   compactedAtStartBytesMax: 1_073_741_824,
   sqlProcessesDefault: 4,
   sqlProcessesMax: 10,
-  /** Queries that wait for a process. Beyond it a query fails with `resource_exhausted`. */
+  /** The most queries that may wait for a process. A further query fails with `resource_exhausted`. */
   sqlQueriesWaitingMax: 64,
   /** Resident memory of a query process, Node.js included. Beyond it the process is killed. */
   sqlProcessBytesMax: 384 * 1_048_576,
@@ -89,9 +110,9 @@ export const stateMachineLimits = {
   sqlProcessGraceMs: 1_000,
   /** How long opening waits for an earlier machine that still has the directory locked. */
   lockPatienceMs: 2_000,
-  /** Checkpoints in a row that queries may keep from finishing before they must wait for one. */
+  /** After running queries have blocked this many checkpoints, new queries wait until a checkpoint has run. */
   checkpointsHeldUpMax: 2,
-  // These have no effect. Earlier releases exported them.
+  // The following limits have no effect. They remain because earlier releases exported them.
   savedBytesMax: 64 * 1_048_576,
   savedAtOnceKeysMax: 65_536,
   savedAgainBytesMax: 128 * 1_048_576,

@@ -1,7 +1,7 @@
 import type { ScanPage } from "@aspenjs/api";
 import { collectScanPage, type KeyBounds, type KeyValueTable } from "@aspenjs/kv-rules";
 
-/** Unlike `scanTable`, this does not leave out system keys. */
+/** Scans a page of keys. Unlike `scanTable`, it includes system keys. */
 export function scanSystem(table: Pick<KeyValueTable, "entriesIn">, bounds: KeyBounds, limit: number): ScanPage {
   return collectScanPage(table.entriesIn(bounds, { reverse: false, keysOnly: false }, limit + 1), { limit });
 }

@@ -8,7 +8,7 @@ const CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
   closed: "shutting_down",
 };
 
-/** What a local read throws: it returns an entry or a page and has no place for a fault. */
+/** Converts a storage fault to an `AspenError`, for reads, whose return types have no place for a fault. */
 export function storageFaultError(fault: StorageFault): AspenError {
   return new AspenError(CODES[fault.code], fault.message, { cause: fault.cause });
 }

@@ -15,9 +15,11 @@ export interface ChangeChunk {
   readonly content: Uint8Array;
 }
 
-/** The maximum size of the heads around the row of one revision. */
+/** The maximum size of the CBOR heads that a chunk adds around the changes of one revision. */
 const HEAD_BYTES_MAX = 32;
-/** The list, the time, and bytes, which weigh four. */
+/**
+ * What one revision counts towards the decoder's limit on cells: 1 for its list, 1 for its time and 4 for its bytes.
+ */
 const REVISION_WEIGHT = 6;
 const { chunkRevisionsMax, changeRowBytesMax } = stateMachineLimits;
 
@@ -31,7 +33,10 @@ export function encodeChunk({ lastRevision, count, cells }: SegmentPart): Change
   return { lastRevision, content };
 }
 
-/** The rows share the bytes of the chunk, and are not decoded. @throws DecodeError */
+/**
+ * Splits a chunk into the changes of its revisions, which stay encoded and share the chunk's bytes.
+ * @throws DecodeError
+ */
 export function decodeChunk({ lastRevision, content }: ChangeChunk): readonly SavedChanges[] {
   const bytesMax = changeRowBytesMax + stateMachineLimits.chunkBytesMax + chunkRevisionsMax * HEAD_BYTES_MAX;
   const row = decodeRow(content, bytesMax, 1 + chunkRevisionsMax * REVISION_WEIGHT, true);

@@ -32,7 +32,7 @@ export function changesByteLength(changes: readonly KeyChange[]): number {
   return byteLength;
 }
 
-/** Writes the bytes that `encodeRow` would write. */
+/** Encodes the changes of one revision. The bytes equal those of the general encoder, `encodeRow`. */
 export function encodeChanges(changes: readonly KeyChange[]): Uint8Array {
   const row = new Uint8Array(changesByteLength(changes));
   assert(row.byteLength <= stateMachineLimits.changeRowBytesMax, "the changes of one command fit a row");
@@ -96,7 +96,7 @@ function entryLength({ key, value, createRevision, modRevision, version, leaseId
   );
 }
 
-/** Writes the cells of `keyValueEntryRow`. */
+/** Writes an entry in the same encoding as `keyValueEntryRow`, without building an array first. */
 function writeEntry(
   writer: CellWriter,
   { key, value, createRevision, modRevision, version, leaseId }: KeyValueEntry,

@@ -7,13 +7,16 @@ import { stateMachineLimits } from "../limits.ts";
 const REVISION_CELLS = 2;
 const writer = new CellWriter();
 
-/** Revisions of a segment as cells of a chunk, which is a row of the state file. */
+/** A view of the encoded changes of consecutive revisions, which a flush stores as one row of the state file. */
 export interface SegmentPart {
   readonly lastRevision: Revision;
   readonly count: number;
-  /** `[logTimeMs, changes]` for each revision. They do not change before `release`, even if the history drops the revisions. */
+  /**
+   * The encoded `[logTimeMs, changes]` of each revision. The bytes stay valid until `release`, even if the history
+   * drops the revisions.
+   */
   readonly cells: Uint8Array;
-  /** Call it once, after the last use of the cells: another segment may take their memory then. */
+  /** Call it once, after the last use of `cells`. The history may then reuse their memory. */
   readonly release: () => void;
 }
 
@@ -25,18 +28,18 @@ export class ChangeSegment {
   readonly firstRevision: Revision;
   readonly #bytes: Uint8Array<ArrayBuffer>;
   #end = 0;
-  /** For each revision: where its cells start. They end with its row. */
+  /** The offset in `#bytes` at which the encoding of each revision starts. */
   readonly #starts: number[] = [];
-  /** Parts that were not released. */
+  /** How many views from `partFrom` are not released yet. The memory cannot be reused while there are any. */
   #partCount = 0;
 
-  /** @param memory of a dropped segment, or new */
+  /** @param memory a new buffer, or the buffer of a dropped segment */
   constructor(firstRevision: Revision, memory: Uint8Array<ArrayBuffer>) {
     this.firstRevision = firstRevision;
     this.#bytes = memory;
   }
 
-  /** The memory of a segment that is used no more; `undefined` while a part of it is read. */
+  /** The segment's buffer, for reuse after the segment was dropped. It is `undefined` while a flush still reads it. */
   get unusedMemory(): Uint8Array<ArrayBuffer> | undefined {
     return this.#partCount === 0 ? this.#bytes : undefined;
   }
@@ -54,14 +57,14 @@ export class ChangeSegment {
     return this.#end + segmentBytesFor(rowBytes) <= this.#bytes.byteLength;
   }
 
-  /** The caller has checked that there is room. */
+  /** Encodes and appends the changes of the next revision. The caller has checked `hasRoomFor`. */
   add(logTimeMs: number, changes: readonly KeyChange[], rowBytes: number): void {
     const end = this.#begin(logTimeMs, rowBytes);
     writeChanges(writer, changes);
     this.#finish(end);
   }
 
-  /** The same for a row that is encoded already. */
+  /** Appends the changes of the next revision, which are already encoded. The caller has checked `hasRoomFor`. */
   addRow({ logTimeMs, content }: SavedChanges): void {
     const end = this.#begin(logTimeMs, content.byteLength);
     writer.copy(content);
@@ -74,7 +77,7 @@ export class ChangeSegment {
     return this.#bytes.subarray(end - rowBytes, end);
   }
 
-  /** From this revision on. */
+  /** Returns a view of this revision and all later ones in the segment. The caller must release it. */
   partFrom(revision: Revision): SegmentPart {
     const position = revision - this.firstRevision;
     this.#partCount += 1;
@@ -88,7 +91,7 @@ export class ChangeSegment {
     };
   }
 
-  /** @returns where the row will end */
+  /** Writes what precedes the changes of a revision, and returns the offset at which those changes will end. */
   #begin(logTimeMs: number, rowBytes: number): number {
     this.#starts.push(this.#end);
     writer.moveTo(this.#bytes, this.#end);
@@ -104,7 +107,7 @@ export class ChangeSegment {
   }
 }
 
-/** The maximum size of the heads before a row: those of the list, of any log time, and of the row itself. */
+/** The maximum size of what precedes the changes of a revision: a list head, the log time and a length. */
 const HEAD_BYTES_MAX = 1 + 2 * headLength(Number.MAX_SAFE_INTEGER);
 
 export function segmentBytesFor(rowBytes: number): number {

@@ -1,12 +1,13 @@
 import type { Revision } from "@aspenjs/api";
 
 const CAPACITY_MIN = 64;
-/** For each revision: its log time, and the bytes of all rows that were added before its own. */
+/** The ring has two numbers for each revision: its log time, and the total size of all earlier revisions. */
 const NUMBERS = 2;
 
 /**
- * The log time and the size of each revision that the history keeps. They decide what is dropped and what fits a page, so
- * neither decision reads a row. A revision has its place in a ring, at its number modulo the capacity.
+ * The log time and the size of each revision that the history keeps. These numbers decide what is dropped and what fits
+ * a page, so neither decision has to read the changes. They are in a ring buffer, indexed by the revision modulo the
+ * capacity.
  */
 export class KeptRevisions {
   #ring = new Float64Array(NUMBERS * CAPACITY_MIN);
@@ -53,13 +54,15 @@ export class KeptRevisions {
     return this.bytesFrom(revision) - this.bytesFrom(revision + 1);
   }
 
-  /** The total size of the kept rows from this revision on. */
+  /** The total size of the kept changes from this revision on. */
   bytesFrom(revision: Revision): number {
     const from = Math.max(revision, this.#first);
     return from > this.#last ? 0 : this.#addedBytes - (this.#ring[placeOf(from, this.#ring) + 1] as number);
   }
 
-  /** In a ring of twice the size, each revision is at its old place in one of the two halves. */
+  /**
+   * Doubles the ring. Both halves get the old contents, because a revision's new index is its old one in either half.
+   */
   #grow(): void {
     const ring = new Float64Array(2 * this.#ring.length);
     ring.set(this.#ring);
@@ -68,7 +71,7 @@ export class KeptRevisions {
   }
 }
 
-/** The capacity is a power of two, and `&` takes the low bits of any safe integer. */
+/** Returns a revision's index in the ring. The capacity is a power of two, so `&` is the modulo of any safe integer. */
 function placeOf(revision: Revision, ring: Float64Array): number {
   return NUMBERS * (revision & (ring.length / NUMBERS - 1));
 }

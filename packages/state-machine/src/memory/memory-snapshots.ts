@@ -48,7 +48,9 @@ export class MemorySnapshotSource implements SnapshotSource {
   }
 }
 
-/** Ends with its machine, and when another snapshot is received. */
+/**
+ * Receives a snapshot into memory. It is closed when its state machine closes, or begins to receive another snapshot.
+ */
 export class MemorySnapshotSink implements SnapshotSink {
   readonly meta: SnapshotMeta;
   readonly #incoming: MemoryIncoming;

@@ -31,35 +31,35 @@ export class MemoryStateDisk {
   readonly #limits: StateLimits | undefined;
   readonly #digests: RowDigests = new WeakMap();
   #contents: MemoryContents;
-  /** The state at the last flush. It is encoded only when the power is cut. */
+  /** The state at the last flush, which is what survives a simulated power cut. It is encoded only at that cut. */
   #durable: CanonicalState;
   #generation = 0;
   #fault: StorageFault | undefined;
-  /** This field and the next belong to the machine. */
+  /** The latest snapshot and, in the next field, a partly received one. The state machine reads and sets both. */
   snapshot: MemorySnapshot | undefined;
   incoming: MemoryIncoming | undefined;
 
-  /** @param limits smaller ones for tests and simulations; all replicas must have the same ones */
+  /** @param limits smaller limits for tests and simulations. All replicas must have the same limits. */
   constructor(limits?: StateLimits) {
     this.#limits = limits;
     this.#contents = { table: new MemoryTable(), state: new ReplicaState(undefined, [], limits) };
     this.#durable = heldIn(this.#contents);
   }
 
-  /** The process is killed, the operating system is not: everything that was applied stays. */
+  /** Simulates a killed process on a system that keeps running: everything that was applied survives. */
   kill(): void {
     this.#generation += 1;
     this.#contents = this.#contentsOf(this.bytes());
   }
 
-  /** What was not flushed is lost, and so is a partly received snapshot. */
+  /** Simulates a power cut, which loses everything that was not flushed, and any partly received snapshot. */
   cutPower(): void {
     this.#generation += 1;
     this.#contents = this.#contentsOf(bytesOf(this.#durable));
     this.incoming = undefined;
   }
 
-  /** Makes every write fail with this fault. `undefined` repairs the disk, for the next machine. */
+  /** Makes every write fail with this fault. `undefined` repairs the disk for the next state machine that opens it. */
   fail(fault: StorageFault | undefined): void {
     this.#fault = fault;
   }
@@ -76,7 +76,7 @@ export class MemoryStateDisk {
     return this.#generation;
   }
 
-  /** The last entry that a power cut leaves. */
+  /** The last log entry whose effect would survive a power cut. */
   get durableThrough(): LogId {
     return this.#durable.state.lastApplied;
   }
@@ -96,7 +96,7 @@ export class MemoryStateDisk {
     this.#durable = heldIn(this.#contents);
   }
 
-  /** Replaces everything, durably. @throws DecodeError */
+  /** Replaces the whole state by that of a snapshot, durably. @throws DecodeError */
   replace(bytes: Uint8Array): void {
     this.#contents = this.#contentsOf(bytes);
     this.#durable = heldIn(this.#contents);
@@ -109,7 +109,10 @@ export class MemoryStateDisk {
   }
 }
 
-/** Does not change when more is applied: entries are replaced, never changed. */
+/**
+ * Captures the current state. Later writes do not alter the result, because the table replaces entries and never
+ * mutates them.
+ */
 function heldIn({ table, state }: MemoryContents): CanonicalState {
   return { entries: table.heldEntries(), state: state.saved() };
 }

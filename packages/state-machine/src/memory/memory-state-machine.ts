@@ -91,7 +91,10 @@ class MemoryStateMachine implements KeyValueStateMachine {
     return { kind: "flushed", durable: this.appliedState.lastApplied };
   }
 
-  /** Flushes alone store what was applied. */
+  /**
+   * Reports how far the state is durable. There is nothing to sync, because only `flush` stores entries in this
+   * backend.
+   */
   async sync(): Promise<FlushOutcome> {
     const fault = this.#writeFault();
     return fault === undefined ? { kind: "flushed", durable: this.#disk.durableThrough } : { kind: "fault", fault };
@@ -151,7 +154,7 @@ class MemoryStateMachine implements KeyValueStateMachine {
     const lateFault = this.#writeFault();
     if (lateFault !== undefined) return { kind: "fault", fault: lateFault };
     const latest = this.#disk.snapshot;
-    // A snapshot that was installed meanwhile is newer.
+    // Keep the existing snapshot if a newer one was installed while this one was being hashed.
     if (latest === undefined || latest.meta.lastIncluded.index <= lastIncluded.index) {
       this.#disk.snapshot = { meta, bytes };
     }

@@ -4,11 +4,11 @@ import type { KeptResult } from "./session-row.ts";
 const PLACES_MIN = 16;
 
 /**
- * The results of one session by sequence number. Their numbers are at most `sessionWindowMax` apart (MS4), so each has
- * its place in a ring. A map would hash every number three times.
+ * The results of one session by sequence number. The numbers are at most `sessionWindowMax` apart (MS4), so a ring
+ * buffer can hold them. A `Map` would be slower, because it hashes every number to add, find and delete it.
  */
 export class ResultWindow {
-  /** A power of two of them. */
+  /** The ring buffer, indexed by the sequence number modulo its length, which is a power of two. */
   #places: (KeptResult | undefined)[] = Array.from({ length: PLACES_MIN }, () => undefined);
   #size = 0;
 
@@ -21,7 +21,7 @@ export class ResultWindow {
     return result?.sequence === sequence ? result : undefined;
   }
 
-  /** The window has no result of this number yet. */
+  /** Adds a result. The window must not have one with the same sequence number yet. */
   add(result: KeptResult): void {
     assert(this.get(result.sequence) === undefined, "MS1: a number has one result");
     while (this.#places[result.sequence % this.#places.length] !== undefined) this.#grow();
@@ -38,7 +38,7 @@ export class ResultWindow {
     return result;
   }
 
-  /** In the order of their numbers. */
+  /** Returns all results in the order of their sequence numbers. */
   list(): readonly KeptResult[] {
     return this.#places.filter((result) => result !== undefined).sort((left, right) => left.sequence - right.sequence);
   }

@@ -3,8 +3,9 @@
  * the results in the order of their numbers.
  *
  * Every flush after a use of a session stores it again, with all unacknowledged results. Results are therefore encoded
- * once, when they are made; storing the session copies their bytes. Only that of a plain `set` is encoded when it is
- * stored: there are many, and clients acknowledge most of them before.
+ * once, when they are made; storing the session copies their bytes. The result of a plain `set` is the exception, and
+ * is encoded only when it is stored: there are many such results, and clients acknowledge most of them before the next
+ * flush.
  */
 import type { CommandResult, Revision } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
@@ -23,25 +24,25 @@ const HEAD_CELLS = 3;
 
 /** A session as it is stored, the same on every backend. */
 export interface SavedSession {
-  /** Log index of the entry that opened it. */
+  /** The session's id, which is the log index of the entry that opened it. */
   readonly sessionId: number;
-  /** Log time of the last command that used it. */
+  /** The log time of the last command that used the session. */
   readonly lastUsedMs: number;
   readonly acknowledgedThrough: number;
-  /** In the order of their numbers. */
+  /** The unacknowledged results, in the order of their sequence numbers. */
   readonly results: readonly SessionResult[];
 }
 
 /** The result of one write of a session, kept until the client acknowledges it. */
 export interface SessionResult {
   readonly sequence: number;
-  /** Tells a retry from another command with the same number. */
+  /** The digest of the command. It tells a retry from a different command with the same sequence number. */
   readonly digest: number;
-  /** Number, digest and result, encoded. */
+  /** The encoded row `[sequence, digest, result]`. */
   readonly row: Uint8Array;
 }
 
-/** What a session has in memory of a plain `set`. */
+/** The compact form in which a session remembers the result of a plain `set`. It is encoded only for storing. */
 interface SetResult {
   readonly sequence: number;
   readonly digest: number;
@@ -52,7 +53,7 @@ export type KeptResult = SessionResult | SetResult;
 
 const setResult = (revision: Revision): CommandResult => ({ kind: "written", result: { kind: "set", revision } });
 
-/** The size of the row of a plain `set`, without its three numbers. */
+/** The encoded size of the result of a plain `set`, without its sequence number, digest and revision. */
 const SET_FRAME_BYTES = rowByteLength([0, 0, commandResultRow(setResult(0))]) - 3 * headLength(0);
 
 export function keepResult(sequence: number, digest: number, result: CommandResult): KeptResult {
@@ -87,7 +88,9 @@ export function commandResultOf(kept: KeptResult): CommandResult {
   return readCommandResult(reader.row("result"));
 }
 
-/** Writes the bytes that `encodeRow` would write. */
+/**
+ * Encodes a session by copying its already encoded results. The bytes equal those of the general encoder, `encodeRow`.
+ */
 export function encodeSession({ sessionId, lastUsedMs, acknowledgedThrough, results }: SavedSession): Uint8Array {
   assert(results.length <= stateMachineLimits.sessionWindowMax, "a session keeps a window of results");
   const head = [sessionId, lastUsedMs, acknowledgedThrough];

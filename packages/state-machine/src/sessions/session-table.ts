@@ -23,7 +23,10 @@ import { stateMachineLimits, type SessionLimits } from "../limits.ts";
 import { ResultWindow } from "./result-window.ts";
 import { commandResultOf, keepResult, resultByteLength, storedResult, type SavedSession } from "./session-row.ts";
 
-/** Room for the clients of several nodes, and for the sessions that crashed ones leave behind. */
+/**
+ * From write level 1 on, the table holds this many times `sessionsMax` sessions. That is room for the clients of
+ * several nodes, and for the sessions that crashed clients leave behind.
+ */
 const SESSIONS_GROWTH = 5;
 
 interface OpenSession {
@@ -37,11 +40,14 @@ interface OpenSession {
 /** Remembers the results of each client's latest writes, so that a retried write takes effect once. */
 export class SessionTable {
   readonly #limits: SessionLimits;
-  /** The least recently used first: every use moves its session to the end. */
+  /** The open sessions, the least recently used first: every use moves its session to the end of the map. */
   readonly #sessions = new Map<number, OpenSession>();
-  /** The one at the end of the map. */
+  /** The most recently used session, which is at the end of `#sessions`. */
   #lastUsed: OpenSession | undefined;
-  /** No session was last used earlier. To find the first one takes long in a map whose entries move all the time. */
+  /**
+   * A lower bound on `lastUsedMs` of all sessions. It lets `expire` skip looking for the map's first entry, which is
+   * slow in a map whose entries are deleted and added all the time.
+   */
   #oldestUseMs = Number.NEGATIVE_INFINITY;
   #resultBytes = 0;
   #changed = new Set<number>();
@@ -58,7 +64,7 @@ export class SessionTable {
     return this.#sessions.size;
   }
 
-  /** Ends idle sessions (MS5). Every command calls this first. */
+  /** Ends the sessions that were idle for `sessionIdleMsMax` (MS5). Every command calls this first. */
   expire(logTimeMs: number): void {
     if (logTimeMs - this.#oldestUseMs < this.#limits.sessionIdleMsMax) return;
     for (const session of this.#sessions.values()) {
@@ -68,7 +74,11 @@ export class SessionTable {
     }
   }
 
-  /** @param writeLevel of the state. Nodes of earlier releases are members only at level 0, and have the smaller limit. */
+  /**
+   * Opens a session, and ends the least recently used ones if there are too many.
+   * @param writeLevel the cluster's write level. The limit on sessions is smaller at level 0, because nodes of earlier
+   * releases, which have that limit, may be members then.
+   */
   open(sessionId: number, logTimeMs: number, writeLevel: number = WRITE_LEVELS.first): void {
     assert(!this.#sessions.has(sessionId), "a log entry opens one session");
     const session = {
@@ -90,7 +100,7 @@ export class SessionTable {
     return this.#sessions.has(sessionId);
   }
 
-  /** @returns whether the session was open */
+  /** Ends a session, and returns whether it was open. */
   close(sessionId: number): boolean {
     const session = this.#sessions.get(sessionId);
     if (session !== undefined) this.#remove(session);
@@ -98,8 +108,9 @@ export class SessionTable {
   }
 
   /**
-   * Recognises a retried write.
-   * @returns the result of a write that must not be applied; `undefined` when it must be, and then remembered
+   * Decides whether a write of a session is new.
+   * @returns the answer to a write that must not be applied: the first result for a retry, or a refusal. `undefined`
+   * means that the caller applies the write and then calls `remember`.
    */
   settle(reference: SessionReference, digest: number, logTimeMs: number): CommandResult | undefined {
     const session = this.#sessions.get(reference.sessionId);
@@ -194,8 +205,8 @@ export class SessionTable {
   }
 
   /**
-   * Among sessions last used at the same log time, the lowest id: their order in the map is lost at a restart, and all
-   * replicas must choose the same one.
+   * Returns the least recently used session other than `sessionInUse`. The lowest id breaks a tie, because the order of
+   * the map is lost at a restart, and all replicas must choose the same session.
    */
   #leastRecentlyUsed(sessionInUse: number): OpenSession {
     let least: OpenSession | undefined;

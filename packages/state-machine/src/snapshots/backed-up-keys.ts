@@ -3,7 +3,10 @@ import { WRITE_LEVEL_KEY } from "@aspenjs/api/internal";
 import { EXPIRY_LAYOUT } from "@aspenjs/kv-rules/internal";
 import { KEYS_WITHOUT_BACKUP } from "@aspenjs/protocol/internal";
 
-/** A backup has the expiry index as leases, and no write level. So every release with backups can restore it. */
+/**
+ * Whether a backup includes this key. It leaves out the write level, and the expiry index, whose contents it lists as
+ * leases. That way every release with backups can restore it.
+ */
 export function isBackedUp(key: string): boolean {
   if (!key.startsWith(SYSTEM_KEY_PREFIX)) return true;
   const { lower, upper } = EXPIRY_LAYOUT.all;

@@ -10,7 +10,7 @@ interface Engine {
   readonly buffer: Uint8Array;
 }
 
-/** Engines to use again. Making one compiles WebAssembly, which takes longer than most digests. */
+/** Idle hashers, kept for reuse because creating one compiles WebAssembly, which takes longer than most digests. */
 const idle: Engine[] = [];
 const IDLE_MAX = 4;
 
@@ -49,7 +49,7 @@ export class Blake3 {
     }
   }
 
-  /** Call it once, at the end. */
+  /** Returns the digest of all bytes so far. The instance cannot be used afterwards. */
   digest(): Uint8Array {
     this.#drain();
     const engine = this.#running();
@@ -71,10 +71,10 @@ export class Blake3 {
   }
 }
 
-/** Shared by all callers: each piece is hashed in one synchronous call. */
+/** The hasher behind `pieceHasher`. All callers can share it, because each input is hashed in one synchronous call. */
 let pieceEngine: IHasher | undefined;
 
-/** Returns a function that hashes one piece per call. */
+/** Returns a synchronous function that computes the BLAKE3 digest of one byte array. */
 export async function pieceHasher(): Promise<(piece: Uint8Array) => Uint8Array> {
   pieceEngine ??= await createBLAKE3();
   const hasher = pieceEngine;

@@ -31,12 +31,12 @@ const LENGTH_BYTES = 4;
 const ROW_BYTES_MAX = Math.max(stateMachineLimits.sessionRowBytesMax, stateMachineLimits.changeRowBytesMax) + 1_024;
 
 export interface CanonicalRow {
-  /** The object that the row encodes: the same object always gives the same bytes. */
+  /** The object that the row encodes. The same object always gives the same bytes, so it can be the key of a cache. */
   readonly source: object;
   readonly row: () => Row;
 }
 
-/** Entries must come in key order. */
+/** Yields the rows of the whole state in their canonical order. `entries` must be in key order. */
 export function* canonicalRows(entries: Iterable<KeyValueEntry>, state: SavedState): Generator<CanonicalRow> {
   for (const entry of entries) yield { source: entry, row: () => [ENTRY, keyValueEntryRow(entry)] };
   for (const session of state.sessions) yield { source: session, row: () => [SESSION, encodeSession(session)] };
@@ -54,7 +54,7 @@ export function* canonicalRows(entries: Iterable<KeyValueEntry>, state: SavedSta
   yield { source: state, row: () => [STATE, membership, term, index, revision, logTimeMs, leases.extendedAtMs] };
 }
 
-/** Yields the length of a row, then the row. */
+/** Yields the canonical bytes of the state: for each row its length, then the encoded row. */
 export function* canonicalChunks(entries: Iterable<KeyValueEntry>, state: SavedState): Generator<Uint8Array> {
   for (const { row } of canonicalRows(entries, state)) {
     const bytes = encodeRow(row());
@@ -100,7 +100,7 @@ export function readCanonicalState(bytes: Uint8Array): CanonicalState {
   }
 }
 
-/** A state has exactly one form, and its keys and leases agree. */
+/** Checks that the rows are sorted, so that a state has only one encoding, and that its keys and leases agree. */
 function checkRows(
   entries: readonly KeyValueEntry[],
   sessions: readonly SavedSession[],

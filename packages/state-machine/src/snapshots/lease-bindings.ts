@@ -3,8 +3,9 @@ import type { SavedLease } from "@aspenjs/kv-rules";
 import { ExpiryAudit } from "@aspenjs/kv-rules/internal";
 
 /**
- * What contradicts AL3 and AL4 between the leases and keys of a stored state; `undefined` when nothing does. A damaged
- * state is refused when it is read: otherwise the contradiction would stop the machine in the middle of a batch.
+ * Checks that every bound key has an existing lease (AL3), and that a key's own lease has exactly one key (AL4).
+ * Returns the problem, or `undefined`. A damaged state is refused when it is read, because the contradiction would
+ * otherwise stop the state machine in the middle of a batch.
  */
 export function leaseBindingProblem(
   leases: readonly SavedLease[],
@@ -21,7 +22,10 @@ export function leaseBindingProblem(
   return stray === undefined ? undefined : `a key is bound to lease ${stray}, which does not exist`;
 }
 
-/** The same for a state in memory, with its expiry index. */
+/**
+ * Checks that the leases, the keys and the expiry index of a state in memory agree. Returns the problem, or
+ * `undefined`.
+ */
 export function entryBindingProblem(
   leases: readonly SavedLease[],
   entries: readonly KeyValueEntry[],

@@ -7,7 +7,7 @@ import { readMembership } from "./membership-row.ts";
 
 const FORMAT_VERSION = 1;
 
-/** `[version, term, index, membership, byteLength, digest]` */
+/** Encodes the description of a snapshot as the row `[version, term, index, membership, byteLength, digest]`. */
 export function encodeSnapshotMeta(meta: SnapshotMeta): Uint8Array {
   const { lastIncluded, membership, byteLength, digest } = meta;
   return encodeRow([

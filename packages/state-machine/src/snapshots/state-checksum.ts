@@ -5,7 +5,7 @@ import type { SavedState } from "../replica-state.ts";
 import { Blake3, pieceHasher } from "./blake3.ts";
 import { canonicalRows } from "./canonical-state.ts";
 
-/** Digests of rows, by the objects that the rows encode. Those objects must never change. */
+/** A cache of row digests, keyed by the object that each row encodes. Those objects must never be mutated. */
 export type RowDigests = WeakMap<object, Uint8Array>;
 
 /**

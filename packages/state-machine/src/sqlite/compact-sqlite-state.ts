@@ -20,7 +20,7 @@ export type CompactSqliteStateOutcome =
       /** The size of the state and its latest snapshot. */
       readonly bytesBefore: number;
       readonly bytesAfter: number;
-      /** The state up to here is durable. */
+      /** The last log entry whose effect the compacted state has, durably. */
       readonly lastApplied: LogId;
     }
   | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -39,7 +39,7 @@ export async function compactSqliteState(directory: string): Promise<CompactSqli
     if (lock === undefined) {
       return { kind: "fault", fault: { code: "in_use", message: `the state in ${directory} is open` } };
     }
-    // The repair of a damaged state may need what a compaction removes.
+    // A damaged state is not compacted, because its repair may need what a compaction removes.
     const damage = await DamageRecord.open(join(directory, DAMAGE_FILE), SILENT_LOGGER);
     if (damage.fault !== undefined) return { kind: "fault", fault: damage.fault };
     const snapshots = await SnapshotDirectory.open(join(directory, SNAPSHOTS_FOLDER), SILENT_LOGGER);

@@ -31,13 +31,13 @@ function decodeDamageFile(content: string): StoredDamage {
  * before anything reads the damaged part again.
  */
 export class DamageRecord {
-  /** Runs when damage was noted or cleared. */
+  /** The callback that runs whenever damage was noted or cleared. */
   onChange: () => void = () => {};
   readonly #path: string;
   readonly #logger: Logger;
   #fault: Damage;
   #isTotal: boolean;
-  /** One write after the other. */
+  /** The last queued write of the damage file. Writes are chained to it, so that they run in order. */
   #writing: Promise<void> = Promise.resolve();
 
   private constructor(path: string, logger: Logger, stored: StoredDamage | undefined) {
@@ -64,7 +64,10 @@ export class DamageRecord {
     return this.#isTotal;
   }
 
-  /** @param isKept `false` for a problem that the next start finds again by itself, unless it was fixed */
+  /**
+   * Notes that no part of the state can be trusted.
+   * @param isKept `false` skips the damage file, for a problem that the next start finds again by itself
+   */
   noteTotal(message: string, isKept = true): void {
     if (this.#isTotal) return;
     this.#isTotal = true;
@@ -76,7 +79,10 @@ export class DamageRecord {
     if (this.#fault === undefined) this.#set(fault, true);
   }
 
-  /** Takes effect at once, and is durable when it resolves. */
+  /**
+   * Marks the damage as final, so that `clear` cannot remove it. The mark takes effect at once, and is durable when the
+   * promise resolves.
+   */
   async makeFinal(): Promise<void> {
     assert(this.#fault !== undefined, "damage was noted");
     if (this.#fault.isFinal) return;
@@ -92,7 +98,7 @@ export class DamageRecord {
     if (isKept) this.#write(() => replaceFile(this.#path, fault.message));
   }
 
-  /** The damaged state was replaced or repaired. */
+  /** Forgets the damage after the state was replaced or repaired. Final damage stays. */
   clear(): void {
     if (this.#fault === undefined || this.#fault.isFinal) return;
     this.#fault = undefined;
@@ -107,7 +113,7 @@ export class DamageRecord {
 
   #write(write: () => Promise<void>): void {
     this.#writing = this.#writing.then(write).catch((error: unknown) => {
-      // The next start finds the damage again when it reads it.
+      // A warning is enough, because the next start finds the damage again when it reads the damaged part.
       this.#logger.log("warn", "the damage of the state could not be recorded", { reason: String(error) });
     });
   }

@@ -26,7 +26,7 @@ export interface ExamineSqliteStateOptions {
   readonly onProgress?: (step: StateExaminationStep) => void;
 }
 
-/** The steps come in this order. */
+/** The steps that `examineSqliteState` reports as its progress, in this order. */
 export type StateExaminationStep = "copying" | "structure" | "rows";
 
 /** A summary of an intact state. */
@@ -34,11 +34,11 @@ interface StateContent {
   readonly lastApplied: LogId;
   readonly membership: StoredMembership;
   readonly revision: Revision;
-  /** Without system keys, like a scan. */
+  /** The number of entries, not counting system keys. */
   readonly entryCount: number;
   readonly sessionCount: number;
   readonly leaseCount: number;
-  /** That of `checksum()`: equal on all replicas that have applied the same entries. */
+  /** The result of the state machine's `checksum()`. It is equal on all replicas that have applied the same entries. */
   readonly checksum: string;
 }
 
@@ -54,7 +54,10 @@ export type StateExamination =
   /** The copy does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-/** Checks the state of a stopped node on a copy, and changes nothing. It blocks the thread for a long time. */
+/**
+ * Checks a copy of the state of a stopped node, and leaves the original unchanged. It blocks the thread for a long
+ * time.
+ */
 export async function examineSqliteState(options: ExamineSqliteStateOptions): Promise<StateExamination> {
   const { directory, scratchDirectory, onProgress = () => {} } = options;
   const original = join(directory, STATE_FILE);
@@ -75,11 +78,11 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     onProgress("copying");
     await copyFile(original, copy, constants.COPYFILE_FICLONE);
     for (const path of companions) await copyFile(path, copy + path.slice(original.length), constants.COPYFILE_FICLONE);
-    // A copy that SQLite does not write then has a damaged header.
+    // Make the copies writable. If SQLite still refuses to write one, the cause can only be a damaged header.
     for (const name of stateFileNames(scratchDirectory)) await chmod(join(scratchDirectory, name), PRIVATE_FILE_MODE);
     return { kind: "intact", byteLength, ...(await examineFile(copy, onProgress)) };
   } catch (error) {
-    // One of our statements failed: the file does not have the tables that its schema promises.
+    // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.
     if (error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)) {
       return { kind: "damaged", problem: error.message };
     }

@@ -9,7 +9,10 @@ export class FileLock {
     this.release = release;
   }
 
-  /** Creates the file when it is missing. @returns `undefined` when it is still locked after `patienceMs` */
+  /**
+   * Takes the lock exclusively. Creates the file when it is missing.
+   * @returns `undefined` when it is still locked after `patienceMs`
+   */
   static async forWriting(path: string, patienceMs: number): Promise<FileLock | undefined> {
     const release = await lockFile(path, openLockFile, patienceMs);
     return release && new FileLock(release);

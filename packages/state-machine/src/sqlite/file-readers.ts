@@ -11,7 +11,7 @@ import { ExportReader } from "./snapshots/export-reader.ts";
 import { SNAPSHOTS_FOLDER } from "./state-directory.ts";
 
 type PinnedKind = "checksum" | "export";
-/** Pins the file on the thread, and reads it. */
+/** Starts a read transaction on a worker thread, which "pins" one version of the file, and then reads that version. */
 type PinnedRead<Kind extends PinnedKind> = (thread: Maintenance, stop: Int32Array) => Promise<MaintenanceOutcome<Kind>>;
 
 export interface FileReadersParts {
@@ -19,24 +19,27 @@ export interface FileReadersParts {
   readonly flusher: Flusher;
   readonly newMaintenance: () => Maintenance;
   readonly sqlProcesses?: SqlProcessPool | undefined;
-  /** Throws unless the file has, or will get, what was applied. */
+  /** Returns the current state. It throws if the state machine is closed, or so damaged that it cannot flush. */
   readonly assertUsable: () => LiveState;
   readonly onDamage: (fault: StorageFault) => void;
 }
 
 /**
- * Checksums, exports and queries in SQL. They read the file on connections of their own, and keep its WAL from being
- * emptied.
+ * Runs the long reads of the state file: checksums, exports for backups, and SQL queries. They have connections of
+ * their own, which keep a checkpoint from emptying the WAL while they are open.
  */
 export class FileReaders {
   readonly #parts: FileReadersParts;
   /** The running checksums and exports. */
   readonly #pinned = new Map<Promise<unknown>, { readonly kind: PinnedKind; readonly stop: Int32Array }>();
-  /** One at a time, so that each sees how much disk space the others have left. */
+  /** Exports run one at a time, so that each sees how much disk space the others have left. */
   readonly #exports = new SerialQueue();
-  /** A query that cannot verify all that it reads waits until this process has written or verified the whole file. */
+  /**
+   * Whether this process has written or verified the whole file. Until then, a query waits unless it can verify all
+   * that it reads by itself.
+   */
   #isVerified: boolean;
-  /** Checkpoints that readers have kept from finishing, since queries last had to wait for one. */
+  /** How many checkpoints readers have blocked since the last time that new queries were made to wait. */
   #heldUpCount = 0;
 
   constructor(parts: FileReadersParts, isVerified: boolean) {
@@ -44,7 +47,7 @@ export class FileReaders {
     this.#isVerified = isVerified;
   }
 
-  /** Describes the state at the moment of the call, and verifies all of it. */
+  /** Computes the checksum of the state as it is at the moment of the call, and verifies all of the state. */
   checksum(): Promise<string> {
     const { databasePath, flusher, assertUsable } = this.#parts;
     return this.#start("checksum", async (thread, stop) => {
@@ -60,24 +63,29 @@ export class FileReaders {
   export(): Promise<SnapshotReader> {
     const { databasePath, flusher, assertUsable } = this.#parts;
     return this.#exports.run(async () => {
-      // Each backup freezes a memtable. During a slow flush they would add up without a limit.
+      // Wait for running flushes first. Each backup freezes a memtable, and during a slow flush these would pile up in
+      // memory.
       if (assertUsable().frozenCount > 1) await flusher.settled();
       try {
         return await ExportReader.open(join(dirname(databasePath), SNAPSHOTS_FOLDER), (path) =>
           this.#start("export", (thread, stop) => this.#exportTo(path, thread, stop)),
         );
       } finally {
-        // The export has held up the checkpoint of its own flush, and an idle node would keep that WAL.
+        // Run a checkpoint now. The export has blocked the one after its flush, and an idle node would keep the long
+        // WAL.
         void flusher.afterCheckpoint(async () => {});
       }
     });
   }
 
-  /** Reads the memtables instead of waiting for their flush, which may take longer than the export (MQ10). */
+  /**
+   * Exports the file merged with the frozen memtables, which is the state at one log position (MQ10). It does not wait
+   * for the flush of those memtables, which may take longer than the export.
+   */
   async #exportTo(path: string, thread: Maintenance, stop: Int32Array): Promise<MaintenanceOutcome<"export">> {
     const { databasePath, flusher, assertUsable } = this.#parts;
     const pinning = thread.run({ kind: "pin", databasePath });
-    // Freezes the active memtable, and keeps later ones out of the file until it is pinned.
+    // Freeze the active memtable, and hold back later flushes until the export's read transaction has begun.
     void flusher.atThisPosition(() => Promise.allSettled([pinning]));
     const unflushed = assertUsable().lendUnflushed();
     const pinned = await pinning;
@@ -89,7 +97,7 @@ export class FileReaders {
     const readAfter = async (work: Promise<unknown>, activity: string): Promise<SqlReadResult> => {
       const late = Promise.withResolvers<never>();
       const timer = setTimeout(() => late.reject(lateError(activity, reading)), endMs - performance.now());
-      // After the deadline the work continues, for the next query.
+      // At the deadline only the query fails. The flush or verification continues, and the next query benefits from it.
       await Promise.race([work, late.promise]).finally(() => clearTimeout(timer));
       const deadlineMs = endMs - performance.now();
       if (deadlineMs <= 0) throw lateError(activity, reading);
@@ -111,13 +119,19 @@ export class FileReaders {
     }
   }
 
-  /** Resolves when the checksums and exports have let go of the file. They reject with `unavailable`. */
+  /**
+   * Cancels the running checksums and exports, which reject with `unavailable`. Resolves when they have closed the
+   * file.
+   */
   async cancelPinned(): Promise<void> {
     for (const { stop } of this.#pinned.values()) Atomics.store(stop, 0, 1);
     await Promise.allSettled(this.#pinned.keys());
   }
 
-  /** A reader has kept a checkpoint from finishing. Overlapping queries would do so for ever (MQ6). */
+  /**
+   * Call it when a reader has blocked a checkpoint. After repeated blocks it pauses new queries for one checkpoint,
+   * because overlapping queries would otherwise let the WAL grow without a bound (MQ6).
+   */
   async makeWayForCheckpoint(walBytes: number, stateBytes: number): Promise<void> {
     const { sqlProcesses, flusher } = this.#parts;
     if (walBytes > 2 * stateBytes + stateMachineLimits.pinnedWalBytesMax) void this.cancelPinned();
@@ -128,7 +142,7 @@ export class FileReaders {
     this.#heldUpCount = 0;
   }
 
-  /** A verified snapshot has replaced the file. */
+  /** Notes that a snapshot has replaced the file. The snapshot was verified, so the file counts as verified too. */
   noteReplaced(): void {
     this.#isVerified = true;
   }

@@ -13,7 +13,9 @@ type RetiredBound =
   | "mergeAtCloseKeysMax"
   | "savedAtCloseBytesMax";
 
-/** What starts a flush. The bounds whose names begin with `merge` or `saved` are accepted and have no effect. */
+/**
+ * The thresholds that start a flush. Those whose names begin with `merge` or `saved` are accepted and have no effect.
+ */
 export interface FlushBounds
   extends
     Omit<FlushLimits, "flushAfterLogBytes">,

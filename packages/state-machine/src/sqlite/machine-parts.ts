@@ -13,18 +13,20 @@ export interface MachineParts extends Pick<
   FlusherParts,
   "databasePath" | "limits" | "checkpointAfterBytes" | "setTimer"
 > {
-  /** The lock on the directory. */
-  /** Ends the waits for a shortage to pass. */
+  /** Aborted when the state machine closes, which ends any wait for free file descriptors or threads. */
   readonly closing?: AbortController;
   readonly lock: Pick<FileLock, "release">;
   readonly live: LiveState;
   readonly snapshots: SnapshotDirectory;
   /** Runs large flushes and checkpoints, which must not wait for other work. */
   readonly writing: Maintenance;
-  /** Makes one thread for the snapshots, and one for each checksum, export and installation. */
+  /**
+   * Creates a worker thread for long tasks. Snapshots share one, and each checksum, export and installation gets its
+   * own.
+   */
   readonly newMaintenance: () => Maintenance;
   readonly damage: DamageRecord;
-  /** Without them the machine answers no queries in SQL. */
+  /** The processes that run SQL queries. Without them the state machine offers no SQL. */
   readonly sqlProcesses?: SqlProcessPool | undefined;
   readonly logger: Logger;
 }
@@ -33,7 +35,7 @@ export type Phase =
   | { readonly kind: "open"; readonly live: LiveState }
   /** A snapshot is replacing the state file. */
   | { readonly kind: "installing" }
-  /** `live` must only be closed. */
+  /** A fault has stopped the state machine. `live` is kept only so that it can be closed. */
   | { readonly kind: "faulted"; readonly fault: StorageFault; readonly live: LiveState | undefined }
   | { readonly kind: "closed" };
 
@@ -48,7 +50,10 @@ export const BUG: StorageFault = {
   message: "the state machine has a bug and may have applied half of a batch",
 };
 
-/** What callers see after the last batch. After a batch that failed, the state in memory may be ahead of it. */
+/**
+ * The position that callers see: that after the last successful batch. The state in memory may be ahead of it when a
+ * batch has failed halfway.
+ */
 export type Committed = Pick<ReplicaState, "lastApplied" | "membership" | "revision" | "logTimeMs"> &
   Pick<ReplicaState["history"], "firstRevision">;
 
@@ -56,7 +61,7 @@ export function committedOf({ lastApplied, membership, revision, logTimeMs, hist
   return { lastApplied, membership, revision, logTimeMs, firstRevision: history.firstRevision };
 }
 
-/** The first fault stays. */
+/** Returns the phase after a fault. A state machine that has already failed keeps its first fault. */
 export function faultedPhase(phase: Phase, fault: StorageFault): Phase {
   if (phase.kind === "open") return { kind: "faulted", fault, live: phase.live };
   return phase.kind === "installing" ? { kind: "faulted", fault, live: undefined } : phase;

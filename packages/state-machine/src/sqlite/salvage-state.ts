@@ -1,6 +1,7 @@
 /**
- * Makes an intact state of the records that were found in a damaged file. The shape of a record suggests its table, and its
- * checksum proves it. The indexes are rebuilt, after they have named the entries that are lost. The history is dropped.
+ * Builds an intact state from the records that were found in a damaged SQLite file. The column types of a record
+ * suggest its table, and its checksum proves it. Records of the old index of keys tell which entries are lost. The new
+ * file gets new indexes, and no history.
  */
 import { existsSync } from "node:fs";
 import { compareKeys, type KeyValueEntry, type LeaseId, type StoredMembership } from "@aspenjs/api";
@@ -41,22 +42,25 @@ import { statementRunner, type Cell } from "./database/statements.ts";
 import { storageFaultOf } from "./state-fault.ts";
 
 interface FoundRecord {
-  /** `undefined` in an index. */
+  /** The record's row id. It is `undefined` for a record of an index. */
   readonly rowId: number | undefined;
   readonly cells: readonly unknown[];
 }
 
 interface StateLosses {
-  /** System keys too, if a backup would have them. */
+  /** The keys whose entries are lost. System keys are included if a backup would contain them. */
   readonly lostKeys: readonly string[];
   readonly correctedKeys: readonly string[];
-  /** Ranges with other keys than the file had counted. Without `lostCount`, the count itself is lost. */
+  /**
+   * The key ranges in which the salvaged and the lost keys do not add up to the count that the file had stored.
+   * `lostCount` is the number of further keys that are missing. It is absent if that number is unknown.
+   */
   readonly ranges: readonly (KeyBounds & { readonly lostCount?: number })[];
-  /** If not, the log cannot be applied to the state. */
+  /** Whether the applied log position was found. Without it, the rest of the log cannot be applied to the state. */
   readonly hasPosition: boolean;
 }
 
-/** Moves the WAL of a SQLite file into it. That happens when it is closed, even if its schema is damaged. */
+/** Moves the WAL of a SQLite file into the file. Closing a connection does that, even if the schema is damaged. */
 export function foldWal(path: string): void {
   try {
     if (existsSync(`${path}-wal`) && existsSync(path)) openBeside(path).close();
@@ -67,14 +71,19 @@ export function foldWal(path: string): void {
 
 export function salvageMembership(records: Iterable<FoundRecord>): StoredMembership | undefined {
   for (const { rowId, cells } of records) {
-    // No session has this id, because the first entry of a log is a membership.
+    // Sessions have rows of the same shape, but never row id 1: their id is a log index, and entry 1 is a membership.
     const content = rowId === 1 ? contentOf(cells) : undefined;
     if (content !== undefined) return decodeMembership(content);
   }
   return undefined;
 }
 
-/** @param path of the new file @param records can be called again @throws AspenError */
+/**
+ * Writes a new state file with everything that is intact in `records`, and reports what is lost.
+ * @param path the path of the new file
+ * @param records is called several times, and must yield the same records each time
+ * @throws AspenError
+ */
 export function salvageState(path: string, records: () => Iterable<FoundRecord>): StateLosses {
   try {
     return withDatabase(openBuilder(path), (database) => {
@@ -108,7 +117,10 @@ function fill(database: Database, records: () => Iterable<FoundRecord>): StateLo
   return { lostKeys, correctedKeys: correctedKeys.filter(isBackedUp), ranges, hasPosition: applied !== undefined };
 }
 
-/** Also notes their old row ids. @returns the keys whose values were corrected */
+/**
+ * Copies the intact entries to the new file, and notes their old row ids in a temporary table. Returns the keys in
+ * whose values a flipped bit was corrected.
+ */
 function copyEntries(database: Database, records: Iterable<FoundRecord>): string[] {
   database.exec("CREATE TEMP TABLE copied (id INTEGER PRIMARY KEY)");
   const note = database.prepare("INSERT OR IGNORE INTO copied VALUES (?)");
@@ -131,9 +143,13 @@ function copyEntries(database: Database, records: Iterable<FoundRecord>): string
   return corrected;
 }
 
-/** Copies the sessions, which the rest of the log needs. */
+/**
+ * Collects what the records hold besides entries: lost keys, the applied position, leases and blocks of keys. It also
+ * copies the sessions to the new file, because applying the rest of the log needs them.
+ */
 function readOthers(database: Database, records: Iterable<FoundRecord>) {
-  // If only one of the two is missing, the damage is in the index.
+  // An index record proves a lost entry only if neither its key nor its row id was copied. If one of them was, the
+  // index record itself is damaged.
   const copied = database.prepare("SELECT 1 FROM entries WHERE key = ? UNION ALL SELECT 1 FROM copied WHERE id = ?");
   const run = statementRunner(database);
   const lost = new Set<string>();
@@ -167,7 +183,10 @@ function isSession(content: Uint8Array, sessionId: number): boolean {
   return tryDecode(decodeSession, content)?.sessionId === sessionId;
 }
 
-/** @param lost in order */
+/**
+ * Returns the key ranges that may have lost further keys, because their stored count is missing or does not add up.
+ * @param lost the keys that are known to be lost, in key order
+ */
 function unprovedRanges(database: Database, blocks: KeyBlock[], lost: readonly string[]): StateLosses["ranges"] {
   const count = database.prepare<Cell[], number>("SELECT count(*) FROM entries WHERE key >= ? AND key < ?").pluck();
   const lostBelow = (bound?: string) => firstWhere(lost, (key) => bound !== undefined && compareKeys(key, bound) >= 0);
@@ -197,7 +216,7 @@ function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease
     .flatMap(({ key, value }) => leasesIn(blockIn(key), value))
     .filter(({ leaseId }) => unmatched.delete(leaseId))
     .sort((left, right) => left.leaseId - right.leaseId);
-  // The next free number stays, if it was saved.
+  // The index's entry for the next free lease number is not replaced if the old one was salvaged.
   const saved = database.prepare("SELECT 1 FROM entries WHERE key = ?");
   insertEntries(
     database,
@@ -208,12 +227,14 @@ function matchLeases(database: Database, leases: ReadonlyMap<LeaseId, SavedLease
   return { listed, unboundKeys: [...unmatched].flatMap((leaseId) => drop.all(leaseId)) };
 }
 
-/** That of a session or of the membership. */
+/** Returns the content of a record of a session or of the membership, if it matches its checksum. */
 function contentOf([, crc, content]: readonly unknown[]): Uint8Array | undefined {
   return content instanceof Uint8Array && content.byteLength > 0 && contentCrc(content) === crc ? content : undefined;
 }
 
-/** A letter for each cell: null, text, number or bytes. */
+/**
+ * Describes a record's column types by one letter each: `-` for null, `t` for text, `n` for a number and `b` for bytes.
+ */
 function shapeOf(cells: readonly unknown[]): string {
   return cells
     .map((cell) => (cell === null ? "-" : cell instanceof Uint8Array ? "b" : typeof cell === "string" ? "t" : "n"))

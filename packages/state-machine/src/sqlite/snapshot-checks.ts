@@ -8,7 +8,7 @@ import { logFieldsOf } from "./snapshots/snapshot-meta-file.ts";
 
 type Parts = Pick<MachineParts, "snapshots" | "databasePath" | "logger" | "newMaintenance">;
 
-/** How a check stops the machine. */
+/** What a check of a snapshot needs of the state machine: to see whether it is open, and to stop it after a fault. */
 export interface CheckedMachine {
   isOpen(): boolean;
   endWith(fault: StorageFault): Faulted;
@@ -32,7 +32,7 @@ export async function checkIncoming(
   if (staged.kind === "fault") {
     return staged.fault.code === "disk_full" ? rejectIncoming(parts, staged.fault.message) : staged;
   }
-  // With a wrong digest, anything may have gone wrong with the rows.
+  // A wrong digest is reported before a fault of the verification, because it can explain any error in the rows.
   if (staged.result.problem !== undefined) return rejectIncoming(parts, staged.result.problem);
   if (verified.kind === "fault") return machine.endWith(verified.fault);
   return verified.result.problem === undefined ? undefined : rejectIncoming(parts, verified.result.problem);
@@ -45,7 +45,10 @@ export async function rejectIncoming(parts: Parts, reason: string): Promise<Snap
   return { kind: "rejected", reason };
 }
 
-/** Once per process: a snapshot that an earlier process has taken may have been damaged on disk. */
+/**
+ * Compares the latest snapshot with its digest, and removes it if it differs. A snapshot that an earlier process has
+ * taken may have been damaged on the disk since. Returns whether it is intact.
+ */
 export async function verifyLatest(
   { snapshots, logger }: Parts,
   machine: CheckedMachine,

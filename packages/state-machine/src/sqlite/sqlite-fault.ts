@@ -1,12 +1,12 @@
 import type { StorageFault } from "@aspenjs/api";
 import { SqliteError } from "better-sqlite3";
 
-/** A damaged row or file. It leaves the machine as a fault. */
+/** Thrown for a damaged row or file. The state machine reports it to its callers as the fault `corrupt`. */
 export class CorruptStateError extends Error {
   override readonly name = "CorruptStateError";
 }
 
-/** A fault of another store, such as the log. */
+/** Carries an existing `StorageFault`, such as one of the log store, through code that reports failures by throwing. */
 export class FaultError extends Error {
   override readonly name = "FaultError";
   readonly fault: StorageFault;
@@ -21,7 +21,10 @@ export class FaultError extends Error {
 export class DamagedEntryError extends CorruptStateError {}
 
 const FULL_CODES: ReadonlySet<string> = new Set(["SQLITE_FULL", "ENOSPC", "EDQUOT", "EFBIG"]);
-/** The machine breaks no constraint, unless it has read a damaged index. */
+/**
+ * The SQLite codes that mean damage. They include a violated constraint, because the state machine violates one only
+ * after it has read a damaged index.
+ */
 const CORRUPT_CODE_START = /^SQLITE_(CORRUPT|CONSTRAINT|NOTADB|FORMAT)/;
 
 /**
@@ -47,7 +50,7 @@ export function isDamagedPart(error: unknown): boolean {
   );
 }
 
-/** `undefined` for errors that are bugs, such as a wrong SQL statement (`SQLITE_ERROR`). */
+/** Returns the code of an error of SQLite or the system, or `undefined` for a bug such as a wrong SQL statement. */
 function errorCode(error: unknown): string | undefined {
   if (error instanceof SqliteError) return error.code === "SQLITE_ERROR" ? undefined : error.code;
   if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) return undefined;
@@ -66,7 +69,7 @@ export function originOf(error: unknown): ErrorOrigin | undefined {
   return code === undefined ? undefined : { code, syscall: (error as NodeJS.ErrnoException).syscall };
 }
 
-/** Without the cause, which cannot be sent to another thread. */
+/** Returns the fault without its `cause`, which cannot be sent to another thread. */
 export function withoutCause({ code, message }: StorageFault): StorageFault {
   return { code, message };
 }

@@ -20,7 +20,7 @@ import { FaultError } from "./sqlite-fault.ts";
 import { storageFaultOf } from "./state-fault.ts";
 import { STATE_FILE } from "./state-directory.ts";
 
-/** Batches that the thread has and has not inserted yet. */
+/** At most this many batches of entries may wait for the thread that inserts them. */
 const INSERTING_MAX = 3;
 
 /** What the state of a new cluster has besides its entries. */
@@ -35,13 +35,13 @@ export interface FoundingState {
 }
 
 /**
- * Builds the state of a new cluster from the entries of another one. Before `finish` has returned, the directory must not be
- * used. The history of changes begins with the new state, and every lease has its whole time.
+ * Builds the state of a new cluster from the entries of another one. Before `finish` has returned, the directory must
+ * not be used. The history of changes begins with the new state, and every lease starts with its full time to live.
  */
 export class SqliteStateBuilder {
   readonly #directory: string;
   readonly #path: string;
-  /** Only syncs the file. */
+  /** A handle of the state file that is used only to sync it. */
   readonly #file: FileHandle;
   readonly #syncs: EarlySyncs;
   /** Inserts full batches while the caller decodes the next entries. A small state never starts it. */
@@ -56,7 +56,7 @@ export class SqliteStateBuilder {
     this.#syncs = new EarlySyncs(file);
   }
 
-  /** @param directory without a state @throws AspenError `disk_full`, `internal` */
+  /** Begins a new state in a directory that has none. @throws AspenError `disk_full`, `internal` */
   static async create(directory: string): Promise<SqliteStateBuilder> {
     const path = join(directory, STATE_FILE);
     return guarded(async () => {
@@ -67,7 +67,7 @@ export class SqliteStateBuilder {
     });
   }
 
-  /** A later call may report that they could not be stored. @throws AspenError */
+  /** Adds entries. They are stored in the background, so a later call may report their failure. @throws AspenError */
   add(entries: readonly KeyValueEntry[]): Promise<void> {
     return guarded(async () => {
       for (const entry of entries) {
@@ -108,7 +108,7 @@ export class SqliteStateBuilder {
             .map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs })),
           extendedAtMs: logTimeMs,
         },
-        // The newest revision is always in the history. This one has changed no key.
+        // The history must always have the newest revision, so it gets that revision with an empty list of changes.
         changes: [{ revision, logTimeMs, content: encodeRow([]) }],
       });
       database.exec("COMMIT");
@@ -133,14 +133,20 @@ export class SqliteStateBuilder {
   }
 }
 
-/** The log gives no higher number to a lease, and the next free one needs room above. */
+/**
+ * Leases with higher ids stay out of the expiry index. The log never assigns such an id, and the index needs room above
+ * its highest id for new leases.
+ */
 const INDEXED_NUMBER_MAX = 2 ** 52;
 
 function isIndexed({ leaseId, isOwnedByKey }: FoundingState["leases"][number]): boolean {
   return isOwnedByKey && leaseId <= INDEXED_NUMBER_MAX;
 }
 
-/** The only member of the new cluster runs this release, so it can have the write level of the index at once. */
+/**
+ * Yields the system entries of the expiry index for these leases, and the write level that enables the index. That
+ * level is safe at once, because the only member of the new cluster runs this release.
+ */
 function* expiryIndexOf(leases: FoundingState["leases"], logTimeMs: number): Generator<KeyValueEntry> {
   const byNumber = leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs }));
   yield* expiryEntries(byNumber.sort((left, right) => left.leaseId - right.leaseId));

@@ -1,4 +1,4 @@
-/** The key-value state machine: Raft log, memtable, SQLite. SPEC.md has the design and its invariants, MQ1 to MQ10. */
+/** The state machine on SQLite, with a memtable in front of the file. SPEC.md has its invariants, MQ1 to MQ10. */
 import {
   AspenError,
   isSameLogId,
@@ -71,7 +71,7 @@ export class SqliteStateMachine implements CachingMachine {
   readonly #verifyLatest = (): Promise<boolean> => verifyLatest(this.#parts, this.#checked, this.#maintenance);
   #phase: Phase;
   #committed: Committed;
-  /** An entry or a flush needs the damaged part (MQ7). */
+  /** Whether an entry or a flush has needed a damaged part of the file. No more entries are applied then (MQ7). */
   #isStuck = false;
   #sink: SnapshotFileSink | undefined;
   #shared: SharedCache | undefined;
@@ -164,7 +164,7 @@ export class SqliteStateMachine implements CachingMachine {
     const { live } = this.#phase;
     const decoded = decodeEntries(entries, true);
     if (decoded.kind === "fault") return this.#endWith(decoded.fault);
-    // MSC2
+    // Block the shared cache's reader for the whole batch, so that it never sees half of one (MSC2).
     this.#shared?.beginChange();
     try {
       const results = live.apply(entries, decoded.entries);
@@ -198,7 +198,7 @@ export class SqliteStateMachine implements CachingMachine {
     if (this.#phase.kind === "installing") return this.#exclusive.run(() => this.sync());
     if (this.#phase.kind !== "open") return this.#refusal();
     const { live } = this.#phase;
-    // Before the sync: a flush that ends meanwhile may not be part of it (MQ2).
+    // The position is read before the sync, because a flush that ends during the sync may not be durable (MQ2).
     const durable = live.storedThrough;
     try {
       await live.sync();
@@ -223,7 +223,7 @@ export class SqliteStateMachine implements CachingMachine {
   }
 
   get(key: string): KeyValueEntry | undefined {
-    // A node needs the system keys to admit the peer that repairs it.
+    // System keys are readable even in a damaged state, because the node needs them to admit the peer that repairs it.
     return this.#read(({ table }) => table.get(key), key.startsWith(SYSTEM_KEY_PREFIX));
   }
 
@@ -259,7 +259,7 @@ export class SqliteStateMachine implements CachingMachine {
     return this.#read(({ state }) => state.history.changesFrom(revision, bytesMax));
   }
 
-  /** Damage that an earlier process has found may have been repaired since. Reads the whole state. */
+  /** Reads the whole state, and forgets damage that an earlier process has recorded if the state is intact now. */
   async verify(): Promise<void> {
     const [outcome] = await Promise.allSettled([this.checksum()]);
     if (outcome.status === "fulfilled" && this.#blocked === undefined) this.#parts.damage.clear();
@@ -282,17 +282,17 @@ export class SqliteStateMachine implements CachingMachine {
       const { live } = this.#phase;
       const { latest, takingPath: targetPath } = snapshots;
       const isCurrent = latest !== undefined && isSameLogId(latest.meta.lastIncluded, live.storedThrough);
-      // The caller may ask because a follower has refused this file.
+      // Reuse a current snapshot only after verifying it: the caller may be asking because a follower has refused it.
       if (isCurrent && (await this.#verifyLatest())) return { kind: "taken", meta: latest.meta };
       const { historyBytes } = live.space;
       const copy = await this.#maintain({ kind: "copy", databasePath, targetPath, historyBytes });
       try {
         if (copy.kind === "fault") {
-          // The next attempt may fit without it.
+          // Remove the old snapshot, so that the next attempt may find enough room.
           if (copy.fault.code === "disk_full") await snapshots.dropOlderThan(live.storedThrough.index);
           return copy;
         }
-        // The node may purge the log up to the snapshot: after a power cut the state must not be behind it.
+        // Sync first. The node may purge the log up to the snapshot, so a power cut must not leave the state behind it.
         await live.sync();
         await snapshots.promote(targetPath, copy.result);
         logger.log("info", "a snapshot was taken", logFieldsOf(copy.result));
@@ -306,7 +306,7 @@ export class SqliteStateMachine implements CachingMachine {
   openReader(): Promise<SnapshotReader> {
     return this.#readers.export().catch(async (error: unknown) => {
       if (!AspenError.isCode(error, "disk_full")) throw error;
-      // It may fit after the flush, and without an old snapshot.
+      // The export may fit once the memtable is flushed, the WAL is emptied and an old snapshot is removed.
       await this.reclaimSpace();
       return this.#readers.export();
     });
@@ -389,13 +389,17 @@ export class SqliteStateMachine implements CachingMachine {
     }
   }
 
-  /** What no flush has stored is older than the snapshot, and ends with the old state (MQ5). Returns why it must stay. */
+  /**
+   * Replaces the state file by the snapshot's, atomically (MQ5). Unflushed changes are dropped, because they are older
+   * than the snapshot. Returns the reason if the snapshot must be refused after all.
+   */
   async #replaceState(meta: SnapshotMeta): Promise<string | undefined> {
     const { snapshots, databasePath, sqlProcesses, damage } = this.#parts;
     const late = snapshotOrderProblem(meta, this.#committed.lastApplied);
     if (late !== undefined || this.#phase.kind !== "open") return late;
     const { live } = this.#phase;
-    // Before the swap: when a state is opened that is ahead of the log, its snapshot must explain why.
+    // The snapshot is saved before the swap, because a start accepts a state ahead of the log only if a snapshot
+    // explains it.
     await snapshots.promote(snapshots.incomingPath, meta);
     this.#enter({ kind: "installing" });
     await Promise.all([this.#readers.cancelPinned(), this.#flusher.reset()]);
@@ -422,7 +426,8 @@ export class SqliteStateMachine implements CachingMachine {
   ): Promise<MaintenanceOutcome<Kind>> {
     const outcome = await maintenance.run<Kind>(task);
     if (outcome.kind !== "fault") return outcome;
-    // There is no room for the copy, which is gone. The state itself needs none.
+    // A snapshot's copy that does not fit on the disk was removed again. The state is unharmed, so the machine
+    // continues.
     if ((task.kind === "copy" || task.kind === "stage") && outcome.fault.code === "disk_full") return outcome;
     const isDamage = task.kind === "copy" && outcome.fault.code === "corrupt";
     return isDamage ? this.#noteDamage(outcome.fault) : this.#endWith(outcome.fault);
@@ -444,7 +449,7 @@ export class SqliteStateMachine implements CachingMachine {
     return { kind: "fault", fault };
   }
 
-  /** (MQ7) */
+  /** Handles a batch that needed a damaged part of the file: undoes the batch, and applies no more entries (MQ7). */
   #stopApplying(live: LiveState, entries: readonly DecodedEntry[], error: unknown): ApplyOutcome<CommandResult> {
     const { index } = live.state.lastApplied;
     try {
@@ -454,7 +459,7 @@ export class SqliteStateMachine implements CachingMachine {
     }
     this.#isStuck = true;
     const { fault } = this.#noteDamage(storageFaultOf(error));
-    // Without the entry that ends them, keys would outlive their time.
+    // An expiry is never offered as refusable, because skipping it would let keys outlive their time to live.
     if (entries.some((entry) => entry.index === index && isExpiry(entry))) return { kind: "damaged", fault };
     const prepare = (): Promise<void> => {
       this.#isStuck = false;
@@ -467,7 +472,7 @@ export class SqliteStateMachine implements CachingMachine {
     return { kind: "fault", fault: this.#phase.kind === "faulted" ? this.#phase.fault : CLOSED };
   }
 
-  /** MQ3. An error that is not a fault of the disk is a bug: it stops the machine too, and is thrown again. */
+  /** Stops the machine at its first fault (MQ3). An error that is no disk fault is a bug, and is thrown again. */
   #fail(error: unknown): Faulted {
     this.#endWith(BUG);
     const fault = storageFaultOf(error);
@@ -485,7 +490,9 @@ export class SqliteStateMachine implements CachingMachine {
     this.#tellReaders();
   }
 
-  /** (MSC3) */
+  /**
+   * Publishes the position to the shared cache's reader, or blocks it unless the state is open and undamaged (MSC3).
+   */
   #tellReaders(): void {
     this.#shared?.setPosition(this.#phase.kind === "open" && this.damage === undefined ? this.#committed : undefined);
   }

@@ -1,7 +1,7 @@
 /** Names in the directory of a state machine. */
 export const STATE_FILE = "state.sqlite";
 export const SNAPSHOTS_FOLDER = "snapshots";
-/** Exists while the state is damaged. */
+/** The name of the file that exists while the state is known to be damaged. */
 export const DAMAGE_FILE = "state.damage";
-/** Always empty: it only serves as a lock. */
+/** The name of an empty file that only serves as the directory's lock. */
 export const LOCK_FILE = "state.lock";

@@ -18,7 +18,7 @@ import type {
 import { LogScript } from "./log-script.ts";
 import type { StateMachineSubject } from "./state-machine-subject.ts";
 
-/** How most cases begin: a machine on an empty disk, and an empty log for it. */
+/** Returns a state machine on an empty disk and an empty log for it, with which most test cases begin. */
 export async function openEmpty(subject: StateMachineSubject) {
   const { machine } = await subject.openReplica();
   return { machine, log: new LogScript() };
@@ -99,7 +99,7 @@ export function historyOf(machine: KeyValueStateMachine): readonly RevisionChang
   }
 }
 
-/** The keys of a lease; `undefined` when it does not exist. Checks their count. */
+/** Returns the keys of a lease, or `undefined` if it does not exist. It also asserts that their count is right. */
 export function keysOf(machine: KeyValueStateMachine, leaseId: LeaseId): readonly string[] | undefined {
   const { keyCount, keys } = machine.leaseKeys(leaseId, Number.MAX_SAFE_INTEGER);
   assert.equal(keyCount, keys.length);

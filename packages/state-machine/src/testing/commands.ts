@@ -43,7 +43,7 @@ export function boundSet(key: string, leaseId: LeaseId): SetCommand {
   return { kind: "set", key, value: bytesOf("bound"), leaseId };
 }
 
-/** The key gets its own lease. */
+/** Returns a `set` with a time to live, which gives the key a lease of its own. */
 export function timedSet(key: string, ttlMs = TTL_MS): SetCommand {
   return { kind: "set", key, value: bytesOf("timed"), ttlMs };
 }
@@ -60,7 +60,7 @@ export function transactionOf(...success: TransactionOperation[]): TransactionCo
   return { kind: "transaction", compares: [], success, failure: [] };
 }
 
-/** Changes nothing. Its result says whether the compares hold. */
+/** Returns a transaction that changes nothing. Its result says whether the compares hold. */
 export function comparison(...compares: Compare[]): TransactionCommand {
   return { kind: "transaction", compares, success: [], failure: [] };
 }

@@ -138,7 +138,7 @@ export const durabilityCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     name: "the checksum covers every part of the leases",
     async run(subject) {
       const seen = new Set<string>();
-      // Logs of the same length and log time. They differ only in what they leave of one lease.
+      // These logs have the same length and log time. They differ only in the final state of one lease.
       const ends = [
         [grantOf(1), plainSet("k"), plainSet("k")],
         [grantOf(1), boundSet("k", 1), plainSet("k")],

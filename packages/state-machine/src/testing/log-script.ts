@@ -34,7 +34,7 @@ export class LogScript {
     return this.#append({ kind: "command", command: encodeLogCommand(command) });
   }
 
-  /** A command that cannot be decoded. */
+  /** Appends a command that cannot be decoded. */
   garbage(): LogEntry {
     return this.#append({ kind: "command", command: new Uint8Array([0xff, 0x00]) });
   }

@@ -7,8 +7,8 @@ import { bytesOf, LogScript } from "./log-script.ts";
 import type { StateMachineReplica, StateMachineSubject } from "./state-machine-subject.ts";
 
 /**
- * Keys that reveal wrong orders and bounds: prefixes of each other, code points around the surrogates, those that
- * UTF-16 sorts the other way round, the last code points, and U+0000 inside a key.
+ * Test keys that reveal mistakes in the order of keys and in the bounds of ranges: prefixes of each other, code points
+ * around the surrogates, those that UTF-16 sorts the other way round, the last code points, and U+0000 inside a key.
  */
 export const NASTY_KEYS: readonly string[] = [
   "\u0001",
@@ -59,7 +59,7 @@ export const NASTY_KEYS: readonly string[] = [
 async function openWith(subject: StateMachineSubject, keys: readonly string[]): Promise<StateMachineReplica> {
   const replica = await subject.openReplica();
   const log = new LogScript();
-  // Neither ascending nor descending.
+  // The keys are written in a shuffled order, which is neither ascending nor descending.
   const shuffled = keys.map((_, position) => keys[(position * 31 + 7) % keys.length] ?? "");
   await applied(replica.machine, log.sets([...new Set([...shuffled, ...keys])]));
   return replica;

@@ -82,7 +82,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
         first,
         reasons.map((reason) => ({ kind: "refused", reason })),
       );
-      // Now each of the writes would succeed.
+      // After these changes the refused writes would succeed, but their retries must still get the first results.
       await applied(machine, [
         log.write({ kind: "leaseGrant", leaseId: 7, ttlMs: 1_000 }),
         log.write({ kind: "leaseRevoke", leaseId: 8 }),
@@ -122,7 +122,7 @@ export const sessionCases: readonly AcceptanceCase<StateMachineSubject>[] = [
         assert.deepEqual(await resultOf(machine, log.command(action, sequence(id, position + 1))), first);
         assert.deepEqual([first.kind, machine.revision], ["written", revision]);
       }
-      // The second of five actions granted it. They are 10 ms apart.
+      // The second of five actions granted the lease, and the actions are 10 ms apart.
       const deadlineMs = log.logTimeMs - 4 * 10 + 1_000;
       assert.deepEqual(machine.leases(0, 10), [{ leaseId: 4, ttlMs: 1_000, deadlineMs }]);
     },

@@ -74,7 +74,7 @@ export const snapshotCases: readonly AcceptanceCase<StateMachineSubject>[] = [
     },
   },
   {
-    // MQ4
+    // A snapshot holds the state at one log position, and its meta names that position (MQ4).
     name: "a snapshot that is taken while entries are applied holds the state at one position",
     async run(subject) {
       const { replica, log } = await openFilled(subject);

@@ -2,7 +2,7 @@ import type { KeyValueStateMachine } from "@aspenjs/api";
 
 /** A disk, and the state machine that runs on it. */
 export interface StateMachineReplica {
-  /** Changes with every restart. */
+  /** The state machine that currently runs on the disk. Every restart replaces it. */
   readonly machine: KeyValueStateMachine;
   /** Closes the machine and opens one on the same disk. */
   restart(): Promise<void>;

@@ -26,21 +26,24 @@ const CHANGE_COLUMNS = "revision, log_time_ms, crc32, content";
 const CHUNK_COLUMNS = "last_revision, crc32, content";
 
 /**
- * Rows of dropped revisions are deleted when this many have gathered: a deletion in every flush would double the
- * pages that a small flush writes. Loading a state skips such rows.
+ * The rows of revisions that the history has dropped are deleted only when this many have gathered, because a deletion
+ * in every flush would double the pages that a small flush writes. Loading a state skips such rows.
  */
 const STALE_REVISIONS_MAX = 256;
 const STALE_BYTES_MAX = 1_048_576;
 
 /**
- * The stored history: added at the end and deleted from the start. Rows of single revisions are older than all chunks.
+ * Keeps the history in the state file up to date: new revisions are appended, and old ones deleted. The file has rows
+ * of single revisions, and "chunks", which are rows of many revisions. The single revisions are older than all chunks.
  */
 export class ChangeTable {
   readonly #format: StateFormat;
-  /** Revision of the oldest row, dropped ones included; without rows, the next revision. */
+  /**
+   * The revision of the file's oldest row, even if the history has dropped it. Without rows, it is the next revision.
+   */
   #firstStored: Revision;
   #lastStored: Revision;
-  /** About how many bytes of content all rows have, dropped ones included. */
+  /** The approximate size of the history's rows in the file, including those of dropped revisions. */
   #storedBytes: number;
 
   constructor(database: Database, revision: Revision, changes: readonly ChangesOutline[]) {
@@ -50,9 +53,13 @@ export class ChangeTable {
     this.#storedBytes = changes.reduce((sum, { content }) => sum + content.byteLength, 0);
   }
 
-  /** The changes since the last call, as they are now. */
+  /**
+   * Returns the SQL statements that store what the history has gained and dropped since the last call. Later writes do
+   * not alter them.
+   */
   take(history: ChangeHistory): Iterable<BoundStatement> {
-    // Then no stored revision is kept, and their rows and the new ones would have a gap between them.
+    // If the history has dropped revisions that were never stored, the old rows must go now. Otherwise there would be a
+    // gap between them and the new rows.
     const isPassed = history.firstRevision > this.#lastStored + 1;
     const added = history.partsFrom(this.#lastStored + 1);
     for (const { cells } of added) this.#storedBytes += cells.byteLength;
@@ -60,7 +67,9 @@ export class ChangeTable {
     return this.#statements(added, this.#takeStale(history, isPassed));
   }
 
-  /** The revision below which rows are to be deleted, if it must be or this many have gathered. */
+  /**
+   * Returns the revision below which rows are to be deleted now, or `undefined` if too few stale rows have gathered.
+   */
   #takeStale({ firstRevision, byteLength }: ChangeHistory, isNeeded: boolean): Revision | undefined {
     const isDue =
       isNeeded ||
@@ -85,7 +94,7 @@ export class ChangeTable {
   }
 }
 
-/** A chunk counts with its last revision. */
+/** Returns the oldest revision in the file. For a row with several revisions, it takes the last of them. */
 function oldestStored(database: Database): Revision | undefined {
   const tables =
     formatOf(database) >= 4 ? ["revision FROM changes", "last_revision FROM change_chunks"] : ["revision FROM changes"];
@@ -99,13 +108,16 @@ function addedCells(changes: SavedChanges): readonly Cell[] {
   return [changes.revision, changes.logTimeMs, changesCrc(changes), changes.content];
 }
 
-/** In a transaction on a copy of the state: gives each revision a row of its own, as snapshots have it. */
+/**
+ * Splits each row of several revisions into one row per revision, as the format of snapshots requires. Call it in a
+ * transaction on a copy of the state file.
+ */
 export function divideChunks(database: Database): void {
   const run = statementRunner(database);
   const deleteChunk = database.prepare("DELETE FROM change_chunks WHERE last_revision = ?");
   const nextChunk = database.prepare<[], ChunkRow>(`SELECT ${CHUNK_COLUMNS} FROM change_chunks LIMIT 1`).raw();
   for (let chunk = nextChunk.get(); chunk !== undefined; chunk = nextChunk.get()) {
-    // First, so that the rows take its place in the file.
+    // The chunk is deleted first, so that the new rows can reuse its pages.
     deleteChunk.run(chunk[0]);
     for (const changes of changesIn(chunk)) run(["addChanges", ...addedCells(changes)]);
   }
@@ -114,22 +126,26 @@ export function divideChunks(database: Database): void {
 type Position = Pick<SavedState, "revision" | "logTimeMs">;
 
 /**
- * Checks the CRC and the revision of each row. Rows are not decoded: that would take long for a full history, and the
- * node waits while its state is opened. The rows of a snapshot were decoded before it was installed.
+ * Loads the history, and checks the CRC and the revision of each row. Rows are not decoded: that would take long for a
+ * full history, and the node waits while its state is opened. The rows of a snapshot were decoded before it was
+ * installed.
  * @throws CorruptStateError
  */
 export function loadChanges(database: Database, position: Position): readonly SavedChanges[] {
   return keptOf([...storedGroups(database)].flat(), position);
 }
 
-/** Checks the same, but holds only one row of the file in memory at a time. */
+/**
+ * Verifies the stored history like `loadChanges`, but returns only the time and size of each revision. It holds one row
+ * of the file in memory at a time.
+ */
 export function loadOutlines(database: Database, position: Position): readonly ChangesOutline[] {
   const outlines: ChangesOutline[] = [];
   for (const group of storedGroups(database)) {
     for (const { revision, logTimeMs, content } of group) {
       outlines.push({ revision, logTimeMs, content: { byteLength: content.byteLength } });
     }
-    // The garbage collector would let the chunks of a whole history add up.
+    // Free the row at once. The garbage collector would run so late that the whole history would pile up in memory.
     if (group[0] !== undefined) freeBytes(new Uint8Array(group[0].content.buffer));
   }
   return keptOf(outlines, position);
@@ -141,7 +157,7 @@ function keptOf<Changes extends ChangesOutline>(stored: readonly Changes[], posi
   return keptChanges(stored, position);
 }
 
-/** The revisions in each row of the file, the oldest first. Those of one row share its memory. */
+/** Yields the revisions of each row of the file, the oldest first. The revisions of one row share its memory. */
 function* storedGroups(database: Database): Generator<readonly SavedChanges[]> {
   const rows = database.prepare<[], ChangeRow>(`SELECT ${CHANGE_COLUMNS} FROM changes ORDER BY revision`).raw();
   for (const row of rows.iterate()) yield [changesOf(row)];
@@ -151,8 +167,9 @@ function* storedGroups(database: Database): Generator<readonly SavedChanges[]> {
 }
 
 /**
- * Reads single revisions, and throws DamagedEntryError (MQ9). It remembers the last chunk, so that reading consecutive
- * revisions reads each chunk once. The changes of a revision never change, so no flush makes that chunk stale.
+ * Returns a function that reads and verifies the changes of one revision (MQ9), or throws DamagedEntryError. It
+ * remembers the last chunk (a row of many revisions), so that reading consecutive revisions reads each chunk once. The
+ * changes of a revision never change, so no flush makes that chunk stale.
  */
 export function storedRowReader(database: Database): StoredRowReader {
   const rowAt = database
@@ -167,7 +184,7 @@ export function storedRowReader(database: Database): StoredRowReader {
     const chunk = chunkWith?.get(revision);
     if (chunk === undefined) return undefined;
     const group = changesIn(chunk);
-    // A longer chunk has a single revision.
+    // An oversized chunk is not remembered, because it holds only this one revision.
     lastChunk = chunk[2].byteLength <= 2 * stateMachineLimits.chunkBytesMax ? group : [];
     return changesAt(group, revision);
   };

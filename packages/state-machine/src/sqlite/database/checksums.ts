@@ -8,16 +8,21 @@ import { DamagedEntryError } from "../sqlite-fault.ts";
 import type { StateFormat } from "./state-schema.ts";
 
 export const CRC32_RANGE: number = 2 ** 32;
-/** A prime, so that every flipped bit changes the remainder. With it, SQLite stores a checksum in six bytes. */
+/**
+ * The modulus of `numbersChecksum`. It is a prime, so that every flipped bit changes the remainder, and small enough
+ * that SQLite stores an entry's whole checksum in six bytes.
+ */
 const PRIME = 32_749;
 
-/** The checksum of an entry's numbers. A scan of keys compares it without reading the value. */
+/**
+ * The checksum of an entry's revisions, version and lease id. A scan of keys can verify it without reading the value.
+ */
 export function numbersChecksum({ createRevision, modRevision, version, leaseId = -1 }: KeyValueEntry): number {
   const sum = (createRevision % PRIME) * 3 + (modRevision % PRIME) * 257 + (version % PRIME) * 4_099;
   return (sum + ((leaseId + 1) % PRIME)) % PRIME;
 }
 
-/** The same in SQL. */
+/** The SQL expression that computes `numbersChecksum` for a row of the table `entries`. */
 export const NUMBERS_CHECKSUM: string =
   `(create_revision % ${PRIME} * 3 + mod_revision % ${PRIME} * 257 + version % ${PRIME} * 4099` +
   ` + ifnull(lease_id + 1, 0) % ${PRIME}) % ${PRIME}`;
@@ -26,17 +31,21 @@ export const NUMBERS_CHECKSUM: string =
 export function entryChecksum(entry: KeyValueEntry, format: StateFormat): number {
   const start = (folded(entry.modRevision) ^ folded(entry.leaseId ?? 0)) >>> 0;
   const ofKey = crc32(entry.key, start);
-  // On Node.js 22, `crc32` returns 0 for some empty arrays, such as those of SQLite, whatever it starts from.
+  // Empty values are skipped because, on Node.js 22, `crc32` returns 0 for some empty arrays, such as those from
+  // SQLite, whatever its start value is.
   return withNumbers(entry.value.byteLength === 0 ? ofKey : crc32(entry.value, ofKey), entry, format);
 }
 
-/** Earlier releases on Node.js 22 may have stored a CRC-32 of 0 with an empty value. */
+/** Verifies an entry. For an empty value it also accepts a CRC-32 of 0, which earlier releases stored on Node.js 22. */
 export function matchesEntryChecksum(entry: KeyValueEntry, format: StateFormat, checksum: number): boolean {
   if (entryChecksum(entry, format) === checksum) return true;
   return entry.value.byteLength === 0 && withNumbers(0, entry, format) === checksum;
 }
 
-/** Up to this length, other damage is taken for a flipped bit in at most one of 8,192 cases. */
+/**
+ * A flipped bit is corrected only in values up to this length. There, the chance of mistaking other damage for one
+ * flipped bit is at most 1 in 8,192.
+ */
 const CORRECTED_BYTES_MAX = 65_536;
 
 /** Changes the value in place if one flipped bit explains the checksum. @returns whether the entry matches it now */
@@ -58,7 +67,7 @@ export function chunkCrc({ lastRevision, content }: ChangeChunk): number {
   return crc32(content, folded(lastRevision));
 }
 
-/** A number of up to 53 bits as one of 32. */
+/** Folds an integer of up to 53 bits into 32 bits, by XOR of its high and low part. */
 function folded(number: number): number {
   return ((number % CRC32_RANGE) ^ Math.floor(number / CRC32_RANGE)) >>> 0;
 }
@@ -89,7 +98,10 @@ export function matchesChecksum(row: AppliedRow | LeaseRow): boolean {
   return withChecksum(...row.slice(0, -1)).at(-1) === row.at(-1);
 }
 
-/** The driver returns Buffers, and the machine plain arrays. A flipped bit can give a cell any other type. */
+/**
+ * Returns a BLOB from SQLite as a plain `Uint8Array` instead of a `Buffer`. It checks the type, because a flipped bit
+ * in the file can give a column any other type.
+ */
 export function plainBytes(cell: unknown): Uint8Array {
   if (!(cell instanceof Uint8Array)) throw new DamagedEntryError("a stored value has the wrong type");
   return new Uint8Array(cell.buffer, cell.byteOffset, cell.byteLength);

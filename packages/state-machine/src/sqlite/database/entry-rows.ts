@@ -1,4 +1,4 @@
-/** Reads the rows of neighbouring keys in one call. Nothing is verified here. */
+/** One row of the table `entries`, as it was read. It is not verified yet. */
 import type { Database, Statement } from "better-sqlite3";
 import { JOINED_VALUE_BYTES_MAX, joinedColumns, readJoined, type Joined } from "./joined-columns.ts";
 
@@ -13,7 +13,10 @@ export type EntryRow = [
 ];
 type Columns = [string[], number[], number[], number[], (number | null)[], number[], (number | null)[]?];
 
-/** Without the join, SQLite would take the key from the index, and never read the one in the table. */
+/**
+ * Joins the index of keys (`i`) with the table (`t`). Without the join, SQLite would take the key from the index, and
+ * damage to the key in the table would go unnoticed.
+ */
 export const ENTRIES_BY_INDEX = "FROM entries AS i CROSS JOIN entries AS t ON t.rowid = i.rowid";
 
 const IS_SMALL = `typeof(t.value) = 'blob' AND length(t.value) <= ${JOINED_VALUE_BYTES_MAX}`;

@@ -12,22 +12,31 @@ import { formatOf, type StateFormat } from "./state-schema.ts";
 type Scan = Statement<[string, UpperBound, number], EntryRow>;
 
 interface ScanOrder extends EntryOrder {
-  /** Entries of these keys come without their values, unchecked. */
+  /**
+   * Tells which keys have a newer entry in a memtable. Their stored entries are returned without values, and
+   * unverified.
+   */
   readonly isReplaced?: (key: string) => boolean;
 }
 
 const EMPTY = new Uint8Array();
 const COLUMNS = "t.key, t.create_revision, t.mod_revision, t.version, t.lease_id, t.crc32";
-/** With a plain parameter in a limit, or on a partial index, SQLite compiles the statement again for each call. */
+/**
+ * A placeholder for a number. With a plain `?` in a LIMIT, or on a partial index, SQLite would compile the statement
+ * again for each call.
+ */
 const NUMBER = "? + 0";
 
 /** Reads the stored entries, and verifies all that it returns (MQ9). Its methods throw DamagedEntryError. */
 export class EntryTable {
   readonly #database: Database;
   readonly #format: StateFormat;
-  /** An entry that is newer than the file shows that SQLite has lost a part of the WAL. */
+  /**
+   * The revision that the file claims to have. An entry with a later revision shows that SQLite has lost a part of the
+   * WAL.
+   */
   readonly #revision: Revision;
-  /** Only format 6 has them. */
+  /** The checksums over ranges of keys, which prove that no key is missing. Only files of format 6 have them. */
   readonly #blocks: KeyBlocks | undefined;
   readonly #statements = new Map<string, Statement>();
   readonly #get: Statement<[string], EntryRow>;
@@ -46,7 +55,7 @@ export class EntryTable {
   }
 
   get(key: string): KeyValueEntry | undefined {
-    // The driver would replace an unpaired surrogate by U+FFFD, and so find another key.
+    // No stored key has an unpaired surrogate. The SQLite driver would replace it by U+FFFD, and so find another key.
     if (!key.isWellFormed()) return undefined;
     if (this.#blocks?.isKnownAbsent(key) === true) return undefined;
     const row = this.#get.get(key);
@@ -55,7 +64,9 @@ export class EntryTable {
     return undefined;
   }
 
-  /** Meanwhile a flipped bit in the value of a key with a lease is corrected, instead of failing the read. */
+  /**
+   * Runs `work` in a mode where a read corrects a flipped bit in the value of a key with a lease, instead of failing.
+   */
   whileCorrecting<Result>(work: () => Result): Result {
     this.#isCorrecting = true;
     try {
@@ -75,15 +86,18 @@ export class EntryTable {
     return this.#blocks !== undefined;
   }
 
-  /** The keys within the bounds, block by block. The caller may change the lists. */
+  /**
+   * Yields the keys within the bounds as one list for each block of neighbouring keys. The caller may change the lists.
+   */
   keysIn(bounds: KeyBounds, reverse: boolean): Iterable<string[]> {
     assert(this.#blocks !== undefined, "the file has blocks of keys");
     return this.#blocks.keyListsIn(bounds, reverse);
   }
 
   /**
-   * Reads the entries of a list from `keysIn`, or of its start, which is not empty.
-   * @returns a function that verifies the entry at a position of the list. One that is not asked for may be damaged
+   * Reads the entries of consecutive keys in one SQL call.
+   * @param keys a list from `keysIn`, or the start of one. It must not be empty.
+   * @returns a function that verifies and returns the entry at a position of `keys`. Other entries are not verified.
    */
   readEntries(keys: readonly string[], { reverse, keysOnly }: EntryOrder): (position: number) => KeyValueEntry {
     const [first = "", last = ""] = reverse ? [keys.at(-1), keys[0]] : [keys[0], keys.at(-1)];
@@ -98,7 +112,10 @@ export class EntryTable {
     };
   }
 
-  /** Reads row by row, on the path through the index that a query of these bounds takes too. */
+  /**
+   * Yields the verified entries within the bounds, row by row. It takes the same path through the index as a user's SQL
+   * query of these bounds, so it finds the damage that would mislead such a query.
+   */
   *entriesIn(
     bounds: KeyBounds,
     { reverse, keysOnly, isReplaced }: ScanOrder,
@@ -106,7 +123,8 @@ export class EntryTable {
   ): Generator<KeyValueEntry> {
     const keys = this.#blocks?.keysIn(bounds, reverse);
     let expected = keys?.next();
-    // Short-lived keys, such as those of locks, rarely reach the file.
+    // Skip the SQL query if the range is empty. That is common, because short-lived keys such as locks rarely reach the
+    // file.
     if (expected?.done === true) return;
     const order = `ORDER BY i.key ${reverse ? "DESC" : "ASC"} LIMIT ${NUMBER}`;
     const sql = `SELECT ${COLUMNS}${keysOnly ? "" : ", t.value"} ${ENTRIES_BY_INDEX} WHERE i.key >= ? AND i.key < ? ${order}`;
@@ -121,7 +139,9 @@ export class EntryTable {
     if (count < entriesMax && (expected ?? keys?.next())?.done === false) throw damagedIndex();
   }
 
-  /** The caller knows how many keys the lease has, and so notices one that is missing. */
+  /**
+   * Returns the keys of a lease. It cannot prove that none is missing, but the caller knows their number and checks it.
+   */
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[] {
     const sql = `SELECT i.key, t.key, t.lease_id ${ENTRIES_BY_INDEX} WHERE i.lease_id = ${NUMBER} ORDER BY i.key LIMIT ${NUMBER}`;
     const rows = this.#prepared(sql).raw().all(leaseId, keysMax) as [string, string, LeaseId][];
@@ -140,7 +160,7 @@ export class EntryTable {
       : typeof key === "string" &&
         (matchesEntryChecksum(entry, this.#format, checksum) ||
           (this.#isCorrecting && entry.leaseId !== undefined && correctValue(entry, this.#format, checksum)));
-    // The write level has revision 1 even in a store that has none yet.
+    // Revision 1 is always accepted, because the system entry for the write level has it even in a store at revision 0.
     if (isIntact && modRevision <= Math.max(1, this.#revision) && hasNumbers(entry)) return entry;
     throw new DamagedEntryError(`the entry at revision ${modRevision} does not match its checksum`);
   }
@@ -160,7 +180,9 @@ export function entryIn(
   return leaseId === null ? entry : { ...entry, leaseId };
 }
 
-/** A flipped bit can give a cell another type. */
+/**
+ * Whether the entry's revisions, version and lease id are positive integers. A flipped bit can change a column's type.
+ */
 export function hasNumbers({ createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry): boolean {
   return isPositive(createRevision) && isPositive(modRevision) && isPositive(version) && isPositive(leaseId);
 }

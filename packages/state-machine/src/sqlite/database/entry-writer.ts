@@ -9,25 +9,25 @@ import type { StateFormat } from "./state-schema.ts";
 import type { Cell } from "./statements.ts";
 
 const COLUMNS = "create_revision, mod_revision, version, lease_id, crc32, value, key";
-/** One call of the driver for each row would take a third longer. */
+/** Rows are inserted this many at a time, because one call of the SQLite driver for each row takes a third longer. */
 const ROWS_PER_INSERT = 32;
-/** A scan verifies whole blocks, so blocks are small. */
+/** The usual number of keys in a block (see `key-blocks.ts`). It is small, because a scan verifies whole blocks. */
 const BLOCK_KEYS = 64;
 const BLOCK_KEYS_MIN = 16;
 const BLOCK_KEYS_MAX = 96;
 
-/** The values of `COLUMNS`. */
+/** Returns the values to bind for an entry, in the order of `COLUMNS`. */
 export function entryCells(entry: KeyValueEntry, format: StateFormat): Cell[] {
   const { createRevision, modRevision, version, leaseId = null, value, key } = entry;
   return [createRevision, modRevision, version, leaseId, entryChecksum(entry, format), value, key];
 }
 
-/** Call it in a transaction, which must be rolled back after an error. */
+/** Inserts new entries. Call it in a transaction, which must be rolled back after an error. */
 export function insertEntries(database: Database, entries: Iterable<KeyValueEntry>, format: StateFormat): void {
   insertRows(database, entries, (entry) => entryCells(entry, format));
 }
 
-/** The same for anything that gives the values of `COLUMNS`. */
+/** Inserts rows into the table `entries`. `cellsOf` gives the values of each row, in the order of `COLUMNS`. */
 export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf: (row: Row) => Cell[]): void {
   // With `OR FAIL`, SQLite keeps no journal to undo the statement.
   const insert = (rowCount: number): Statement<Cell[]> =>
@@ -48,7 +48,10 @@ export function insertRows<Row>(database: Database, rows: Iterable<Row>, cellsOf
   if (rowCount > 0) insert(rowCount).run(...cells);
 }
 
-/** Keeps the blocks of keys in step with the table. Use it in the transaction that changes the keys. */
+/**
+ * Keeps the table `key_blocks`, with its checksums over ranges of keys, in step with the table `entries`. Use it in the
+ * transaction that changes the keys.
+ */
 export class KeyBlockWriter {
   readonly #revision: Revision;
   readonly #blocks: KeyBlocks;
@@ -67,7 +70,7 @@ export class KeyBlockWriter {
     this.#keys = database.prepare<Cell[], Joined>(`SELECT ${joinedColumns(["key"])} FROM (${keys})`).raw();
   }
 
-  /** Call it when the table has these changes. It is fastest with sorted keys. */
+  /** Updates the blocks after these keys were added to and deleted from the table. It is fastest with sorted keys. */
   update(added: readonly string[], deleted: readonly string[]): void {
     for (const lower of [...this.#count(added, 1), ...this.#count(deleted, -1)]) {
       let block = this.#blocks.at(lower);
@@ -78,7 +81,9 @@ export class KeyBlockWriter {
     }
   }
 
-  /** Makes blocks of the keys that the table has in a range. @returns the totals of those keys */
+  /**
+   * Divides the table's keys in a range into blocks, and saves them. Returns the count and the hash sum of those keys.
+   */
   divide({ lower, upper }: KeyBounds, keyCount: number): Pick<KeyBlock, "keyCount" | "keySum"> {
     const keysMax = keyCount > 0 ? Math.ceil(keyCount / Math.ceil(keyCount / BLOCK_KEYS)) : BLOCK_KEYS;
     const totals = { keyCount: 0, keySum: 0 };
@@ -100,7 +105,10 @@ export class KeyBlockWriter {
     return totals;
   }
 
-  /** @returns the starts of the blocks that have become too small or too large, or need a new filter */
+  /**
+   * Adds the keys to the totals of their blocks, or subtracts them if `sign` is -1. Yields the lower bound of each
+   * block that has become too small or too large, or needs a new Bloom filter.
+   */
   *#count(keys: readonly string[], sign: 1 | -1): Generator<string> {
     for (let next = 0; next < keys.length;) {
       const first = next;

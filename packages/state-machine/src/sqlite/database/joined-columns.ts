@@ -1,15 +1,15 @@
 /**
- * For a small row, the call of the driver and the buffer of the value cost more than finding the row. So SQLite joins the
- * cells of many rows, column by column.
+ * Reads many small rows in one call. For a small row, the call into the SQLite driver and the buffer for its value cost
+ * more than finding the row. So SQLite aggregates the rows into one JSON array for each column, and one BLOB of values.
  */
 import { SqliteError, type Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { plainBytes } from "./checksums.ts";
 
-/** Larger values are read one by one, which bounds the memory of a call. */
+/** Only values up to this size are concatenated. Larger ones are read one by one, which bounds the memory of a call. */
 export const JOINED_VALUE_BYTES_MAX = 2_048;
 
-/** The result of `joinedColumns`, and the values one after the other. */
+/** The row that such a query returns: the JSON text from `joinedColumns`, and the concatenated values. */
 export type Joined = [columns: string, values?: Uint8Array | null];
 
 const EMPTY = new Uint8Array();
@@ -19,7 +19,11 @@ export function joinedColumns(cells: readonly string[]): string {
   return `'[' || ${cells.map((cell) => `json_group_array(${cell})`).join(" || ',' || ")} || ']'`;
 }
 
-/** @param select in raw mode @throws DamagedEntryError */
+/**
+ * Runs a query that aggregates rows with `joinedColumns`, and parses its result.
+ * @param select a statement in raw mode
+ * @throws DamagedEntryError
+ */
 export function readJoined<Parameters extends unknown[]>(
   select: Statement<Parameters, Joined>,
   ...parameters: Parameters
@@ -28,7 +32,8 @@ export function readJoined<Parameters extends unknown[]>(
     const [columns, values] = select.get(...parameters) as Joined;
     return [JSON.parse(columns) as unknown[][], plainBytes(values ?? EMPTY)];
   } catch (error) {
-    // A flipped bit can turn a cell into a blob, which JSON cannot hold.
+    // A flipped bit can turn a column into a BLOB, which JSON cannot hold. SQLite has no error code of its own for
+    // that, so the text of its error is matched.
     const isJson = error instanceof SyntaxError || (error instanceof SqliteError && error.message.includes("JSON"));
     throw isJson ? new DamagedEntryError("a stored entry has a cell of the wrong type", { cause: error }) : error;
   }

@@ -1,8 +1,9 @@
 /**
- * Proves which keys the file has. With a flipped bit in a B-tree, SQLite reports a key as absent, or leaves it out of a
- * scan, and no checksum of a row can show that. So the keys are divided into blocks of neighbours. The row of a block has
- * its range, the number of its keys, the sum of their hashes and a filter. A flush changes these by the keys that it adds
- * and deletes, never by what it reads, so damage stays visible.
+ * This module proves which keys the state file has. With a flipped bit in a B-tree, SQLite reports a key as absent, or
+ * leaves it out of a scan, and the checksums of rows cannot show that. So the keys are divided into "blocks" of about
+ * 64 neighbouring keys. The table `key_blocks` has a row for each block: its range, the number of its keys, the sum of
+ * their hashes and a Bloom filter. A read compares the keys that SQLite finds with that row. A flush updates the row by
+ * the keys that it adds and deletes, never by what it reads, so damage stays visible.
  */
 import { Buffer } from "node:buffer";
 import { crc32 } from "node:zlib";
@@ -40,7 +41,7 @@ interface RecentBlock {
   keys?: readonly string[];
 }
 
-/** Verified blocks are kept, because reading their keys again takes as long as all the rest of a scan. */
+/** The size of the cache of verified blocks. Reading a block's keys again takes as long as all the rest of a scan. */
 const RECENT_BYTES_MAX = 4 * 1_048_576;
 /** About what a block and a key take in memory, besides their text. */
 const BLOCK_BYTES = 1_024;
@@ -53,13 +54,18 @@ export class KeyBlocks {
   readonly #at: Statement<[string], BlockRow>;
   readonly #before: Statement<[UpperBound], BlockRow>;
   readonly #keys: Statement<[string, UpperBound], string>;
-  /** Blocks that were used, in the order of their keys. `at` and `before` bypass them, because a flush changes blocks. */
+  /**
+   * The cache of blocks, in key order. `at` and `before` bypass it, because a flush calls them while it changes blocks.
+   */
   readonly #recent: RecentBlock[] = [];
   #recentBytes = 0;
-  /** The number of keys below each block. A transaction may count 1,000 ranges, and must not visit all of their keys. */
+  /**
+   * For each block's lower bound, the number of keys below it. With these sums, counting a range does not visit its
+   * keys, which matters because one transaction may count 1,000 ranges.
+   */
   #ranks: ReadonlyMap<string, number> | undefined;
 
-  /** @param revision that of the file */
+  /** @param revision the revision that the file has. A block with a later one counts as damaged. */
   constructor(database: Database, revision: Revision) {
     this.#database = database;
     this.#revision = revision;
@@ -77,7 +83,7 @@ export class KeyBlocks {
     return block;
   }
 
-  /** The block with the greatest keys below this bound, which is not empty. */
+  /** Returns the block that covers the keys just below `upper`, which must not be the empty string. */
   before(upper: string | undefined): KeyBlock {
     const block = this.#verified(this.#before.get(upper ?? ABOVE_ALL_KEYS));
     if (!isLastBelow(upper, block)) throw damagedIndex();
@@ -89,7 +95,7 @@ export class KeyBlocks {
     return mayContain(recent.block.filter, hashOf(key)) && this.#keysOf(recent).includes(key);
   }
 
-  /** Whether a recent block shows that the file lacks the key. Reads nothing. */
+  /** Whether the Bloom filter of a cached block proves that the file lacks the key. It does not read the file. */
   isKnownAbsent(key: string): boolean {
     const recent = this.#knownAt(key);
     return recent !== undefined && !mayContain(recent.block.filter, hashOf(key));
@@ -99,7 +105,7 @@ export class KeyBlocks {
     for (const keys of this.keyListsIn(bounds, reverse)) yield* keys;
   }
 
-  /** A new list for each block. */
+  /** Yields the verified keys within the bounds, as a new list for each block. */
   *keyListsIn(bounds: KeyBounds, reverse: boolean): Generator<string[], undefined> {
     const { lower, upper } = bounds;
     if (upper !== undefined && compareKeys(lower, upper) >= 0) return;
@@ -185,7 +191,7 @@ export class KeyBlocks {
     const keySum = keys.reduce((sum, key) => (sum + hashOf(key)) | 0, 0);
     if (keys.length !== block.keyCount || keySum !== block.keySum) throw damagedIndex();
     this.#makeRoom(text.length + KEY_BYTES * keys.length);
-    // The sum does not prove their order.
+    // The keys are sorted here, because the sum of their hashes does not prove that SQLite returned them in order.
     recent.keys = keys.sort(compareKeys);
     return keys;
   }
@@ -216,7 +222,7 @@ export function isWithin(key: string, { lower, upper }: KeyBounds): boolean {
   return compareKeys(lower, key) <= 0 && (upper === undefined || compareKeys(key, upper) < 0);
 }
 
-/** Whether the block has the greatest keys below the bound. */
+/** Whether the block covers the keys just below `upper`, or the end of the key space if `upper` is `undefined`. */
 function isLastBelow(upper: string | undefined, block: KeyBounds): boolean {
   if (upper === undefined) return block.upper === undefined;
   return compareKeys(block.lower, upper) < 0 && (block.upper === undefined || compareKeys(upper, block.upper) <= 0);

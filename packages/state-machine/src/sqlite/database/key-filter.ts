@@ -3,9 +3,11 @@
  * reading of the whole block. A deleted key stays in it until the filter is built again.
  */
 const FILTER_BYTES = 64;
-/** Each of three parts of a hash chooses a bit. */
+/**
+ * A key sets three bits of the filter. Each bit is chosen by 9 bits of the key's hash, found at one of these shifts.
+ */
 const SHIFTS = [23, 14, 5] as const;
-/** A block with the most keys sets about 43 % of the bits. */
+/** A filter with a larger share of set bits is rebuilt. The keys of a full block alone set about 43 % of the bits. */
 const SET_SHARE_MAX = 0.55;
 
 export function emptyFilter(): Uint8Array {

@@ -4,9 +4,12 @@ import BetterSqlite3, { SqliteError, type Database } from "better-sqlite3";
 
 const NODE_MAJOR_MIN = 22;
 const BUSY_TIMEOUT_MS = 5_000;
-/** Every flush makes the pages in the cache of another connection invalid, so a large one does not pay. */
+/**
+ * The size of SQLite's page cache. A larger one would not pay, because every flush invalidates it for other
+ * connections.
+ */
 const CACHE_KIBIBYTES = 8_192;
-/** A flush visits the pages in order, and seldom returns to one. */
+/** The page cache of a flush is smaller, because a flush visits the pages in order and seldom returns to one. */
 const FLUSH_CACHE_KIBIBYTES = 4_096;
 /**
  * The page size of a new file; an existing one keeps its own. SQLite needs four system calls to store a page of any size.
@@ -31,9 +34,9 @@ export async function createPrivateFile(path: string): Promise<void> {
 }
 
 /**
- * The connection that writes. With `synchronous = NORMAL` a commit is not synced. A power cut may lose the newest
- * commits, never one from the middle, and the machine applies them again from the log. The maintenance runs the
- * checkpoints.
+ * Opens a connection that may write. With `synchronous = NORMAL` a commit is not synced. A power cut may lose the
+ * newest commits, never one from the middle, and the machine applies them again from the log. Automatic checkpoints are
+ * off, because a worker thread runs them.
  */
 export function openWriter(path: string): Database {
   const database = openAny(path, {});
@@ -52,13 +55,13 @@ export function openWriter(path: string): Database {
   }
 }
 
-/** Moves everything into the database file, durably. */
+/** Moves the whole WAL into the database file, durably, and truncates it. */
 export function emptyWal(database: Database): void {
   const busy = database.pragma("wal_checkpoint(TRUNCATE)", { simple: true });
   if (busy !== 0) throw new SqliteError("another connection holds the WAL", "SQLITE_BUSY");
 }
 
-/** Another connection to a file that a writer has open, for checkpoints and long reads. */
+/** Opens a further connection to a state file that is already open, for flushes, checkpoints and long reads. */
 export function openBeside(path: string, setUp = ""): Database {
   const database = openAny(path, { fileMustExist: true });
   try {
@@ -73,8 +76,9 @@ export function openBeside(path: string, setUp = ""): Database {
 }
 
 /**
- * Has all its files when it returns, so that no shortage of descriptors can end a transaction. The empty change fails if
- * SQLite has silently opened the file for reading only, as it does when its first attempt gets no descriptor.
+ * Opens the connection for a flush. It has all its files open on return, so a shortage of file descriptors cannot abort
+ * the transaction later. The `DELETE` changes nothing, but fails if SQLite has silently opened the file read-only, as
+ * it does when its first attempt gets no descriptor.
  */
 export function openFlusher(path: string): Database {
   return openBeside(
@@ -83,7 +87,9 @@ export function openFlusher(path: string): Database {
   );
 }
 
-/** For a new file that is of no use before it is complete and synced. */
+/**
+ * Opens a file that is being built, without a journal or syncs. The file is useless until it is complete and synced.
+ */
 export function openBuilder(path: string): Database {
   const database = openAny(path, {});
   database.pragma(`page_size = ${PAGE_BYTES}`);
@@ -95,7 +101,7 @@ export function openBuilder(path: string): Database {
   return database;
 }
 
-/** For queries of users: nothing can be written, and temporary tables are in memory. */
+/** Opens a read-only connection for the SQL queries of users. Temporary tables are in memory. */
 export function openReader(path: string, prepare: (database: Database) => void): Database {
   const database = openAny(path, { fileMustExist: true, readonly: true });
   try {
@@ -115,12 +121,14 @@ export function openEmpty(): Database {
   return openAny(":memory:", {});
 }
 
-/** A file that no connection writes to, such as a snapshot. */
+/** Opens a file read-only. It is for files that no connection writes to, such as a snapshot. */
 export function openFinished(path: string): Database {
   return openAny(path, { fileMustExist: true, readonly: true });
 }
 
-/** An empty file that only serves as a lock. A locked file is reported at once, without a wait. */
+/**
+ * Opens an empty file that only serves as a lock. If the file is locked, SQLite reports that at once, without waiting.
+ */
 export function openLockFile(path: string, isReadOnly: boolean): Database {
   assertNodeVersion(process.versions.node);
   assertSqliteCanRun();

@@ -5,9 +5,10 @@ import { outlastShortage, renameOver, syncDirectory } from "@aspenjs/runtime/int
 import type { Database } from "better-sqlite3";
 
 /**
- * Replaces the state by the staged file. The caller has emptied the WAL, so a crash before the rename leaves the old state
- * whole. The old WAL must be gone durably before the new state gets its name, and that name must be durable before SQLite
- * creates files next to it: SQLite would apply the files of one state to the other.
+ * Replaces the state file by the new file that was prepared at `stagedPath`. The caller has emptied the WAL, so a crash
+ * before the rename leaves the old state whole. The old WAL must be gone durably before the new state gets its name,
+ * and that name must be durable before SQLite creates files next to it: SQLite would apply the files of one state to
+ * the other.
  */
 export async function swapState(databasePath: string): Promise<void> {
   for (const suffix of ["-wal", "-shm"]) await rm(`${databasePath}${suffix}`, { force: true });
@@ -20,7 +21,7 @@ export function stagedPath(databasePath: string): string {
   return `${databasePath}.staged`;
 }
 
-/** Also removes the files that a crash may have left next to it. */
+/** Removes a database file, and the journal, WAL and shared-memory files that a crash may have left next to it. */
 export async function removeDatabase(path: string): Promise<void> {
   for (const suffix of ["", "-journal", "-wal", "-shm"]) await rm(`${path}${suffix}`, { force: true });
 }

@@ -8,13 +8,15 @@ import { changeSchema, formatOf } from "./state-schema.ts";
 import { loadOutline, summaryOf } from "./state-tables.ts";
 import { statementRunner } from "./statements.ts";
 
-/** Bounds the WAL, so that an upgrade needs little free space. */
+/**
+ * An upgrade converts about this many bytes in each transaction. That bounds the WAL, so it needs little free space.
+ */
 const STEP_BYTES = 16 * 1_048_576;
 const ADD_NUMBERS = `UPDATE entries SET crc32 = crc32 % ${CRC32_RANGE} + ${CRC32_RANGE} * (${NUMBERS_CHECKSUM})`;
 
 /**
- * Gives an intact file format 6, in place. It may be interrupted and repeated: converting a row twice changes nothing,
- * and the format changes last. A row that did not match its checksum still does not.
+ * Upgrades an intact state file to format 6, in place. It may be interrupted and repeated: converting a row twice
+ * changes nothing, and the format changes last. A row that did not match its checksum still does not.
  */
 export function upgradeFormat(database: Database): void {
   const summary = loadSummary(database);
@@ -26,7 +28,7 @@ export function upgradeFormat(database: Database): void {
   completeFormat(database, summary);
 }
 
-/** The same for a copy without a WAL, which is removed after an interruption. */
+/** Upgrades a copy of the state to format 6 in one step. The copy has no WAL, and is removed if this is interrupted. */
 export function upgradeCopy(database: Database): void {
   database.exec(ADD_NUMBERS);
   completeFormat(database);
@@ -42,7 +44,7 @@ export function completeFormat(database: Database, summary: number = loadSummary
   })();
 }
 
-/** Verifies all but the entries. */
+/** Verifies the sessions, leases and history of the file, and returns the checksum for the table `summary`. */
 function loadSummary(database: Database): number {
   const keyCounts = leaseKeyCounts(database);
   return summaryOf(loadOutline(database, keyCounts), keyCounts);
@@ -62,7 +64,7 @@ function planSteps(database: Database): [first: number, last: number][] {
   return steps;
 }
 
-/** Gives the copy for a snapshot format 3. */
+/** Converts a copy of the state to format 3, which snapshots have so that every release can read them. */
 export function downgradeFormat(database: Database): void {
   if (formatOf(database) === 3) return;
   database.transaction(() => {

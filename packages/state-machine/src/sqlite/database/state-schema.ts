@@ -11,7 +11,7 @@
 import type { Database } from "better-sqlite3";
 import { CorruptStateError } from "../sqlite-fault.ts";
 
-/** "ASPN". The `file` command and the tools of SQLite show it. */
+/** "ASPN" in ASCII, which marks a SQLite file as a state of Aspen. The `file` command and SQLite's tools show it. */
 const APPLICATION_ID = 0x41_53_50_4e;
 
 /** SPEC.md describes the formats. A machine runs on 3 and 6, and upgrades 4 and 5. */
@@ -83,14 +83,17 @@ export function isSchemaMissing(database: Database): boolean {
   return readNumber(database, "application_id") === 0 && schemaOf(database).length === 0;
 }
 
-/** Call it in a transaction that also fills `applied` and `membership`, which must never be empty. */
+/**
+ * Creates the tables of format 3. Call it in a transaction that also fills `applied` and `membership`, which must never
+ * be empty.
+ */
 export function createSchema(database: Database): void {
   database.exec(SCHEMA);
   database.pragma(`application_id = ${APPLICATION_ID}`);
   database.pragma("user_version = 3");
 }
 
-/** Creates and drops tables. Call it in a transaction that also converts the rows. */
+/** Creates and drops tables to give the file another format. Call it in a transaction that also converts the rows. */
 export function changeSchema(database: Database, format: StateFormat): void {
   const from = ADDED_TABLES[formatOf(database)];
   const to = ADDED_TABLES[format];
@@ -110,7 +113,7 @@ export function checkSchema(database: Database): void {
   if (JSON.stringify(actual) !== JSON.stringify(expected.sort())) throw new CorruptStateError("the schema was changed");
 }
 
-/** @throws CorruptStateError when it is not known */
+/** Returns the format number of a state file. @throws CorruptStateError if this release does not know the format */
 export function formatOf(database: Database): StateFormat {
   const version = readNumber(database, "user_version");
   if (version === 3 || version === 4 || version === 5 || version === 6) return version;
@@ -137,7 +140,7 @@ export function spaceOf(database: Database): FileSpace {
   return { pageBytes, usedBytes: readNumber(database, "page_count") * pageBytes - reusableBytes, reusableBytes };
 }
 
-/** @param table the only one to check, with its indexes */
+/** Runs SQLite's own check of the file. With `table`, it checks only that table and its indexes. */
 export function assertIntact(database: Database, pragma: "integrity_check" | "quick_check", table?: string): void {
   const report = database.pragma(table === undefined ? pragma : `${pragma}(${JSON.stringify(table)})`, {
     simple: true,

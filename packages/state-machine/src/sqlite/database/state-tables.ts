@@ -30,12 +30,12 @@ import { ROW_SUM, statementRunner, type BoundStatement } from "./statements.ts";
 type ContentRow = [content: Buffer, crc: number];
 type StateWith<Changes> = Omit<SavedState, "changes"> & { readonly changes: readonly Changes[] };
 
-/** The stored state, with the numbers of its history in place of the rows. */
+/** The stored state, in which the history has only the time and size of each revision, and not the changes. */
 export type StateOutline = StateWith<ChangesOutline>;
 
 /**
- * The state without the entries: the applied position, which every flush updates, the membership, one row per session
- * and lease, and the history.
+ * Produces the SQL statements that store everything but the entries: the applied position, which every flush updates,
+ * the membership, one row per session and lease, and the history.
  */
 export class StateTables {
   readonly #changes: ChangeTable;
@@ -43,7 +43,7 @@ export class StateTables {
   #appliedIndex: LogIndex;
   #membershipIndex: LogIndex;
 
-  /** @param saved what the file has */
+  /** @param saved the state that the file has now */
   constructor(database: Database, saved: StateOutline) {
     this.#changes = new ChangeTable(database, saved.revision, saved.changes);
     this.#hasSummary = formatOf(database) === 6;
@@ -51,7 +51,10 @@ export class StateTables {
     this.#membershipIndex = saved.membership.logId.index;
   }
 
-  /** What has changed since the last call, as it is now, even if the state changes before the statements are read. */
+  /**
+   * Returns the statements that store what has changed since the last call. They capture the state of this moment, even
+   * if it changes before they are iterated.
+   */
   take(state: ReplicaState): Iterable<BoundStatement> {
     const { leases, sessions, lastApplied, membership } = state;
     const applied = appliedRow(lastApplied, state.revision, state.logTimeMs, leases.extendedAtMs);
@@ -80,7 +83,9 @@ export class StateTables {
 
 type KeyCounts = ReturnType<typeof leaseKeyCounts>;
 
-/** The checksums of rows do not show that a row is missing. The summary does. */
+/**
+ * Computes the summary: a checksum over the numbers of rows. It reveals a missing row, which checksums of rows cannot.
+ */
 function summaryCrc(counts: readonly number[], keyCounts: KeyCounts): number {
   const bindings = keyCounts.reduce((sum, [leaseId, count]) => (sum + Math.imul(2 * leaseId + 1, count)) >>> 0, 0);
   return contentCrc(`${counts.join(" ")} ${bindings}`);
@@ -98,7 +103,7 @@ interface ChangedRows {
   readonly positions: readonly BoundStatement[];
   readonly summary: readonly BoundStatement[];
   readonly changes: Iterable<BoundStatement>;
-  /** `undefined` when it has ended. */
+  /** The changed sessions by id. The session is `undefined` if it has ended. */
   readonly sessions: readonly (readonly [number, SavedSession | undefined])[];
   readonly leases: readonly (readonly [LeaseId, SavedLease | undefined])[];
 }
@@ -116,7 +121,7 @@ function* rowStatements({ positions, summary, changes, sessions, leases }: Chang
   for (const [leaseId, lease] of leases) {
     yield lease === undefined ? ["deleteLease", leaseId] : ["saveLease", ...leaseRow(lease)];
   }
-  // Last, because the summary adds up the rows above.
+  // The summary is saved last, because its statement adds up the checksums of the sessions and leases saved above.
   yield* summary;
 }
 
@@ -133,12 +138,16 @@ export function insertState(database: Database, saved: Omit<SavedState, "session
   for (const row of changes) run(["addChanges", row.revision, row.logTimeMs, changesCrc(row), row.content]);
 }
 
-/** @param keyCounts of the leases @throws CorruptStateError, DecodeError */
+/**
+ * Loads and verifies everything of the stored state but its entries.
+ * @param keyCounts how many keys are bound to each lease
+ * @throws CorruptStateError, DecodeError
+ */
 export function loadState(database: Database, keyCounts = leaseKeyCounts(database)): SavedState {
   return loadWith(database, keyCounts, loadChanges);
 }
 
-/** Verifies as much as `loadState`, in far less memory. */
+/** Verifies as much as `loadState`, in far less memory: of the history it returns only the times and sizes. */
 export function loadOutline(database: Database, keyCounts = leaseKeyCounts(database)): StateOutline {
   return loadWith(database, keyCounts, loadOutlines);
 }

@@ -9,11 +9,16 @@ export type Cell = string | number | null | Uint8Array;
 
 interface StatementText {
   readonly sql: string;
-  /** What is wrong when it does not change exactly one row; without it, any number is right. */
+  /**
+   * The error message for when the statement does not change exactly one row. Without it, any number of rows is right.
+   */
   readonly problem?: string;
 }
 
-/** Ties the rows of sessions and leases to the applied position. */
+/**
+ * The sum of the checksums of all sessions and leases. The summary stores it, so that a missing or outdated row is
+ * noticed.
+ */
 export const ROW_SUM = "(SELECT total(crc32) FROM sessions) + (SELECT total(crc32) FROM leases)";
 
 const STATEMENTS = {
@@ -21,7 +26,8 @@ const STATEMENTS = {
     sql:
       "UPDATE applied SET log_term = ?, log_index = ?, revision = ?, log_time_ms = ?, leases_extended_at_ms = ?, " +
       "crc32 = ? WHERE id = 1 AND log_index = ?",
-    // The other process has applied these entries: they must not be applied twice.
+    // If the stored index is not the expected one, another process has applied entries, which must not be applied
+    // twice.
     problem: "another process has changed the state",
   },
   saveMembership: { sql: "UPDATE membership SET content = ?, crc32 = ? WHERE id = 1" },
@@ -52,7 +58,10 @@ export function isStatementName(name: unknown): name is StatementName {
   return typeof name === "string" && Object.hasOwn(STATEMENTS, name);
 }
 
-/** Prepares each statement once. The function throws CorruptStateError and SqliteError. */
+/**
+ * Returns a function that runs a statement, and prepares each kind only once. It throws CorruptStateError or
+ * SqliteError.
+ */
 export function statementRunner(database: Database): (statement: BoundStatement) => void {
   const prepared: Partial<Record<StatementName, Statement<Cell[]>>> = {};
   return ([name, ...cells]) => {

@@ -9,7 +9,10 @@ import { formatOf } from "./state-schema.ts";
 
 const PAGE_ROWS = 512;
 const CELLS = ["t.key", "t.create_revision", "t.mod_revision", "t.version", "t.lease_id", "t.crc32", "length(t.value)"];
-/** A row is left out if the index has another key for it than the table. The counts then show that. */
+/**
+ * Reads one page of entries. It leaves out a row whose key differs between the index and the table, so that the final
+ * count of rows reveals the damage.
+ */
 const PAGE_SQL =
   `SELECT ${joinedColumns(CELLS)}, ` +
   `CAST(group_concat(t.value, '') FILTER (WHERE length(t.value) <= ${JOINED_VALUE_BYTES_MAX}) AS BLOB) ` +
@@ -20,13 +23,16 @@ const PAGE_END_SQL = `SELECT key FROM entries WHERE key >= ? ORDER BY key LIMIT 
 type Columns = [string[], number[], number[], number[], (number | null)[], number[], number[]];
 
 interface Selection {
-  /** The caller does not use the entries of these keys, so they need not match their checksums (MM3). */
+  /**
+   * Tells which keys have a newer entry in a memtable. Their stored entries are not used, so they may be damaged (MM3).
+   */
   readonly isReplaced?: (key: string) => boolean;
 }
 
 /**
- * Every entry, system keys included, in key order. Each has passed its checksum. Only the end proves that none is missing, and
- * that the table has no other rows. The connection must not see a later commit meanwhile.
+ * Yields every entry, system keys included, in key order. Each has passed its checksum. Only a complete iteration
+ * proves that none is missing, and that the table has no other rows. The connection must not see a later commit
+ * meanwhile.
  * @throws DamagedEntryError, SqliteError
  */
 export function* verifiedEntries(database: Database, { isReplaced }: Selection = {}): Generator<KeyValueEntry> {
@@ -88,13 +94,16 @@ function* pagesOf(database: Database): Generator<ReturnType<typeof readJoined>> 
   }
 }
 
-/** An entry that is newer than the file shows that SQLite has lost a part of the WAL. */
+/**
+ * Whether the entry's numbers are positive integers, and its revision is not after `last`, the revision of the file. A
+ * later revision shows that SQLite has lost a part of the WAL.
+ */
 function hasValidNumbers(
   { createRevision, modRevision, version, leaseId = 1 }: KeyValueEntry,
   last: Revision,
 ): boolean {
   const areCounts = isCount(createRevision) && isCount(modRevision) && isCount(version) && isCount(leaseId);
-  // The write level has revision 1 even in a store that has none yet.
+  // Revision 1 is always accepted, because the system entry for the write level has it even in a store at revision 0.
   return areCounts && modRevision <= Math.max(1, last);
 }
 
@@ -102,7 +111,7 @@ function isCount(number: number): boolean {
   return Number.isSafeInteger(number) && number > 0;
 }
 
-/** Compares all keys of a file, in their order, with its blocks of keys. */
+/** Takes all keys of a file in order, and compares them with the counts and hash sums in the table `key_blocks`. */
 class BlockAudit {
   readonly #blocks: KeyBlocks;
   #block: KeyBlock;

@@ -6,10 +6,11 @@ import type { TableBelow, TableOrder } from "../memtable/memtable.ts";
 
 const EMPTY = new Uint8Array();
 
-/** The file with the cache in front of it. An entry is verified when it is read from the file (MQ9). */
+/** Puts the cache in front of the state file. An entry is verified once, when it is read from the file (MQ9). */
 export function cached(file: EntryTable, cache: EntryCache): TableBelow {
   const read: TableBelow["get"] = (key) => {
-    // Searching the file for a new key takes several times as long as all the rest of setting it.
+    // Skip the file if the cache has all its entries. Searching it for a new key takes several times as long as the
+    // rest of a `set`.
     const entry = cache.isWhole ? undefined : file.get(key);
     if (entry !== undefined) cache.put(entry);
     return entry;
@@ -25,7 +26,9 @@ export function cached(file: EntryTable, cache: EntryCache): TableBelow {
   };
 }
 
-/** The blocks of the file prove which keys there are. Rows are read only for those that the cache lacks. */
+/**
+ * Scans a range. The keys come from the file's verified blocks of keys, and rows are read only if the cache lacks them.
+ */
 function* entriesIn(
   file: EntryTable,
   cache: EntryCache,
@@ -39,7 +42,8 @@ function* entriesIn(
     let stored: ((position: number) => KeyValueEntry) | undefined;
     for (let position = 0; position < keys.length; position += 1) {
       const key = keys[position] as string;
-      // The cache has the newer entry of such a key, which the stored one must not replace.
+      // A memtable has a newer entry for this key, so yield a placeholder. The stored entry must not get into the
+      // cache, where it would replace the newer one.
       if (isReplaced?.(key) === true) {
         yield { key, value: EMPTY, createRevision: 0, modRevision: 0, version: 0 };
         continue;

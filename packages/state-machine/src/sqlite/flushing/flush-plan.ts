@@ -1,17 +1,24 @@
 /** Decides when the memtable is flushed. It has no clock and no effects. */
 import { stateMachineLimits } from "../../limits.ts";
 
-/** A flush starts at the first of these bounds. While an earlier flush runs, `apply` waits from 1.5 times as much on. */
+/**
+ * A flush starts when the first of these bounds is reached. If an earlier flush still runs, `apply` waits once the
+ * unflushed entries reach 1.5 times a bound.
+ */
 export interface FlushLimits {
   /** How long a start after a crash would take to replay the entries. */
   readonly flushAfterReplayMs?: number;
-  /** Entries of the log. */
+  /** The number of log entries that were applied since the last flush. */
   readonly flushAfterEntries: number;
-  /** Bytes of those entries. They bound the length of the log. */
+  /** The size of the log entries since the last flush. This bounds how much log the node must keep. */
   readonly flushAfterLogBytes: number;
-  /** Memory of the memtable. Without a log, the entries stay in memory and count too. */
+  /**
+   * The memory that the memtable takes. A state machine without a log keeps the log entries in memory, which count too.
+   */
   readonly flushAfterBytes: number;
-  /** The age of the oldest entry. An expensive flush waits up to six times as long while entries keep coming. */
+  /**
+   * The age of the oldest unflushed entry. An expensive flush waits up to six times as long while entries keep coming.
+   */
   readonly flushAfterMs: number;
 }
 
@@ -25,35 +32,48 @@ export interface Backlog {
 }
 
 export interface Replay {
-  /** The time that applying the backlog has taken, and the keys that it has changed. */
+  /** How long it took to apply the entries since the last flush. `keyCount` is the number of keys that they changed. */
   readonly applyMs: number;
   readonly keyCount: number;
-  /** The machine has not reached the entry at which the log ended when it was opened. */
+  /** Whether the state machine is still replaying the entries that the log had when it was opened. */
   readonly isReplaying: boolean;
 }
 
-/** `stall`: flush, and apply nothing until that flush has begun. */
+/** What to do with the memtable now. `stall` means to flush it, and to apply nothing until that flush has begun. */
 export type FlushDecision = "wait" | "flush" | "stall";
 
-/** How often `flushAfterMs` has passed since the oldest entry, and the entries that were applied in the last period. */
+/**
+ * How many periods of `flushAfterMs` the oldest unflushed entry has waited, and how many entries came in the last one.
+ */
 export interface Waited {
   readonly periodCount: number;
   readonly recentEntryCount: number;
 }
 
-/** Under a moderate load, this keeps the replay after a crash far below its bound. */
+/**
+ * An expensive flush is postponed for at most this many periods of `flushAfterMs`. Under a moderate load, that keeps
+ * the replay after a crash far below its bound.
+ */
 const PERIODS_MAX = 6;
 const STALL_FACTOR = 1.5;
-/** A crash leaves the entries of two memtables. A start should replay them without waiting for a flush. */
+/**
+ * During the replay at a start, the bounds on size are this many times as high. A crash can leave the entries of two
+ * memtables to replay, and the start should not wait for a flush.
+ */
 const REPLAY_FACTOR = 4;
-/** What a replay costs besides applying: it reads and verifies the log twice, and finds no key in the cache. */
+/**
+ * The estimated milliseconds that a replay adds to the time of applying, for each entry, byte of log and changed key. A
+ * replay reads and verifies the log twice, and begins with an empty cache.
+ */
 const REPLAY_MS = { entry: 0.01, logByte: 0.000_006, key: 0.008 };
 
 function replayMsOf({ entryCount, logBytes }: Backlog, { applyMs, keyCount }: Replay): number {
   return applyMs + entryCount * REPLAY_MS.entry + logBytes * REPLAY_MS.logByte + keyCount * REPLAY_MS.key;
 }
 
-/** @param waited given at the end of each period of `flushAfterMs` */
+/**
+ * Decides whether the memtable is flushed now. The caller passes `waited` at the end of each period of `flushAfterMs`.
+ */
 export function decideFlush(backlog: Backlog, replay: Replay, limits: FlushLimits, waited?: Waited): FlushDecision {
   const sizeShare = Math.max(
     backlog.entryCount / limits.flushAfterEntries,
@@ -68,7 +88,9 @@ export function decideFlush(backlog: Backlog, replay: Replay, limits: FlushLimit
   return isExpensive(backlog) && isBusy && waited.periodCount < PERIODS_MAX ? "wait" : "flush";
 }
 
-/** Such a flush costs little more when it waits for more changes, because they share its pages. */
+/**
+ * Whether a flush would rewrite much of the file. Postponing it pays, because further changes fall on the same pages.
+ */
 export function isExpensive({ rewrittenBytes }: Backlog): boolean {
   return rewrittenBytes >= stateMachineLimits.expensiveFlushBytesMin;
 }

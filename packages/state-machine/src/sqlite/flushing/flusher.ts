@@ -9,18 +9,21 @@ export interface FlusherParts {
   readonly databasePath: string;
   readonly limits: FlushLimits;
   readonly checkpointAfterBytes: number;
-  /** Gives `undefined` after a fault, which has stopped the machine. A small task runs on the calling thread. */
+  /**
+   * Runs a write or a checkpoint, on the calling thread if `isSmall` and otherwise on a worker thread. It resolves with
+   * `undefined` after a fault, which has stopped the state machine.
+   */
   readonly write: <Kind extends WritingTask["kind"]>(
     task: Extract<WritingTask, { kind: Kind }>,
     isSmall: boolean,
   ) => Promise<WritingResults[Kind] | undefined>;
-  /** `undefined` when the machine was stopped. */
+  /** Returns the current state, or `undefined` if the state machine has stopped. */
   readonly live: () => LiveState | undefined;
-  /** A reader has kept a checkpoint from finishing. */
+  /** Called when a reader has kept a checkpoint from emptying the WAL. */
   readonly onLongWal: (walBytes: number) => void;
   readonly onDamage: (fault: StorageFault) => void;
   readonly onError: (error: unknown) => void;
-  /** Returns what cancels the timer. Without timers the other bounds alone start a flush. */
+  /** Sets a timer, and returns a function that cancels it. Without timers, no flush is started by age. */
   readonly setTimer: ((delayMs: number, callback: () => void) => () => void) | undefined;
 }
 
@@ -28,15 +31,17 @@ export interface FlusherParts {
 type FlushState =
   | { readonly kind: "empty" }
   | { readonly kind: "collecting"; readonly cancelTimer: (() => void) | undefined }
-  /** Its flush waits for an earlier flush or a checkpoint. */
+  /** The memtable's flush is queued behind an earlier flush or a checkpoint. */
   | { readonly kind: "due"; readonly begun: PromiseWithResolvers<void>; readonly ended: Promise<void> }
-  /** The file is damaged and cannot take it. */
+  /** The file is damaged, so the memtable cannot be flushed. */
   | { readonly kind: "stuck" };
 
-/** A small flush takes less time than starting another thread. */
+/** A flush up to this size runs on the calling thread, because that takes less time than starting another thread. */
 const SMALL_ROWS_MAX = 64;
 const SMALL_BYTES_MAX = 131_072;
-/** Each batch is encoded without a pause of the event loop. */
+/**
+ * The statements of a flush go to the worker thread in batches of about this size. Encoding one blocks the event loop.
+ */
 const BATCH_BYTES_MAX = 2_097_152;
 const STATEMENT_BYTES = 512;
 
@@ -44,17 +49,19 @@ const STATEMENT_BYTES = 512;
 export class Flusher {
   readonly #parts: FlusherParts;
   readonly #queue = new SerialQueue();
-  /** In order: the writes of frozen memtables, and tasks that need the file as it is between two of them. */
+  /** A queue of the writes of frozen memtables, and of tasks that need the file as it is between two such writes. */
   readonly #steps: (() => Promise<void>)[] = [];
   #state: FlushState = { kind: "empty" };
 
   constructor(parts: FlusherParts) {
     this.#parts = parts;
-    // A flush moves buffers to another thread.
+    // A flush transfers buffers to another thread, which detaches them here.
     expectDetachedBuffers();
   }
 
-  /** Nothing may be applied until it resolves (MQ8). `undefined` when there is room. */
+  /**
+   * A promise that `apply` must wait for while the active memtable is too large (MQ8), or `undefined` if it has room.
+   */
   get room(): Promise<void> | undefined {
     return this.#state.kind === "due" && this.#decide() === "stall" ? this.#state.begun.promise : undefined;
   }
@@ -81,7 +88,10 @@ export class Flusher {
     return ended;
   }
 
-  /** Runs the task while the file has exactly the state of this moment, unless the machine is stopped or stuck by then. */
+  /**
+   * Flushes what was applied so far, and runs the task before any later flush. So the task sees the state of this
+   * moment in the file, unless the state machine has stopped or the flush has failed.
+   */
   atThisPosition<Result>(task: () => Promise<Result>): Promise<Result> {
     this.#freeze();
     return new Promise((resolve, reject) => {
@@ -103,7 +113,10 @@ export class Flusher {
     return this.#queue.run(() => this.#runSteps());
   }
 
-  /** Call it in `afterCheckpoint` while a snapshot replaces the state. The waiting steps find the machine stopped. */
+  /**
+   * Ends the queued steps and forgets a failed flush, because a snapshot is replacing the state. Call it inside
+   * `afterCheckpoint`. The queued steps find the state machine stopped, and so write nothing.
+   */
   reset(): Promise<void> {
     if (this.#state.kind === "stuck") this.#state = { kind: "empty" };
     return this.#runSteps();
@@ -114,7 +127,9 @@ export class Flusher {
     return live === undefined ? "wait" : decideFlush(live.backlog, live.replay, this.#parts.limits, waited);
   }
 
-  /** @param entryCount the backlog when the timer starts */
+  /**
+   * Sets the timer for the flush by age. `entryCount` is the number of unflushed entries at the start of this period.
+   */
   #collect(entryCount: number, periodCount: number): void {
     const cancelTimer = this.#parts.setTimer?.(this.#parts.limits.flushAfterMs, () => {
       const current = this.#parts.live()?.backlog.entryCount;
@@ -163,13 +178,14 @@ export class Flusher {
     this.#parts.onDamage(fault);
   }
 
-  /** Empties the WAL (MQ6). @returns whether no reader has kept it from that */
+  /** Empties the WAL, so that it stays bounded (MQ6). Returns `false` if a reader has blocked the checkpoint. */
   async #checkpoint(): Promise<boolean> {
     const { live, databasePath, write } = this.#parts;
     for (const mode of ["PASSIVE", "TRUNCATE"] as const) {
       if (live() === undefined) return true;
       const result = await write({ kind: "checkpoint", databasePath, mode }, false);
-      // A transaction that begins after a complete checkpoint does not need the WAL, which can then be truncated.
+      // Renew the state machine's own read transaction. One that begins after a complete checkpoint does not need the
+      // WAL, which can then be truncated.
       live()?.readAnew();
       if (result?.isComplete !== true) return false;
     }
@@ -177,7 +193,10 @@ export class Flusher {
   }
 }
 
-/** At least one batch. Each has the memory of its values to itself, so that it can move to another thread. */
+/**
+ * Divides statements into at least one batch. A value that shares a buffer is copied, so that the buffers of a batch
+ * can be transferred to another thread.
+ */
 function* batchesOf(statements: Iterable<BoundStatement>): Generator<[batch: BoundStatement[], isLast: boolean]> {
   let batch: BoundStatement[] = [];
   let byteLength = 0;

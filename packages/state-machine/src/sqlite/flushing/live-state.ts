@@ -22,13 +22,13 @@ import { cached } from "./cached-table.ts";
 import type { Backlog } from "./flush-plan.ts";
 
 export interface LiveStateOptions {
-  /** Has every entry that the file lacks. Without it they stay in memory. */
+  /** The Raft log, which has every entry that the file lacks. Without a log, those entries are kept in memory. */
   readonly log?: Pick<LogStore, "read"> | undefined;
-  /** Memory for entries that were read or written. */
+  /** The size of the cache for entries that were read or written. */
   readonly cacheBytesMax?: number | undefined;
-  /** Measures how long entries take. */
+  /** The clock that measures how long applying takes, for estimating the time of a replay. */
   readonly nowMs?: (() => number) | undefined;
-  /** The end of the log when the machine was opened. */
+  /** The last index of the log when the state machine was opened. Entries up to it count as the replay. */
   readonly replayThrough?: LogIndex | undefined;
 }
 
@@ -37,7 +37,10 @@ export interface Frozen {
   readonly table: Memtable;
   readonly through: LogId;
   readonly revision: Revision;
-  /** Can be read once. */
+  /**
+   * The SQL statements that store sessions, leases, the history and the applied position. They can be iterated only
+   * once.
+   */
   readonly statements: Iterable<BoundStatement>;
 }
 
@@ -47,8 +50,8 @@ const LOG_READ_BYTES_MAX = 4 * 1_048_576;
 
 /**
  * The state as reads and `apply` see it: the active memtable, the frozen ones, the cache and the file, in this order.
- * Its connection only reads, in one transaction that `endFlush` renews, so a commit never changes what lies below a
- * memtable. Methods throw the errors of SQLite.
+ * Its SQLite connection only reads, in one long transaction that `endFlush` renews. So the commit of a flush never
+ * changes the file's entries under a memtable that still counts on the old ones. Methods throw the errors of SQLite.
  */
 export class LiveState {
   readonly options: LiveStateOptions;
@@ -60,9 +63,12 @@ export class LiveState {
   readonly #tables: StateTables;
   #state: ReplicaState;
   #active: Memtable;
-  /** The oldest first. */
+  /** The memtables that wait for their flush, the oldest first. */
   readonly #frozen: Frozen[] = [];
-  /** A backup may still read them after their flush, so their memory is not used again (MQ10). */
+  /**
+   * The memtables that a backup has borrowed. It may still read them after their flush, so their memory is not reused
+   * (MQ10).
+   */
   readonly #lent = new WeakSet<Memtable>();
   #file: EntryTable;
   #stored: TableBelow;
@@ -71,9 +77,9 @@ export class LiveState {
   /** The bytes of the commands in the active memtable. */
   #logBytes = 0;
   #applyMs = 0;
-  /** Without a log, the entries that the file lacks. */
+  /** The log entries that the file lacks. They are kept here only if the state machine was opened without a log. */
   #heldEntries: LogEntry[] = [];
-  /** After a failed sync, all later ones fail too. */
+  /** The latest sync of the WAL. Each sync is chained to it, so after a failed one all later ones fail too. */
   #lastSync = Promise.resolve();
 
   private constructor(database: Database, wal: FileHandle, options: LiveStateOptions) {
@@ -112,7 +118,7 @@ export class LiveState {
     return this.#state;
   }
 
-  /** All keys, as they are now. */
+  /** The active memtable. Reads through it see all keys as they are now. */
   get table(): Memtable {
     return this.#active;
   }
@@ -133,7 +139,7 @@ export class LiveState {
     return this.options.log !== undefined && this.#active.rowCount > stateMachineLimits.flushedAtCloseKeysMax;
   }
 
-  /** The last entry that the file has. */
+  /** The last log entry whose effect the file has. */
   get storedThrough(): LogId {
     return this.#storedThrough;
   }
@@ -145,7 +151,9 @@ export class LiveState {
     return { entryCount, logBytes: this.#logBytes, memoryBytes, rewrittenBytes: this.#rewrittenBy(this.#active) };
   }
 
-  /** What a replay of the backlog would have to do again, and whether this is one. */
+  /**
+   * What a replay of the unflushed entries would cost, and whether the state machine is replaying its log right now.
+   */
   get replay() {
     const isReplaying = this.#state.lastApplied.index < (this.options.replayThrough ?? 0);
     return { applyMs: this.#applyMs, keyCount: this.#active.rowCount, isReplaying };
@@ -155,12 +163,12 @@ export class LiveState {
     const { usedBytes, reusableBytes } = this.#fileSpace;
     const historyBytes = this.#state.history.byteLength;
     const changedBytes = this.#frozen.reduce((sum, { table }) => sum + table.byteLength, this.#active.byteLength);
-    // A flush also writes the changes to the history.
+    // A flush stores each change twice: as an entry, and in the history.
     const pendingBytes = changedBytes + Math.min(historyBytes, changedBytes);
     return { usedBytes, reusableBytes, pendingBytes, historyBytes, walBytes: this.#rewrittenBy(this.#active) };
   }
 
-  /** @param decoded the same entries */
+  /** Applies log entries and returns their results. `decoded` has the same entries with their commands decoded. */
   apply(entries: readonly LogEntry[], decoded: readonly DecodedEntry[]): (CommandResult | undefined)[] {
     const startMs = this.options.nowMs?.() ?? 0;
     const results = this.#state.leases.expiry.batch(this.#active, () => decoded.map((entry) => this.#applyOne(entry)));
@@ -172,7 +180,10 @@ export class LiveState {
     return results;
   }
 
-  /** After a batch that failed: builds the state at this entry again, from the file and the entries that it lacks (MQ7). */
+  /**
+   * Undoes a batch that has failed on a damaged part of the file (MQ7). It loads the state from the file, and applies
+   * the log entries up to `through` again.
+   */
   restore(through: LogIndex): void {
     this.cache.clear();
     this.#state = this.#load().state;
@@ -185,7 +196,7 @@ export class LiveState {
     this.#applyAgain(through);
   }
 
-  /** What is applied from now on goes to a new memtable. */
+  /** Freezes the active memtable for a flush. Later entries are applied to a new memtable. */
   freeze(): Frozen {
     const table = this.#active;
     const { lastApplied: through, revision } = this.#state;
@@ -201,7 +212,10 @@ export class LiveState {
     return this.#frozen.length;
   }
 
-  /** What the file lacks, for another thread. Call it right after `freeze`. */
+  /**
+   * Lends the frozen memtables, which hold what the file lacks, to a backup on another thread. Call it right after
+   * `freeze`.
+   */
   lendUnflushed(): Unflushed {
     assert(this.backlog.entryCount === 0, "MQ10: all that was applied is frozen or stored");
     const tables = this.#frozen.map(({ table }) => table);
@@ -215,7 +229,10 @@ export class LiveState {
     };
   }
 
-  /** The oldest frozen memtable was committed. */
+  /**
+   * Call it when the flush of the oldest frozen memtable has committed. Reads then use the file instead of that
+   * memtable.
+   */
   endFlush(): void {
     const flushed = this.#frozen.shift();
     assert(flushed !== undefined, "a memtable was frozen");
@@ -230,19 +247,26 @@ export class LiveState {
     if (!this.#lent.has(flushed.table)) flushed.table.release();
   }
 
-  /** Lets go of the WAL. Call it only while no flush runs. */
+  /**
+   * Starts a new read transaction, so that the old one no longer blocks a checkpoint. Call it only while no flush runs.
+   */
   readAnew(): void {
     this.#database.exec("COMMIT; BEGIN; SELECT log_index FROM applied");
   }
 
-  /** Makes all flushes durable. Those that are no longer in the WAL are in the database file, synced. */
+  /**
+   * Makes all flushes durable by syncing the WAL. A checkpoint has already synced those that it moved out of the WAL.
+   */
   sync(): Promise<void> {
     // Syncs must not overlap: Linux may report a failed write to only one of them.
     this.#lastSync = this.#lastSync.then(() => this.#wal.sync());
     return this.#lastSync;
   }
 
-  /** Moves everything into the database file, durably. Takes little time right after a checkpoint. Ends all reads. */
+  /**
+   * Ends the read transaction, and moves the WAL into the database file durably. That is quick right after a
+   * checkpoint.
+   */
   emptyWal(): void {
     this.#database.exec("COMMIT");
     emptyWal(this.#database);
@@ -250,13 +274,16 @@ export class LiveState {
 
   /** When the last connection closes, SQLite empties the WAL and removes it, unless the disk fails. */
   async close(): Promise<void> {
-    // The caller of `sync` handles a failure.
+    // A failed sync is ignored here, because the caller of `sync` has handled it.
     await Promise.allSettled([this.#lastSync]);
     await this.#wal.close();
     this.#database.close();
   }
 
-  /** An expiry cannot be refused, and only moves the values of its keys to the history. */
+  /**
+   * Applies one entry. While it expires leases, a flipped bit in a value is corrected instead of failing the read: an
+   * expiry cannot be refused, and only moves the values of its keys to the history.
+   */
   #applyOne(entry: DecodedEntry): CommandResult | undefined {
     if (!isExpiry(entry)) return this.#state.apply(entry, this.#active);
     return this.#file.whileCorrecting(() => this.#state.apply(entry, this.#active));

@@ -9,7 +9,10 @@ import type { Cell } from "../database/statements.ts";
 
 const ENTRIES_MAX = 16_384;
 const BYTES_MAX = 4 * 1_048_576;
-/** The two revisions, the version, the lease or 0, the checksum, and the end of the value. */
+/**
+ * Each entry takes six numbers: its two revisions, its version, its lease id or 0, its checksum, and the offset at
+ * which its value ends.
+ */
 const NUMBERS = 6;
 
 export interface PackedEntries {
@@ -25,7 +28,7 @@ export class EntryBatch {
   #keyUnits = 0;
   #valueBytes = 0;
 
-  /** @param bytesMin what the first entry needs */
+  /** @param bytesMin the room that the first entry needs, which may exceed the usual size of a batch */
   constructor(bytesMin = 0) {
     this.#values = new Uint8Array(Math.max(BYTES_MAX, bytesMin));
   }
@@ -54,13 +57,13 @@ export class EntryBatch {
     numbers[at + 1] = entry.modRevision;
     numbers[at + 2] = entry.version;
     numbers[at + 3] = entry.leaseId ?? 0;
-    // Here, because the other thread has more to do.
+    // The checksum is computed on this thread, because the thread that inserts the entries is the busier one.
     numbers[at + 4] = entryChecksum(entry, 6);
     numbers[at + 5] = this.#valueBytes;
   }
 }
 
-/** After an error the file is of no use. */
+/** Inserts a batch of entries into a state file that is being built. After an error the file must be discarded. */
 export function insertPacked(path: string, { keys, numbers, values }: PackedEntries): undefined {
   const cellsOf = (row: number): Cell[] => {
     const at = NUMBERS * row;

@@ -29,7 +29,7 @@ import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
 import { assertRoom } from "./snapshot-tasks.ts";
 import { entriesWithUnflushed } from "./unflushed-entries.ts";
 
-/** A part in the file. It has the keys, or the ids of leases, from `first` to `last`. */
+/** Where one part of the export lies in the temporary file. It holds the keys, or lease ids, from `first` to `last`. */
 export interface ExportedPart<Name> {
   readonly first: Name;
   readonly last: Name;
@@ -40,29 +40,35 @@ export interface ExportedPart<Name> {
 
 export interface StateExport {
   readonly contents: SnapshotContents;
-  /** As `encodeBackupEntries` writes them. */
+  /** The parts with entries, in the encoding of `encodeBackupEntries`. */
   readonly entryParts: readonly ExportedPart<string>[];
-  /** In JSON, because the reader makes pages of another size of them. */
+  /**
+   * The parts with leases. They are JSON, and not in the backup's encoding, because the reader divides them into other
+   * pages.
+   */
   readonly leaseParts: readonly ExportedPart<LeaseId>[];
 }
 
 type Leases = SnapshotContents["leases"];
 
-/** What takes the file to the position of a backup. */
+/**
+ * The changes that the state file lacks. Together with the file they give the state at the log position of a backup.
+ */
 export interface Unflushed {
-  /** The file has at least this log index, and at most that of the position. */
+  /** The file has applied the log at least up to this index, and at most up to `position`. */
   readonly storedIndex: LogIndex;
   readonly position: Pick<SnapshotContents, "lastApplied" | "revision" | "logTimeMs" | "leases">;
-  /** Of the frozen memtables, the oldest first. */
+  /** The memory of the frozen memtables, the oldest first. */
   readonly pieces: readonly RowPiece[];
-  /** About how much disk space they take in the export, and their flush in the WAL and in the file. */
+  /** About how much disk space the memtables need: in the export, and for their flush in the WAL and the file. */
   readonly diskBytes: number;
 }
 
 /**
- * @param database in a read transaction
- * @param path of an empty file on the disk of the database. The caller keeps the file open, because this removes its name.
- * @param stop ends it when another thread sets the first number
+ * Writes the export, and returns where its parts are.
+ * @param database a connection that is in a read transaction
+ * @param path an empty file on the disk of the database. The caller keeps the file open, because this removes its name.
+ * @param stop shared memory. Another thread cancels the export by setting `stop[0]`.
  */
 export async function exportState(
   database: Database,
@@ -86,7 +92,7 @@ async function writeExport(
   unflushed: Unflushed | undefined,
 ): Promise<StateExport> {
   await assertRoom(spaceOf(database).usedBytes + (unflushed?.diskBytes ?? 0), 0, dirname(database.name));
-  // This format has no checksums of the index.
+  // Format 3 has no checksums for the index of keys, so SQLite's own check is needed.
   if (formatOf(database) === 3) assertIntact(database, "integrity_check");
   const { lastApplied, revision, logTimeMs, leases: listed } = positionOf(database, unflushed);
   let offset = 0;
@@ -129,7 +135,7 @@ async function writeExport(
   return { contents, entryParts, leaseParts };
 }
 
-/** Also verifies all of the file but its entries. */
+/** Returns the log position and the leases of the backup. It also verifies everything in the file but the entries. */
 function positionOf(database: Database, unflushed: Unflushed | undefined): Unflushed["position"] {
   const stored = loadOutline(database);
   if (unflushed === undefined) return { ...stored, leases: stored.leases.leases };
@@ -140,7 +146,10 @@ function positionOf(database: Database, unflushed: Unflushed | undefined): Unflu
   return position;
 }
 
-/** Each has as many entries as one part of a backup holds. The other entries go to `leasePages`. */
+/**
+ * Groups entries into pages that each fill one part of a backup. System entries that a backup leaves out go to
+ * `leasePages`, which takes the leases of the expiry index from them.
+ */
 function* entryPagesOf(entries: Iterable<KeyValueEntry>, leasePages: LeasePages): Generator<readonly KeyValueEntry[]> {
   let page: KeyValueEntry[] = [];
   let byteLength = 0;
@@ -159,7 +168,7 @@ function* entryPagesOf(entries: Iterable<KeyValueEntry>, leasePages: LeasePages)
   if (page.length > 0) yield page;
 }
 
-/** Merges the listed leases and those of the expiry index into pages, by id. */
+/** Merges the leases of the lease table and those of the expiry index into pages, in the order of their ids. */
 class LeasePages {
   readonly #listed: Leases;
   readonly #onPage: (page: Leases) => void;
@@ -171,7 +180,7 @@ class LeasePages {
     this.#onPage = onPage;
   }
 
-  /** Takes the leases of an entry that is a block of the index. Entries must come in key order. */
+  /** Takes the leases from an entry of the expiry index, and ignores other entries. Entries must come in key order. */
   note({ key, value }: KeyValueEntry): void {
     if (key < EXPIRY_LAYOUT.blocks.lower || key >= EXPIRY_LAYOUT.blocks.upper) return;
     for (const { leaseId, ttlMs } of leasesIn(blockIn(key), value)) {

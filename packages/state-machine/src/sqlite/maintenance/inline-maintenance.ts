@@ -1,7 +1,10 @@
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { MaintenanceWork, type Maintenance, type MaintenanceOutcome, type MaintenanceTask } from "./maintenance.ts";
 
-/** Runs the maintenance on the calling thread: small tasks, and all in simulations, which control the order of all work. */
+/**
+ * Runs maintenance tasks on the calling thread. It is for small tasks, and for all tasks in a simulation, which must
+ * control the order of all work.
+ */
 export class InlineMaintenance implements Maintenance {
   readonly #tasks = new SerialQueue();
   readonly #work = new MaintenanceWork();

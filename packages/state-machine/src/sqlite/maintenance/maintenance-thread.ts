@@ -12,9 +12,9 @@ const SCRIPTS = { "maintenance-worker": maintenanceWorker, "writing-worker": wri
 type Script = keyof typeof SCRIPTS;
 
 /**
- * The garbage of the batches that the thread gets. Left to itself, V8 lets it grow to more than 100 MiB, and the thread
- * is no faster for it. Reading a whole state needs room for the rows of one part of a backup.
- * Below a limit of 2 GiB, V8 also collects the old generation earlier.
+ * The heap limits of the worker threads. Without them, V8 lets the garbage of received batches grow to more than 100
+ * MiB, and the thread is no faster for it. The maintenance worker gets more, because it holds the rows of one part of a
+ * backup. The limit on the old generation is there because V8 collects it earlier when it is below 2 GiB.
  */
 const HEAP_LIMITS = {
   "writing-worker": { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 1_536 },
@@ -72,7 +72,8 @@ export class MaintenanceThread implements Maintenance {
     });
     worker.on("error", (cause) => {
       if (hasStarted) return this.#end(worker, "the maintenance thread failed", cause);
-      // Without a free descriptor, Node.js may also report a module as missing.
+      // Any error before the start counts as a shortage, because Node.js may report a module as missing when it has no
+      // free file descriptor.
       const code = "ERR_WORKER_INIT_FAILED";
       this.#end(worker, `${code}: the maintenance thread cannot start: ${String(cause)}`, cause, { code });
     });

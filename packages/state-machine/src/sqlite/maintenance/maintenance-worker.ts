@@ -8,7 +8,7 @@ assert(parentPort !== null, "the maintenance worker runs in a worker thread");
 const port = parentPort;
 const work = new MaintenanceWork();
 let previous: Promise<void> = Promise.resolve();
-// SQLite is loaded with the first database.
+// Opening a database loads SQLite's native module. Do that now, so that "started" means that it is loaded.
 openEmpty().close();
 port.postMessage("started");
 

@@ -19,7 +19,7 @@ import { WritingWork, type WritingResults, type WritingTask } from "./writing-wo
 
 export type MaintenanceTask =
   | WritingTask
-  /** Writes a compact copy of the state at one position, checks and syncs it. */
+  /** Writes a snapshot: a compact copy of the state at one log position, which the task also verifies and syncs. */
   | { readonly kind: "copy"; readonly databasePath: string; readonly targetPath: string; readonly historyBytes: number }
   /** Checks the rows of a received snapshot. */
   | { readonly kind: "verify"; readonly path: string; readonly meta: SnapshotMeta }
@@ -36,9 +36,11 @@ export type MaintenanceTask =
   | { readonly kind: "insert"; readonly path: string; readonly entries: PackedEntries }
   /** Begins the read transaction of the next checksum or export, so that later flushes do not change what it reads. */
   | { readonly kind: "pin"; readonly databasePath: string }
-  /** Verifies the pinned state. It gives up when another thread sets `stop[0]`, as an export does. */
+  /**
+   * Verifies the state that `pin` has fixed, and computes its checksum. Another thread cancels it by setting `stop[0]`.
+   */
   | { readonly kind: "checksum"; readonly stop: Int32Array }
-  /** Writes the pinned state to an open file, for a backup. */
+  /** Writes the state that `pin` has fixed to a temporary file, for a backup. */
   | { readonly kind: "export"; readonly path: string; readonly stop: Int32Array; readonly unflushed?: Unflushed };
 
 export interface MaintenanceResults extends WritingResults {

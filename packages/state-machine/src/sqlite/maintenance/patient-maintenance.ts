@@ -5,10 +5,16 @@ import { originOf, type ErrorOrigin } from "../sqlite-fault.ts";
 import { storageFaultOf } from "../state-fault.ts";
 import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./maintenance.ts";
 
-/** SQLite does not say why it cannot open a file, and after a failure it tries to open it for reading only. */
+/**
+ * These codes may mean a shortage of file descriptors. SQLite does not say why it cannot open a file, and after a
+ * failed attempt it tries to open the file read-only.
+ */
 const NOT_OPENED = /^SQLITE_(CANTOPEN|READONLY)/;
 
-/** Repeats the tasks that have met a shortage (MQ3). A wait that the signal ends gives the fault `closed`. */
+/**
+ * Repeats a task that has failed for a passing shortage, such as of file descriptors or threads, so that this is no
+ * fault (MQ3). If the abort signal ends the wait, the outcome is the fault `closed`.
+ */
 export class PatientMaintenance implements Maintenance {
   readonly #inner: Maintenance;
   readonly #wait: ShortageWait;
@@ -23,7 +29,8 @@ export class PatientMaintenance implements Maintenance {
   ): Promise<MaintenanceOutcome<Kind>> {
     const known: MaintenanceTask = task;
     if (known.kind === "write") {
-      // A write gives its memory away, so an empty one gets the thread and the files first.
+      // A write cannot be repeated, because it transfers its buffers to the thread. So an empty write goes first, and
+      // is repeated until it has got the thread and the files.
       const begun = await this.#repeat<"write">({ ...known, statements: [], memtable: undefined }, known.databasePath);
       const isReady = begun.kind === "done" && begun.result.kind === "written";
       return isReady ? this.#inner.run(task) : (begun as MaintenanceOutcome<Kind>);
@@ -52,7 +59,10 @@ export class PatientMaintenance implements Maintenance {
   }
 }
 
-/** Opens the state that a snapshot has just replaced. Nothing else is left to answer from, so it waits out a shortage. */
+/**
+ * Opens the state that a snapshot has just replaced. It retries during a shortage of file descriptors, because the old
+ * state is gone and the node has nothing else to answer from.
+ */
 export function reopenPatiently<State>(path: string, open: () => Promise<State>, wait: ShortageWait): Promise<State> {
   return outlastShortage(
     () =>

@@ -37,7 +37,7 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
     });
     const { lastApplied, membership } = withDatabase(openBuilder(targetPath), (copy) => {
       checkStructure(copy);
-      // Before the downgrade, which drops checksums.
+      // The rows are verified before the conversion to format 3, which drops some of their checksums.
       const state = checkRows(copy);
       downgradeFormat(copy);
       return state;
@@ -47,7 +47,10 @@ export function copyState(databasePath: string, targetPath: string, historyBytes
   });
 }
 
-/** In format 6, `checkRows` proves that the table of entries and the index of keys agree, and need not be repeated. */
+/**
+ * Runs SQLite's integrity check. In format 6 it skips the large table `entries`, because `checkRows` proves that this
+ * table and its index of keys agree.
+ */
 function checkStructure(database: Database): void {
   if (formatOf(database) === 3) return assertIntact(database, "integrity_check");
   verifyLeaseIndex(database);
@@ -58,8 +61,9 @@ function checkStructure(database: Database): void {
 }
 
 /**
- * Compares a received snapshot with its digest, and copies it next to the state that it will replace. File systems that can
- * share the blocks do. The copy must not be used unless `verifyContent` has also found no problem.
+ * Compares a received snapshot with its digest, and copies it next to the state that it will replace. The copy shares
+ * its blocks with the original where the file system supports that. The copy must not be used unless `verifyContent`
+ * has also found no problem.
  */
 export async function stageState(
   path: string,
@@ -81,7 +85,10 @@ export async function stageState(
   );
 }
 
-/** Removes the file after a failure, because it may fill the disk. */
+/**
+ * Runs `write` to create a new file at `path`. After a failure it removes the file, which might otherwise fill the
+ * disk.
+ */
 async function writeAnew<Result>(path: string, write: () => Promise<Result>): Promise<Result> {
   await removeDatabase(path);
   try {
@@ -92,7 +99,10 @@ async function writeAnew<Result>(path: string, write: () => Promise<Result>): Pr
   }
 }
 
-/** A copy that fills the disk would stop the node, because its log finds no room then. */
+/**
+ * Throws unless the disk has room for a copy of the state. A copy that fills the disk would stop the node, because its
+ * log would find no room.
+ */
 export async function assertRoom(usedBytes: number, historyBytes: number, directory: string): Promise<void> {
   const { snapshotReserveBytes } = stateMachineLimits;
   // The copy may hold the history twice while it gets the format of snapshots. Half of the reserve stays free even then.
@@ -116,7 +126,10 @@ export function verifyContent(path: string, meta: SnapshotMeta): Promise<Snapsho
   );
 }
 
-/** Runs the work only on a file with the schema of snapshots. */
+/**
+ * Checks that a received file has the schema of snapshots, and then runs `work`. An error that the file's content has
+ * caused becomes a reason to refuse the snapshot.
+ */
 async function judge(path: string, work: () => Promise<string | undefined>): Promise<SnapshotVerdict> {
   try {
     if (!(await isWithoutWriteAhead(path))) return { problem: "its file is in write-ahead mode" };
@@ -126,7 +139,7 @@ async function judge(path: string, work: () => Promise<string | undefined>): Pro
     });
     return { problem: format === 3 ? await work() : "it does not have the format of snapshots" };
   } catch (error) {
-    // The sender or the network made the bytes this way: this is not a fault of the local disk.
+    // Bad content comes from the sender or the network, so it must not count as a fault of the local disk.
     const isContent = error instanceof CorruptStateError || error instanceof DecodeError || isUnreadable(error);
     if (isContent) return { problem: `it cannot be decoded: ${error.message}` };
     throw error;
@@ -138,7 +151,10 @@ const READ_VERSION_OFFSET = 18;
 const WRITE_VERSION_OFFSET = 19;
 const ROLLBACK_JOURNAL_VERSION = 1;
 
-/** SQLite cannot read a file in WAL mode without writing files next to it. */
+/**
+ * Whether the file's header shows that it is not in WAL mode. SQLite cannot read a file in WAL mode without writing
+ * files next to it.
+ */
 async function isWithoutWriteAhead(path: string): Promise<boolean> {
   const handle = await open(path, "r");
   try {

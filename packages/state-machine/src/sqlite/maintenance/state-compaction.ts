@@ -1,6 +1,7 @@
 /**
- * SQLite uses free pages again, but its file never shrinks. A copy without them gives the space back. It replaces the state
- * as an installed snapshot does, so a crash at any instant leaves one of two files with the same content.
+ * SQLite uses free pages again, but its file never shrinks. A copy without the free pages gives the space back. The
+ * copy replaces the state as an installed snapshot does, so a crash at any instant leaves one of two files with the
+ * same content.
  */
 import { dirname } from "node:path";
 import type { Logger } from "@aspenjs/api";
@@ -17,23 +18,27 @@ export async function compactStateFile(databasePath: string): Promise<void> {
   await swapState(databasePath);
 }
 
-/** Before the state is opened: rewrites its file if most of it is free, and the rest is little enough to wait for. */
+/**
+ * Rewrites the state file if most of it is free, and its used part is small enough for the start to wait for the copy.
+ * Call it before the state is opened.
+ */
 export async function compactMostlyFreeState(databasePath: string, logger: Logger): Promise<void> {
   const before = await fileLength(databasePath);
   if (before === undefined || before < stateMachineLimits.freeBytesMin) return;
   try {
-    // A connection that may write would move the whole WAL of a killed process when it closes.
+    // The connection is read-only, because a writable one would checkpoint the whole WAL of a killed process when it
+    // closes.
     const { reusableBytes, usedBytes } = withDatabase(openFinished(databasePath), spaceOf);
     if (!isWorthwhile(reusableBytes, usedBytes) || usedBytes > stateMachineLimits.compactedAtStartBytesMax) return;
     if ((await availableBytes(dirname(databasePath))) < 2 * usedBytes) return;
     await stageCompactCopy(databasePath);
   } catch (error) {
-    // What is wrong with the state itself shows when it is opened.
+    // A warning is enough. If the state itself is damaged, opening it reports that next.
     const { message } = storageFaultOf(error);
     logger.log("warn", "the free space in the state file cannot be given back", { reason: message });
     return;
   }
-  // After a fault here it is not certain which file has the name, so the state must not be opened.
+  // An error of the swap is not caught: it is then uncertain which file has the name, so the state must not be opened.
   await swapState(databasePath);
   logger.log("info", "free space in the state file was given back", { before, after: await fileLength(databasePath) });
 }
@@ -55,7 +60,7 @@ async function stageCompactCopy(databasePath: string): Promise<void> {
   }
 }
 
-/** Whether so much can be given back that a copy of the rest is worth it. */
+/** Whether a file has enough free space to justify rewriting its used part. */
 export function isWorthwhile(freeBytes: number, usedBytes: number): boolean {
   return freeBytes >= Math.max(stateMachineLimits.freeBytesMin, usedBytes);
 }

@@ -46,7 +46,10 @@ export function storeMemtable(database: Database, pieces: readonly RowPiece[]): 
   if (format === 6 && added.size + deleted.size > 0) new KeyBlockWriter(database).update(addedKeys, deletedKeys);
 }
 
-/** Keys that were created in any order are anywhere in the table. In this order, each page is written once. */
+/**
+ * Yields the keys with their row ids, sorted by row id. Keys that were created in random order are scattered over the
+ * table, and updating them in this order writes each page only once.
+ */
 function* inFileOrder(database: Database, keys: readonly string[]): Generator<[key: string, rowId: number]> {
   const find = database.prepare<[string], number>("SELECT rowid FROM entries WHERE key = ?").pluck();
   const rowIds = keys.map((key) => find.get(key) ?? 0);

@@ -5,9 +5,9 @@ import { EntryRecords, IS_DELETED, IS_LINKED } from "../memtable/entry-records.t
 import { RowMemory, type RowPiece } from "../memtable/row-memory.ts";
 
 /**
- * The verified entries of a file with the changes of frozen memtables, in key order. It makes no difference whether the file
- * already has some of these memtables, because the last row of a key always wins.
- * @param pieces of the memtables, the oldest first. Values are views of them
+ * Yields the verified entries of a file, merged with the changes of frozen memtables, in key order. It makes no
+ * difference whether the file already has some of these memtables, because the last row of a key always wins.
+ * @param pieces the memory of the memtables, the oldest first. The yielded values are views of it.
  * @throws DamagedEntryError, SqliteError
  */
 export function* entriesWithUnflushed(database: Database, pieces: readonly RowPiece[]): Generator<KeyValueEntry> {
@@ -15,7 +15,7 @@ export function* entriesWithUnflushed(database: Database, pieces: readonly RowPi
   for (const piece of pieces) records.memory.append(piece);
   const rows = new Map<string, number>();
   for (const row of records.memory.positions()) if (records.hasFlag(row, IS_LINKED)) rows.set(records.keyAt(row), row);
-  // The built-in order is much faster, and leaves little to correct.
+  // The built-in sort by UTF-16 is much faster, and leaves little to do for the second sort, by UTF-8.
   const keys = [...rows.keys()].sort().sort(compareKeys);
   const stored = verifiedEntries(database, { isReplaced: (key) => rows.has(key) });
   let next = stored.next();

@@ -10,18 +10,24 @@ import { verifiedEntries } from "../database/verified-entries.ts";
 import { CorruptStateError, FaultError } from "../sqlite-fault.ts";
 import { yieldToEventLoop } from "./thread-priority.ts";
 
-/** Beyond this many rows the thread lowers its priority. A small state is done soon, and a query may wait for it. */
+/**
+ * After this many rows the verifying thread lowers its priority. A small state is verified at full priority, because
+ * that is quick and a query may be waiting for it.
+ */
 const URGENT_ROWS_MAX = 20_000;
 
 export interface VerifiedState {
   readonly state: SavedState;
-  /** Without system keys, like a scan. */
+  /** The number of entries, not counting system keys. */
   readonly entryCount: number;
   readonly leaseCount: number;
   readonly checksum: string;
 }
 
-/** Reads every row and both indexes. @param stop ends it when another thread sets the first number */
+/**
+ * Verifies every row and both indexes, and computes the state's checksum. Another thread cancels it by setting
+ * `stop[0]`.
+ */
 export async function verifyState(database: Database, stop: Int32Array = new Int32Array(1)): Promise<VerifiedState> {
   const table = new EntryTable(database);
   const keyCounts = leaseKeyCounts(database);

@@ -8,7 +8,7 @@ import type { RowPiece } from "../memtable/row-memory.ts";
 import { diskFaultOf, isDamagedPart, withoutCause } from "../sqlite-fault.ts";
 import { storeMemtable } from "./store-memtable.ts";
 
-/** A part of a flush. The first one begins a transaction. The last one has the memtable, and commits. */
+/** One batch of a flush. The first batch begins a transaction. The last batch has the memtable, and commits. */
 export interface WriteTask {
   readonly kind: "write";
   readonly databasePath: string;
@@ -24,14 +24,14 @@ export type WritingTask =
 export interface WritingResults {
   readonly write:
     | { readonly kind: "written" }
-    /** `walBytes` wait for a checkpoint. */
+    /** The flush is committed. `walBytes` is how much of the WAL still waits for a checkpoint. */
     | { readonly kind: "committed"; readonly walBytes: number }
     /** A statement needs a part of the file that is damaged. The transaction was rolled back. */
     | { readonly kind: "damaged"; readonly fault: StorageFault };
   readonly checkpoint: { readonly isComplete: boolean };
 }
 
-/** The writes of one thread. */
+/** Performs flushes and checkpoints on one thread. It keeps a flush's transaction open between its batches. */
 export class WritingWork {
   #transaction: Database | undefined;
 
@@ -76,7 +76,7 @@ function checkpoint(database: Database, mode: string): CheckpointRow {
   return (database.pragma(`wal_checkpoint(${mode})`) as [CheckpointRow])[0];
 }
 
-/** The memory of a task that moves to the thread instead of being copied. */
+/** Returns the buffers of a task that are transferred to the worker thread instead of being copied. */
 export function buffersOf({ statements }: WriteTask): ArrayBuffer[] {
   return statements.flatMap((cells) =>
     cells.flatMap((cell) => (cell instanceof Uint8Array ? (cell.buffer as ArrayBuffer) : [])),

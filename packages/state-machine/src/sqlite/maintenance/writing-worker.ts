@@ -1,5 +1,5 @@
 /**
- * The script of the thread that flushes. It loads little: every node under load has this thread.
+ * The script of the worker thread that flushes. It imports little, because every node under load pays for this thread.
  */
 import { parentPort } from "node:worker_threads";
 import { expectDetachedBuffers } from "@aspenjs/runtime/internal";
@@ -12,7 +12,7 @@ yieldToEventLoop();
 expectDetachedBuffers();
 const port = parentPort;
 const work = new WritingWork();
-// SQLite is loaded with the first database.
+// Opening a database loads SQLite's native module. Do that now, so that "started" means that it is loaded.
 openEmpty().close();
 port?.postMessage("started");
 
@@ -22,6 +22,6 @@ port?.on("message", (task: WritingTask) => {
   } catch (error) {
     port.postMessage({ kind: "fault", fault: withoutCause(diskFaultOf(error)), origin: originOf(error) });
   }
-  // SQLite has copied the values. The garbage collector would free them much later.
+  // Free the task's buffers now, since SQLite has copied the values. The garbage collector would do it much later.
   if (task.kind === "write") for (const memory of buffersOf(task)) memory.transfer(0);
 });

@@ -1,7 +1,13 @@
-/** What the thread that changes a shared cache and the thread that reads it agree on, besides the layout of records. */
+/**
+ * The layout of a cache in shared memory, on which its writing and its reading thread agree. `entry-records.ts` has the
+ * layout of the records in it.
+ */
 import type { HashSecret } from "./key-hash.ts";
 
-/** The header comes first. A later part never replaces an earlier one. */
+/**
+ * A block of shared memory that the cache's writer sends to its reader. The header comes first, and a later block never
+ * replaces an earlier one. A "piece" holds the records of entries.
+ */
 export type CachePart =
   | {
       readonly kind: "header";
@@ -10,12 +16,15 @@ export type CachePart =
       readonly secret: HashSecret;
     }
   | { readonly kind: "piece"; readonly memory: SharedArrayBuffer; readonly index: number }
-  /** A table of the hash index. There is one for each size. */
+  /** A hash table for the cache's index. The cache has at most one table of each size. */
   | { readonly kind: "table"; readonly memory: SharedArrayBuffer };
 
 export const HEADER_BYTES = 40;
 
-/** In words of four bytes. The sequence is odd while the cache must not be read. */
+/**
+ * Positions in the header, counted in 32-bit words. `SEQUENCE` is the counter of the sequence lock, which is odd while
+ * the cache must not be read.
+ */
 export const SEQUENCE = 0;
 export const TABLE_WORDS = 1;
 export const IS_GROWING = 2;
@@ -23,5 +32,7 @@ export const IS_WHOLE = 3;
 /** Positions in the header, counted in numbers of eight bytes. */
 export const REVISION = 2;
 export const APPLIED_INDEX = 3;
-/** An integer that the reader raises. */
+/**
+ * The position in the header of a 64-bit counter, which the reading thread increments for each read that it answers.
+ */
 export const READ_COUNT = 4;

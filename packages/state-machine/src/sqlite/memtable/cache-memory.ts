@@ -1,29 +1,30 @@
 import { FIRST_UNIT, IS_AGING, Piece, RecordMemory, UNIT_BYTES, unitsFor } from "./record-memory.ts";
 
-/** The index of the records, which must know when they lose or change their place. */
+/** The callbacks by which the cache's memory tells its index that a record is evicted or moved. */
 export interface RecordOwner {
   isLive(position: number): boolean;
-  /** The record can still be read. */
+  /** Called when a record is evicted. The record can still be read during the call. */
   onDropped(position: number): void;
   onMoved(from: number, to: number): void;
 }
 
-/** Gives the memory for the piece with this index. It may have old contents. */
+/** Allocates the buffer for the cache's piece of memory with this index. The buffer may have old contents. */
 export type NewPiece = (index: number) => ArrayBufferLike;
 
 const NO_PIECE = new Piece(new ArrayBuffer(0));
 
 /**
- * Pieces are filled one after the other. While half of the memory holds removed records, the emptiest piece is compacted and
- * filled again. Otherwise the memory grows, and at its bound the oldest piece is emptied.
+ * The memory of the cache: large buffers ("pieces") that are filled with records one after the other. When the newest
+ * piece is full and half of the memory holds removed records, the emptiest piece is compacted and filled again.
+ * Otherwise a piece is added or, once the memory is at its bound, the records of the oldest piece are evicted.
  */
 export class CacheMemory extends RecordMemory {
   readonly #usedPiecesMax: number;
   readonly #owner: RecordOwner;
   readonly #newPiece: NewPiece;
-  /** The pieces that have memory, the newest first. */
+  /** The indexes of the pieces (buffers) that are allocated, the most recently begun first. */
   #order: number[] = [];
-  /** For each piece. */
+  /** The size of the records that are still in use, for each piece of memory. */
   readonly #liveBytes: number[] = [];
 
   /** @param pieceBytes a power of two, and at least twice as much as a record */
@@ -38,7 +39,7 @@ export class CacheMemory extends RecordMemory {
     return this.#order.length * 2 ** this.unitsBits * UNIT_BYTES;
   }
 
-  /** Makes room for a record. */
+  /** Allocates a record, which may evict others, and returns its position. */
   take(byteLength: number, hash: number): number {
     const units = unitsFor(byteLength);
     const end = this.pieces[this.#order[0] ?? 0]?.end;
@@ -48,7 +49,10 @@ export class CacheMemory extends RecordMemory {
     return this.begin(newest, units, hash);
   }
 
-  /** The record must not be read any more. One empty piece is kept besides the newest, and further ones are given up. */
+  /**
+   * Frees a record, which must not be read any more. If that empties its buffer, the buffer is released, unless it is
+   * the newest one or the only empty one.
+   */
   free(position: number): void {
     const index = position >>> this.unitsBits;
     this.#liveBytes[index] = this.#liveBytesOf(index) - this.capacityAt(position);
@@ -64,7 +68,7 @@ export class CacheMemory extends RecordMemory {
     this.#setOrder([]);
   }
 
-  /** Whether the record is among the half that is emptied next. */
+  /** Whether the record is in the older half of a full cache, which is evicted next. */
   isAging(position: number): boolean {
     return (this.pieces[position >>> this.unitsBits] as Piece).words[IS_AGING] === 1;
   }
@@ -80,7 +84,10 @@ export class CacheMemory extends RecordMemory {
     this.#setOrder([index, ...this.#order.filter((other) => other !== index)]);
   }
 
-  /** Moves the live records of a piece to its start, or drops them. */
+  /**
+   * Makes room in a piece of memory: with `isKept` it moves the live records to the start, and otherwise it evicts
+   * them.
+   */
   #sweep(index: number, isKept: boolean): void {
     const piece = this.pieces[index] as Piece;
     let end = FIRST_UNIT;

@@ -1,10 +1,12 @@
 /**
- * Reads a cache that another thread changes; `shared-cache.ts` explains the sequence lock. Until the sequence was checked the
- * second time, every number from the shared memory may be garbage. That is why this code does not use `EntryRecords`.
+ * Reads a cache that another thread changes; `shared-cache.ts` explains the sequence lock. Until the lock's counter has
+ * been checked again at the end of a read, every number from the shared memory may be garbage. That is why this code
+ * does not use `EntryRecords`.
  *
  * Invariants
  * MSC5  A read ends after a bounded number of steps and never throws, whatever the memory holds. It is not repeated.
- * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache (MY2).
+ * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache
+ *       (MY2).
  */
 import type { KeyValueEntry, ReadLabel } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
@@ -40,7 +42,7 @@ export interface CachedEntries extends Pick<ReadLabel, "appliedIndex" | "revisio
   readonly entries: readonly (KeyValueEntry | undefined)[];
 }
 
-/** `unknown`: only the node can tell. */
+/** The result of a lookup in the cache. `unknown` means that the cache cannot tell, so the node must be asked. */
 type Found = KeyValueEntry | "absent" | "unknown";
 
 const UTF8_BYTES_MAX = 3;
@@ -53,10 +55,10 @@ export class CacheReader {
   readonly #secret: HashSecret;
   readonly #unitsBits: number;
   readonly #pieces: (Piece | undefined)[] = [];
-  /** By their number of words. */
+  /** The hash tables that the writer has sent, keyed by their length in words. */
   readonly #tables = new Map<number, Uint32Array>();
   readonly #pool = new SlabAllocator(SLAB_BYTES);
-  /** What the current read may still copy. */
+  /** How many more bytes the current read may copy before it gives up. */
   #bytesLeft = 0;
   #isPooled = false;
 
@@ -68,7 +70,9 @@ export class CacheReader {
     this.#unitsBits = Math.log2(pieceBytes / UNIT_BYTES);
   }
 
-  /** Until a part has arrived, the reads that need it miss. */
+  /**
+   * Takes a further block of the cache's shared memory. Until it has arrived, the reads that need it are cache misses.
+   */
   add(part: Exclude<CachePart, { kind: "header" }>): void {
     if (part.kind === "piece") this.#pieces[part.index] = new Piece(part.memory);
     else this.#tables.set(part.memory.byteLength / Uint32Array.BYTES_PER_ELEMENT, new Uint32Array(part.memory));
@@ -80,8 +84,10 @@ export class CacheReader {
   }
 
   /**
-   * @param isPooled the copies of short values may share an `ArrayBuffer`, which saves a quarter of the time of a get
-   * @returns `undefined` if the node must be asked, also if the keys and values may have more than `bytesMax`
+   * Reads the entries of some keys from the cache, all at one revision.
+   * @param isPooled whether the copies of short values may share an `ArrayBuffer`, which saves a quarter of the time of
+   * a get
+   * @returns `undefined` if the node must be asked. That includes keys and values that may exceed `bytesMax`
    */
   read(keys: readonly string[], bytesMax: number, isPooled = false): CachedEntries | undefined {
     const sequence = Atomics.load(this.#words, SEQUENCE);
@@ -96,8 +102,9 @@ export class CacheReader {
     }
     const appliedIndex = this.#numbers[APPLIED_INDEX] as number;
     const revision = this.#numbers[REVISION] as number;
-    // On ARM, the plain reads above could take place after an atomic load. They cannot pass an operation that also writes: if
-    // the writer's next increment comes after this one, JavaScript's memory model orders all of them before its changes.
+    // Check the sequence lock by adding 0 instead of with `Atomics.load`. On ARM, the plain reads above could take
+    // place after an atomic load. They cannot pass an operation that also writes: if the writer's next increment comes
+    // after this one, JavaScript's memory model orders all of them before the writer's changes.
     if (Atomics.add(this.#words, SEQUENCE, 0) !== sequence) return undefined;
     Atomics.add(this.#counts, READ_COUNT, 1n);
     return { appliedIndex, revision, entries };
@@ -108,11 +115,14 @@ export class CacheReader {
     const wordCount = this.#words[TABLE_WORDS] as number;
     let found = this.#findIn(wordCount, key, keyWords);
     if (found === "absent" && this.#words[IS_GROWING] === 1) found = this.#findIn(wordCount / 2, key, keyWords);
-    // MY3
+    // A miss proves that the key is absent only while the cache has every entry of the state (MY3).
     return found === "absent" && this.#words[IS_WHOLE] !== 1 ? "unknown" : found;
   }
 
-  /** The search of `HashIndex`, with an end even if no slot seems free (MSC5). */
+  /**
+   * Searches a hash table as `HashIndex` does, but in a bounded number of steps, because memory that is being changed
+   * may seem to have no free slot (MSC5).
+   */
   #findIn(wordCount: number, key: string, keyWords: KeyWords): Found {
     const table = this.#tables.get(wordCount);
     if (table === undefined) return "unknown";
@@ -123,7 +133,8 @@ export class CacheReader {
       if (position === FREE) return "absent";
       if (table[at] !== hash || position === REMOVED) continue;
       const piece = this.#pieces[position >>> this.#unitsBits];
-      // MSC6
+      // A record that is about to be evicted counts as missing, so that the node reads it and keeps it in the cache
+      // (MSC6).
       if (piece?.words[IS_AGING] !== 0) return "unknown";
       const unit = position & ((1 << this.#unitsBits) - 1);
       if (hasKey(piece.words, unit * WORDS_PER_UNIT, key, keyWords)) return this.#copy(piece, unit, key, keyWords);
@@ -148,7 +159,10 @@ export class CacheReader {
   }
 }
 
-/** Words beyond the end of the piece are `undefined`, and match no key. */
+/**
+ * Whether the record at `head` has this key. With a garbage position, words beyond the buffer are `undefined` and do
+ * not match.
+ */
 function hasKey(record: Uint32Array, head: number, key: string, { words, count, isWide }: KeyWords): boolean {
   if (record[head + KEY_LENGTH] !== key.length) return false;
   if ((((record[head + FLAGS] as number) & IS_WIDE) !== 0) !== isWide) return false;

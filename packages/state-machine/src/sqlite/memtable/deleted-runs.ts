@@ -1,6 +1,7 @@
 /**
- * Skips the keys that a memtable has deleted from the table below. Workers take keys from the front of a queue, so without
- * this each of their scans would read all keys that were taken since the last flush.
+ * Lets scans skip "runs": ranges of consecutive keys that a memtable has deleted, but that the table below it (an older
+ * memtable or the file) still has. Workers take keys from the front of a queue, so without this each of their scans
+ * would read all keys that were taken since the last flush.
  *
  * Invariants
  * MM4  Every key of the table below from the first to the last key of a run is deleted.
@@ -8,7 +9,7 @@
 import { compareKeys, type KeyValueEntry } from "@aspenjs/api";
 import type { KeyBounds } from "@aspenjs/kv-rules";
 
-/** To read fewer keys costs less than to start a scan again. */
+/** Shorter runs of deleted keys are not remembered, because reading past them costs less than restarting a scan. */
 const RUN_KEYS_MIN = 32;
 const RUNS_MAX = 64;
 
@@ -18,15 +19,18 @@ interface Run {
 }
 
 export class DeletedRuns {
-  /** The one that was used last is at the end. */
+  /** The known ranges of deleted keys, with the most recently used at the end. */
   #runs: Run[] = [];
 
-  /** The key exists again (MM4). */
+  /** Forgets the ranges that contain a key which was set again, because a range may have only deleted keys (MM4). */
   noteRestored(key: string): void {
     if (this.#runs.length > 0) this.#runs = this.#runs.filter((run) => !contains(run, key));
   }
 
-  /** The entries of the table below that are not deleted. */
+  /**
+   * Yields the entries from `read` that are not deleted. It jumps over known runs of deleted keys, and remembers new
+   * ones.
+   */
   *remaining(
     bounds: KeyBounds,
     isReverse: boolean,
@@ -71,7 +75,9 @@ function contains({ first, last }: Run, key: string): boolean {
   return compareKeys(key, last) <= 0 && compareKeys(key, first) >= 0;
 }
 
-/** What is left of the bounds behind the run, in the direction of the scan. */
+/**
+ * Returns the part of the bounds that lies beyond the run in the direction of the scan, or `undefined` if it is empty.
+ */
 function beyond({ first, last }: Run, { lower, upper }: KeyBounds, isReverse: boolean): KeyBounds | undefined {
   const rest = isReverse ? { lower, upper: first } : { lower: `${last}\u0000`, upper };
   return rest.upper === undefined || compareKeys(rest.lower, rest.upper) < 0 ? rest : undefined;

@@ -1,11 +1,12 @@
 /**
- * The newest entries of keys that were read or written. Reading one here costs a tenth of what SQLite needs.
+ * A cache of the current entries of keys that were recently read or written. Reading one here costs a tenth of what
+ * SQLite needs.
  *
  * Invariants
  * MY1  An entry that is returned is the last one that was put for its key. From `get`, its value is the caller's own.
  * MY2  The memory stays below the bound for entries of any size. Those that were neither read nor written for the
  *      longest time make room. It grows only while at least half of it holds live entries.
- * MY3  While it is whole, it has every entry of the state file whose key has no row in a table in front of the file.
+ * MY3  While `isWhole` is true, it has every entry of the state file whose key has no row in a memtable.
  */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { CacheMemory, type RecordOwner } from "./cache-memory.ts";
@@ -14,13 +15,16 @@ import { hashOf } from "./key-hash.ts";
 import type { SharedCache } from "./shared-cache.ts";
 
 /**
- * Few large pieces are faster than many: what names them stays in the CPU caches. But a piece is emptied
- * without a pause.
+ * The maximum size of one buffer of the cache. Few large buffers are faster than many small ones, because the list of
+ * them stays in the CPU caches. But evicting a buffer blocks the event loop, so it must not be too large.
  */
 const PIECE_BYTES_MAX = 8_388_608;
 const PIECE_BYTES_MIN = 1_048_576;
 const PIECES_MIN = 64;
-/** Reading a larger entry from the file costs little more than copying it. An eighth of a piece, if that is less. */
+/**
+ * Larger entries are not cached, because reading them from the file costs little more than copying them. With small
+ * buffers, the limit is an eighth of a buffer instead.
+ */
 const RECORD_BYTES_MAX = 131_072;
 
 export class EntryCache {
@@ -42,19 +46,22 @@ export class EntryCache {
     return this.#records.memory.byteLength;
   }
 
-  /** A key that it does not have is not in the state file either. */
+  /** Whether the cache has every entry of the state file, so that a miss proves that the key is absent. */
   get isWhole(): boolean {
     return this.#isWhole;
   }
 
-  /** Nothing was put, and the state file has no entries yet. */
+  /** Declares that the cache has every entry of the state file. Call it only while both are empty. */
   beginWhole(): void {
     this.#shared?.beginChange();
     this.#isWhole = true;
     this.#endChange();
   }
 
-  /** Drops the entries, and keeps later ones where another thread can read them. An earlier cache must not use that memory any more. */
+  /**
+   * Empties the cache, and keeps later entries in shared memory, where another thread can read them. A cache that used
+   * `shared` before must not use it any more.
+   */
   moveTo(shared: SharedCache): void {
     shared.beginChange();
     this.#shared = shared;
@@ -68,11 +75,11 @@ export class EntryCache {
     return position === 0 ? undefined : this.#read(position, key);
   }
 
-  /** The value may change with the next call of any method. */
+  /** Like `get`, but without copying the value, which the next call of any method may overwrite. */
   peek(key: string): KeyValueEntry | undefined {
     const position = this.#records.find(key);
     if (position === 0) return undefined;
-    // Its memory may be used for others when it is moved.
+    // An entry that is about to be evicted is copied, because the read moves it and its old memory may be reused.
     if (this.#records.memory.isAging(position)) return this.#read(position, key);
     return this.#records.view(position, key);
   }
@@ -121,7 +128,10 @@ export class EntryCache {
     return new EntryRecords(memory, 0, this.#shared?.newWords);
   }
 
-  /** (MSC1) A change that throws does not get here, so readers never see what it has left. */
+  /**
+   * Ends a change, so that the other thread may read again (MSC1). A change that throws never gets here, so that thread
+   * never sees a half-finished change.
+   */
   #endChange(): void {
     this.#shared?.describe(this.#records.index, this.#isWhole);
     this.#shared?.endChange();
@@ -148,7 +158,7 @@ export class EntryCache {
   }
 }
 
-/** A power of two. */
+/** Returns the size of each buffer for a cache of this size. It is a power of two. */
 function pieceBytesFor(bytesMax: number): number {
   const wanted = 2 ** Math.floor(Math.log2(bytesMax / PIECES_MIN));
   return Math.min(PIECE_BYTES_MAX, Math.max(PIECE_BYTES_MIN, wanted));

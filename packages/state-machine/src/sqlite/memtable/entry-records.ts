@@ -6,7 +6,7 @@ import { HashIndex, type NewWords } from "./hash-index.ts";
 import { wordCountOf, wordsOf, type KeyWords } from "./key-hash.ts";
 import { HEAD_WORDS, type RecordMemory } from "./record-memory.ts";
 
-/** In words of four bytes. */
+/** Positions in a record, counted in 32-bit words. */
 export const KEY_LENGTH = HEAD_WORDS;
 export const VALUE_LENGTH = HEAD_WORDS + 1;
 export const FLAGS = HEAD_WORDS + 2;
@@ -19,22 +19,22 @@ export const KEY_WORDS = 14;
 const RECORD_HEAD_BYTES = 4 * KEY_WORDS;
 const EMPTY = new Uint8Array();
 /**
- * V8's `set` copies to and from shared memory byte by byte, 20 times as slowly as `memcpy`. `fill` and `copy` of a `Buffer` call
- * that function, which pays for `fill` from this length on.
+ * Values from this length on are copied with `Buffer.fill`, which calls `memcpy`. V8's `set` has less overhead, but
+ * copies to and from shared memory byte by byte, which is 20 times as slow.
  */
 const FILLED_BYTES_MIN = 128;
 
-/** The record can be found. Others are not used any more. */
+/** The flag of a record that is in the hash index. Records without it are garbage. */
 export const IS_LINKED = 1;
 export const HAS_LEASE = 2;
-/** The key has characters outside ASCII, and is in UTF-16. */
+/** The flag of a record whose key has characters outside ASCII, and is stored as UTF-16. */
 export const IS_WIDE = 4;
-/** In a memtable: the table below has the key. */
+/** The flag of a memtable's record whose key also exists in the table below it: an older memtable, or the file. */
 export const IS_BELOW = 8;
-/** In a memtable: the record is a tombstone. */
+/** The flag of a memtable's record that is a tombstone for a deleted key. */
 export const IS_DELETED = 16;
 
-/** Entries are read from it, and found by their keys. */
+/** Stores entries as records in large buffers, and finds them by key through a hash index. */
 export class EntryRecords<Memory extends RecordMemory> {
   readonly memory: Memory;
   readonly index: HashIndex;
@@ -45,7 +45,7 @@ export class EntryRecords<Memory extends RecordMemory> {
     this.index = new HashIndex(expectedCount, newWords);
   }
 
-  /** Zero when there is none. */
+  /** Returns the position of the key's record, or 0 if there is none. */
   find(key: string): number {
     const keyWords = wordsOf(key);
     const { hash } = keyWords;
@@ -65,7 +65,7 @@ export class EntryRecords<Memory extends RecordMemory> {
     this.memory.setWord(position, FLAGS, this.memory.word(position, FLAGS) | flag);
   }
 
-  /** The value is the caller's own. */
+  /** Returns the entry of a record with a copy of its value, which the caller may keep. */
   read(position: number, key: string): KeyValueEntry {
     const value = this.#values.take(this.memory.word(position, VALUE_LENGTH));
     const start = this.#valueStartAt(position);
@@ -73,7 +73,9 @@ export class EntryRecords<Memory extends RecordMemory> {
     return this.#entryWith(position, key, value);
   }
 
-  /** The value is not copied, and changes with the record. */
+  /**
+   * Returns the entry of a record without copying its value, which therefore changes when the record is overwritten.
+   */
   view(position: number, key: string): KeyValueEntry {
     return this.#entryWith(position, key, this.#valueAt(position));
   }
@@ -97,7 +99,9 @@ export class EntryRecords<Memory extends RecordMemory> {
     );
   }
 
-  /** Fills a record that has room for it, and links it. @param flags of a row in a memtable */
+  /**
+   * Writes an entry into a newly allocated record, and adds it to the index. `flags` are further flags for a memtable.
+   */
   add(position: number, entry: KeyValueEntry, flags = 0): void {
     const { memory } = this;
     const { key } = entry;
@@ -110,7 +114,7 @@ export class EntryRecords<Memory extends RecordMemory> {
     this.index.add(memory.hashAt(position), position);
   }
 
-  /** Another entry of the same key, for which the record has room. */
+  /** Overwrites a record with another entry of the same key. The record must have room for the new value. */
   replace(position: number, { value, createRevision, modRevision, version, leaseId }: KeyValueEntry): void {
     const { memory } = this;
     const flags = memory.word(position, FLAGS) & ~(HAS_LEASE | IS_DELETED);
@@ -125,12 +129,12 @@ export class EntryRecords<Memory extends RecordMemory> {
     else memory.bytesOf(position).fill(value, start, start + value.byteLength);
   }
 
-  /** The record is not found any more. */
+  /** Removes a record from the index, so that `find` no longer returns it. */
   unlink(position: number): void {
     this.index.remove(this.memory.hashAt(position), position);
   }
 
-  /** The record is of no more use. */
+  /** Removes a record from the index, and marks it as garbage. */
   remove(position: number): void {
     this.unlink(position);
     this.memory.setWord(position, FLAGS, 0);

@@ -7,19 +7,22 @@
  * larger one. That matters in shared memory, which the garbage collector frees late.
  */
 const SLOTS_MIN = 512;
-/** The maximum share of slots in use. Beyond it, searches are slow. */
+/** A hash table counts as full when this share of its slots is used, because searches get slow beyond it. */
 const USED_SHARE_MAX = 5 / 8;
-/** More than enough to empty the old table before the new one is full. */
+/**
+ * While the index grows, each insertion moves this many slots of the old table to the new one. That is more than enough
+ * to empty the old table before the new one is full.
+ */
 const SLOTS_PER_MOVE = 16;
 
 export const FREE = 0;
 /** In the old table, marks the slot of a record that has left it. Searches continue past it. No record has this position. */
 export const REMOVED = 0xffff_ffff;
 
-/** Gives this many words, all zero. */
+/** Allocates an array of `count` 32-bit words, all zero, for a hash table. */
 export type NewWords = (count: number) => Uint32Array;
 
-/** Each slot has two words: a hash, and the position of a record. */
+/** A hash table with linear probing. Each slot has two words: a hash, and the position of a record. */
 class SlotTable {
   readonly slots: number;
   readonly #words: Uint32Array;
@@ -46,7 +49,9 @@ class SlotTable {
     return this.#words[2 * slot + 1] as number;
   }
 
-  /** @param after the slot that was found last, or -1 @returns the next one whose record has the hash, or -1 */
+  /**
+   * Returns the next slot whose record has this hash, or -1. `after` is the slot that was found last, or -1 to begin.
+   */
   find(hash: number, after: number): number {
     const words = this.#words;
     let at = after < 0 ? (2 * hash) & this.#mask : (2 * after + 2) & this.#mask;
@@ -67,14 +72,17 @@ class SlotTable {
     this.usedCount += 1;
   }
 
-  /** @returns -1 if the record is not in this table */
+  /** Returns the slot of the record at `position`, or -1 if the record is not in this table. */
   slotOf(hash: number, position: number): number {
     let slot = this.find(hash, -1);
     while (slot >= 0 && this.positionAt(slot) !== position) slot = this.find(hash, slot);
     return slot;
   }
 
-  /** Frees the slot. A later record moves into the gap if its search would otherwise end there, and leaves the next gap. */
+  /**
+   * Frees a slot by backward-shift deletion: a later record moves into the gap if a search for it would otherwise stop
+   * there, and so leaves the next gap.
+   */
   free(slot: number): void {
     const words = this.#words;
     const mask = this.#mask;
@@ -91,7 +99,10 @@ class SlotTable {
     this.usedCount -= 1;
   }
 
-  /** For the old table, whose records must keep their slots until they have moved. */
+  /**
+   * Marks a slot as removed without shifting others. It is for the old table while the index grows: a shifted record
+   * could land among the slots that were already moved, and get lost.
+   */
   markRemoved(slot: number): void {
     this.#words[2 * slot + 1] = REMOVED;
   }
@@ -100,14 +111,14 @@ class SlotTable {
 export class HashIndex {
   readonly #newWords: NewWords;
   #table: SlotTable;
-  /** What is left of it moves to the table. */
+  /** The previous, smaller table while the index grows. Its records move to `#table` a few at a time. */
   #old: SlotTable | undefined;
   #movedSlots = 0;
-  /** The slot that was found last. */
+  /** The slot at which the last call of `first` or `next` found a record. */
   #slot = -1;
   #isInOld = false;
 
-  /** @param expectedCount this many records need no other table */
+  /** @param expectedCount how many records the index can take before it has to grow */
   constructor(expectedCount = 0, newWords: NewWords = (count) => new Uint32Array(count)) {
     this.#newWords = newWords;
     this.#table = new SlotTable(slotsFor(expectedCount), newWords);
@@ -122,14 +133,14 @@ export class HashIndex {
     return this.#old !== undefined;
   }
 
-  /** The position of a record with this hash, or zero. */
+  /** Returns the position of the first record with this hash, or 0 if there is none. */
   first(hash: number): number {
     this.#slot = -1;
     this.#isInOld = false;
     return this.next(hash);
   }
 
-  /** Another one, after `first` or `next`. */
+  /** Continues the search of `first`: returns the position of the next record with this hash, or 0. */
   next(hash: number): number {
     if (!this.#isInOld) {
       this.#slot = this.#table.find(hash, this.#slot);
@@ -148,7 +159,7 @@ export class HashIndex {
     this.#table.add(hash, position);
   }
 
-  /** The record must be there. */
+  /** Removes a record, which must be in the index. */
   remove(hash: number, position: number): void {
     const slot = this.#table.slotOf(hash, position);
     if (slot >= 0) this.#table.free(slot);

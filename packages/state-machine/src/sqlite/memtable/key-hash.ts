@@ -7,13 +7,13 @@ import { randomBytes } from "node:crypto";
 
 export type HashSecret = readonly [low: number, high: number];
 
-/** The secret of all tables of this thread. */
+/** The random secret for the hashes in all hash tables that this thread fills. */
 export const OWN_SECRET: HashSecret = [randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()];
 const FINAL_ROUNDS = 3;
 const WORD_BYTES = 4;
 const UTF8_BYTES_MAX = 3;
 
-/** ASCII, or UTF-16 if the key has other characters. Zeros fill the last word. */
+/** A key as 32-bit words, with its hash. It is encoded as ASCII, or as UTF-16 (`isWide`), and padded with zeros. */
 export interface KeyWords {
   readonly words: Uint32Array;
   readonly count: number;
@@ -27,8 +27,9 @@ let bytes = Buffer.alloc(0);
 const last = { words: new Uint32Array(), count: 0, isWide: false, hash: 0 };
 
 /**
- * The result changes with the next call for another key. Several tables ask for the same key one after the other.
- * @param secret that of the thread which has filled the table
+ * Encodes and hashes a key. The result is cached, because several tables ask for the same key in a row, and the next
+ * call for another key overwrites it.
+ * @param secret the hash secret of the thread that has filled the table
  */
 export function wordsOf(key: string, secret = OWN_SECRET): KeyWords {
   if (key === lastKey && secret === lastSecret) return last;

@@ -1,5 +1,6 @@
 /**
- * Changes of keys that the table below does not have yet. Reads see both as one table.
+ * A memtable holds the changed keys that were not flushed yet. It lies in front of the "table below", which is an older
+ * memtable or the state file. Reads see both as one table.
  *
  * Invariants
  * MM1  A key has a row here exactly when its entry differs from the one below, or was set or deleted since.
@@ -18,11 +19,13 @@ import { hashOf } from "./key-hash.ts";
 import { RowMemory, type RowMemoryPool, type RowPiece } from "./row-memory.ts";
 
 export interface TableOrder extends EntryOrder {
-  /** Entries of these keys come without their values, unchecked. */
+  /**
+   * Tells which keys have a newer entry in a memtable. Their older entries are returned without values, and unverified.
+   */
   readonly isReplaced?: (key: string) => boolean;
 }
 
-/** What a memtable reads of the table below. */
+/** What a memtable needs of the table that it lies in front of, which is an older memtable or the state file. */
 export interface TableBelow extends Pick<KeyValueTable, "get" | "count" | "leaseKeys"> {
   peek(key: string): KeyValueEntry | undefined;
   entriesIn(bounds: KeyBounds, order: TableOrder, entriesMax: number): Iterable<KeyValueEntry>;
@@ -34,17 +37,22 @@ const GROWTH_FACTOR = 1.25;
 
 export class Memtable implements KeyValueTable, TableBelow {
   #below: TableBelow;
-  /** Gets every change too, so that it is current when this table has been flushed. */
+  /** The cache gets every change too, so that it is up to date when this memtable has been flushed. */
   readonly #cache: EntryCache | undefined;
-  /** A row is named by its position there. Zero stands for no row. */
+  /** The memtable's rows. A row is identified by its position in this memory, and 0 stands for no row. */
   readonly #rows: EntryRecords<RowMemory>;
   #rowCount = 0;
   readonly #added = new SortedKeys();
   readonly #deleted = new SortedKeys();
   readonly #deletedRuns = new DeletedRuns();
-  /** Most leases have one key, which needs no set. */
+  /**
+   * The keys of this memtable that are bound to each lease. A single key, the usual case, is stored without a `Set`.
+   */
   readonly #keysByLease = new Map<LeaseId, string | Set<string>>();
-  /** The last key that was read, its row, and whether it exists below. Commands read a key before they change it. */
+  /**
+   * These three fields remember the last lookup: the key, its row, and whether the table below has it. That saves a
+   * second lookup, because commands read a key before they change it.
+   */
   #readKey: string | undefined;
   #readRow = 0;
   #isReadBelow = false;
@@ -65,7 +73,7 @@ export class Memtable implements KeyValueTable, TableBelow {
     return this.#rows.memory.byteLength;
   }
 
-  /** @param below has the same entries as the current table below */
+  /** Replaces the table below this memtable by one with the same entries, such as the file after a flush. */
   moveTo(below: TableBelow): void {
     this.#below = below;
   }
@@ -126,7 +134,7 @@ export class Memtable implements KeyValueTable, TableBelow {
     return entry;
   }
 
-  /** @returns whether the row has an entry, and not a tombstone */
+  /** Remembers the result of a lookup. Returns whether the row has an entry, and not a tombstone. */
   #noteRow(key: string, row: number): boolean {
     this.#readKey = key;
     this.#readRow = row;
@@ -201,12 +209,12 @@ export class Memtable implements KeyValueTable, TableBelow {
     return [...below, ...(typeof held === "string" ? [held] : held)].sort(compareKeys).slice(0, keysMax);
   }
 
-  /** The memory of all rows, for the thread that stores them. No row may change any more. */
+  /** Returns the buffers with all rows, for the thread that flushes them. The memtable must not change afterwards. */
   pieces(): readonly RowPiece[] {
     return this.#rows.memory.all();
   }
 
-  /** Gives the memory back. Neither this nor the pieces may be used any more. */
+  /** Returns the rows' memory to its pool. Neither this memtable nor the result of `pieces` may be used afterwards. */
   release(): void {
     this.#rows.memory.release();
   }

@@ -1,19 +1,26 @@
 /**
- * Records in large pieces of memory. Millions of small objects would keep the garbage collector busy, and take twice the
- * space. A record is named by its position, a number greater than zero.
+ * Stores records in large buffers, called "pieces". Millions of small objects would keep the garbage collector busy,
+ * and take twice the space. A record is identified by its position: a positive number that combines the index of its
+ * piece and its offset there.
  */
 import { Buffer } from "node:buffer";
 
-/** Positions count units of this size, so that numbers are aligned. With 32 bits they reach 32 GiB, the most there is. */
+/**
+ * The position of a record counts units of this size, so that its 64-bit numbers are aligned. A 32-bit position can
+ * then address 32 GiB, which is the largest cache.
+ */
 export const UNIT_BYTES = 8;
 const POSITION_BITS = 32;
 export const WORDS_PER_UNIT = 2;
-/** The first unit of a piece has no record, so that no position is zero. */
+/** The first record of a buffer starts at unit 1, so that no record has position 0. */
 export const FIRST_UNIT = 1;
-/** The word of that unit which is 1 while a piece of the cache is among the half that is emptied next. */
+/**
+ * The index of the first word of a cache's buffer. That word is 1 while the buffer is in the older half, which is
+ * evicted next.
+ */
 export const IS_AGING = 0;
 
-/** The words at the head of a record. */
+/** Every record begins with two words: the hash of its key, and its length in units. */
 const HASH = 0;
 const UNITS = 1;
 export const HEAD_WORDS = 2;
@@ -34,7 +41,7 @@ export class Piece {
     this.bytes = Buffer.from(memory);
   }
 
-  /** The units at which its records begin. */
+  /** Yields the offset of each record in this buffer, counted in units. */
   *records(): Generator<number> {
     for (let unit = FIRST_UNIT; unit < this.end;) {
       const units = this.words[unit * WORDS_PER_UNIT + UNITS] as number;
@@ -44,12 +51,12 @@ export class Piece {
   }
 }
 
-/** Reads and changes records. Where new ones go is for the derived classes to decide. */
+/** Reads and writes the fields of records in large buffers. The subclasses decide where a new record goes. */
 export abstract class RecordMemory {
   protected readonly pieces: Piece[] = [];
   protected readonly unitsBits: number;
   readonly #unitMask: number;
-  /** Positions can name no more. */
+  /** The most buffers that a 32-bit position can address. */
   protected readonly piecesMax: number;
 
   /** @param pieceBytes a power of two */
@@ -98,12 +105,12 @@ export abstract class RecordMemory {
     this.#pieceOf(position).numbers[this.#unitOf(position) + index] = number;
   }
 
-  /** The piece that has the record, and where the record begins there. */
+  /** Returns the whole buffer that contains the record. `byteOffsetOf` tells where the record begins in it. */
   bytesOf(position: number): Buffer {
     return this.#pieceOf(position).bytes;
   }
 
-  /** Bytes of the piece that has the record, not copied. Faster than `subarray` of a `Buffer`. */
+  /** Returns a view into the buffer that contains the record. This is faster than `subarray` of a `Buffer`. */
   viewOf(position: number, byteOffset: number, byteLength: number): Uint8Array {
     return new Uint8Array(this.#pieceOf(position).memory, byteOffset, byteLength);
   }
@@ -112,7 +119,7 @@ export abstract class RecordMemory {
     return this.#unitOf(position) * UNIT_BYTES;
   }
 
-  /** The piece must have room for it. */
+  /** Allocates a record at the end of a piece of memory, which must have room for it. Returns the record's position. */
   protected begin(pieceIndex: number, units: number, hash: number): number {
     const piece = this.pieces[pieceIndex] as Piece;
     const unit = piece.end;

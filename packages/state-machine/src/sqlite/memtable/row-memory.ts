@@ -1,21 +1,24 @@
 import { FIRST_UNIT, Piece, RecordMemory, UNIT_BYTES, unitsFor } from "./record-memory.ts";
 
-/** Few large pieces are faster than many. Most flushes need the first one only. */
+/**
+ * The size of a memtable's buffers. Few large ones are faster than many, but the first is small, because most memtables
+ * need no more.
+ */
 const PIECE_BYTES = 4_194_304;
 const FIRST_PIECE_BYTES = 262_144;
 /** What the hash index takes for each record. */
 const INDEX_BYTES = 16;
 
-/** A part of the memory that has changed rows. The threads of a process share it. */
+/** One buffer with rows of a memtable. It is shared memory, so the thread that flushes can read it without a copy. */
 export interface RowPiece {
   readonly memory: ArrayBufferLike;
-  /** In the units of `record-memory.ts`. */
+  /** Where the last row ends, counted in units of 8 bytes. */
   readonly end: number;
 }
 
 /**
- * Memory of rows that were stored, for later ones. It is never given up: V8 does not count shared memory, so the thread that
- * has stored the rows would keep it as garbage for hundreds of flushes.
+ * Keeps the buffers of flushed memtables for later ones. They are never freed: V8 does not count shared memory towards
+ * its next collection, so the flushing thread would hold dropped buffers as garbage for hundreds of flushes.
  */
 export class RowMemoryPool {
   readonly #free = new Map<number, ArrayBufferLike[]>([FIRST_PIECE_BYTES, PIECE_BYTES].map((size) => [size, []]));
@@ -29,9 +32,12 @@ export class RowMemoryPool {
   }
 }
 
-/** Grows with what it holds. A record that is longer than a piece gets one of its own. */
+/**
+ * The memory of a memtable's rows, which grows by whole buffers. A record that exceeds the usual size gets its own
+ * buffer.
+ */
 export class RowMemory extends RecordMemory {
-  /** Includes records that are not used any more. */
+  /** The memory that the records and their index take, including records that are no longer used. */
   byteLength = 0;
   readonly #pool: RowMemoryPool;
 
@@ -55,7 +61,7 @@ export class RowMemory extends RecordMemory {
     return this.#pool.take(isFirst ? FIRST_PIECE_BYTES : Math.max(PIECE_BYTES, byteLength));
   }
 
-  /** In the order in which they were taken. */
+  /** Yields the positions of all records, in the order in which they were allocated. */
   *positions(): Generator<number> {
     for (const [index, piece] of this.pieces.entries()) {
       for (const unit of piece.records()) yield this.positionOf(index, unit);
@@ -66,12 +72,15 @@ export class RowMemory extends RecordMemory {
     return this.pieces.map(({ memory, end }) => ({ memory, end }));
   }
 
-  /** Those of another memory, in the same order. */
+  /**
+   * Adds a buffer of another `RowMemory`, so that this one can read its records. Append the buffers in their original
+   * order.
+   */
   append({ memory, end }: RowPiece): void {
     this.pieces.push(new Piece(memory, end));
   }
 
-  /** Nothing of it may be used any more, by any thread. */
+  /** Returns all buffers to the pool. No thread may use them afterwards. */
   release(): void {
     this.#pool.give(this.pieces.splice(0));
   }

@@ -12,8 +12,9 @@ export interface NamedRanges {
 }
 
 /**
- * Knows the terms that compare `key` with text by `=`, `<`, `<=`, `>`, `>=`, BETWEEN or IN and are joined by AND. Other
- * terms limit nothing, so the ranges may have more keys than the query returns, never fewer.
+ * Returns the key ranges to which a query is limited. It recognises the terms that compare `key` with text by `=`, `<`,
+ * `<=`, `>`, `>=`, BETWEEN or IN and are joined by AND. Other terms limit nothing, so the ranges may have more keys
+ * than the query returns, never fewer.
  *
  * Returns `undefined` for anything but one plain SELECT from `kv`.
  */
@@ -59,7 +60,7 @@ export function intersection(left: readonly KeyBounds[], right: readonly KeyBoun
   );
 }
 
-/** The names after `key` and `key AS`. */
+/** Returns the aliases that a SELECT list gives to the column `key`, with or without `AS`. */
 function aliasesIn(select: readonly Token[]): readonly string[] {
   const words = select.map(({ text }) => text).filter((text) => text !== "as" && text !== ")");
   return words.filter((text, position) => text !== "," && /^\.?key$/.test(words[position - 1] ?? ""));
@@ -67,7 +68,7 @@ function aliasesIn(select: readonly Token[]): readonly string[] {
 
 /** Splits at each AND that does not belong to parentheses, CASE or BETWEEN. */
 function termsOf(where: readonly Token[]): readonly (readonly Token[])[] {
-  // END is also a valid name, so the end of a CASE is not certain.
+  // Give up on a clause with CASE. END is also a valid name, so it is not certain where the CASE ends.
   if (where.some(({ text }) => text === "case")) return [];
   const terms: Token[][] = [[]];
   let depth = 0;
@@ -86,7 +87,10 @@ function termsOf(where: readonly Token[]): readonly (readonly Token[])[] {
   return terms;
 }
 
-/** @param shape the tokens of a term, with `$` for each of its texts */
+/**
+ * Returns the key ranges that one condition allows, or `undefined` if its form is not recognised.
+ * @param shape the condition's tokens, with `$` in place of each string in `texts`
+ */
 function rangesOf(shape: string, texts: readonly string[]): readonly KeyBounds[] | undefined {
   const [first = "", second = ""] = texts;
   if (/^key (?:= \$|= = \$|in \( \$(?: , \$)* \))$/.test(shape)) {

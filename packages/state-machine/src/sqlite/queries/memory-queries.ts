@@ -8,8 +8,9 @@ import { boundValue, tableOf } from "./sql-task.ts";
 import { viewsFor } from "./sql-views.ts";
 
 /**
- * Answers queries about a state in memory, with the views and the gate of a node on disk. The first query after a change
- * copies the state into a database in memory. A query runs on the calling thread, so no deadline can interrupt it.
+ * Answers queries about a state in memory, with the same views and the same checks of statements as a node on disk. The
+ * first query after a change copies the state into a database in memory. A query runs on the calling thread, so no
+ * deadline can interrupt it.
  */
 export class MemoryQueries {
   readonly #gate = new SqlStatementGate();
@@ -38,7 +39,7 @@ export class MemoryQueries {
   }
 }
 
-/** Fills the columns that the views read. The others, such as checksums, are 0. */
+/** Copies the state into a SQLite database in memory. Columns that the views do not read, such as checksums, are 0. */
 function copyOf({ table, state }: MemoryContents): Database {
   const database = openEmpty();
   database.pragma("temp_store = MEMORY");

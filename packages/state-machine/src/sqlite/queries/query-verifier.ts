@@ -22,10 +22,16 @@ import { intersection, namedRanges, type NamedRanges } from "./key-ranges.ts";
 import { visibleRanges } from "./sql-views.ts";
 
 const INPUT_ROWS_MAX = 1_000;
-/** Twice the size of the largest result, so that this limit never applies to values that a query returns. */
+/**
+ * A query verifies at most this many bytes of values. That is twice the largest result, so it covers all returned
+ * values.
+ */
 const VALUE_BYTES_MAX = 8 * 1_048_576;
 
-/** The steps of a plan that reach entries only through the index of keys, and those that read no table. */
+/**
+ * These patterns match steps of SQLite's query plan: `BY_KEY` those that reach entries only through the index of keys,
+ * and `WITHOUT_TABLE` those that read no table.
+ */
 const BY_KEY =
   /^SEARCH main\.entries USING (?:(?:COVERING )?INDEX sqlite_autoindex_entries_1 |INTEGER PRIMARY KEY \(rowid=\?\))/;
 const WITHOUT_TABLE = /^(?!SCAN |SEARCH )|^(?:SCAN|SEARCH) (?:kv|CONSTANT ROW)$/;
@@ -37,7 +43,7 @@ const KEY_COUNT = "SELECT count(*) FROM (SELECT 1 FROM main.entries WHERE key >=
 
 type Query = Pick<SqlReading, "sql" | "parameters" | "keyPrefixes">;
 
-/** The constructor and the methods throw CorruptStateError. */
+/** Verifies the rows that one SQL query reads. The constructor and the methods throw CorruptStateError for damage. */
 export class QueryVerifier {
   readonly #database: Database;
   readonly #table: EntryTable;
@@ -69,7 +75,8 @@ export class QueryVerifier {
     if (steps.length === 0) return true;
     if (steps.some((step) => OF_LEASES.test(step))) this.#verifyLeases();
     const isByKey = formatOf(this.#database) === 6 && steps.every((step) => BY_KEY.test(step));
-    // The view of a ticket with prefixes reads all of its keys, whatever the query asks for.
+    // For a ticket that is limited to key prefixes, the view reads all keys with those prefixes, whatever the query
+    // asks for.
     if (this.#hasPrefixes && this.#verifyRanges(this.#visible)) return isByKey;
     const { ranges, areOnlyBounds } = this.#named ?? { ranges: this.#visible, areOnlyBounds: true };
     return this.#verifyRanges(intersection(ranges, this.#visible)) && isByKey && areOnlyBounds && !this.#hasPrefixes;
@@ -80,25 +87,27 @@ export class QueryVerifier {
     const places = columns.flatMap(({ table, column }, place) =>
       table === "entries" && column === "key" ? place : [],
     );
-    // In a compound query such a column can hold any text.
+    // Only a plain SELECT must return existing keys. In a compound query, such as a UNION, the column can hold any
+    // text.
     const isPlain = this.#named !== undefined;
     let byteLength = 0;
     for (const key of new Set(rows.flatMap((row) => places.map((place) => row[place])))) {
       if (byteLength > VALUE_BYTES_MAX) return;
       if (typeof key !== "string") continue;
-      // The time that it takes to verify a hidden key could reveal it.
+      // Keys that the ticket may not see are not looked up, because the time of the lookup could reveal that they
+      // exist.
       const entry = this.#visible.some((bounds) => isWithin(key, bounds)) ? this.#table.get(key) : undefined;
       if (entry === undefined && isPlain) throw damagedIndex();
       byteLength += entry?.value.byteLength ?? 0;
     }
   }
 
-  /** Returns `false` if the ranges hold too much. */
+  /** Verifies all entries in the ranges. Returns `false` if there are too many, or their values are too large. */
   #verifyRanges(ranges: readonly KeyBounds[]): boolean {
     const keyCount = this.#database.prepare<unknown[], number>(KEY_COUNT).pluck();
     let rowsLeft = INPUT_ROWS_MAX;
     for (const { lower, upper } of ranges) {
-      // An empty range takes a search too.
+      // An empty range counts as one row, because it takes a search too.
       rowsLeft -= Math.max(1, keyCount.get(lower, upper ?? ABOVE_ALL_KEYS, rowsLeft + 1) ?? 0);
       if (rowsLeft < 0) return false;
     }
@@ -108,7 +117,8 @@ export class QueryVerifier {
         byteLength += entry.value.byteLength;
         if (byteLength > VALUE_BYTES_MAX) return false;
       }
-      // A query in descending order searches for the upper bound, which takes another path through the index.
+      // Also verify a descending search, as a query with DESC makes it, because it takes another path through the
+      // index.
       Array.from(this.#table.entriesIn(bounds, { reverse: true, keysOnly: true }, 1));
     }
     return true;

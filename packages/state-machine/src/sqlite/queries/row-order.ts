@@ -2,19 +2,22 @@
  * Finds the queries whose result does not depend on the order in which SQLite visits the keys.
  *
  * The views return keys in their order. To read more than the key, SQLite then looks up each row by itself, which takes
- * 20 times as long as reading the table from start to end. A query that only aggregates, or that sorts by other columns,
- * can have the faster plan.
+ * 20 times as long as reading the table from start to end. A query that only aggregates, or that sorts by other
+ * columns, can have the faster plan.
  *
- * This reads the common forms of one SELECT from `kv`. Any other statement keeps the order of keys. The statement gate
- * does not rely on it.
+ * This reads the common forms of one SELECT from `kv`. Any other statement keeps the order of keys. It is only an
+ * optimisation: `SqlStatementGate`, which decides what may run, does not rely on it.
  */
 import { clausesOf, tokensOf, type Clauses, type Token } from "./select-clauses.ts";
 
 const COLUMNS_BESIDE_KEY = new Set(["value", "value_text", "version", "create_revision", "mod_revision", "lease_id"]);
-/** FILTER (…) belongs to the call before it. */
+/**
+ * The aggregates whose result does not depend on the order of rows. `FILTER (…)` is listed because it looks like a
+ * call.
+ */
 const UNORDERED_AGGREGATES = new Set(["count", "sum", "total", "avg", "min", "max", "filter"]);
 const CONNECTIVES = new Set(["asc", "desc", "nulls", "first", "last", "and", "not"]);
-/** Functions of one row. */
+/** Functions whose result depends on one row only, and keywords that look like calls when a parenthesis follows. */
 const SCALARS = new Set([
   "length",
   "lower",
@@ -29,12 +32,15 @@ const SCALARS = new Set([
 ]);
 
 export interface UnorderedQuery {
-  /** Sorts rows that the query leaves in any order by their keys. */
+  /** The statement to run. If it has an ORDER BY, the key is added as the last term, so that ties stay in key order. */
   readonly sql: string;
   readonly isOfKeysAlone: boolean;
 }
 
-/** `undefined` when the result may depend on the order of rows. */
+/**
+ * Returns the query in a form that may read the rows in any order, or `undefined` if its result may depend on that
+ * order.
+ */
 export function unorderedQuery(sql: string): UnorderedQuery | undefined {
   const tokens = tokensOf(sql);
   const clauses = tokens === undefined ? undefined : clausesOf(tokens);
@@ -45,7 +51,10 @@ export function unorderedQuery(sql: string): UnorderedQuery | undefined {
   return end === undefined ? undefined : { sql: `${sql.slice(0, end)}, kv.key${sql.slice(end)}`, isOfKeysAlone };
 }
 
-/** Every row of the result stands for a group of keys, and shows nothing that differs within the group. */
+/**
+ * Whether the query only aggregates: every row of its result stands for a group of keys, and shows nothing that differs
+ * within the group.
+ */
 function isSummary({ select = [], group = [], having = [], order = [] }: Clauses): boolean {
   const groups = listOf(group.slice(1)).map((term) => term.join(" "));
   const aliases: string[] = [];
@@ -60,7 +69,9 @@ function isSummary({ select = [], group = [], having = [], order = [] }: Clauses
   return [having, order.slice(1)].every((clause) => summarizes(textsOf(clause), known));
 }
 
-/** `term AS alias`, or the alias right after a call. */
+/**
+ * Splits an item of a SELECT list into its expression and its alias. An alias follows `AS` or a closing parenthesis.
+ */
 function itemOf(item: readonly string[]): { readonly term: readonly string[]; readonly alias: string | undefined } {
   const [before = "", last = ""] = item.slice(-2);
   const hasAlias = item.length > 1 && /^[a-z_]/.test(last) && ["as", ")"].includes(before);
@@ -68,7 +79,7 @@ function itemOf(item: readonly string[]): { readonly term: readonly string[]; re
   return { term: item.slice(0, before === "as" ? -2 : -1), alias: last };
 }
 
-/** Whether all names are known, or inside of aggregates. */
+/** Whether every name in the expression is one of the `known` ones, or is inside an aggregate. */
 function summarizes(term: readonly string[], known: readonly string[]): boolean {
   for (let position = 0; position < term.length; position += 1) {
     const text = term[position] ?? "";
@@ -94,7 +105,10 @@ function endOfCall(term: readonly string[], start: number): number {
   return term.length;
 }
 
-/** A number in ORDER BY may stand for the key. An unknown function may be an aggregate that shows the order. */
+/**
+ * Whether the query sorts only by columns other than the key. To be safe, it is false for a number in ORDER BY, which
+ * may stand for the key, and for an unknown function, which may be an aggregate that shows the order of rows.
+ */
 function isSortedByOthers(tokens: readonly Token[], { group, order = [] }: Clauses): boolean {
   const isCall = ({ text }: Token, position: number): boolean =>
     /^[a-z_]/.test(text) && tokens[position + 1]?.text === "(";
@@ -107,7 +121,7 @@ function isSortedByOthers(tokens: readonly Token[], { group, order = [] }: Claus
     );
 }
 
-/** The texts between the commas that are outside of parentheses. */
+/** Splits tokens at the commas that are outside of parentheses, and returns the texts of each item. */
 function listOf(tokens: readonly Pick<Token, "text">[]): readonly (readonly string[])[] {
   const items: string[][] = [[]];
   let depth = 0;

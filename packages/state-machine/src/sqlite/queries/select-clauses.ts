@@ -1,13 +1,19 @@
-/** Splits the common forms of one SELECT from `kv` into clauses. The statement gate does not rely on it. */
+/**
+ * Splits the common forms of one SELECT from `kv` into clauses. The check of which statements may run
+ * (`SqlStatementGate`) does not rely on this parser.
+ */
 
-/** With OR, SQLite may evaluate a term of the query before that of the view. Windows show the order of rows. */
+/**
+ * A query with one of these words is not analysed. With OR, SQLite may evaluate a condition of the query before the
+ * condition of the view. Window functions show the order of rows.
+ */
 const EXCLUDED_WORDS = new Set(["select", "values", "or", "over", "window"]);
 const CLAUSES = ["from", "where", "group", "having", "order", "limit"];
 const TOKEN =
   /\s+|--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|(?<token>'(?:[^']|'')*'|[a-z_][\w$]*|[\d.][\w.]*|[-+*/%(),;<>=!|&~?])|[\s\S]/giy;
 
 export interface Token {
-  /** In lower case. */
+  /** The token's text, in lower case. */
   readonly text: string;
   readonly start: number;
   readonly end: number;
@@ -15,7 +21,7 @@ export interface Token {
 
 export type Clauses = Readonly<Record<string, readonly Token[]>>;
 
-/** `undefined` when the text has anything else, such as a quoted name. */
+/** Splits SQL into tokens. Returns `undefined` if it has syntax that this simple lexer lacks, such as a quoted name. */
 export function tokensOf(sql: string): readonly Token[] | undefined {
   const tokens: Token[] = [];
   for (const match of sql.matchAll(TOKEN)) {
@@ -28,7 +34,10 @@ export function tokensOf(sql: string): readonly Token[] | undefined {
   return isExplained ? tokens.slice(3) : tokens;
 }
 
-/** The parts of `SELECT … FROM kv …`, by their first words and without these. */
+/**
+ * Groups the tokens of `SELECT … FROM kv …` by the keyword that begins each clause. Returns `undefined` for other
+ * forms.
+ */
 export function clausesOf(tokens: readonly Token[]): Clauses | undefined {
   if (tokens[0]?.text !== "select") return undefined;
   const clauses: Record<string, Token[]> = { select: [] };

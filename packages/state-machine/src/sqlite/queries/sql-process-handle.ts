@@ -27,12 +27,12 @@ export class SqlProcessHandle {
     let hasStarted = false;
     this.#process.on("message", (message: SqlProcessMessage) => {
       if (message.kind !== "started") return onOutcome(message);
-      // Only now: at a low priority, the process could take seconds to start on a busy machine.
+      // The priority is lowered only after the start, which could take seconds at a low priority on a busy machine.
       this.#lowerPriority();
       hasStarted = true;
       onStarted();
     });
-    // When the process could not start, there is no `exit`. When it could not be reached, `exit` follows.
+    // A process that could not be spawned emits no `exit`, so it ends here. After any other error, `exit` follows.
     this.#process.on("error", () => {
       this.#process.kill("SIGKILL");
       if (this.#process.pid === undefined) this.#end(onEnded, null);
@@ -46,13 +46,13 @@ export class SqlProcessHandle {
   post(task: SqlTask): void {
     this.#process.ref();
     this.#process.channel?.ref?.();
-    // When the channel is broken, the process is about to end.
+    // A failure to send is ignored: if the channel is broken, the process is about to end, and `exit` fails the query.
     if (this.#process.connected) this.#process.send(task, () => {});
   }
 
   setIdle(): void {
     this.#process.unref();
-    // The channel of Bun has no such methods, and follows its process.
+    // In Bun the channel has no `unref`, and needs none, because it follows its process.
     this.#process.channel?.unref?.();
   }
 
@@ -67,7 +67,7 @@ export class SqlProcessHandle {
     onEnded(signal);
   }
 
-  /** Consensus has priority over queries. */
+  /** Lowers the priority of the query process, so that queries do not take the CPU from consensus. */
   #lowerPriority(): void {
     const { pid } = this.#process;
     if (pid === undefined) return;

@@ -25,14 +25,16 @@ export class SqlProcessPool {
   readonly #prepared: PreparedSqlProcesses;
   readonly #starting = new Set<SqlProcessHandle>();
   readonly #idle: SqlProcessHandle[] = [];
-  /** Processes with a query. After an interrupted query they stay here until they have ended. */
+  /** The processes that run a query. A process whose query was interrupted stays here until it has ended. */
   readonly #running = new Map<SqlProcessHandle, SqlJob>();
   #waiting: SqlJob[] = [];
   #isHeld = false;
   #isClosed = false;
   #onQuiet: (() => void)[] = [];
 
-  /** @param preparedCount processes that are created now or after `preparationDelayMs`, and start when they are needed */
+  /**
+   * @param preparedCount how many processes are forked in advance (after `preparationDelayMs`), to wait until needed
+   */
   constructor(databasePath: string, processesMax: number, preparedCount = 0, preparationDelayMs = 0) {
     assert(processesMax >= 1 && processesMax <= limits.sqlProcessesMax, "a pool has 1 to 10 processes");
     this.#databasePath = databasePath;
@@ -45,7 +47,7 @@ export class SqlProcessPool {
     // This throws if no process can be started, before the query would wait for one.
     nodeExecutable();
     this.#waiting = this.#waiting.filter((job) => !job.isEnded);
-    // Each process that is starting will take one of them.
+    // Each process that is starting will take one waiting query, so that many queries do not count towards the limit.
     if (this.#waiting.length - this.#starting.size >= limits.sqlQueriesWaitingMax) {
       throw new AspenError(
         "resource_exhausted",
@@ -58,14 +60,16 @@ export class SqlProcessPool {
     });
   }
 
-  /** Interrupts running queries. New ones wait. */
+  /** Interrupts the running queries, and resolves when their processes have ended. New queries wait until `resume`. */
   suspend(reason: AspenError): Promise<void> {
     this.#isHeld = true;
     for (const job of this.#running.values()) job.interrupt(reason);
     return this.#quiet();
   }
 
-  /** Waits for running queries, which end at their deadlines at the latest. New ones wait. */
+  /**
+   * Resolves when the running queries have ended, at their deadlines at the latest. New queries wait until `resume`.
+   */
   hold(): Promise<void> {
     this.#isHeld = true;
     return this.#quiet();
@@ -136,7 +140,8 @@ export class SqlProcessPool {
   #noteEnd(process: SqlProcessHandle, signal: NodeJS.Signals | null): void {
     const position = this.#idle.indexOf(process);
     if (position >= 0) this.#idle.splice(position, 1);
-    // A failed start fails a query. Else the pool would start processes until the deadline.
+    // A process that fails to start fails one waiting query. Otherwise the pool would keep starting processes until its
+    // deadline.
     const job = this.#starting.delete(process) ? this.#waiting.shift() : this.#running.get(process);
     job?.fail(endedError(signal));
     this.#running.delete(process);
@@ -157,7 +162,7 @@ export class SqlProcessPool {
   }
 }
 
-/** Every query may be repeated. */
+/** The error details which tell a client that it may retry. That is always safe, because a query changes nothing. */
 const WITHOUT_EFFECT = { outcome: "not_applied" } as const;
 
 function settle(job: SqlJob, outcome: SqlTaskOutcome): void {
@@ -175,7 +180,10 @@ function settle(job: SqlJob, outcome: SqlTaskOutcome): void {
   }
 }
 
-/** For too much memory, the watchdog ends the process by SIGTERM, and V8 or SQLite by other signals. */
+/**
+ * Returns the error for a query whose process has died. These signals mean too much memory: the watchdog sends SIGTERM,
+ * and V8 or SQLite raise the others.
+ */
 function endedError(signal: NodeJS.Signals | null): AspenError {
   if (signal === "SIGTERM" || signal === "SIGABRT" || signal === "SIGTRAP") {
     const max = limits.sqlProcessBytesMax;

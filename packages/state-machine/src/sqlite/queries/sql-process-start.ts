@@ -5,18 +5,21 @@ import { script } from "./sql-process.script.ts";
 
 const SCRIPT_ARGUMENTS = [String(limits.sqlProcessGraceMs), String(limits.sqlProcessBytesMax)];
 const HEAP_MEBIBYTES_MAX = 128;
-/** Up to this size, creating a process takes a few milliseconds. */
+/** While this process has at most this much memory, forking a child takes only a few milliseconds. */
 const SMALL_PROCESS_KIBIBYTES_MAX = 256 * 1_024;
 
 const OPTIONS = {
   serialization: "advanced",
-  // A node without a console would open a window for each process.
+  // On Windows, a node without a console would otherwise open a window for each query process.
   windowsHide: true,
   // Queries must not see the environment of the node.
   env: process.platform === "win32" ? { SystemRoot: process.env["SystemRoot"] } : { SQLITE_USE_URI: "1" },
 } as const satisfies SpawnOptions;
 
-/** Waits for a line, and becomes the program that its arguments name. Without its parent it reads the end, and exits. */
+/**
+ * The arguments for a shell that waits for a line on its input, and then runs the given program by `exec`. If the
+ * parent ends first, the shell reads the end of the input and exits.
+ */
 const WAITING_SHELL = ["-c", `trap "" INT; read -r _ && unset PWD OLDPWD && exec "$@"`, "aspen-sql"];
 
 /** @throws AspenError `unsupported` if this program cannot start Node.js */
@@ -24,7 +27,7 @@ export function startSqlProcess(): ChildProcess {
   const { command, words, variables, input } = sqlProgram();
   const env = { ...OPTIONS.env, ...variables };
   const child = spawn(command, words, { ...OPTIONS, env, stdio: ["pipe", "ignore", "inherit", "ipc"] });
-  // The end of the process reports the failure.
+  // An error on the child's input is ignored, because the child's exit reports the failure.
   child.stdin?.on("error", () => {}).end(input);
   return child;
 }
@@ -35,26 +38,28 @@ function sqlProgram(): ScriptProcess {
 }
 
 /**
- * Processes that were created early and start when they are needed. Creating one copies the page tables of this process. With
- * gigabytes of memory that holds up the event loop, and then each page takes a fault at its next change: applying entries takes
- * several times as long for a while. Until it starts, such a process is a shell, which takes less than 2 MiB.
+ * Query processes that are forked early, and started when they are needed. A fork copies the page tables of this
+ * process. With gigabytes of memory that blocks the event loop, and afterwards the first write to each page causes a
+ * page fault, so applying entries is several times slower for a while. Until it is started, such a process is a waiting
+ * shell, which takes less than 2 MiB.
  */
 export class PreparedSqlProcesses {
   readonly #waiting: ChildProcess[] = [];
   #timer: NodeJS.Timeout | undefined;
 
-  /** @param delayMs keeps their creation out of the start. It is ignored in a process that is large already. */
+  /** @param delayMs postpones the forks, so that they do not slow the node's start. A large process forks at once. */
   constructor(count: number, delayMs = 0) {
-    // Windows has no such shell, and Bun and Deno set up the channel to a child in ways of their own.
+    // No process is prepared on Windows, which has no such shell, or in Bun and Deno, which set up IPC in their own
+    // ways.
     if (process.platform === "win32" || "bun" in process.versions || "deno" in process.versions) return;
     if (delayMs === 0 || process.resourceUsage().maxRSS > SMALL_PROCESS_KIBIBYTES_MAX) this.#prepare(count);
     else this.#timer = setTimeout(() => this.#prepare(count), delayMs).unref();
   }
 
-  /** Starts one. `undefined` when there is none left. */
+  /** Turns a waiting shell into a query process, and returns it. Returns `undefined` if no shell is left. */
   start(): ChildProcess | undefined {
     for (let next = this.#waiting.pop(); next !== undefined; next = this.#waiting.pop()) {
-      // Without a shell, there is no process. Others may have been killed.
+      // Skip a shell that could not be spawned, or that was killed while it waited.
       if (next.pid === undefined || next.exitCode !== null || next.signalCode !== null) continue;
       next.stdin?.end(`\n${sqlProgram().input}`);
       return next;
@@ -71,7 +76,8 @@ export class PreparedSqlProcesses {
     try {
       while (this.#waiting.length < count) this.#waiting.push(prepareProcess());
     } catch {
-      // The system has no memory for a process, or the program cannot start one. A query then tries it again, and reports the reason.
+      // The system has no memory for a process, or this program cannot start one. The error is ignored, because a query
+      // tries again and reports the reason.
     }
   }
 }
@@ -83,10 +89,10 @@ function prepareProcess(): ChildProcess {
     env: { ...OPTIONS.env, ...variables },
     stdio: ["pipe", "ignore", "inherit", "ipc"],
   });
-  // It does not keep this process alive.
+  // The waiting shell must not keep this process alive.
   shell.unref();
   shell.channel?.unref();
-  // Whether it can still be started is checked then.
+  // Errors are ignored here, because `start` checks whether the shell is alive before it uses it.
   shell.on("error", () => {});
   shell.stdin?.on("error", () => {});
   return shell;

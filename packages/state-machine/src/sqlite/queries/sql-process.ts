@@ -31,9 +31,11 @@ const gate = new SqlStatementGate();
 const WAL_HEADER_BYTES = 32;
 
 /**
- * A program that reads its own files loses the locks that say that it has mapped the index of the WAL. SQLite would then
- * truncate that file here, which kills the program with SIGBUS. With `readonly_shm` it builds an index of its own instead.
- * Such a reader cannot keep the WAL from beginning anew, so the query is repeated if that has happened.
+ * Runs one query. It opens the database with `readonly_shm`, so that SQLite never writes the WAL's shared index file.
+ * The reason: a host program that opens and closes the state's files itself loses its POSIX locks on them. SQLite in
+ * this process would then take the index file for unused and truncate it, which kills the host with SIGBUS. A
+ * `readonly_shm` reader cannot keep the WAL from being restarted, so the query is repeated if the WAL's header has
+ * changed meanwhile.
  */
 function answer(task: SqlTask): SqlTaskOutcome {
   if (process.platform === "win32") return performSqlTask(task, gate);
@@ -61,7 +63,7 @@ process.on("message", (task: SqlTask) => {
   send(outcome);
 });
 process.on("disconnect", () => process.exit());
-// Both threads have loaded their code, so the first query has the CPU to itself.
+// Report the start only when the watchdog thread has loaded too, so that the first query has the CPU to itself.
 watchdog.once("message", () => {
   const message: SqlProcessMessage = { kind: "started" };
   send(message);

@@ -29,7 +29,10 @@ interface Operation {
 export type DriverRow = readonly SqlCell[];
 export type ReadStatement = Statement<unknown[], DriverRow>;
 
-/** White space and comments of SQLite. JavaScript knows more white space, which SQLite then refuses. */
+/**
+ * A pattern for the white space and comments of SQL. `\s` matches more than SQLite accepts, but SQLite refuses the
+ * rest.
+ */
 const NOTHING = String.raw`(?:\s|--[^\n]*(?:\n|$)|/\*[\s\S]*?\*/)`;
 const QUERY = new RegExp(String.raw`^${NOTHING}*(?:EXPLAIN${NOTHING}+QUERY${NOTHING}+PLAN${NOTHING}+)?`, "i");
 const LEADING_NOTHING = new RegExp(`^${NOTHING}*`);
@@ -68,7 +71,10 @@ const OUTWARD_FUNCTIONS: ReadonlySet<string> = new Set(["load_extension", "fts3_
 
 export class SqlStatementGate {
   readonly #decoy: Database;
-  /** Virtual tables that exist without being created, and the prefixes of those that read pragmas or the schema. */
+  /**
+   * Names that a query with a virtual table must not contain: SQLite's built-in virtual tables other than the JSON
+   * ones, and the prefixes of those that read pragmas or the schema.
+   */
   readonly #tableFunctions: readonly string[];
 
   constructor() {
@@ -78,7 +84,10 @@ export class SqlStatementGate {
     this.#decoy.exec(DECOY_VIEWS);
   }
 
-  /** (MV1) @throws AspenError `invalid_request`, and the errors of SQLite and its driver for a wrong statement */
+  /**
+   * Compiles a user's statement if it is one read-only query, which begins with SELECT, WITH or VALUES (MV1).
+   * @throws AspenError `invalid_request`, and the errors of SQLite and its driver for a wrong statement
+   */
   admit(sql: string, parameters: readonly SqlCell[], database: Database): ReadStatement {
     const query = sql.slice(QUERY.exec(sql)?.[0].length ?? 0);
     if (!READING_WORD.test(query)) {
@@ -92,7 +101,10 @@ export class SqlStatementGate {
     return statement;
   }
 
-  /** (MV2, MV4, MV5) */
+  /**
+   * Refuses bytecode that writes (MV2), opens other tables than those behind the views (MV4), or calls a function that
+   * reaches outside the database (MV5).
+   */
   #checkOperations(operations: readonly Operation[], rootPages: ReadonlySet<number>, query: string): void {
     for (const { opcode, p2, p3, p4 } of operations) {
       if (WRITING_OPCODES.has(opcode)) throw refused("a query only reads");
@@ -108,8 +120,9 @@ export class SqlStatementGate {
   }
 
   /**
-   * The bytecode does not name a virtual table. But SQL cannot escape the characters of a name, so a text that contains
-   * no other name means the tables of JSON (MV4).
+   * Refuses a query that may use a virtual table other than `json_each` and `json_tree` (MV4). The bytecode does not
+   * say which virtual table it opens, so the query's text is searched for the names of all others. That is reliable,
+   * because SQL has no escapes for the characters of a name.
    */
   #assertJsonTable(query: string): void {
     const text = query.toLowerCase();
@@ -127,12 +140,15 @@ export function planOf(sql: string, parameters: readonly SqlCell[], database: Da
   return explain.all(...parameters).map(({ detail }) => detail);
 }
 
-/** (MV2) */
+/** Refuses a statement unless SQLite reports that it only reads and returns rows (MV2). */
 function assertReading(statement: Statement): void {
   if (!statement.reader || !statement.readonly) throw refused("a query only reads");
 }
 
-/** Takes the values of the parameters: SQLite may compile a statement again for them. */
+/**
+ * Returns the bytecode of a query. It binds the real parameters, because SQLite may compile other code for other
+ * values.
+ */
 function operationsOf(database: Database, query: string, parameters: readonly SqlCell[]): readonly Operation[] {
   return database.prepare<SqlCell[], Operation>(`EXPLAIN ${query}`).all(...parameters);
 }
@@ -147,7 +163,10 @@ function refused(message: string): AspenError {
   return new AspenError("invalid_request", message);
 }
 
-/** The error for the caller of a wrong statement. Any other error is a bug, and is thrown again. */
+/**
+ * Converts the error of a failed query into an `AspenError` for its caller. An unknown error is a bug, and is thrown
+ * again.
+ */
 export function statementProblem(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (error instanceof CorruptStateError) return new AspenError("corrupt", error.message, { cause: error });
@@ -155,7 +174,8 @@ export function statementProblem(error: unknown): AspenError {
   if (error instanceof TypeError && /named parameter/i.test(error.message)) {
     return refused("the parameters of a query are plain ?, without numbers and names");
   }
-  // Too few parameters, more than one statement: the driver says so.
+  // The driver throws these types for too few parameters, or for more than one statement. Its errors have no code,
+  // which is why the case of named parameters above is recognised by the driver's text.
   if (error instanceof RangeError || error instanceof TypeError) {
     return new AspenError("invalid_request", error.message, { cause: error });
   }
@@ -170,7 +190,8 @@ function sqliteProblem(error: Error & { readonly code: string }): AspenError {
   const options = { cause: error };
   // The state has no virtual table, so this is about an argument of the query, and must not mark the node as damaged.
   if (error.code === "SQLITE_CORRUPT_VTAB") return new AspenError("invalid_request", error.message, options);
-  // A reader of the WAL's index may have to wait for the writer to bring it up to date.
+  // The `SQLITE_READONLY_*` codes count as busy: a reader may have to wait until the writer has updated the WAL's
+  // index.
   switch (error.code.startsWith("SQLITE_READONLY_") ? "SQLITE_BUSY" : code) {
     case "SQLITE_TOOBIG":
       return new AspenError("batch_too_large", error.message, options);

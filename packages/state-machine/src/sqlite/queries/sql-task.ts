@@ -7,7 +7,7 @@ import { planOf, statementProblem, type ReadStatement, type SqlStatementGate } f
 import { unorderedQuery } from "./row-order.ts";
 import { viewsFor, type RowOrder } from "./sql-views.ts";
 
-/** A query for a process. */
+/** A query as it is sent to the process that runs it. */
 export interface SqlTask {
   readonly databasePath: string;
   readonly sql: string;
@@ -32,13 +32,16 @@ export type SqlTaskOutcome =
 
 export type SqlProcessMessage = { readonly kind: "started" } | SqlTaskOutcome;
 
-/** Uses a new connection: no query affects another one, and a state file that was replaced is found. */
+/**
+ * Runs a query on a new connection, so that no query affects another, and a state file that was replaced is picked up.
+ */
 export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOutcome {
   try {
     const { sql, order } = plannedQuery(task);
     const database = openReader(task.databasePath, (opened) => opened.exec(viewsFor(task.keyPrefixes, order)));
     try {
-      // One read transaction: rows and position belong to the same commit.
+      // One read transaction covers everything, so that the rows and the reported log position belong to the same
+      // commit.
       database.exec("BEGIN");
       const verifier = new QueryVerifier(database, task);
       const { appliedIndex, revision } = verifier.position();
@@ -66,7 +69,7 @@ export function performSqlTask(task: SqlTask, gate: SqlStatementGate): SqlTaskOu
 
 function plannedQuery({ sql, keyPrefixes }: SqlTask): { readonly sql: string; readonly order: RowOrder } {
   const query = unorderedQuery(sql);
-  // The index of keys alone answers a query for keys with one prefix.
+  // Key order stays for a query of only keys under one prefix, because the index of keys answers it without the table.
   const isByKey = query === undefined || (query.isOfKeysAlone && keyPrefixes.length === 1);
   return isByKey ? { sql, order: "by key" } : { sql: query.sql, order: "any" };
 }
@@ -90,7 +93,10 @@ export function tableOf(
   return { columns, rows };
 }
 
-/** The driver binds every number as REAL, and takes bytes only as a Buffer. */
+/**
+ * Converts a parameter for the SQLite driver, which would bind every `number` as REAL, and takes bytes only as a
+ * Buffer.
+ */
 export function boundValue(parameter: SqlParameter): SqlCell {
   if (typeof parameter === "boolean") return parameter ? 1n : 0n;
   if (typeof parameter === "number" && Number.isSafeInteger(parameter)) return BigInt(parameter);

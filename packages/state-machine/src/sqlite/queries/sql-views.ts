@@ -16,7 +16,10 @@ export const VIEWED_TABLES: readonly string[] = ["entries", "leases", "applied"]
 const KV_COLUMNS = ["key", "value", "value_text", "version", "create_revision", "mod_revision", "lease_id"];
 const LEASE_COLUMNS = ["lease_id", "ttl_ms", "deadline_ms", "key_count"];
 
-/** Empty views with the same names and columns. A statement may name only what exists here. */
+/**
+ * Empty views with the names and columns of `kv` and `leases`. A user's statement must compile against these alone,
+ * which proves that it names no real table.
+ */
 export const DECOY_VIEWS: string = [emptyView("kv", KV_COLUMNS), emptyView("leases", LEASE_COLUMNS)].join("\n");
 
 export type RowOrder = "by key" | "any";
@@ -43,22 +46,29 @@ CREATE TEMP VIEW leases (${LEASE_COLUMNS.join(", ")}) AS
 }
 
 /**
- * If two lower bounds seem equally selective, SQLite searches for that of the view, and reads all keys below the
- * range of the query. It assumes that a bound leaves a quarter of the rows, so that of the view claims a little more.
+ * Returns the view's condition on keys, for reading in key order. The `likelihood` makes SQLite prefer the query's own
+ * lower bound: if both seem equally selective, it starts at the view's bound and reads all keys below the query's
+ * range. SQLite assumes that a bound leaves 25 % of the rows, so the view's bound claims 27 %.
  */
 function isVisibleByKey(keyPrefixes: readonly string[]): string {
   const condition = isVisible("key", keyPrefixes);
   return keyPrefixes.length === 0 ? `likelihood(${condition}, 0.27)` : condition;
 }
 
-/** With prefixes, SQLite finds the rows by the index of keys and sorts their numbers, so it reads no hidden row. */
+/**
+ * Returns the view's condition on keys, for reading in storage order. With prefixes, SQLite finds the row ids in the
+ * index of keys and sorts them, so it reads no row that the ticket may not see.
+ */
 function isVisibleInAnyOrder(keyPrefixes: readonly string[]): string {
   const condition = isVisible("key", keyPrefixes);
   if (keyPrefixes.length === 0) return `likely(${condition})`;
   return `rowid IN (SELECT rowid FROM main.entries WHERE ${condition})`;
 }
 
-/** Counts the visible keys. For a ticket with prefixes, a lease exists if it has keys and all of them are visible. */
+/**
+ * Returns SQL that counts the keys of a lease which have one of these prefixes. The view shows a lease to a ticket with
+ * prefixes only if the lease has keys and all of them are visible.
+ */
 function keyCount(keyPrefixes: readonly string[]): string {
   const condition = `entry.lease_id = lease.lease_id AND (${isVisible("entry.key", keyPrefixes)})`;
   return `(SELECT count(*) FROM main.entries AS entry WHERE ${condition})`;
@@ -80,7 +90,7 @@ function isWithin(column: string, { lower, upper }: KeyBounds): string {
   return upper === undefined ? isAtLeast : `(${isAtLeast} AND ${column} < ${textLiteral(upper)})`;
 }
 
-/** In hexadecimal digits, which cannot be mistaken for SQL and can express U+0000. */
+/** Writes a text as a hexadecimal SQL literal, which cannot be mistaken for SQL and can contain U+0000. */
 function textLiteral(text: string): string {
   return `CAST(X'${Buffer.from(text, "utf8").toString("hex")}' AS TEXT)`;
 }

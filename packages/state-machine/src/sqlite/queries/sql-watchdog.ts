@@ -23,7 +23,7 @@ parentPort.on("message", ({ deadlineMs }: { readonly deadlineMs: number | undefi
   const endMs = performance.now() + deadlineMs + graceMs;
   watch = setInterval(() => {
     if (performance.now() > endMs || process.ppid !== parentPid) process.kill(process.pid, "SIGKILL");
-    // A signal of its own tells the parent the reason.
+    // SIGTERM is used only for this case, so the parent can tell from the signal that memory was the reason.
     if (process.memoryUsage.rss() > memoryBytesMax) process.kill(process.pid, "SIGTERM");
   }, CHECK_EVERY_MS);
 });

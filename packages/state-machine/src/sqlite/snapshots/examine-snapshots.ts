@@ -7,7 +7,7 @@ import { digestFile } from "../maintenance/snapshot-tasks.ts";
 import { INCOMING_FILE, takeSnapshotInventory } from "./snapshot-inventory.ts";
 import { SNAPSHOTS_FOLDER, STATE_FILE } from "../state-directory.ts";
 
-/** The snapshots of a stopped machine. The machine starts with any of these findings. */
+/** What an examination found in the snapshots of a stopped state machine. None of these findings prevents a start. */
 export interface SnapshotExamination {
   /** The last log entry in the latest snapshot. A state that was just installed is at this entry. */
   readonly latestEnd: LogId | undefined;
@@ -17,7 +17,7 @@ export interface SnapshotExamination {
   readonly damagedPaths: readonly string[];
 }
 
-/** Only reads. @throws Error of the system */
+/** Examines the snapshots of a stopped state machine, and changes nothing. @throws Error of the system */
 export async function examineSnapshots(directory: string): Promise<SnapshotExamination> {
   const folder = join(directory, SNAPSHOTS_FOLDER);
   const staged = stagedPath(join(directory, STATE_FILE));

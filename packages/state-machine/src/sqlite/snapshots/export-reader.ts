@@ -27,7 +27,8 @@ export class ExportReader implements SnapshotReader {
   }
 
   /**
-   * @param folder of the snapshots, where the next start removes a file that still has its name
+   * Creates the temporary file, has `fill` write it, and returns its reader.
+   * @param folder the folder of snapshots, in which the next start removes any such file that is left
    * @param fill writes the file in another thread. It gets a path, because the threads of Deno share no descriptors.
    * @throws AspenError
    */
@@ -42,7 +43,7 @@ export class ExportReader implements SnapshotReader {
       return new ExportReader(file, await fill(path));
     } catch (error) {
       await file.close();
-      // A thread removes the name as soon as it has opened the file, but it may have failed before that.
+      // The writing thread unlinks the file as soon as it has opened it, but it may have failed before that.
       await rm(path, { force: true }).catch(throwDiskError);
       throw error;
     }
@@ -69,7 +70,7 @@ export class ExportReader implements SnapshotReader {
     return leases.slice(0, limit);
   }
 
-  /** Waits for a read that is running. */
+  /** Closes the file, after any read that is still running. */
   close(): Promise<void> {
     return this.#file.close();
   }

@@ -39,7 +39,9 @@ export class SnapshotDirectory {
   readonly #incomingMetaPath: string;
   readonly #logger: Logger;
   #latest: StoredSnapshot | undefined;
-  /** Numbers are never used twice. */
+  /**
+   * The highest number in the name of a snapshot so far. The next snapshot gets a higher one, so no number is reused.
+   */
   #highestNumber = 0;
 
   private constructor(path: string, logger: Logger) {
@@ -85,8 +87,8 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Removes a snapshot that only followers would need, who can get a new one. The snapshot of the current state stays:
-   * it explains to the next start why the state is ahead of the log.
+   * Removes the latest snapshot if it is older than the state. Only a follower would need it, and can get a new one. A
+   * snapshot of the current state stays, because it explains to the next start why the state is ahead of the log.
    */
   async dropOlderThan(applied: LogIndex): Promise<void> {
     if (this.#latest !== undefined && this.#latest.meta.lastIncluded.index < applied) await this.dropLatest();
@@ -106,8 +108,8 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Removes a partly received snapshot that the state has passed since: it will never be installed. One of the same index
-   * may have been installed just before a crash, and is installed again (MQ5).
+   * Removes a partly received snapshot that is older than the state, because it will never be installed. One at the
+   * same index stays: a crash may have come right after its installation, which is then repeated (MQ5).
    */
   async dropPassedIncoming(applied: LogIndex): Promise<void> {
     const meta = await readSnapshotMeta(this.#incomingMetaPath);
@@ -132,7 +134,7 @@ export class SnapshotDirectory {
   }
 }
 
-/** Removes the meta first: a snapshot exists as long as its meta does. */
+/** Removes a snapshot. Its `.meta` file goes first, because a snapshot counts as existing as long as that file does. */
 async function removeSnapshot(dataPath: string): Promise<void> {
   await rm(snapshotMetaPath(dataPath), { force: true });
   await removeDatabase(dataPath);

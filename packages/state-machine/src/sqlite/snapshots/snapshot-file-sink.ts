@@ -11,13 +11,13 @@ import { SerialQueue } from "@aspenjs/runtime/internal";
 import { outlastShortage } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
 
-/** The machine that receives the snapshot. */
+/** What the sink of an incoming snapshot needs of the state machine that receives it. */
 export interface SnapshotInstaller {
-  /** All bytes were received and synced, and the handle is closed. */
+  /** Installs the snapshot. The sink calls it when all bytes are received and synced, and the file is closed. */
   install(): Promise<SnapshotInstallOutcome>;
   /** Deletes the received bytes. */
   discard(): Promise<void>;
-  /** Why the machine does not accept snapshots any more. */
+  /** Returns the fault for which the state machine accepts no more snapshots, if there is one. */
   fault(): StorageFault | undefined;
   /** Stops the machine, because its disk has failed. */
   fail(error: unknown): { readonly kind: "fault"; readonly fault: StorageFault };

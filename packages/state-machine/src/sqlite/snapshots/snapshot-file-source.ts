@@ -69,7 +69,7 @@ export class SnapshotFileSource implements SnapshotSource {
     await this.#handle.close();
   }
 
-  /** Repeats the system call: it may return fewer bytes than requested. */
+  /** Fills `bytes` from the file. It loops, because a read may return fewer bytes than requested. */
   async #fill(bytes: Uint8Array, offset: number): Promise<void> {
     let filled = 0;
     while (filled < bytes.byteLength) {

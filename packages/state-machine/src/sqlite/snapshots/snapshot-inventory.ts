@@ -14,9 +14,9 @@ export interface StoredSnapshot {
 
 export interface SnapshotInventory {
   readonly latest: StoredSnapshot | undefined;
-  /** Numbers are never used twice. */
+  /** The highest number in the name of a snapshot, even a damaged one. The next snapshot must get a higher number. */
   readonly highestNumber: number;
-  /** Partly received. The transfer can continue. */
+  /** The snapshot that was partly received, if any. Its transfer can continue. */
   readonly incoming: SnapshotMeta | undefined;
   /** Files of finished snapshots that are damaged. */
   readonly damagedPaths: readonly string[];

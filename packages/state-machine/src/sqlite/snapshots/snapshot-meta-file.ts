@@ -17,7 +17,7 @@ export function sealSnapshotMeta(meta: SnapshotMeta): Uint8Array {
   return bytes;
 }
 
-/** `undefined` when the file does not exist or is damaged. */
+/** Reads the `.meta` file of a snapshot. Returns `undefined` if the file does not exist or is damaged. */
 export async function readSnapshotMeta(path: string): Promise<SnapshotMeta | undefined> {
   if ((await fileLength(path)) === undefined) return undefined;
   const bytes = await readFile(path);

@@ -30,9 +30,9 @@ const IS_DELETED = 16;
 
 export interface SavedRow {
   readonly key: string;
-  /** `undefined`: the key was deleted. */
+  /** The key's new entry, or `undefined` if the key was deleted. */
   readonly entry: KeyValueEntry | undefined;
-  /** The number of the flush that saved it first. */
+  /** The number of the flush that first saved this row. */
   readonly flushNumber: number;
 }
 
@@ -48,7 +48,7 @@ export function stateFileNames(directory: string): readonly string[] {
   return [path, `${path}-wal`, ...changeFilePaths(path)].filter((one) => existsSync(one)).map((one) => basename(one));
 }
 
-/** The oldest first. */
+/** Returns the paths of the files `state.sqlite.changes-INDEX`, the oldest first. */
 export function changeFilePaths(databasePath: string): readonly string[] {
   const start = `${basename(databasePath)}${NAME_PART}`;
   const indexOf = (name: string): number => Number(name.slice(start.length));
@@ -58,14 +58,18 @@ export function changeFilePaths(databasePath: string): readonly string[] {
     .map((name) => join(dirname(databasePath), name));
 }
 
-/** A file that was never finished. It has no use. */
+/**
+ * Returns the path at which an earlier release wrote a file of changes before it was complete. Such a file can be
+ * removed.
+ */
 export function unfinishedChangeFilePath(databasePath: string): string {
   return `${databasePath}${NAME_PART}new`;
 }
 
 /**
- * The frames that continue a state at this position. Each file begins where the one before it ends; others are obsolete.
- * `undefined` ends a file: frames since the last position belong to a flush that was not completed.
+ * Yields the frames that continue a state from this position. Each file must begin where the one before it ends, and
+ * other files are skipped as obsolete. `undefined` marks the end of a file: the frames since the last position then
+ * belong to a flush that was not completed.
  */
 export function* framesAfter(databasePath: string, position: LogId): Generator<Frame | undefined> {
   let next = position;
@@ -81,7 +85,7 @@ export function* framesAfter(databasePath: string, position: LogId): Generator<F
   }
 }
 
-/** Ends at the first frame that is not valid, whether a power cut or damage is the cause. */
+/** Yields the frames of one file. It stops at the first invalid frame, whether a power cut or damage is the cause. */
 function* framesIn(path: string): Generator<Frame> {
   const file = openSync(path, "r");
   try {
@@ -89,7 +93,7 @@ function* framesIn(path: string): Generator<Frame> {
     for (let offset = 0; offset + HEAD_BYTES <= size;) {
       const head = readBytes(file, offset, HEAD_BYTES);
       const byteLength = head.readUInt32LE(4);
-      // Zeros would pass as an empty frame, since the CRC-32 of nothing is zero.
+      // An empty frame is invalid, because zeros would pass for one: the CRC-32 of nothing is zero.
       if (byteLength === 0 || offset + HEAD_BYTES + byteLength > size) return;
       const content = readBytes(file, offset + HEAD_BYTES, byteLength);
       const frame = crc32(content) === head.readUInt32LE(8) ? decodeFrame(head.readUInt32LE(0), content) : undefined;
@@ -135,8 +139,9 @@ function decodeStatements(content: Buffer): readonly BoundStatement[] {
 }
 
 /**
- * One unused unit, then rows. A row begins with six words: flush, hash, units, length of the key, length of the value,
- * flags. Five doubles follow: the two revisions, version, lease and row id. Then come key and value.
+ * Decodes a frame of rows. It has 8 unused bytes, then the rows. A row begins with six words: flush number, hash,
+ * length in units of 8 bytes, length of the key, length of the value, flags. Five doubles follow: the two revisions,
+ * version, lease and row id. Then come key and value.
  */
 function decodeRows(content: Buffer): readonly SavedRow[] {
   if (content.length < UNIT_BYTES || content.readDoubleLE(0) !== 0) throw new DecodeError("not a frame of rows");

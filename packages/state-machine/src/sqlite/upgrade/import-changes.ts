@@ -1,5 +1,5 @@
 /**
- * Brings the files of changes of an earlier release into a state file of format 5.
+ * Imports the files `state.sqlite.changes-*` of an earlier release into a state file of format 5.
  *
  * A torn tail cannot always be told from damage, so the import never assumes that the files are complete. It finds the
  * last position for which they prove the whole state. The log must supply the entries after it.
@@ -12,12 +12,15 @@ import { statementRunner, type Cell } from "../database/statements.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
 import { framesAfter, type Frame } from "./change-files.ts";
 
-/** The rows come in no order. With a small cache, SQLite would write a page for each of them. */
+/**
+ * The import uses a large page cache. Its rows come in no order, so SQLite would otherwise write a page for each of
+ * them.
+ */
 const IMPORT_CACHE_KIBIBYTES = 262_144;
 
 interface FlushSummary {
   readonly position: LogId;
-  /** Where its frames are among all frames. */
+  /** The numbers of this flush's first and last frame, counted over all files of changes. */
   readonly firstFrame: number;
   readonly lastFrame: number;
   readonly revision: number;
@@ -32,7 +35,7 @@ export interface ImportPlan {
   readonly flushes: readonly FlushSummary[];
 }
 
-/** Changes no file. */
+/** Finds out which flushes in the files of changes can be imported. It changes no file. */
 export function planImport(database: Database): ImportPlan {
   const sql = "SELECT log_term, log_index, revision, (SELECT log_index FROM merging) FROM applied";
   const row = database.prepare<[], [number, number, number, number | null]>(sql).raw().get();
@@ -42,11 +45,14 @@ export function planImport(database: Database): ImportPlan {
   const whole = summarize(framesAfter(database.name, from));
   const flushes = hasAllRows(whole, revision) ? whole : [];
   const through = flushes.at(-1)?.position.index ?? index;
-  // An interrupted merge has left entries that are newer than the position of the file.
+  // An interrupted merge has left entries up to `mergingIndex` in the file, so the import must reach at least that far.
   return { from, through: through >= (mergingIndex ?? 0) ? through : undefined, flushes };
 }
 
-/** One transaction. Afterwards the files no longer continue the state, so a crash cannot import them twice. */
+/**
+ * Imports the planned flushes in one transaction. That moves the state past the start of the files of changes, so a
+ * crash cannot make them be imported twice.
+ */
 export function importChanges(database: Database, { from, flushes }: ImportPlan): void {
   const run = statementRunner(database);
   const remove = database.prepare<[string]>("DELETE FROM entries WHERE key = ?");
@@ -105,8 +111,9 @@ function summarize(frames: Iterable<Frame | undefined>): readonly FlushSummary[]
 }
 
 /**
- * To shorten its files, the earlier release could replace the oldest ones by a flush without rows. The following flushes
- * then saved the old rows again, a part each. Only a later flush that has new rows alone shows that none is missing.
+ * Whether the flushes contain every changed row. To shorten its files, the earlier release could replace the oldest
+ * ones by a flush without rows. The following flushes then saved the old rows again, a part each. Only a later flush
+ * that has new rows alone shows that none is missing.
  */
 function hasAllRows([first, ...later]: readonly FlushSummary[], revision: number): boolean {
   if (first === undefined || first.rowFrames.length > 0 || first.revision === revision) return true;

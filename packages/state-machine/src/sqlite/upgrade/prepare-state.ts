@@ -13,14 +13,19 @@ import { changeFilePaths, unfinishedChangeFilePath } from "./change-files.ts";
 import { importChanges, planImport } from "./import-changes.ts";
 
 export interface PrepareOptions {
-  /** 3 keeps a file readable for release 0.1.0. Without it, only an existing file of format 3 stays so. */
+  /**
+   * The format to use. 3 keeps the file readable for release 0.1.0. By default only an existing file keeps format 3.
+   */
   readonly format?: number | undefined;
   readonly log?: Pick<LogStore, "read"> | undefined;
   readonly logger?: Logger | undefined;
 }
 
 export interface PreparedState {
-  /** Still open: closing it would make the start wait for a checkpoint. */
+  /**
+   * The connection that prepared the file. It stays open, because closing it would make the start wait for a
+   * checkpoint.
+   */
   readonly database: Database;
   /** Why no part of the state can be trusted. The files were then left as they are. */
   readonly problem: string | undefined;
@@ -35,20 +40,21 @@ export async function prepareState(path: string, options: PrepareOptions): Promi
     const isNew = isSchemaMissing(database);
     if (isNew) createEmptyState(database, options.format !== 3);
     checkSchema(database);
-    // The file may be written, as `createPrivateFile` has shown. A damaged header can make SQLite refuse that.
+    // This statement changes nothing, but fails if a damaged header makes SQLite treat the file as read-only.
+    // Permissions cannot be the cause, because `createPrivateFile` has opened the file for writing.
     database.exec("DELETE FROM applied WHERE 0");
     const isEarlier = formatOf(database) < 6 && !isNew;
     const problem = isEarlier ? upgrade(database, options) : undefined;
     if (problem !== undefined) return { database, problem };
     const obsolete = changeFilePaths(path);
-    // What replaces these files must be durable first.
+    // The new or upgraded state must be durable before the files of changes that it replaces are removed.
     if (isNew || isEarlier || obsolete.length > 0) emptyWal(database);
     for (const file of [...obsolete, unfinishedChangeFilePath(path)]) await rm(file, { force: true });
     await syncDirectory(dirname(path));
     return { database, problem };
   } catch (error) {
     database?.close();
-    // One of our statements failed: the file does not have the tables that its schema promises.
+    // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.
     throw error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)
       ? new CorruptStateError(error.message)
       : error;
@@ -67,7 +73,8 @@ function upgrade(database: Database, { format = 3, log, logger = SILENT_LOGGER }
   const found = formatOf(database);
   const isUpgrading = found > 3 || format > 3;
   if (isUpgrading) logger.log("info", "the state is upgraded, which reads all of it", { from: found, to: 6 });
-  // These formats have no checksums of the index, and an upgrade would compute them from damage.
+  // Check the structure first. Earlier formats have no checksums of the index of keys, and the upgrade would otherwise
+  // compute valid checksums over a damaged index.
   const problem = structureProblem(database) ?? (found === 5 ? importOrProblem(database, log) : undefined);
   if (problem === undefined && isUpgrading) upgradeFormat(database);
   return problem;
@@ -86,7 +93,7 @@ function structureProblem(database: Database): string | undefined {
 function importOrProblem(database: Database, log: PrepareOptions["log"]): string | undefined {
   const plan = planImport(database);
   const { through } = plan;
-  // No log has entry 0, so the answer says where this one begins.
+  // No log has entry 0, so reading it returns the purge point, which tells where the log begins.
   const start = log?.read(0, 0, 1);
   if (start?.kind === "fault") throw new FaultError(start.fault);
   if (through === undefined || (start?.kind === "purged" && start.purged.index > through)) {

@@ -19,7 +19,7 @@ import { bytesOf, LogScript } from "../log-script.ts";
 import { NASTY_KEYS } from "../read-cases.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
-/** The changes of the newest revision, which must follow `before`. */
+/** Returns the changes of the newest revision, and asserts that this revision directly follows `before`. */
 function newest(machine: KeyValueStateMachine, before: number): readonly KeyChange[] {
   assert.equal(machine.revision, before + 1);
   const page = machine.changesFrom(machine.revision, 1);
@@ -37,7 +37,7 @@ function entryAt(machine: KeyValueStateMachine, key: string): KeyValueEntry {
   return entry;
 }
 
-/** The changed keys. Deleted ones have a minus. */
+/** Returns the names of the changed keys, with a minus sign before each deleted one. */
 function named(changes: readonly KeyChange[]): readonly string[] {
   return changes.map((change) => (change.kind === "put" ? change.entry.key : `-${change.key}`));
 }

@@ -8,7 +8,9 @@ import type { StateMachineReplica, StateMachineSubject } from "../state-machine-
 
 const MIB = 1_048_576;
 
-/** Sets, deletions, ranges, expired leases, and commands that take no revision. */
+/**
+ * Appends a mix of commands to the log: sets, deletions, range deletions, expiries, and commands that take no revision.
+ */
 function fill(log: LogScript, rounds: number): LogScript {
   for (let i = 0; i < rounds; i += 1) {
     log.set(`k/${i % 7}`, `value ${i}`.repeat(i % 40));
@@ -91,7 +93,7 @@ export const historyDurabilityCases: readonly AcceptanceCase<StateMachineSubject
       const set = () => log.write({ kind: "set", key: `large/${log.nextIndex}`, value: new Uint8Array(MIB) });
       const mebibytes = stateMachineLimits.historyBytesMax / MIB;
       for (let count = 0; count < mebibytes; count += 1) await applied(replica.machine, [set()]);
-      // A row is a little longer than its value of 1 MiB, so one fewer fits.
+      // Each revision is a little larger than its value of 1 MiB, so the history has had to drop the first one.
       assert.equal(replica.machine.firstRevision, 2);
       assert.deepEqual(replica.machine.changesFrom(1, 1), { kind: "compacted", firstRevision: 2 });
       await replica.restart();

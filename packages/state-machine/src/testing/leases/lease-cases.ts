@@ -56,7 +56,7 @@ const grantCases: readonly AcceptanceCase<StateMachineSubject>[] = [
       const { machine, log } = await openEmpty(subject);
       log.logTimeMs = 5_000;
       await applied(machine, [log.write(grantOf(7, limits.leaseTtlMsMin))]);
-      // An older stamp does not set log time back.
+      // A command with an earlier timestamp does not move log time back.
       log.logTimeMs = 4_000;
       await applied(machine, [log.write(grantOf(8, limits.leaseTtlMsMax))]);
       assert.deepEqual(leasesOf(machine), [

@@ -19,7 +19,9 @@ import {
 import { LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
-/** Leases with several keys, one and none, own leases of keys, and renewed, extended, expired and revoked ones. */
+/**
+ * Builds a log with all kinds of leases: with several keys, one or none, owned by a key, renewed, extended and revoked.
+ */
 function leaseLog(): LogScript {
   const log = new LogScript();
   for (const leaseId of [100, 200, 300, 400, 500]) log.write(grantOf(leaseId, TTL_MS + leaseId));
@@ -38,7 +40,7 @@ function leaseLog(): LogScript {
   return log;
 }
 
-/** Entries whose results show any difference in leases, keys or counts. */
+/** Appends entries whose results would reveal any difference in leases, keys or counts, and returns them. */
 function laterEntries(log: LogScript): readonly LogEntry[] {
   const from = log.entries.length;
   log.write(plainSet("a"));

@@ -141,7 +141,7 @@ const renewalCases: readonly AcceptanceCase<StateMachineSubject>[] = [
         [7, 8, 9].map((leaseId) => machine.lease(leaseId)?.deadlineMs),
         [deadlineMs + 600, deadlineMs + TTL_MS + 600, deadlineMs],
       );
-      // With an older stamp the renewal starts from log time.
+      // A renewal with an earlier timestamp still counts from the current log time, which never goes back.
       log.logTimeMs -= 500;
       await applied(machine, [log.command(renewOf(9))]);
       assert.equal(machine.lease(9)?.deadlineMs, deadlineMs + 600);

@@ -92,7 +92,7 @@ export const rangeDeletionCases: readonly AcceptanceCase<StateMachineSubject>[] 
         assert.equal(machine.scan(prefix("", { limit: 0 })).count, changedKeysMax + 1);
       }
       await applied(machine, [log.write({ kind: "delete", key: "y/0" })]);
-      // Sets, deletions of single keys and empty ranges do not count.
+      // Only keys that ranges delete count towards the limit. Sets and deletions of single keys do not.
       const sets = [plainSet("m"), { kind: "delete", key: "missing" }] as const;
       const full = transactionOf(...sets, x, plainSet("n"), y, plainSet("o"), rangeDeletion(prefixOf("z/")));
       const result = await written(machine, log.write(full));

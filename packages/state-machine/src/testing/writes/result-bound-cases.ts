@@ -6,7 +6,7 @@ import { comparison, plainSet, prefixOf, rangeDeletion, timedSet, transactionOf 
 import { bytesOf, LogScript } from "../log-script.ts";
 import type { StateMachineSubject } from "../state-machine-subject.ts";
 
-/** Four entries that fill a result exactly, and one more of a single byte. */
+/** The entries of these four keys fill a result exactly. The entry of `TINY_KEY` adds one byte more. */
 const FULL_KEYS = ["a", "b", "c", "d"] as const;
 const TINY_KEY = "e";
 const ALL_KEYS = [...FULL_KEYS, TINY_KEY];

@@ -19,7 +19,7 @@ async function ran(machine: KeyValueStateMachine, log: LogScript, transaction: T
   return result;
 }
 
-/** All operators that hold. */
+/** Returns the names of all operators for which the compare holds, separated by spaces. */
 async function holding(
   machine: KeyValueStateMachine,
   log: LogScript,
