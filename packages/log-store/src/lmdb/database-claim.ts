@@ -10,7 +10,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { StorageFault } from "@aspenjs/api";
 import { HEADER_KEY, LOCK_SUFFIX, type RowDatabase } from "./lmdb-environment.ts";
 
-/** How often to look for a process that is just ending, or for its probe. */
+/**
+ * How many times to check whether another reader has left. It may be a process that is just ending, or that process's
+ * probe.
+ */
 const CLAIM_ATTEMPTS_MAX = 20;
 const CLAIM_PAUSE_MS = 100;
 
@@ -27,15 +30,18 @@ export async function claimDatabase(database: RowDatabase, directory: string): P
 }
 
 /**
- * Which files have the names of the log and its lock. When they change between the opening and the claim, the previous owner has
- * rewritten the log, and the claim is on a file without a name.
+ * Returns the inode numbers of the log file and its lock file. If they change between opening and claiming the log, its
+ * previous owner has rewritten it, and this process has claimed a file that was replaced.
  */
 export async function fileIds(file: string): Promise<string> {
   const found = await Promise.all([file, file + LOCK_SUFFIX].map((path) => stat(path, { bigint: true })));
   return found.map(({ ino }) => ino).join(" ");
 }
 
-/** Process ids of the readers that run: lines of "process id, thread, transaction" under a heading. */
+/**
+ * Returns the ids of the live processes in LMDB's reader table. LMDB prints that table as a heading and lines of
+ * "process id, thread, transaction".
+ */
 function holderIds(database: RowDatabase): readonly number[] {
   database.readerCheck();
   return database

@@ -13,9 +13,11 @@ import { LmdbDisk } from "./lmdb-disk.ts";
 import { LOCK_SUFFIX, openRowDatabase } from "./lmdb-environment.ts";
 
 const STAGED_PREFIX = `${DATABASE_FILE}.new-`;
-/** At least as long as LMDB wants it, in whole pages. */
+/** The size of the lock file that is written in advance: at least what LMDB needs, rounded up to whole pages. */
 const LOCK_BYTES = 12_288;
-/** More than LMDB writes while it creates a file, and the first transaction. */
+/**
+ * The free space that creating a log requires. It is more than LMDB writes for a new file and its first transaction.
+ */
 const FIRST_BYTES = 65_536;
 
 interface NewDatabase extends LogStoreIdentity {
@@ -44,7 +46,7 @@ export async function createDatabaseFile(options: NewDatabase): Promise<StorageF
     await syncDirectory(dirname(options.directory));
     return undefined;
   } catch (error) {
-    // Another process was faster, and has removed the staged files.
+    // Another process has created the log first, and has removed this process's temporary files.
     if (isMissingFile(error) && (await exists(file))) return undefined;
     throw error;
   } finally {

@@ -46,7 +46,8 @@ export async function rewriteDatabase(
     await syncFile(staged);
     const file = join(directory, DATABASE_FILE);
     await renameOver(staged, file);
-    // The old lock file belongs to the transactions of the old file. A process that opened it meanwhile sees the change.
+    // Replace the lock file too, because the old one describes transactions of the old file. A process that has opened
+    // the old files meanwhile notices that their inodes have changed.
     await renameOver(staged + LOCK_SUFFIX, file + LOCK_SUFFIX);
     return undefined;
   } catch (error) {
@@ -56,7 +57,10 @@ export async function rewriteDatabase(
   }
 }
 
-/** Makes the rename durable, or a power cut could bring the old file back after the new one was written to. */
+/**
+ * Syncs the directory after a rewrite. Otherwise a power cut could bring the old file back after the new one was
+ * written to.
+ */
 export async function settleName(directory: string): Promise<StorageFault | undefined> {
   try {
     await syncDirectory(directory);
@@ -78,7 +82,7 @@ async function writeCopy(
   const database = openRowDatabase(file, mapBytes);
   const disk = new LmdbDisk({ database, file, hasher, logger: SILENT_LOGGER, onClosed: () => {} });
   const copied = await copyRows(source, disk, header, options);
-  // Opening verifies each entry and their chain.
+  // Opening the copy verifies each of its entries and their hash chain.
   const outcome = copied.kind === "fault" ? copied : await openLogStore(hasher, disk, { storeId: header.storeId });
   await (outcome.kind === "fault" ? disk : outcome.store).close();
   return outcome.kind === "fault" ? outcome.fault : undefined;

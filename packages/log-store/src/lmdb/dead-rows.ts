@@ -3,8 +3,8 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { IndexRange } from "../rows/log-change.ts";
 
 /**
- * Rows that the header no longer names, and that are still in the file. Each transaction removes a bounded number, so that a
- * large purge is not a large transaction. After a crash the next start finds the rest.
+ * Tracks "dead" rows: entries that were purged or truncated, but are still in the LMDB file. Each transaction removes a
+ * bounded number, so that a large purge is not a large transaction. After a crash the next start finds the rest.
  */
 export class DeadRows {
   #ranges: IndexRange[] = [];
@@ -17,7 +17,9 @@ export class DeadRows {
     if (range.first <= range.last) this.#ranges.push(range);
   }
 
-  /** Takes up to `countMax` dead indexes. Those that were written again are `live`, and stay. */
+  /**
+   * Takes up to `countMax` indexes of rows to remove. Indexes in `live` are skipped, because they were written again.
+   */
   take(countMax: number, live: IndexRange): readonly LogIndex[] {
     assert(countMax > 0, "a sweep removes at least one row");
     const taken: LogIndex[] = [];

@@ -1,5 +1,5 @@
 /**
- * The log store over LMDB: what a node uses that began with release 0.1.0.
+ * The log store over LMDB. Nodes that were created with release 0.1.0 have their log in this form.
  * @packageDocumentation
  */
 export { examineLmdbLog } from "./audit/examine-lmdb-log.ts";

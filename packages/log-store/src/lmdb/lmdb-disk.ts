@@ -96,7 +96,10 @@ export class LmdbDisk implements RowDisk {
     await this.#onClosed();
   }
 
-  /** No row is put and removed at once: rows that are put are live under `header`, rows that are removed are not. */
+  /**
+   * Queues the writes of one transaction. No row is both put and removed, because only rows within the range of
+   * `header` are put, and only rows outside it are removed.
+   */
   #write(header: LogHeader, changes: readonly LogChange[], removed: readonly LogIndex[]): void {
     for (const { rows } of changes) {
       for (const row of rows) if (isLive(header, row.index)) void this.#database.put(row.index, row.bytes);
@@ -109,7 +112,7 @@ export class LmdbDisk implements RowDisk {
     try {
       const bytes = this.#database.getBinary(key);
       if (bytes === undefined) return { kind: "missing" };
-      // `slice` copies a `Uint8Array`, but not a `Buffer`. Callers rely on the copy.
+      // Return a plain `Uint8Array`, because callers rely on `slice` to copy, which it does not do for a `Buffer`.
       return { kind: "row", bytes: new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength) };
     } catch (error) {
       return { kind: "fault", fault: lmdbFault(`cannot read row ${key}`, error) };

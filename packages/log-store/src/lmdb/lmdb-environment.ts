@@ -14,18 +14,21 @@ import { open, type RootDatabase } from "lmdb";
 
 export type RowDatabase = RootDatabase<Uint8Array, number>;
 
-/** LMDB's lock file is next to the database. */
+/** LMDB names its lock file by appending this to the name of the database file. */
 export const LOCK_SUFFIX = "-lock";
 
-/** Keys are log indexes. The header comes before the first of them. */
+/** The key of the log's header. All other keys are log indexes, which begin at 1. */
 export const HEADER_KEY = 0;
 
-/** Address space that is reserved at first. LMDB maps more for a larger file. It uses neither memory nor disk. */
+/**
+ * The address space that is reserved for the file at first. It takes neither memory nor disk, and LMDB extends it as
+ * needed.
+ */
 export const MAP_BYTES_DEFAULT = 16 * 1_024 ** 3;
 
 const KEY_BYTES = 8;
 
-/** Eight bytes, big-endian, so that LMDB's byte order is the order of indexes. */
+/** Encodes a key as eight bytes, big-endian, so that LMDB's order of bytes is the order of log indexes. */
 const INDEX_KEYS = {
   writeKey(index: number, target: Buffer, start: number): number {
     target.writeUInt32BE(Math.floor(index / 0x1_0000_0000), start);

@@ -4,10 +4,12 @@ import { corruptFault } from "../store/storage-faults.ts";
 
 const LMDB_MAP_FULL = -30_792;
 const DISK_FULL_CODES: readonly unknown[] = ["ENOSPC", "EDQUOT", 28, 122, LMDB_MAP_FULL];
-/** Page not found, corrupted, invalid file, version mismatch, incompatible, bad checksum. */
+/**
+ * LMDB's error codes for damage: page not found, corrupted, invalid file, version mismatch, incompatible, bad checksum.
+ */
 const LMDB_CORRUPT_CODES: readonly unknown[] = [-30_797, -30_796, -30_793, -30_794, -30_784, -30_778];
 
-/** Converts an error of LMDB or of the system to a fault of the contract. */
+/** Converts an error of LMDB or of the system to a `StorageFault`. */
 export function lmdbFault(action: string, error: unknown): StorageFault {
   const code = errorCode(error);
   const reason = error instanceof Error ? error.message : String(error);
@@ -17,12 +19,14 @@ export function lmdbFault(action: string, error: unknown): StorageFault {
   return { code: "io_failed", message, cause: error };
 }
 
-/** What one transaction writes besides its rows: branch pages, the header, the list of free pages. */
+/**
+ * An estimate of what one transaction writes besides its rows: branch pages, the header, and the list of free pages.
+ */
 const COMMIT_OVERHEAD_BYTES = 65_536;
 
 /**
- * A disk that fills up during a write cuts that write short, which LMDB reports as an I/O error. The free space shows whether
- * the disk is full.
+ * Changes an `io_failed` fault to `disk_full` if the disk has no room for the write. A disk that fills up during a
+ * write cuts that write short, which LMDB reports only as an I/O error.
  */
 export async function namedDiskFull(fault: StorageFault, file: string, rowBytes: number): Promise<StorageFault> {
   if (fault.code !== "io_failed") return fault;
@@ -32,7 +36,7 @@ export async function namedDiskFull(fault: StorageFault, file: string, rowBytes:
     const message = `the disk is full, ${leftBytes} bytes are available: ${fault.message}`;
     return { ...fault, code: "disk_full", message };
   } catch {
-    // The disk does not answer this either: the first fault stays.
+    // The free space cannot be read either, so the original fault is reported.
     return fault;
   }
 }
@@ -41,7 +45,10 @@ function errorCode(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
 }
 
-/** The library rejects a commit with an error whose `commitError` is a promise that rejects with the reason. */
+/**
+ * Returns the real reason of a failed commit. The `lmdb` package hides it in the error's `commitError`, a rejected
+ * promise.
+ */
 export async function commitError(error: unknown): Promise<unknown> {
   if (!(error instanceof Error && "commitError" in error)) return error;
   try {

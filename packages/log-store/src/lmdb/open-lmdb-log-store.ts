@@ -31,17 +31,20 @@ import { probeDatabase } from "./audit/probe-process.ts";
 
 /** Where an LMDB log is kept, and which node it belongs to. */
 export interface LmdbLogStoreOptions extends LogStoreIdentity {
-  /** Holds the log file and LMDB's lock file; created when missing. One store per directory, on a local disk. */
+  /**
+   * The directory for the log file and LMDB's lock file. It is created if missing, must be on a local disk, and holds
+   * one store.
+   */
   readonly directory: string;
   readonly logger?: Logger;
   /** Address space reserved for the file, 16 GiB by default. A larger log gets more. */
   readonly mapBytes?: number;
 }
 
-/** Hash, key and heads of one row, besides the encoded entry. */
+/** About what one row takes in the file besides its encoded entry: its hash, its key and LMDB's own fields. */
 const ROW_OVERHEAD_BYTES = 64;
 
-/** How long to wait for a process that is just ending. */
+/** How long to wait for the directory's lock, which a process that is just ending may still hold. */
 const LOCK_PATIENCE_MS = 1_900;
 
 /**
@@ -62,7 +65,7 @@ export async function openLmdbLogStore(options: LmdbLogStoreOptions): Promise<Op
   } else {
     logger.log("warn", "the free space in the log file cannot be given back", { reason: fault.message });
   }
-  // The open file may no longer be the one that has the name.
+  // Close and reopen the log, because the rewrite may have replaced the file that is open.
   await store.close();
   const unsettled = await settleName(rewriting.directory);
   if (unsettled !== undefined) return { kind: "fault", fault: unsettled };
@@ -72,7 +75,7 @@ export async function openLmdbLogStore(options: LmdbLogStoreOptions): Promise<Op
 
 /** Which closed LMDB log to rewrite, and what to purge from it first. */
 export interface CompactLmdbLogOptions extends LmdbLogStoreOptions {
-  /** Called before the rewriting. It may purge the log, and must not close it. */
+  /** Called with the open log before its file is rewritten. It may purge the log, and must not close it. */
   readonly prepare?: (store: LogStore) => Promise<StorageOutcome>;
   readonly onProgress?: (entriesDone: number, entriesTotal: number) => void;
 }
@@ -109,7 +112,7 @@ interface OpenedFile {
   readonly rewriting: RewritingOptions;
 }
 
-/** 0 when the system does not report it. */
+/** Returns the size of the log file, or 0 if the system does not report it. */
 async function fileLength({ directory }: RewritingOptions): Promise<number> {
   const found = await stat(join(directory, DATABASE_FILE)).catch(() => undefined);
   return found?.size ?? 0;
@@ -131,9 +134,10 @@ async function openFile(options: LmdbLogStoreOptions): Promise<OpenedFile | { ki
     if (isNew && options.mustExist === true) return { kind: "fault", fault: missingFault(options) };
     await makeDirectory(options.directory);
     directory = await realpath(options.directory);
-    // Before LMDB, which resets its reader table when the owner has lost its POSIX locks, or is this process.
+    // Lock the directory before LMDB opens the file. LMDB's own locks are not enough: it resets its reader table if the
+    // current owner is this same process, or has lost its POSIX locks.
     release = await lockDirectory(directory, "aspen-log", LOCK_PATIENCE_MS);
-    // The owner until now may have created it.
+    // Check again, because the process that held the lock until now may have created the file.
     isNew &&= !(await isPresent(join(directory, DATABASE_FILE)));
   } catch (error) {
     await release?.();
@@ -176,7 +180,7 @@ async function openDatabase(options: DatabaseOptions): Promise<DatabaseOutcome> 
     fault = await claimDatabase(database, directory);
     if (fault === undefined && (await fileIds(file)) !== ids) fault = replacedFault(directory);
     if (fault === undefined) {
-      // A process that was killed may have left its last commit in the cache of the drive.
+      // Sync first, because a process that was killed may have left its last commit in the cache of the drive.
       await flushMetaPage(database);
       await removeStagedFiles(directory);
       return database;
@@ -188,7 +192,7 @@ async function openDatabase(options: DatabaseOptions): Promise<DatabaseOutcome> 
   return { kind: "fault", fault };
 }
 
-/** The store that had the log open until now has rewritten its file. */
+/** The fault for a log whose previous owner has replaced the file while this process was opening it. */
 function replacedFault(directory: string): StorageFault {
   return { code: "in_use", message: `another process has just replaced the log in ${directory}; try again` };
 }

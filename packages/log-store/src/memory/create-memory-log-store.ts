@@ -9,7 +9,7 @@ import { MemoryDisk } from "./memory-disk.ts";
 
 /** The disk of an in-memory log, and which node it belongs to. */
 export interface MemoryLogStoreOptions extends LogStoreIdentity {
-  /** Keeps the log after the store is closed. Without one the log ends with the store. */
+  /** A simulated disk that keeps the log after the store is closed. Without one, closing the store discards the log. */
   readonly disk?: MemoryDisk;
 }
 

@@ -11,7 +11,10 @@ import type { RowDisk, RowRead } from "../rows/row-disk.ts";
 
 /** Whether writes to a {@link MemoryDisk} are durable at once, or when the test says so. */
 export interface MemoryDiskOptions {
-  /** `immediate`, the default: a transaction is durable at once. `manual`: it waits for `completeSync`, except the first. */
+  /**
+   * When a transaction becomes durable: at once with `immediate`, the default, or at `completeSync` with `manual`. The
+   * transaction that creates the log never waits.
+   */
   readonly sync?: "immediate" | "manual";
   /** Called in mode `manual` when a transaction starts to wait. */
   readonly onTransaction?: () => void;
@@ -19,13 +22,16 @@ export interface MemoryDiskOptions {
 
 /** How much of an unfinished write survives a simulated crash. */
 export interface CrashOptions {
-  /** Batches of the transaction under way that reached the disk; 0 by default. */
+  /** How many batches of the unfinished transaction have reached the disk. Default 0. */
   readonly keptBatches?: number;
-  /** Rows of the next batch reached the disk too, the last one in part, but not the header that names them. */
+  /**
+   * Whether the write of the next batch is torn: its rows reach the disk, the last one only half, but its header does
+   * not.
+   */
   readonly isTorn?: boolean;
 }
 
-/** A batch and the header that it leaves. */
+/** One batch of a transaction, with the encoded header of the log after that batch. */
 interface Step {
   readonly change: LogChange;
   readonly header: Uint8Array;
@@ -57,7 +63,7 @@ export class MemoryDisk {
     return this.#session !== undefined;
   }
 
-  /** Batches in the transaction that waits for its sync. */
+  /** The number of batches in the transaction that waits for its sync. */
   get unsyncedBatchCount(): number {
     return this.#underWay?.steps.length ?? 0;
   }
@@ -67,7 +73,10 @@ export class MemoryDisk {
     return this.#syncCount;
   }
 
-  /** Takes effect with the next transaction. */
+  /**
+   * Sets whether transactions are durable at once, or wait for `completeSync`. It takes effect with the next
+   * transaction.
+   */
   setSync(mode: "immediate" | "manual"): void {
     this.#syncMode = mode;
   }
@@ -81,14 +90,15 @@ export class MemoryDisk {
     return true;
   }
 
-  /** The transaction under way, or else the next one, fails as a whole. */
+  /** Makes the transaction under way, or else the next one, fail as a whole. */
   failNextSync(code: "disk_full" | "io_failed"): void {
     this.#nextFault = { code, message: `the memory disk was told to fail with ${code}` };
   }
 
   /**
-   * The process dies, or the power fails. Unsynced data is lost, except for the first `keptBatches` of the transaction under way:
-   * a real disk may have written them without an acknowledgement. Promises of the store that had the disk open never resolve.
+   * Simulates a killed process or a power cut. Unsynced data is lost, except for the first `keptBatches` of the
+   * transaction under way: a real disk may have written them without an acknowledgement. Promises of the store that had
+   * the disk open never resolve.
    */
   crash(options: CrashOptions = {}): void {
     const { keptBatches = 0, isTorn = false } = options;
@@ -101,21 +111,23 @@ export class MemoryDisk {
     this.#session = undefined;
   }
 
-  /** An empty disk replaces this one. */
+  /** Simulates replacing this disk by an empty one. */
   erase(): void {
     this.crash();
     this.#header = undefined;
     this.#rows = new Map();
   }
 
-  /** The durable content of another disk replaces that of this one. @internal */
+  /** Replaces the content of this disk by the durable content of another one. @internal */
   copyFrom(source: MemoryDisk): void {
     this.crash();
     this.#header = source.#header;
     this.#rows = new Map(source.#rows);
   }
 
-  /** Flips one bit of a row, counted from its first byte, which belongs to the hash. */
+  /**
+   * Flips one bit of an entry's stored row. `bit` counts from the start of the row, which begins with the entry's hash.
+   */
   flipEntryBit(index: LogIndex, bit: number): void {
     const row = this.#rows.get(index);
     assert(row !== undefined, `no row is stored at ${index}`);
@@ -127,7 +139,7 @@ export class MemoryDisk {
     this.#header = withFlippedBit(this.#header, bit);
   }
 
-  /** Stored bytes of an entry's row. */
+  /** Returns the size of an entry's stored row, or `undefined` if there is none. */
   rowByteLength(index: LogIndex): number | undefined {
     return this.#rows.get(index)?.byteLength;
   }
@@ -141,7 +153,9 @@ export class MemoryDisk {
     return this.#header?.byteLength;
   }
 
-  /** Called by a store that opens; `undefined` while another one has the disk open. */
+  /**
+   * Gives a store that is opening its access to this disk. Returns `undefined` while another store has the disk open.
+   */
   openSession(hasher: ChainHasher): RowDisk | undefined {
     if (this.#session !== undefined) return undefined;
     const session = Symbol("session");
@@ -156,7 +170,8 @@ export class MemoryDisk {
           session,
           changes.map((change) => toStep(hasher, change)),
         ),
-      // Rows leave the disk together with the change that makes them dead.
+      // No obsolete rows are ever left to sweep, because this disk removes them in the same step that makes them
+      // obsolete.
       hasDeadRows: false,
       inspect: () => Promise.resolve(undefined),
       pause: () => Promise.resolve(),
@@ -178,7 +193,10 @@ export class MemoryDisk {
     });
   }
 
-  /** Writes only where no live row is: live rows change together with the header, or not at all. */
+  /**
+   * Simulates a torn write, whose last row is cut in half. It overwrites no existing row, because the rows of the log
+   * change together with the header, or not at all.
+   */
   #tear(step: Step | undefined): void {
     const fresh = step?.change.rows.filter(({ index }) => !this.#rows.has(index)) ?? [];
     for (const [position, { index, bytes }] of fresh.entries()) {

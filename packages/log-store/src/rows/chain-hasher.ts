@@ -35,7 +35,8 @@ export function loadChainHasher(): Promise<ChainHasher> {
 
 export function isSameHash(left: Uint8Array, right: Uint8Array): boolean {
   if (left.byteLength !== right.byteLength) return false;
-  // Each row of a log is compared when it is opened: a callback for each byte takes ten times as long.
+  // A plain loop is used because opening a log compares the hash of every row, and a callback per byte is ten times
+  // slower.
   for (let position = 0; position < left.byteLength; position += 1) {
     if (left[position] !== right[position]) return false;
   }

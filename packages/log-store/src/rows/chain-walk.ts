@@ -20,7 +20,7 @@ export class ChainWalk {
   #nextIndex: LogIndex;
   #hash: Uint8Array;
 
-  /** @param anchor chain hash of the entry before `firstIndex` */
+  /** @param anchor the chain hash of the entry before `firstIndex` */
   constructor(hasher: ChainHasher, disk: Pick<RowDisk, "readRow">, firstIndex: LogIndex, anchor: Uint8Array) {
     this.#hasher = hasher;
     this.#disk = disk;

@@ -13,11 +13,11 @@ import {
 import { limits } from "../limits.ts";
 
 const ENTRY_VERSION = 1;
-/** The version byte. */
+/** An encoded entry begins with one byte for its version. */
 const ENTRY_HEAD_BYTES = 1;
 /** The number of cells in the row of a command: term, index, kind, command. */
 const COMMAND_CELLS = 4;
-/** The head of that row, and the kind. */
+/** The bytes that a command's row takes for its list head and for its kind. */
 const COMMAND_HEAD_BYTES = 2;
 const writer = new CellWriter();
 
@@ -42,7 +42,10 @@ export function encodedByteLength(entry: LogEntry): number {
   return ENTRY_HEAD_BYTES + rowBytes;
 }
 
-/** Commands are nearly all entries, and are written without a row in between. */
+/**
+ * Encodes an entry into `target`. Commands, which are nearly all entries, are written directly, without building an
+ * array.
+ */
 export function writeEntry(entry: LogEntry, target: Uint8Array<ArrayBuffer>, offset: number): void {
   const { term, index, payload } = entry;
   target[offset] = ENTRY_VERSION;

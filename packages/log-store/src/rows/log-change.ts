@@ -2,29 +2,29 @@ import type { LogIndex } from "@aspenjs/api";
 import type { LogHeader } from "./log-header.ts";
 import type { StoredRow } from "./stored-row.ts";
 
-/** Both ends included; empty when `first` is larger. */
+/** A range of log indexes that includes both ends. It is empty when `first` is larger than `last`. */
 export interface IndexRange {
   readonly first: LogIndex;
   readonly last: LogIndex;
 }
 
-/** The effect of one call on the disk, as data. It is applied as a whole or not at all. */
+/** What one append, purge or reset does to the disk, as data. It is applied as a whole or not at all. */
 export interface LogChange {
   /** The header after the change. */
   readonly header: LogHeader;
   readonly rows: readonly StoredRow[];
-  /** Rows that the header no longer names. They may be removed from the disk later. */
+  /** The indexes that this change removes from the log. The disk may delete their rows later. */
   readonly dead: IndexRange | undefined;
-  /** The change leaves rows up to here as they are. */
+  /** The change leaves the rows up to this index as they are. It may replace or remove later ones. */
   readonly keptThrough: LogIndex;
   readonly rowBytes: number;
-  /** As in `LogWriteBatch`. @internal */
+  /** Whether the node has no other members, as in `LogWriteBatch`. @internal */
   readonly isAlone?: boolean;
-  /** As in `LogWriteBatch`. @internal */
+  /** Whether the node has other commands to work on during the sync, as in `LogWriteBatch`. @internal */
   readonly isBusy?: boolean;
 }
 
-/** Invariant LH1 of the header. */
+/** Whether an index belongs to the log: it is after the header's purge point, and not after its last entry (LH1). */
 export function isLive(header: LogHeader, index: LogIndex): boolean {
   return header.state.purged.index < index && index <= header.state.last.index;
 }

@@ -1,10 +1,10 @@
 /**
- * Everything that a store knows besides its entries, as one row with a checksum. So term and vote always change together, and
- * so do the purge point and the chain hash at it.
+ * The header holds everything that a store knows besides its entries, as one row with a checksum. So term and vote
+ * always change together, and so do the purge point and the chain hash at it.
  *
  * Invariant:
- *   LH1  A row is live if and only if `purged.index < index <= last.index` of the latest header. Other rows are left over
- *        from a truncation, a purge or a reset, and are never read.
+ *   LH1  A row is live if and only if `purged.index < index <= last.index` of the latest header. Other rows are left
+ *        over from a truncation, a purge or a reset, and are never read.
  */
 import { LOG_ID_ZERO, HARD_STATE_ZERO, type LogState } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
@@ -15,10 +15,10 @@ const HEADER_VERSION = 1;
 
 /** What a disk keeps besides the rows. It is written in the same transaction as they are. */
 export interface LogHeader {
-  /** Chosen by the operator. A store with another id belongs to another node. */
+  /** The id that the operator has chosen for this log. A log with another id belongs to another node. */
   readonly storeId: string;
   readonly state: LogState;
-  /** Chain hash at `purged`: genesis for a whole log and after a reset. */
+  /** The chain hash of the last purged entry. It is `CHAIN_GENESIS` if nothing was purged, and after a reset. */
   readonly base: Uint8Array;
   /** Chain hash of the last entry; `base` when the log is empty. */
   readonly tip: Uint8Array;
@@ -29,7 +29,7 @@ export function emptyHeader(storeId: string): LogHeader {
   return { storeId, state, base: CHAIN_GENESIS, tip: CHAIN_GENESIS };
 }
 
-/** One version byte, the row, and BLAKE3 over both. */
+/** Encodes a header as one version byte, its row, and the BLAKE3 hash of both. */
 export function encodeHeader(hasher: ChainHasher, header: LogHeader): Uint8Array {
   const { hardState, purged, last, committed } = header.state;
   const row = encodeRow([

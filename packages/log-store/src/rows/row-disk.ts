@@ -4,7 +4,7 @@ import type { LogHeader } from "./log-header.ts";
 
 /** The bytes that a disk holds for one index, or why it has none. */
 export type RowRead =
-  /** The bytes never change. */
+  /** The row exists. The disk must never change the bytes that it has returned. */
   | { readonly kind: "row"; readonly bytes: Uint8Array }
   | { readonly kind: "missing" }
   | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -16,18 +16,21 @@ export type RowRead =
 export interface RowDisk {
   readHeader(): RowRead;
   readRow(index: LogIndex): RowRead;
-  /** Whether there is no row of an entry, live or dead. */
+  /** Whether the disk has no row of any entry, not even of one that was purged or truncated. */
   isEmpty(): boolean;
-  /** Called once, with the header of the opened log. Rows that it does not name are dead, and are removed later. */
+  /**
+   * Called once, with the header of the opened log. Rows outside the header's range are obsolete, and are removed
+   * later.
+   */
   adopt(header: LogHeader): void;
   /**
-   * Applies all changes in one atomic transaction, and resolves when it survives a power cut. After a fault no part of it is
-   * visible. Without changes it only removes a bounded number of dead rows.
+   * Applies all changes in one atomic transaction, and resolves when it survives a power cut. After a fault no part of
+   * it is visible. A call without changes only removes a bounded number of rows that were purged or truncated.
    */
   commit(changes: readonly LogChange[]): Promise<StorageOutcome>;
   /** The disk keeps no view of the rows of a commit that has resolved, so their memory may be used again. @internal */
   readonly copiesRows?: boolean;
-  /** Whether dead rows are left to remove. */
+  /** Whether rows of purged or truncated entries are still waiting to be removed. */
   readonly hasDeadRows: boolean;
   /** Checks the structure of the file, in a way that cannot end this process. `undefined` when it is sound. */
   inspect(): Promise<StorageFault | undefined>;

@@ -1,14 +1,15 @@
-/** More writes than this are seldom under way at once. */
+/** How many buffers are kept for reuse. More writes than this are seldom under way at once. */
 const SPARE_COUNT_MAX = 4;
-/** Larger buffers are rare, and would occupy their memory for ever. */
+/** Larger buffers are not kept for reuse, because they are rarely needed and would occupy their memory for ever. */
 const SPARE_BYTES_MAX = 1_048_576;
 
 /**
- * Memory that one write after the other uses. V8 counts new buffers towards its next full garbage collection, also if they are
- * garbage a moment later. With large entries, these collections cost more than hashing and writing the entries.
+ * A small pool of buffers that successive writes reuse. V8 counts new buffers towards its next full garbage collection,
+ * also if they are garbage a moment later. With large entries, these collections cost more than hashing and writing the
+ * entries.
  */
 export class SpareBuffers {
-  /** Ascending by size. */
+  /** The buffers that are free for reuse, the smallest first. */
   readonly #spare: ArrayBuffer[] = [];
 
   /**
@@ -18,11 +19,11 @@ export class SpareBuffers {
   take(byteLength: number): ArrayBuffer {
     const position = this.#spare.findIndex((buffer) => buffer.byteLength >= byteLength);
     const spare = position === -1 ? undefined : this.#spare.splice(position, 1)[0];
-    // With a power of two, the buffer also fits a later write that is slightly larger.
+    // A new buffer is rounded up to a power of two, so that it also fits a later write that is slightly larger.
     return spare ?? new ArrayBuffer(byteLength > SPARE_BYTES_MAX ? byteLength : 2 ** (32 - Math.clz32(byteLength - 1)));
   }
 
-  /** Nothing may use the buffer afterwards. */
+  /** Returns a buffer to the pool. The caller must not use it afterwards. */
   giveBack(buffer: ArrayBuffer): void {
     if (buffer.byteLength > SPARE_BYTES_MAX) return;
     const position = this.#spare.findLastIndex((spare) => spare.byteLength < buffer.byteLength);

@@ -5,7 +5,7 @@ import { findSegments } from "./segment-log.ts";
 
 /** Which closed log to compact, and what to purge from it. */
 export interface CompactSegmentLogOptions extends SegmentLogStoreOptions {
-  /** Purges what is no longer needed. It must not close the log. */
+  /** Called with the open log, to purge the entries that are no longer needed. It must not close the log. */
   readonly prepare?: (store: LogStore) => Promise<StorageOutcome>;
 }
 
@@ -14,7 +14,7 @@ export type CompactSegmentLogOutcome =
   | { readonly kind: "compacted"; readonly bytesBefore: number; readonly bytesAfter: number }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
-/** Removes the files of a log that no store has open, as far as `prepare` purges their entries. */
+/** Opens a stopped node's log, lets `prepare` purge it, and removes the files that then have no entries left. */
 export async function compactSegmentLog(options: CompactSegmentLogOptions): Promise<CompactSegmentLogOutcome> {
   const opened = await openSegmentLogStore({ ...options, mustExist: true });
   if (opened.kind === "fault") return opened;

@@ -4,7 +4,9 @@
  * has shown that it is fast. A disk that is always slow never blocks the thread.
  */
 
-/** A write that takes longer gains less than a tenth from avoiding the pool. */
+/**
+ * A write counts as fast up to this duration. A slower one would gain less than a tenth from avoiding the thread pool.
+ */
 const FAST_MS_MAX = 1;
 /** A disk counts as fast after this many fast writes in a row. */
 export const FAST_WRITES_MIN = 8;
@@ -16,7 +18,7 @@ export class DiskSpeed {
     return this.#fastWrites >= FAST_WRITES_MIN;
   }
 
-  /** @param durationMs of a write with its sync, in the pool or not */
+  /** Records how long a write took with its sync, whether or not it went through the thread pool. */
   note(durationMs: number): void {
     this.#fastWrites = durationMs <= FAST_MS_MAX ? this.#fastWrites + 1 : 0;
   }

@@ -1,6 +1,6 @@
 /**
- * Examines the log of a node that is not running. It only reads the files, and takes no claim. It verifies the same as opening
- * the log does, by the same code.
+ * Examines the log of a node that is not running. It only reads the files, and takes no lock. It verifies the same as
+ * opening the log does, by the same code.
  */
 import { STORAGE_DONE, type StorageFault } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";

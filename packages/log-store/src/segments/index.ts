@@ -1,5 +1,5 @@
 /**
- * The log store over segment files: what a node uses.
+ * The log store over append-only files, called segments. Nodes use it by default.
  * @packageDocumentation
  */
 export { compactSegmentLog } from "./compact-segment-log.ts";

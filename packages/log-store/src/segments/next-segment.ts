@@ -1,7 +1,7 @@
 /**
- * The file of the next segment, made in advance. Filling it with zeros takes a disk as long as many commits, and a commit
- * that had to do it would be that late. The file grows with the current segment: the nodes of a cluster write the same
- * log, so nodes that share a disk would otherwise all fill their files at the same time.
+ * Prepares the file of the log's next segment in advance. Filling it with zeros takes a disk as long as many commits,
+ * and would delay the commit that had to do it. The file grows gradually, in step with the current segment: the nodes
+ * of a cluster write the same log, so nodes that share a disk would otherwise all fill their files at the same moment.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,16 +9,18 @@ import { availableBytes } from "@aspenjs/runtime/internal/fs";
 import { SegmentFile } from "./segment-file.ts";
 import { STAGED_SUFFIX } from "./segment-log.ts";
 
-/** Written at once. Commits come in between. */
+/**
+ * The file is filled with zeros in steps of this size, so that the log's commits can reach the disk between two steps.
+ */
 const STEP_BYTES = 262_144;
-/** Free disk space, in segments, below which none is made in advance: other files need it more. */
+/** No file is prepared unless the disk has room for this many segments, because other files need the space more. */
 const FREE_SEGMENTS_MIN = 16;
 
 export class NextSegment {
   readonly #directory: string;
   readonly #byteLength: number;
   #file: SegmentFile | undefined;
-  /** Length that the file should have by now. */
+  /** The length that the prepared file should have reached by now. */
   #dueBytes = 0;
   #making: Promise<void> | undefined;
   #isMaking = false;
@@ -30,16 +32,19 @@ export class NextSegment {
     this.#byteLength = byteLength;
   }
 
-  /** Begins to make this share of the file, unless it is made or under way. */
+  /** Grows the prepared file in the background until it has this share of a segment's size. */
   prepare(share: number): void {
     this.#dueBytes = share >= 1 ? this.#byteLength : Math.floor((share * this.#byteLength) / STEP_BYTES) * STEP_BYTES;
     if (this.#isMaking || this.#hasFailed || this.#isClosed || !this.#isBehind()) return;
     this.#making = this.#make();
   }
 
-  /** `undefined` when there is no complete file. The caller then makes a small one itself. */
+  /**
+   * Hands over the prepared file. Returns `undefined` if it is not complete, and the caller then creates a small one
+   * itself.
+   */
   take(): SegmentFile | undefined {
-    // After a failure it is tried again for the next segment.
+    // Forget an earlier failure, so that preparing is tried again for the next segment.
     this.#hasFailed = false;
     this.#dueBytes = 0;
     const file = this.#file;
@@ -67,7 +72,7 @@ export class NextSegment {
         await this.#file.grow(Math.min(this.#byteLength, this.#file.byteLength + STEP_BYTES));
       }
     } catch {
-      // A disk that is full or fails is reported by the commit that meets it.
+      // The error is dropped, because preparing is optional. If the disk is full or fails, a commit will report that.
       this.#hasFailed = true;
       await this.#file?.close().catch(() => {});
       this.#file = undefined;

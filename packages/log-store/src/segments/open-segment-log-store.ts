@@ -18,12 +18,14 @@ import { SegmentDisk, type SegmentDiskOptions } from "./segment-disk.ts";
 import { segmentFault } from "./segment-fault.ts";
 import { findSegments, readSegmentLog } from "./segment-log.ts";
 
-/** How long to wait for a process that is just ending. */
+/** How long to wait for the directory's lock, which a process that is just ending may still hold. */
 const LOCK_PATIENCE_MS = 1_900;
 
 /** Where the files of a log are kept, and which node it belongs to. */
 export interface SegmentLogStoreOptions extends LogStoreIdentity {
-  /** Holds the log, and nothing else; created when missing. One store per directory, on a local disk. */
+  /**
+   * The directory for the log and nothing else. It is created if missing, must be on a local disk, and holds one store.
+   */
   readonly directory: string;
   readonly logger?: Logger;
   /** The size at which the next file begins, 16 MiB by default. Purged entries leave the disk file by file. */
@@ -32,8 +34,7 @@ export interface SegmentLogStoreOptions extends LogStoreIdentity {
 
 /**
  * Opens the log of one node, or creates it. It first reads and verifies the whole log. A log that is damaged, belongs
- * to another
- * store, or is open in another process is a fault, and stays unchanged.
+ * to another store, or is open in another process is a fault, and stays unchanged.
  * @example
  * const opened = await openSegmentLogStore({ directory, storeId: "node-1" });
  * if (opened.kind === "fault") throw new Error(opened.fault.message);
@@ -58,7 +59,7 @@ export async function openSegmentLogStore(options: SegmentLogStoreOptions): Prom
   }
 }
 
-/** Whether the directory has a log of this kind. */
+/** Whether the directory has a log in segment files. */
 export async function hasSegmentLog(directory: string): Promise<boolean> {
   return ((await ifPresent(findSegments(directory))) ?? []).length > 0;
 }

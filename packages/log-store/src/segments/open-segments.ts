@@ -1,7 +1,7 @@
 import { SegmentFile } from "./segment-file.ts";
 import type { ReadSegment } from "./segment-log.ts";
 
-/** Opens all files, or none. @throws Error with the system's code */
+/** Opens the files of all segments. If one fails, it closes the others again. @throws Error with the system's code */
 export async function openSegments(
   found: readonly ReadSegment[],
   isReadOnly: boolean,

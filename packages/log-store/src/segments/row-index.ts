@@ -4,13 +4,13 @@ import { assert } from "@aspenjs/runtime/internal";
 const CAPACITY_MIN = 1_024;
 
 export interface RowLocation {
-  /** In the stream of bytes that the segments form. */
+  /** The row's offset in the log's stream of bytes, which runs through all segment files. */
   readonly position: number;
   readonly byteLength: number;
 }
 
 /**
- * Where the row of each live entry is: 12 bytes an entry.
+ * Maps the index of each entry in the log to the location of its row in the files. It takes 12 bytes an entry.
  *
  * Invariant:
  *   LS2  Positions ascend with indexes, because a row is only replaced together with all rows after it.
@@ -39,7 +39,10 @@ export class RowIndex {
     return { position, byteLength: this.#lengths[this.#head + offset] ?? 0 };
   }
 
-  /** Replaces the row and all after it. Rows before a gap are forgotten: they cannot be live together with this one. */
+  /**
+   * Records the location of a row, and forgets all rows after it. If its index leaves a gap, the earlier rows are
+   * forgotten too, because a log has no gaps.
+   */
   put(index: LogIndex, position: number, byteLength: number): void {
     if (index < this.#firstIndex || index > this.#firstIndex + this.#count) {
       this.#count = 0;
@@ -53,7 +56,7 @@ export class RowIndex {
     this.#count += 1;
   }
 
-  /** Keeps the rows that are live under a header. */
+  /** Forgets all rows but those after index `purged` and up to index `last`. */
   keep(purged: LogIndex, last: LogIndex): void {
     this.#count = Math.max(0, Math.min(this.#count, last + 1 - this.#firstIndex));
     const dropped = Math.max(0, Math.min(this.#count, purged + 1 - this.#firstIndex));
@@ -63,7 +66,10 @@ export class RowIndex {
     if (this.#count === 0) this.#head = 0;
   }
 
-  /** Uses the places of dropped rows again if they are at least half, and doubles the arrays otherwise. */
+  /**
+   * Makes room at the end of the arrays. It reuses the places of dropped rows if they are at least half, and otherwise
+   * doubles the arrays.
+   */
   #makeRoom(): void {
     const capacity = this.#head >= this.#count ? this.#positions.length : this.#positions.length * 2;
     const positions = new Float64Array(capacity);

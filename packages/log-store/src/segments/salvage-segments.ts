@@ -1,4 +1,7 @@
-/** Searches damaged segments for rows. A row counts if it follows from the hash before it, or if its frame is intact. */
+/**
+ * What a search of damaged segment files has found. An entry is trusted if its hash follows from the row before it, or
+ * if the checksum of its frame (one commit) is right.
+ */
 import { readFile } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import type { LogEntry, LogIndex, LogState } from "@aspenjs/api";
@@ -19,13 +22,13 @@ import {
 import { findSegments } from "./segment-log.ts";
 
 interface SalvagedLog {
-  /** In order, with gaps where entries are lost. */
+  /** The entries that were found, in order, with gaps where entries are lost. */
   readonly entries: readonly LogEntry[];
-  /** `undefined` if the end of the log is lost. */
+  /** The state from the log's last header, or `undefined` if the end of the log is lost. */
   readonly state: LogState | undefined;
 }
 
-/** @param after earlier entries are not returned */
+/** Searches damaged segment files byte by byte for intact entries. Only those after index `after` are returned. */
 export async function salvageSegments(directory: string, after: LogIndex): Promise<SalvagedLog> {
   const hasher = await loadChainHasher();
   const entries: LogEntry[] = [];
@@ -44,7 +47,8 @@ export async function salvageSegments(directory: string, after: LogIndex): Promi
         const difference = crc32(body) ^ bytes.readUInt32LE(at + 16);
         if (difference === 0) intactEnd = end;
         else undoFlippedBit(body, difference);
-        // A seal has no header, so the log has no known end until the next segment is read.
+        // A seal, the frame that closes a segment, has no header. The log's end is then unknown until the next segment
+        // is read.
         state = tryDecode(
           (header) => decodeHeader(hasher, header).state,
           body.subarray(0, bytes.readUInt16LE(at + 20)),

@@ -1,5 +1,5 @@
 /**
- * Rows in segment files. One commit is one frame, which one call of the system writes and syncs.
+ * Stores the log's rows in segment files. Each commit is one "frame", which a single system call writes and syncs.
  *
  * Invariant:
  *   LS6  A segment is removed when the header that no longer names its rows is durable, and after all older ones.
@@ -32,13 +32,13 @@ export interface SegmentDiskOptions {
   readonly hasher: ChainHasher;
   readonly logger: Logger;
   readonly segmentBytes: number;
-  /** The salt to use if a new log is created. */
+  /** The salt for the checksums of frames, if a new log is created. An existing log keeps its own. */
   readonly salt: number;
   readonly onClosed: () => Promise<void>;
 }
 
 export class SegmentDisk implements RowDisk {
-  /** Files are removed in the background, not by the commits. */
+  /** The store never has to sweep obsolete rows, because whole files are removed in the background. */
   readonly hasDeadRows = false;
   readonly copiesRows = true;
   readonly #options: SegmentDiskOptions;
@@ -48,11 +48,11 @@ export class SegmentDisk implements RowDisk {
   #header: RowLocation | undefined;
   #removal: Promise<void> = Promise.resolve();
   readonly #durableEnd = new DurableEnd((error) => this.#warn("the end of the log was not recorded", error));
-  /** Whether the synced record of the end covers all frames. */
+  /** Whether the durable end that is recorded in the newest segment is synced, and covers all commits. */
   #isEndSynced = true;
   #hasFailed = false;
 
-  /** @param log `undefined` for a new one */
+  /** @param log what was read from the directory, or `undefined` for a new log */
   constructor(options: SegmentDiskOptions, log?: SegmentLog, segments: readonly SegmentFile[] = []) {
     this.#options = options;
     this.#writer = new SegmentWriter({ ...options, salt: log?.salt ?? options.salt });
@@ -74,7 +74,10 @@ export class SegmentDisk implements RowDisk {
     return this.#rows.isEmpty;
   }
 
-  /** Until `settle`, the header that makes rows dead may be in the memory of the system only (LS6). */
+  /**
+   * Removes nothing yet. Until `settle`, the header that makes old segments obsolete may be only in the page cache, and
+   * a segment may be removed only when that header is durable (LS6).
+   */
   adopt(): void {}
 
   async commit(changes: readonly LogChange[]): Promise<StorageOutcome> {
@@ -103,7 +106,10 @@ export class SegmentDisk implements RowDisk {
     return STORAGE_DONE;
   }
 
-  /** Call it before anything depends on the log. @param log `undefined` for a new one */
+  /**
+   * Makes an opened log durable, and removes leftover files. Call it before anything depends on the log.
+   * @param log what was read from the directory, or `undefined` for a new log
+   */
   async settle(log: SegmentLog | undefined): Promise<StorageFault | undefined> {
     try {
       if (log !== undefined) await this.#settleEnd(log);
@@ -117,17 +123,18 @@ export class SegmentDisk implements RowDisk {
   }
 
   /**
-   * Makes what was read durable: a process that ended during its last write left it in the memory of the system, where it looks
-   * complete. Then removes what interrupted writes left.
+   * Writes the log's last frame again and syncs it. A process that died during that write may have left it only in the
+   * page cache, where it looks complete. Then it removes the files that interrupted writes have left.
    */
   async #settleEnd({ salt, tail, obsolete }: SegmentLog): Promise<void> {
     const newest = this.#files.segments.at(-1);
     assert(newest !== undefined, "a log that was read has a segment");
     const { directory } = this.#options;
     await newest.write(tail.bytes, tail.offset);
-    // The process may have ended while the file grew, before the new length was durable.
+    // Sync the file's length too: the process may have died while the file grew, before the new length was durable.
     await newest.sync();
-    // Before the seal, which says that the newest segment is there.
+    // The newest segment's name must be durable before the previous segment gets its seal, which says that a successor
+    // exists.
     await syncDirectory(directory);
     const previous = this.#files.segments.at(-2);
     if (previous !== undefined) {
@@ -156,7 +163,7 @@ export class SegmentDisk implements RowDisk {
     }
   }
 
-  /** Reads all frames again. Those that are written meanwhile are left out. */
+  /** Verifies all segment files by reading their frames again. Frames that are written meanwhile are left out. */
   async inspect(): Promise<StorageFault | undefined> {
     this.#files.forget();
     const { endPosition } = this.#files;
@@ -202,7 +209,7 @@ export class SegmentDisk implements RowDisk {
     this.#removal = this.#removal.then(() => this.#remove(dead));
   }
 
-  /** What cannot be removed now is removed when the log is opened the next time. */
+  /** Removes obsolete segments. One that cannot be removed now is removed when the log is opened the next time. */
   async #remove(dead: readonly SegmentFile[]): Promise<void> {
     for (const segment of dead) {
       try {

@@ -4,12 +4,12 @@ import { corruptFault, interruptedFault } from "../store/storage-faults.ts";
 
 const DISK_FULL_CODES = ["ENOSPC", "EDQUOT"];
 
-/** The file has fewer bytes than the log. */
+/** Thrown when a segment file is shorter than the log says that it is. */
 export class SegmentCutError extends Error {
   override readonly name = "SegmentCutError";
 }
 
-/** Converts an error of the system to a fault of the contract. */
+/** Converts an error of the system to a `StorageFault`. */
 export function segmentFault(action: string, error: unknown): StorageFault {
   const code = systemErrorCode(error);
   const message = `${action}: ${error instanceof Error ? error.message : String(error)}`;

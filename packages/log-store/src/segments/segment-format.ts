@@ -41,7 +41,10 @@ const KINDS = ["commit", "seal", "mark"] as const;
 type FrameKind = (typeof KINDS)[number];
 
 export interface SegmentHead {
-  /** Differs between logs, so that no frame of another log is taken for one of this log. */
+  /**
+   * A number that is mixed into the checksums of frames. It differs between logs, so that a frame of another log is
+   * refused.
+   */
   readonly salt: number;
   /** The position of the segment's first byte. */
   readonly position: number;
@@ -55,7 +58,7 @@ export function writeSegmentHead(target: Buffer, { salt, position }: SegmentHead
   target.writeUInt32LE(crc32(target.subarray(0, CHECKED_HEAD_BYTES)), CHECKED_HEAD_BYTES);
 }
 
-/** `undefined` when it is damaged, or of another format. */
+/** Reads the head of a segment file. Returns `undefined` if it is damaged, or of another format. */
 export function readSegmentHead(bytes: Buffer): SegmentHead | undefined {
   if (bytes.byteLength < SEGMENT_HEAD_BYTES || !bytes.subarray(0, MAGIC.byteLength).equals(MAGIC)) return undefined;
   if (crc32(bytes.subarray(0, CHECKED_HEAD_BYTES)) !== bytes.readUInt32LE(CHECKED_HEAD_BYTES)) return undefined;
@@ -64,7 +67,9 @@ export function readSegmentHead(bytes: Buffer): SegmentHead | undefined {
   return Number.isSafeInteger(position) && position >= 0 ? { salt: bytes.readUInt32LE(12), position } : undefined;
 }
 
-/** The bytes at `DURABLE_END_OFFSET`. Earlier releases ignore them. */
+/**
+ * Encodes the record of how far a segment is durable, which goes to `DURABLE_END_OFFSET`. Earlier releases ignore it.
+ */
 export function encodeDurableEnd(offset: number): Buffer {
   const bytes = Buffer.alloc(DURABLE_END_BYTES + 4);
   bytes.writeDoubleLE(offset);
@@ -72,7 +77,10 @@ export function encodeDurableEnd(offset: number): Buffer {
   return bytes;
 }
 
-/** 0 when the head of the segment records none. A damaged record proves nothing, and the frames are verified without it. */
+/**
+ * Returns the offset up to which the segment's head says that it is durable. It returns 0 for a missing or damaged
+ * record, so that the frames are verified without it.
+ */
 export function readDurableEnd(segment: Buffer): number {
   const bytes = segment.subarray(DURABLE_END_OFFSET, DURABLE_END_OFFSET + DURABLE_END_BYTES);
   return crc32(bytes) === segment.readUInt32LE(DURABLE_END_OFFSET + DURABLE_END_BYTES) ? bytes.readDoubleLE(0) : 0;
@@ -108,14 +116,17 @@ export function writeFrame(
   writeFrameHead(target, segment, offset, { kind: "commit", headerBytes: header.byteLength, count: rows.length });
 }
 
-/** Says that the log continues in a segment that begins here. */
+/** Encodes a seal: the last frame of a segment, which says that the log continues in a new segment at this position. */
 export function writeSeal(segment: SegmentHead, offset: number): Buffer {
   const bytes = Buffer.alloc(FRAME_HEAD_BYTES);
   writeFrameHead(bytes, segment, offset, { kind: "seal", headerBytes: 0, count: 0 });
   return bytes;
 }
 
-/** For tests of old logs: the mark for frames that end at `endOffset`. It belongs to the next sector. */
+/**
+ * Encodes a mark, by which earlier releases recorded that the frames up to `endOffset` are durable. It belongs at the
+ * start of the next sector. Only tests of old logs use this.
+ */
 export function writeMark(segment: SegmentHead, endOffset: number): Buffer {
   const bytes = Buffer.alloc(FRAME_HEAD_BYTES);
   writeFrameHead(bytes, segment, nextSector(endOffset), { kind: "mark", headerBytes: 0, count: endOffset });
@@ -142,7 +153,10 @@ function writeFrameHead(
   frame.writeUInt32LE(crc32(frame.subarray(4, FRAME_HEAD_BYTES), salt), 0);
 }
 
-/** Sectors after the first one in which all bytes of the frame are zero. A write that stopped there looks the same. */
+/**
+ * Counts the sectors of a frame, after its first one, that hold only zeros. The frame's head stores this count, because
+ * an interrupted write leaves sectors of zeros too, and shows as a higher count.
+ */
 export function zeroSectorCount(frame: Buffer, offset: number): number {
   let count = 0;
   for (let at = SECTOR_BYTES - (offset % SECTOR_BYTES); at < frame.byteLength; at += SECTOR_BYTES) {
@@ -166,12 +180,15 @@ export interface FrameHead {
   readonly frameBytes: number;
   readonly bodyChecksum: number;
   readonly headerBytes: number;
-  /** The number of rows. In a mark, this is the end of the last frame instead. */
+  /** The number of rows in the frame. In a frame of kind `mark`, it is the offset at which the previous frame ends. */
   readonly count: number;
   readonly zeroSectorCount: number;
 }
 
-/** `undefined` when no frame of this log begins here (LS1). */
+/**
+ * Reads the head of a frame. Returns `undefined` unless its checksum is right and it was written for this position
+ * (LS1).
+ */
 export function readFrameHead(bytes: Buffer, segment: SegmentHead, offset: number): FrameHead | undefined {
   const end = offset + FRAME_HEAD_BYTES;
   if (end > bytes.byteLength || bytes.readDoubleLE(offset + 8) !== segment.position + offset) return undefined;
@@ -203,7 +220,7 @@ export interface Frame {
   readonly rows: readonly FrameRow[];
 }
 
-/** `undefined` when the body is damaged or incomplete. */
+/** Reads the body of a commit's frame. Returns `undefined` if it is damaged or incomplete. */
 export function readFrame(bytes: Buffer, offset: number, head: FrameHead): Frame | undefined {
   const { frameBytes, headerBytes } = head;
   const end = offset + frameBytes;

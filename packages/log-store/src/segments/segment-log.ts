@@ -24,8 +24,8 @@ export interface ReadSegment extends FoundSegment {
 }
 
 /**
- * What the newest segment must hold before the log is used: its last write, which may not be durable yet, and zeros where an
- * interrupted one left some of its bytes.
+ * The bytes that are written to the end of the newest segment again before the log is used: its last commit, which may
+ * not be durable yet, and zeros over whatever an interrupted write has left after it.
  */
 export interface SegmentTail {
   readonly offset: number;
@@ -34,13 +34,13 @@ export interface SegmentTail {
 
 export interface SegmentLog {
   readonly salt: number;
-  /** In order, and without a gap. */
+  /** The segments of the log, in order and without a gap. */
   readonly segments: readonly ReadSegment[];
-  /** Segments before a gap: their removal was interrupted. */
+  /** Old segments that lie before a gap. They are left over from a removal that was interrupted. */
   readonly obsolete: readonly FoundSegment[];
   readonly header: RowLocation;
   readonly rows: RowIndex;
-  /** Where the next frame begins. */
+  /** The position in the log's stream of bytes at which the next commit is written. */
   readonly endPosition: number;
   readonly tail: SegmentTail;
 }
@@ -54,7 +54,7 @@ export function segmentPath(directory: string, position: number): string {
   return join(directory, `${String(position).padStart(16, "0")}${SUFFIX}`);
 }
 
-/** In the order of their positions. */
+/** Lists the segment files of a directory, in the order of their positions in the log. */
 export async function findSegments(directory: string): Promise<readonly FoundSegment[]> {
   const names = (await readdir(directory)).toSorted();
   return names.flatMap((name) => {
@@ -88,7 +88,7 @@ class LogReading {
     this.#hasher = hasher;
   }
 
-  /** @returns what is damaged */
+  /** Reads the next segment file. Returns a description of its damage, or `undefined` if it is intact. */
   take(segment: FoundSegment, bytes: Buffer, nextPosition: number | undefined): string | undefined {
     if (segment.position !== this.#endPosition) {
       this.#obsolete.push(...this.#segments);
@@ -153,7 +153,10 @@ class LogReading {
   }
 }
 
-/** From the page in which the last frame begins, to the last byte that is not zero. */
+/**
+ * Returns the bytes to write again at the end of the newest segment. They reach from the page in which the last frame
+ * begins to the last byte that is not zero, with everything after that frame zeroed.
+ */
 function tailOf(bytes: Buffer, { offset }: Frame, { endOffset }: ScannedSegment): SegmentTail {
   const start = Math.floor(offset / PAGE_BYTES) * PAGE_BYTES;
   let end = bytes.byteLength;

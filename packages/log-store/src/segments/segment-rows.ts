@@ -5,13 +5,13 @@ import type { RowLocation } from "./row-index.ts";
 import { SegmentCutError, segmentFault } from "./segment-fault.ts";
 import type { SegmentFile } from "./segment-file.ts";
 
-/** Read at once when rows are read one after the other. */
+/** When rows are read in sequence, this many bytes are read ahead in one call. */
 const WINDOW_BYTES = 65_536;
 
 export class SegmentRows {
-  /** In order. */
+  /** The open segment files, the oldest first. */
   readonly segments: SegmentFile[];
-  /** Bytes after it are not read: they may still change. */
+  /** The end of the written log. Reading ahead stops here, because later bytes may still change. */
   endPosition: number;
   #window: { readonly position: number; readonly bytes: Buffer } | undefined;
   /** Where the row that was read last ends. */
@@ -22,7 +22,7 @@ export class SegmentRows {
     this.endPosition = endPosition;
   }
 
-  /** What is read next comes from the files. */
+  /** Drops the bytes that were read ahead, so that the next read comes from the files. */
   forget(): void {
     this.#window = undefined;
   }
@@ -38,7 +38,7 @@ export class SegmentRows {
       const window = this.#window;
       assert(window !== undefined, "the window has just been read");
       const { buffer, byteOffset } = window.bytes;
-      // `slice` copies a `Uint8Array`, but not a `Buffer`. Callers rely on the copy.
+      // Return a plain `Uint8Array`, because callers rely on `slice` to copy, which it does not do for a `Buffer`.
       return { kind: "row", bytes: new Uint8Array(buffer, byteOffset + position - window.position, byteLength) };
     } catch (error) {
       return { kind: "fault", fault: segmentFault("cannot read the log", error) };

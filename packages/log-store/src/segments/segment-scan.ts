@@ -1,9 +1,10 @@
 /**
- * Reads the frames of a whole segment, and decides what its end means. A pure function of the bytes.
+ * Reads the frames (commits) of a whole segment, and decides from the bytes alone whether its end is a crash or damage.
  *
- * Only the last write of a log can be incomplete, because each write is durable before the next one begins. It replaces zeros,
- * and a disk writes whole sectors. So an interrupted write leaves sectors of zeros that the frame does not have, and no frame
- * after it. Everything else that cannot be read is damage, and so is an end before the one that the head records (LS7).
+ * Only the last write of a log can be incomplete, because each write is durable before the next one begins. That write
+ * replaces zeros, and a disk writes whole sectors. So an interrupted write leaves more sectors of zeros than the
+ * frame's head counts, and no frame after it. Everything else that cannot be read is damage, and so is an end before
+ * the one that the head records (LS7).
  */
 import {
   alignedOffset,
@@ -22,7 +23,7 @@ import {
 } from "./segment-format.ts";
 
 export type SegmentEnd =
-  /** Only zeros follow. */
+  /** Only zeros follow the last frame. */
   | { readonly kind: "clean" }
   /** A write that was never acknowledged left some of its bytes. */
   | { readonly kind: "interrupted" }
@@ -38,6 +39,7 @@ export interface ScannedSegment {
 }
 
 /**
+ * Reads all frames of a segment, and classifies how it ends.
  * @param nextPosition where the next segment begins; `undefined` for the newest one
  * @param take called for each frame, in order
  * @returns `undefined` when the segment's head is damaged
@@ -73,10 +75,13 @@ function isMarkedAt(bytes: Buffer, head: SegmentHead, offset: number): boolean {
   return mark?.kind === "mark" && mark.count === offset && isZero(bytes, offset, at);
 }
 
-/** @param frameHead of the frame that begins at `offset`, if that can be read */
+/**
+ * Decides whether the unreadable bytes at `offset` are a clean end, an interrupted write, or damage.
+ * @param frameHead the head of the frame at `offset`, if that much can be read
+ */
 function classifyEnd(bytes: Buffer, head: SegmentHead, offset: number, frameHead: FrameHead | undefined): SegmentEnd {
   const room = bytes.byteLength - offset;
-  // Each write goes to zeros that the file has already, and leaves room for a seal.
+  // A crash cannot leave too little room here: the file is extended before each write, with space for a closing frame.
   if (room < (frameHead?.frameBytes ?? FRAME_HEAD_BYTES)) {
     return { kind: "damaged", problem: `the file was cut short to ${bytes.byteLength} bytes` };
   }

@@ -1,9 +1,12 @@
 /**
- * Appends frames to the newest segment, and begins new ones.
+ * Appends commits ("frames") to the newest segment file, and begins new segments. A full segment is "sealed" by a last
+ * frame, which says that another segment follows.
  *
  * Invariants:
- *   LS4  A segment has its name only when its head and its first frame are durable. So an existing segment begins whole.
- *   LS5  Before the first answer from a new segment, the one before it is sealed. So a lost segment is noticed.
+ *   LS4  A segment has its name only when its head and its first frame are durable. So a crash cannot leave a segment
+ *        with an incomplete start.
+ *   LS5  Before the first commit in a new segment is acknowledged, the one before it is sealed. So a lost segment is
+ *        noticed.
  */
 import { rm } from "node:fs/promises";
 import { isMainThread } from "node:worker_threads";
@@ -24,15 +27,21 @@ import {
 } from "./segment-format.ts";
 import { segmentPath, STAGED_SUFFIX } from "./segment-log.ts";
 
-/** Kept free after the last row, so that a purge can still be written when the disk is full. */
+/**
+ * This much of the file stays free after each write of entries, so that a purge can still be written when the disk is
+ * full.
+ */
 const RESERVE_BYTES = 16_384;
-/** For a seal. */
+/** This much stays free after a write without entries. It is room for the seal, the frame that closes a segment. */
 const END_BYTES = 1_024;
 const FIRST_BYTES = 262_144;
 /** The next segment's file is prepared while the written share of the current one is between these two fractions. */
 const NEXT_BEGINS_AT = 1 / 8;
 const NEXT_ENDS_AT = 3 / 4;
-/** The write of a longer frame says nothing about the speed of the disk, and the thread has other work meanwhile. */
+/**
+ * Only frames up to this size are timed, or written synchronously. The duration of a larger write says nothing about
+ * the disk's latency, and the thread should do other work meanwhile.
+ */
 const SHORT_FRAME_BYTES_MAX = 262_144;
 
 export interface SegmentWriterOptions {
@@ -46,9 +55,9 @@ export interface SegmentWriterOptions {
 /** Where a frame was written. */
 export interface WrittenFrame {
   readonly position: number;
-  /** Where the next one begins. */
+  /** The position at which the next frame begins. */
   readonly endPosition: number;
-  /** The segment that the frame began, if it did. */
+  /** The new segment, if this frame is the first one in it. */
   readonly begun: SegmentFile | undefined;
 }
 
@@ -65,8 +74,8 @@ export class SegmentWriter {
 
   /**
    * Resolves when the frame is durable. No other write may be under way, and none may follow an error.
-   * @param newest `undefined` for a new log
-   * @param mayBlock no other node and no other command needs this thread while it waits for the disk
+   * @param newest the newest segment, or `undefined` for a new log
+   * @param mayBlock whether this thread may block on the disk, because no other node or command needs it meanwhile
    * @throws Error with the system's code
    */
   async append(
@@ -88,7 +97,7 @@ export class SegmentWriter {
     writeFrame(frame, { salt, position: newest.position }, offset, header, rows);
     const isShort = frameBytes <= SHORT_FRAME_BYTES_MAX && fileBytes === newest.byteLength;
     const startMs = performance.now();
-    // The main thread may be that of the user's program.
+    // The main thread is never blocked, because it may be running the user's program.
     const isBlocking = mayBlock && isShort && !isMainThread && this.#speed.isFast && newest.isSettled;
     if (isBlocking) newest.writeNow(frame, offset);
     if (isBlocking || (await newest.writeOnce(frame, offset, fileBytes))) this.#buffers.giveBack(frame.buffer);
@@ -97,7 +106,7 @@ export class SegmentWriter {
     return { position, endPosition: newest.position + alignedOffset(offset + frameBytes), begun: undefined };
   }
 
-  /** No write may be under way. */
+  /** Removes the file that was prepared for the next segment. No write may be under way. */
   close(): Promise<void> {
     return this.#next.close();
   }
@@ -114,7 +123,7 @@ export class SegmentWriter {
     const head = { salt, position };
     writeSegmentHead(bytes, head);
     writeFrame(bytes.subarray(SEGMENT_HEAD_BYTES), head, SEGMENT_HEAD_BYTES, header, rows);
-    // A new log that cannot be created fails to open instead.
+    // An existing log waits out a shortage of file descriptors. A new log does not, and fails to open instead.
     const wait = previous === undefined ? { signal: AbortSignal.abort() } : this.#options;
     const begun = this.#next.take() ?? (await outlastShortage(() => SegmentFile.create(path + STAGED_SUFFIX), wait));
     try {
@@ -128,7 +137,7 @@ export class SegmentWriter {
       }
     } catch (error) {
       await begun.close();
-      // Under its final name it stays: it may be durable, and the next start reads it.
+      // A file that already has its final name is not removed: it may be durable, and the next start reads it.
       if (begun.path !== path) await rm(begun.path, { force: true }).catch(() => {});
       throw error;
     }

@@ -23,7 +23,7 @@ export function assertLogWriteBatch(state: LogState, batch: LogWriteBatch): void
   }
 }
 
-/** A term has one vote, which never changes, and terms never decrease (dissertation section 3.4). */
+/** Asserts that a term has one vote, which never changes, and that terms never decrease (dissertation section 3.4). */
 function assertHardStateFollows(before: HardState, after: HardState): void {
   assert(after.term >= before.term, `term goes back from ${before.term} to ${after.term}`);
   const isVoteKept = after.term > before.term || before.vote === undefined || before.vote === after.vote;

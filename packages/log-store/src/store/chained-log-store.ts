@@ -1,6 +1,6 @@
 /**
- * The `LogStore` over any `RowDisk`. Calls change the `LogImage`, which callers read, at once. The disk follows, one
- * transaction at a time.
+ * The `LogStore` over any `RowDisk`. Each call at once changes the `LogImage`, the log's state in memory, which is what
+ * callers read. The disk follows, one transaction at a time.
  *
  * Invariants:
  *   LC1  Changes reach the disk in the order of the calls. A promise resolves after its own transaction.
@@ -49,10 +49,10 @@ export class ChainedLogStore implements LogStore {
   readonly #hasher: ChainHasher;
   readonly #image: LogImage;
   readonly #disk: RowDisk;
-  /** For the rows of queued changes. */
+  /** The pool of buffers for the rows of queued changes. It exists only if the disk copies what it writes. */
   readonly #buffers: SpareBuffers | undefined;
   #durableThrough: LogIndex;
-  /** In the order of the calls, including the transaction under way. */
+  /** The changes that are not durable yet, in the order of the calls, including those of the transaction under way. */
   #queue: QueuedChange[] = [];
   #newestOutcome: Promise<StorageOutcome> = Promise.resolve(STORAGE_DONE);
   readonly #verifications = new Set<LogVerification>();
@@ -60,7 +60,7 @@ export class ChainedLogStore implements LogStore {
   #fault: StorageFault | undefined;
   #closing: Promise<void> | undefined;
 
-  /** Everything in `image` must be durable on `disk`. @internal */
+  /** Creates the store for an opened log. Everything in `image` must already be durable on `disk`. @internal */
   constructor(hasher: ChainHasher, image: LogImage, disk: RowDisk) {
     this.#hasher = hasher;
     this.#image = image;
@@ -92,7 +92,7 @@ export class ChainedLogStore implements LogStore {
   purge(through: LogId): Promise<StorageOutcome> {
     const refusal = this.#refusal();
     if (refusal !== undefined) return Promise.resolve(refusal);
-    // Nothing to purge. The promise still resolves after every earlier batch.
+    // There is nothing to purge. The promise still resolves only after every earlier batch.
     if (through.index <= this.state.purged.index) return this.#newestOutcome;
     this.#image.assertPurge(through);
     const base = this.#hashAt(through.index);
@@ -150,12 +150,13 @@ export class ChainedLogStore implements LogStore {
     if (refusal !== undefined) return refusal;
     const verification = new LogVerification(this.#hasher, this.#disk, () => this.#image.header);
     this.#verifications.add(verification);
-    // Entries of earlier calls belong to the log that is verified, those of later calls do not.
+    // Wait until the entries of earlier calls are on the disk, because they are verified too. Those of later calls are
+    // not.
     const durable = await this.#newestOutcome;
     const outcome = durable.kind === "fault" ? durable : await verification.run(() => this.#closing !== undefined);
     this.#verifications.delete(verification);
     if (outcome.kind === "broken") this.#poison(corruptFault(`entry ${outcome.index}: ${outcome.reason}`));
-    // Other faults, such as a lack of memory for the verification, leave the store usable.
+    // Only damage stops the store. Other faults, such as a lack of memory for the verification, leave it usable.
     if (outcome.kind === "fault" && outcome.fault.code === "corrupt") this.#poison(outcome.fault);
     return outcome;
   }
@@ -166,7 +167,7 @@ export class ChainedLogStore implements LogStore {
   }
 
   async #close(): Promise<void> {
-    // Calls of the same turn are served before the disk closes.
+    // Yield once, so that calls from the same turn of the event loop are served before the disk closes.
     await Promise.resolve();
     while (this.#draining !== undefined) await this.#draining;
     await this.#disk.close();
@@ -182,7 +183,7 @@ export class ChainedLogStore implements LogStore {
     return { kind: "fault", fault: this.#fault };
   }
 
-  /** Chain hash of a live entry or of the purge point. */
+  /** Returns the chain hash of an entry in the log, or of the last purged entry. */
   #hashAt(index: LogIndex): HashRead {
     const { state, tip, base } = this.#image.header;
     if (index === state.last.index) return { kind: "hash", hash: tip };
@@ -217,7 +218,7 @@ export class ChainedLogStore implements LogStore {
   }
 
   async #drain(): Promise<void> {
-    // All calls of one turn share the first transaction.
+    // Yield once, so that all calls of this turn of the event loop share the first transaction.
     await Promise.resolve();
     while (this.#fault === undefined && (this.#queue.length > 0 || this.#mustSweep())) {
       const group = this.#nextGroup();
@@ -255,14 +256,15 @@ export class ChainedLogStore implements LogStore {
       groupBytes += change.rowBytes;
       return position === limits.groupBatchesMax || (position > 0 && groupBytes > limits.groupBytesMax);
     });
-    // A copy, because the queue grows during the transaction.
+    // The group is always a copy, because the queue grows during the transaction.
     return this.#queue.slice(0, end === -1 ? this.#queue.length : end);
   }
 
   #markDurable(group: readonly QueuedChange[]): void {
     const newest = group.at(-1);
     if (newest === undefined) return;
-    // A queued change may truncate entries that have just become durable: LC4 holds only below it.
+    // A queued change may truncate entries that have just become durable. The rows on the disk match the log in memory
+    // only below that point (LC4).
     this.#durableThrough = this.#queue.reduce(
       (through, { change }) => Math.min(through, change.keptThrough),
       newest.change.header.state.last.index,
@@ -270,13 +272,14 @@ export class ChainedLogStore implements LogStore {
     const { recent } = this.#image;
     recent.evict(this.#durableThrough);
     const { isAlone, header } = newest.change;
-    // Entries that are not committed yet are about to be read for the state machine.
+    // A lone node keeps few entries in memory. It keeps the uncommitted ones, because the state machine will soon read
+    // them.
     if (isAlone === true) {
       recent.evict(Math.min(this.#durableThrough, header.state.committed), limits.loneRecentBytesMax);
     }
   }
 
-  /** Verifies the rows that it reads against the chain hash of the row before them. */
+  /** Reads entries from the disk into `entries`, and verifies their hash chain from the row before them. */
   #readFromDisk(
     from: LogIndex,
     to: LogIndex,

@@ -1,12 +1,12 @@
 import type { LogIndex } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** The encoded sizes of all live entries, so that the size of any range is known without a read. */
+/** The encoded sizes of all entries in the log, so that the size of any range is known without reading it. */
 export class EntrySizes {
-  /** For each entry the sum of the sizes up to it, counted from an origin that stays when entries are dropped. */
+  /** The running total of the sizes at each entry. The totals are not rebased when old entries are dropped. */
   #sums: number[] = [];
   #firstIndex: LogIndex;
-  /** The sum before the first entry. */
+  /** The running total just before the first entry that is still in the log. */
   #origin = 0;
 
   constructor(firstIndex: LogIndex) {
@@ -34,7 +34,7 @@ export class EntrySizes {
     this.#firstIndex = nextIndex;
   }
 
-  /** The total size of the live entries from `from` (included) to `to` (excluded). */
+  /** The total size of the log's entries from index `from` (included) to `to` (excluded). */
   between(from: LogIndex, to: LogIndex): number {
     return Math.max(0, this.#sumAt(to - 1) - this.#sumAt(from - 1));
   }

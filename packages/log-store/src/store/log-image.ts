@@ -57,7 +57,7 @@ export class LogImage {
     return this.#memberships;
   }
 
-  /** An entry that was read from disk while opening, in order. */
+  /** Adds an entry that was read from the disk while the log is opened. Entries must come in order. */
   restore(entry: LogEntry, encodedBytes: number): void {
     this.#runs.push(entry.term, entry.index);
     this.#recent.push(entry, encodedBytes);
@@ -66,7 +66,7 @@ export class LogImage {
     this.#memberships.push(entry);
   }
 
-  /** An unchanged log needs no transaction. */
+  /** Whether the batch changes the log at all. If it does not, no transaction is needed. */
   isChangedBy(batch: LogWriteBatch): boolean {
     const { hardState, committed, last } = this.#header.state;
     if (batch.entries.length > 0 || this.anchorOf(batch) < last.index) return true;
@@ -75,7 +75,10 @@ export class LogImage {
     return batch.hardState.term !== hardState.term || batch.hardState.vote !== hardState.vote;
   }
 
-  /** The last index that the batch keeps. `append` needs its chain hash as the anchor. */
+  /**
+   * Returns the last index that the batch leaves in place. The hash chain of the batch's entries continues from that
+   * entry.
+   */
   anchorOf(batch: LogWriteBatch): LogIndex {
     return Math.min(this.#header.state.last.index, (batch.truncateFrom ?? Infinity) - 1);
   }
@@ -91,7 +94,7 @@ export class LogImage {
       lastTerm = term;
     }
     const last = { term: lastTerm, index: kept.index + batch.entries.length };
-    // Up to here nothing has changed, so a refused batch has no effect.
+    // All checks come before this point and all changes after it, so a refused batch has no effect.
     this.#runs.truncateFrom(keptThrough + 1);
     this.#sizes.truncateFrom(keptThrough + 1);
     this.#memberships.truncateFrom(keptThrough + 1);
@@ -131,7 +134,7 @@ export class LogImage {
     };
   }
 
-  /** @param base chain hash of the entry at `through` */
+  /** Removes the entries up to `through`. `base` is the chain hash of that entry. */
   purge(through: LogId, base: Uint8Array): LogChange {
     const before = this.#header;
     this.#runs.purgeThrough(through.index);
@@ -149,7 +152,10 @@ export class LogImage {
     };
   }
 
-  /** The chain starts again at genesis, because this node never hashed the entries that the snapshot covers. */
+  /**
+   * Empties the log after a snapshot. The hash chain starts anew, because this node never hashed the entries in the
+   * snapshot.
+   */
   reset(to: LogId): LogChange {
     const before = this.#header;
     assertReset(before.state, to);

@@ -21,10 +21,10 @@ export class LogVerification {
   readonly #startHeader: LogHeader;
   #walk: ChainWalk;
   #entryCount = 0;
-  /** Entries after this index were replaced or removed since the start. */
+  /** Entries after this index were replaced or removed since the verification began, and are not verified. */
   #keptThrough: LogIndex = Number.MAX_SAFE_INTEGER;
 
-  /** Verifies the log of the current header. From now on, `noteChange` is called for each change of that header. */
+  /** Begins to verify the log as it is now. The caller must call `noteChange` for each later change of the log. */
   constructor(hasher: ChainHasher, disk: RowDisk, currentHeader: () => LogHeader) {
     this.#hasher = hasher;
     this.#disk = disk;
@@ -37,7 +37,7 @@ export class LogVerification {
     this.#keptThrough = Math.min(this.#keptThrough, change.keptThrough);
   }
 
-  /** Called when every entry of the first header is durable. */
+  /** Runs the verification. Call it once every entry that the log had at the construction is durable. */
   async run(isClosed: () => boolean): Promise<LogVerifyOutcome> {
     const unsound = await this.#disk.inspect();
     if (isClosed()) return { kind: "fault", fault: CLOSED };
@@ -61,7 +61,7 @@ export class LogVerification {
     return new ChainWalk(this.#hasher, this.#disk, header.state.purged.index + 1, header.base);
   }
 
-  /** The next index to verify. */
+  /** Skips the entries that were purged meanwhile, and returns the next index to verify. */
   #skipPurged(): LogIndex {
     const header = this.#currentHeader();
     if (this.#walk.nextIndex <= header.state.purged.index) this.#walk = this.#walkFromPurgePoint(header);

@@ -1,6 +1,9 @@
 import type { LogEntry, LogIndex, StoredMembership } from "@aspenjs/api";
 
-/** The memberships in the live entries of a log. There are few, so a node need not search the log for them when it starts. */
+/**
+ * The membership entries of a log. There are few, so they are kept in memory, and a starting node need not search for
+ * them.
+ */
 export class LoggedMemberships {
   #stored: readonly StoredMembership[] = [];
 

@@ -7,19 +7,25 @@ interface CorruptFault extends StorageFault {
   readonly problem: string;
 }
 
-/** A node without entries that it once confirmed can help to elect a leader that lacks committed entries. */
+/**
+ * Returns the fault for a damaged log. It advises against a repair by hand, because a node without entries that it once
+ * confirmed can help to elect a leader that lacks committed entries.
+ */
 export function corruptFault(problem: string, cause?: unknown): CorruptFault {
   return { code: "corrupt", message: `${problem}; ${ADVICE}`, cause, problem };
 }
 
-/** The fault without the advice: for a report that gives its own. */
+/** Describes a fault without the advice of `corruptFault`, for a report that gives advice of its own. */
 export function problemOf(fault: StorageFault | CorruptFault): string {
   return "problem" in fault ? fault.problem : fault.message;
 }
 
 const KEEP_ADVICE = "this is no sign of damage: keep the directory, and start the node again";
 
-/** For a missing resource or an interruption, which say nothing about the data. */
+/**
+ * Returns the fault for a missing resource or an interruption. Its message says that the data is not known to be
+ * damaged.
+ */
 export function interruptedFault(problem: string, cause?: unknown): StorageFault {
   return { code: "io_failed", message: `${problem}; ${KEEP_ADVICE}`, cause };
 }

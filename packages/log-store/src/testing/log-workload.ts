@@ -6,7 +6,7 @@ import { blankEntry, membershipEntry } from "./sample-entries.ts";
 const ENTRIES_MAX = 160;
 const BATCH_ENTRIES_MAX = 12;
 const COMMAND_BYTES_MAX = 600;
-/** Larger than a page of the database. */
+/** The size of an occasional large command, chosen to exceed a page of an LMDB file. */
 const LARGE_COMMAND_BYTES = 9_000;
 
 /**

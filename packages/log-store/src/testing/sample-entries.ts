@@ -9,7 +9,7 @@ export function commandEntry(term: Term, index: LogIndex, byteLength = 8): LogEn
   return { term, index, payload: { kind: "command", command } };
 }
 
-/** Commands of one term at the indexes `first` to `last`, both included. */
+/** Returns command entries of one term at the indexes `first` to `last`, both included. */
 export function commandEntries(term: Term, first: LogIndex, last: LogIndex): readonly LogEntry[] {
   return Array.from({ length: last - first + 1 }, (_, offset) => commandEntry(term, first + offset));
 }

@@ -21,7 +21,10 @@ import { damaged, PageDamage } from "./page-file.ts";
 /** Which closed LMDB log to examine, and how to follow the examination. */
 export type ExamineLmdbLogOptions = ExamineLogOptions;
 
-/** Blocks the calling thread until the whole file is read. */
+/**
+ * Verifies the LMDB log of a stopped node, and changes nothing. It blocks the calling thread until the whole file is
+ * read.
+ */
 export async function examineLmdbLog({
   directory,
   onProgress = () => {},
@@ -47,7 +50,10 @@ interface OpenChain {
   term: Term;
 }
 
-/** Takes rows in the order of their keys: the header first, then entries. The live ones form the chain. */
+/**
+ * Verifies the rows of an LMDB file, which it takes in key order: the header first, then the entries. The entries
+ * within the header's range must form an unbroken hash chain.
+ */
 class RowExaminer {
   readonly #hasher: ChainHasher;
   readonly #onProgress: (entriesDone: number, entriesTotal: number) => void;

@@ -25,9 +25,12 @@ const DEPTH_MAX = 32;
 
 interface Node {
   readonly key: Buffer;
-  /** In a branch: the page below. */
+  /** For a node of a branch page: the number of its child page. */
   readonly childPage: number;
-  /** In a leaf: the position of the value, or of the number of its first page when it fills pages of its own. */
+  /**
+   * For a node of a leaf page: where its value is in the page. For a big value, which has overflow pages of its own,
+   * `at` is where the number of the first such page is.
+   */
   readonly value: { readonly at: number; readonly byteLength: number; readonly isBig: boolean };
 }
 
@@ -42,8 +45,8 @@ interface Tree {
 export type RowListener = (key: number, value: () => Uint8Array) => void;
 
 /**
- * The caller must hold a read transaction, so that no page of the newest snapshot is overwritten meanwhile, or ensure that no
- * process has the file open.
+ * Checks all pages of an LMDB file, and calls `onRow` for each row. The caller must hold a read transaction, so that no
+ * page of the newest snapshot is overwritten meanwhile, or ensure that no process has the file open.
  * @throws PageDamage, and errors of the listener
  */
 export function auditPages(path: string, onRow: RowListener = () => {}): void {
@@ -77,7 +80,7 @@ class PageAudit {
     this.#auditTree({
       name: "free pages",
       root: freeTree,
-      // Transaction numbers, as the machine stores them.
+      // The keys of this tree are transaction numbers, in the machine's byte order, which is little-endian.
       compareKeys: (left, right) => Number(left.readBigUInt64LE() - right.readBigUInt64LE()),
       onRow: (_key, value) => void this.#freeRecords.push(value()),
     });
@@ -134,14 +137,18 @@ class PageAudit {
     const head = this.#file.page(first);
     if (head.getUint16(18, true) !== PAGE_OVERFLOW) damaged(`page ${first} is not an overflow page`);
     const pageCount = head.getUint32(20, true);
-    // A value that was put twice in one transaction may keep the pages of the larger one.
+    // More pages than needed are no damage: a value that was put twice in one transaction may keep those of the larger
+    // one.
     const isEnough = pageCount * this.#file.meta.pageBytes >= PAGE_HEAD_BYTES + byteLength;
     if (!isEnough) damaged(`the value at page ${first} does not fit its pages`);
     this.#file.requireBytes((first + pageCount) * this.#file.meta.pageBytes);
     for (let offset = 0; offset < pageCount; offset += 1) this.#take(first + offset, "overflow");
   }
 
-  /** A count, then page numbers; a negative number is the length of the block that starts at the next one. */
+  /**
+   * Checks one record of LMDB's list of free pages. It has a count, then page numbers. A negative number gives the
+   * length of a run of pages that starts at the following number.
+   */
   #auditFreeRecord(record: DataView): void {
     const slots = record.byteLength / 8 - 1;
     if (!Number.isInteger(slots) || slots < 0) damaged(`a record of free pages has ${record.byteLength} bytes`);
@@ -175,7 +182,7 @@ function* nodesOf(page: DataView, number: number, isLeaf: boolean): Generator<No
   if (!isFilled) damaged(`page ${number} has free space from ${lower} to ${upper}`);
   for (let position = 0; position < nodeCount; position += 1) {
     const at = PAGE_HEAD_BYTES + page.getUint16(PAGE_HEAD_BYTES + 2 * position, true);
-    // LMDB puts new nodes into the free space, where they would overwrite one that lies there.
+    // A node must not lie in the page's free space, where LMDB would overwrite it with a new node.
     const isInside = at >= nodesStart && at + NODE_HEAD_BYTES <= page.byteLength;
     if (!isInside) damaged(`page ${number}: node ${position} is outside`);
     const low = page.getUint32(at, true);

@@ -5,7 +5,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 
-/** The message says what is wrong with the file. */
+/** Thrown when an LMDB file is damaged. The message says what is wrong with it. */
 export class PageDamage extends Error {
   override readonly name = "PageDamage";
 }
@@ -24,14 +24,17 @@ const META_TREES_AT = 24;
 const TREE_BYTES = 48;
 const META_BYTES = META_TREES_AT + 2 * TREE_BYTES + 16;
 const META_READS_MAX = 1_000;
-/** The file may lack pages that a transaction took and freed again. Transactions of this store take far fewer. */
+/**
+ * How much shorter the file may be than its last page number says. LMDB never writes pages that a transaction took and
+ * freed again, and the transactions of this store take far less than this.
+ */
 const UNWRITTEN_BYTES_MAX = 128 * 1_048_576;
 const NO_ROOT = 0xffff_ffff_ffff_ffffn;
 
 export interface TreeRoot {
   readonly depth: number;
   readonly entryCount: number;
-  /** `undefined` when the tree is empty. */
+  /** The number of the tree's root page, or `undefined` if the tree is empty. */
   readonly rootPage: number | undefined;
 }
 
@@ -72,7 +75,7 @@ export class PageFile {
     closeSync(this.#descriptor);
   }
 
-  /** A whole page, whose head must carry its number. */
+  /** Reads a whole page, and checks that its head has the right page number. */
   page(number: number): DataView {
     const { pageBytes, lastPage, transaction } = this.meta;
     if (number < 2 || number > lastPage) damaged(`page ${number} is not in 2..${lastPage}`);
@@ -91,7 +94,10 @@ export class PageFile {
     return new DataView(bytes.buffer, bytes.byteOffset, byteLength);
   }
 
-  /** Checks that the file reaches this far, before memory is allocated for its content. The owner may extend it meanwhile. */
+  /**
+   * Checks that the file reaches up to `end`, before memory is allocated for its content. The size is read again if
+   * needed, because the process that owns the file may have extended it.
+   */
   requireBytes(end: number): void {
     if (end > this.#fileBytes) this.#fileBytes = fstatSync(this.#descriptor).size;
     if (end > this.#fileBytes) damaged(`the file ends at ${this.#fileBytes}, before ${end}`);
@@ -99,12 +105,15 @@ export class PageFile {
 
   #soundMeta(): MetaPage {
     const meta = this.#newestMeta();
-    // A bounded number of pages may be free and never written: a number further beyond the end is damage.
+    // A few pages at the end may be free and never written, but a last page far beyond the end of the file is damage.
     this.requireBytes((meta.lastPage + 1) * meta.pageBytes - UNWRITTEN_BYTES_MAX);
     return meta;
   }
 
-  /** LMDB uses the meta page with the larger transaction number. The owner may be writing one at this moment. */
+  /**
+   * Returns the meta page with the larger transaction number, which LMDB uses. It reads until two reads agree, because
+   * the process that owns the file may be writing a meta page at this moment.
+   */
   #newestMeta(): MetaPage {
     for (let attempt = 1; ; attempt += 1) {
       const before = this.#metaPages();
@@ -120,7 +129,7 @@ export class PageFile {
 
   #metaPage(which: number, at: number): MetaPage {
     const isMeta = (this.read(at, PAGE_HEAD_BYTES).getUint16(18, true) & PAGE_META) !== 0;
-    // LMDB refuses to open the file.
+    // This counts as damage because LMDB would refuse to open the file.
     if (!isMeta) damaged(`meta page ${which} is not marked as one`);
     return parseMeta(this.read(at + PAGE_HEAD_BYTES, META_BYTES), which);
   }

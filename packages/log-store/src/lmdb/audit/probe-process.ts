@@ -9,9 +9,9 @@ import { script } from "./probe.script.ts";
 
 const OUTPUT_BYTES_MAX = 4_096;
 const PROBE_MS_MIN = 30_000;
-/** A slower disk is treated as one that hangs. */
+/** The slowest reading speed that the probe's timeout allows for. A slower disk is treated as one that hangs. */
 const PROBE_BYTES_PER_MS_MIN = 1_000;
-/** A process gets these for what it does itself. Others send all other signals. */
+/** The signals that mean that a process has crashed by itself. Any other signal was sent from outside. */
 const CRASH_SIGNALS: readonly NodeJS.Signals[] = ["SIGABRT", "SIGBUS", "SIGFPE", "SIGILL", "SIGSEGV", "SIGTRAP"];
 
 interface ProbeEnd {
@@ -23,11 +23,11 @@ interface ProbeEnd {
 }
 
 /**
- * Reads the whole file in another process. Some damage makes LMDB end the process that reads it, by an assertion or a page
- * beyond the end of the file, and that must not be the node.
+ * Checks an LMDB file by reading all of it in a child process, the "probe". Some damage makes LMDB end the process that
+ * reads it, by an assertion or a page beyond the end of the file, and that must not be the node.
  *
- * A full disk, a lack of memory or a signal ends that process too. After a crash, a second process, which reads the file
- * without LMDB, decides whether the file is damaged.
+ * A full disk, a lack of memory or a signal ends that process too. After a crash, a second process, which reads the
+ * file without LMDB, decides whether the file is damaged.
  */
 export async function probeDatabase(file: string, timeoutMs?: number): Promise<StorageFault | undefined> {
   let limitMs: number;
@@ -73,7 +73,7 @@ function endText({ exitCode, signal, output }: ProbeEnd): string {
 function runProbe(parameters: readonly string[], timeoutMs: number): Promise<ProbeEnd> {
   const end = { exitCode: null, signal: null, isTimedOut: false, startError: undefined };
   const running = new Promise<ProbeEnd>((resolve) => {
-    // The probe gets none of the flags of this process.
+    // The probe process does not inherit the Node.js flags of this process.
     const { command, words, variables, input } = processScript(script);
     const child = spawn(command, [...words, String(process.pid), ...parameters], {
       env: { ...process.env, ...variables },
@@ -82,7 +82,7 @@ function runProbe(parameters: readonly string[], timeoutMs: number): Promise<Pro
       killSignal: "SIGKILL",
       windowsHide: true,
     });
-    // The end of the process reports the failure.
+    // An error on the child's input is ignored, because the child's exit reports the failure.
     child.stdin?.on("error", () => {}).end(input);
     let output = "";
     child.stderr?.setEncoding("utf8");
@@ -90,7 +90,7 @@ function runProbe(parameters: readonly string[], timeoutMs: number): Promise<Pro
       output = (output + chunk).slice(0, OUTPUT_BYTES_MAX);
     });
     child.once("error", (startError) => resolve({ ...end, output, startError }));
-    // Only the time limit kills the process from here.
+    // `child.killed` means a timeout, because this process kills the probe for no other reason.
     child.once("close", (exitCode, signal) => resolve({ ...end, exitCode, signal, output, isTimedOut: child.killed }));
   });
   return running.catch((error: unknown) => ({ ...end, output: "", startError: error as Error }));

@@ -14,8 +14,9 @@ import { damaged, PageDamage } from "./page-file.ts";
 import { DAMAGED_EXIT_CODE, WITHOUT_LMDB } from "./probe-protocol.ts";
 
 /**
- * The last process that closes the file destroys LMDB's mutexes, even if another one is just opening it. The store's lock on the
- * directory keeps the two apart, but ends with the store's process. A normal exit would close the file.
+ * Kills this process if its parent has ended. The last process that closes the file destroys LMDB's mutexes, even if
+ * another one is just opening it. The parent's lock on the directory prevents that race, but ends with the parent.
+ * SIGKILL is used because a normal exit would close the file.
  */
 function dieIfOrphaned(): void {
   if (process.ppid !== Number(parentId)) process.kill(process.pid, "SIGKILL");
@@ -31,7 +32,7 @@ async function probe(file: string): Promise<void> {
     if (value.byteLength === 0) damaged(`row ${key} is empty`);
   }
   snapshot.done();
-  // An aborted write reads the list of free pages, as every write does first.
+  // Begin a write and abort it. That makes LMDB read its list of free pages, as every real write does first.
   database.transactionSync(() => {
     void database.put(HEADER_KEY, new Uint8Array(1));
     return ABORT;
@@ -47,7 +48,8 @@ function auditWithoutLmdb(file: string): void {
       if (value().byteLength === 0) damaged(`row ${key} is empty`);
     });
   } catch (error) {
-    // Without a read transaction, pages that the owner writes meanwhile look damaged.
+    // The damage counts only if the file has not changed: without a read transaction, pages that the store writes
+    // meanwhile look damaged.
     if (statSync(file, { bigint: true }).mtimeNs === before) throw error;
     throw new Error("the file changed while it was read", { cause: error });
   }

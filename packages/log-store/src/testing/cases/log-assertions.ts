@@ -33,7 +33,10 @@ export function assertSameLog(store: LogStore, model: ModelLog): void {
   assertMemberships(store, model.entries);
 }
 
-/** The encoding is up to the store. Its sizes count each entry once, with at least the bytes of its command. */
+/**
+ * Checks the sizes that a store reports. Its encoding is its own choice, so each entry must only be larger than its
+ * command, and the sizes must add up.
+ */
 function assertSizes(store: LogStore, entries: readonly LogEntry[]): void {
   if (store.byteLength === undefined) return;
   let byteLength = 0;
@@ -75,7 +78,7 @@ export async function assertIntact(store: LogStore, entryCount: number): Promise
   deepEqual(await store.verify(), { kind: "intact", entryCount });
 }
 
-/** An illegal call must fail with an assertion, at once or by its promise, and change nothing. */
+/** Asserts that an illegal call fails with an assertion, at once or through its promise, and changes nothing. */
 export async function assertRefused(store: LogStore, call: () => unknown): Promise<void> {
   const before = store.state;
   let failure: unknown;

@@ -1,7 +1,7 @@
 import type { LogStore } from "@aspenjs/api";
 import type { AcceptanceCase } from "@aspenjs/api/testing";
 
-/** An implementation, as the acceptance suite uses it. */
+/** The implementation of `LogStore` that the acceptance suite tests. */
 export interface LogStoreSubject {
   /** Opens an empty store on a new disk. It may close stores of earlier cases. */
   open(): Promise<LogStore>;

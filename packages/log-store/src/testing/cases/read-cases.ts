@@ -4,7 +4,9 @@ import { assertDone, assertIndexes, assertRefused } from "./log-assertions.ts";
 import { test } from "./log-store-subject.ts";
 import { commandEntries, commandEntry } from "../sample-entries.ts";
 
-/** The store with its entries still in memory, and then after a restart, when they come from the disk. */
+/**
+ * Yields the store twice: first with its entries still in memory, then after a restart, when they come from the disk.
+ */
 async function* freshAndRestarted(store: LogStore, reopen: () => Promise<LogStore>): AsyncGenerator<LogStore> {
   yield store;
   yield await reopen();

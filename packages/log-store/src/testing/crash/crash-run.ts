@@ -36,7 +36,7 @@ export interface CrashRunOptions {
 /** What a run of the crash suite has covered. */
 export interface CrashReport {
   readonly killCount: number;
-  /** Kills before the writer had opened its store. */
+  /** How many writers were killed before they had opened their store. */
   readonly earlyKillCount: number;
   readonly acknowledgedCount: number;
   /** Operations that were on the disk although their writer had not acknowledged them. */
@@ -62,7 +62,8 @@ export async function runLogStoreCrashes(options: CrashRunOptions): Promise<Cras
   let earlyKillCount = 0;
   let acknowledgedCount = 0;
   let unacknowledgedCount = 0;
-  // One writer more than kills: the last one only reports what the last kill left.
+  // There is one more writer than kills to check, because the last writer only reports what the kill before it has
+  // left.
   for (let number = 1; number <= options.killCount + 1; number += 1) {
     const where = `seed ${options.seed}, writer ${number}`;
     const seed = options.seed + number * 1_000;
@@ -87,7 +88,8 @@ export async function runLogStoreCrashes(options: CrashRunOptions): Promise<Cras
 }
 
 /**
- * Checks LK1 to LK3.
+ * Checks that the log after a crash has only whole operations (LK1): all acknowledged ones (LK2), and at most those
+ * that were under way (LK3).
  * @returns how many operations the log has beyond the acknowledged ones
  * @throws AssertionFailure which names the place
  */

@@ -6,12 +6,12 @@ import { OPERATIONS_IN_FLIGHT_MAX, packEntries, type WriterMessage } from "./cra
 
 /** How the process that the crash suite kills opens the store and reports its progress. */
 export interface CrashWriterOptions {
-  /** Decides the operations, together with what the store holds at the start. */
+  /** The seed of the writer's random operations, which also depend on what the store holds at the start. */
   readonly seed: number;
   open(): Promise<
     { readonly kind: "opened"; readonly store: LogStore } | { readonly kind: "fault"; readonly fault: StorageFault }
   >;
-  /** Must write synchronously: a message in a buffer is lost when the writer is killed. */
+  /** Reports a message to the crash suite. It must write synchronously, because a kill loses a buffered message. */
   say(message: WriterMessage): void;
 }
 

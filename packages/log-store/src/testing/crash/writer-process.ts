@@ -3,7 +3,7 @@ import { unreachable } from "@aspenjs/runtime/internal";
 import { ModelLog } from "../model-log.ts";
 import { parseMessage, unpackEntries, type WriterMessage } from "./crash-protocol.ts";
 
-/** A writer that has not reported what it should after this time hangs. */
+/** A writer counts as hanging if it has not reported the expected progress after this time. */
 const START_MS_MAX = 60_000;
 
 /** A process that runs `runCrashWriter`, and what it has reported so far. */
