@@ -2,7 +2,10 @@ import type { NodeId } from "@aspenjs/api";
 import { isNodeId } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** Durations are in ticks, because the core has no clock. The shell decides how long a tick is. */
+/**
+ * The settings of the Raft core. Durations are in ticks, because the core has no clock. The code that runs the core
+ * (the "shell") decides how long a tick is.
+ */
 export interface RaftConfig {
   readonly nodeId: NodeId;
   /** Length of a tick. Nodes tell each other durations in milliseconds, because their ticks may differ. */
@@ -16,23 +19,30 @@ export interface RaftConfig {
    * failover off. Ignored while leases are enabled, because a lease relies on voters that wait.
    */
   readonly failoverTicksMax: number;
-  /** Leader leases: reads without a quorum round. Each lease is shorter by `driftTicks`, for unequal clock rates. */
+  /**
+   * Enables leader leases, with which a leader answers reads without asking a quorum. Each lease is shortened by
+   * `driftTicks`, to allow for unequal clock rates.
+   */
   readonly lease: { readonly kind: "disabled" } | { readonly kind: "enabled"; readonly driftTicks: number };
   /**
-   * The longest promise that a voter gives to a leader with a lease. A node that restarts waits as long before it votes,
-   * because it may have promised just before (R13). Must be equal on all nodes, so the shell does not offer it as a setting.
+   * The longest time for which a voter promises a leader with a lease to keep out of elections. A node that restarts
+   * waits as long before it votes, because it may have promised just before (R13). It must be equal on all nodes, so
+   * `RaftNodeOptions` does not offer it.
    */
   readonly promiseMsMax: number;
-  /** Append messages under way to one follower. */
+  /** The most append messages that may be under way to one follower. */
   readonly inflightMessagesMax: number;
-  /** Payload bytes under way to one follower. The append that reaches this bound may exceed it. */
+  /** The most payload bytes that may be under way to one follower. The append that reaches this bound may exceed it. */
   readonly inflightBytesMax: number;
   readonly messageEntriesMax: number;
-  /** Payload bytes in one append message. A larger entry is sent in a message of its own. */
+  /** The most payload bytes in one append message. A larger entry is sent in a message of its own. */
   readonly messageBytesMax: number;
-  /** The same in a probe. A probe takes no larger entry, because it is repeated until the follower answers it. */
+  /**
+   * The most payload bytes in a probe, the append that searches for where a follower's log matches. A probe never
+   * carries a larger entry, because it is repeated until the follower answers.
+   */
   readonly probeBytesMax: number;
-  /** Reads that wait for a round, or for the leader's answer. */
+  /** The most reads that may wait for a quorum's confirmation or, on a follower, for the leader's answer. */
   readonly readsMax: number;
   /** Entries that compaction leaves in the log, so that a follower which is slightly behind needs no snapshot. */
   readonly retainedEntriesMin: number;
@@ -46,7 +56,7 @@ export const RAFT_CONFIG_DEFAULTS: Omit<RaftConfig, "nodeId"> = {
   electionTicksMax: 150,
   failoverTicksMax: 12,
   lease: { kind: "disabled" },
-  // The default of the shortest election timeout: with it a restart delays no election.
+  // This equals the default of the shortest election timeout, so the wait after a restart delays no election.
   promiseMsMax: 750,
   inflightMessagesMax: 32,
   inflightBytesMax: 4 * 1024 * 1024,
@@ -62,7 +72,7 @@ export function raftConfigProblem(config: RaftConfig): string | undefined {
   return relationsOf(config).find(([holds]) => !holds)?.[1];
 }
 
-/** A violation is a bug of the caller. */
+/** Asserts that the settings fit together. A violation is a bug of the caller. */
 export function assertRaftConfig(config: RaftConfig): void {
   for (const [holds, relation] of relationsOf(config)) assert(holds, relation);
 }

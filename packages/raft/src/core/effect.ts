@@ -6,36 +6,42 @@ import type { Message } from "./message.ts";
 export type LogOperation =
   | { readonly kind: "write"; readonly batch: LogWriteBatch }
   | { readonly kind: "purge"; readonly through: LogId }
-  /** A snapshot replaced the log. */
+  /** Empties the log, because a snapshot has replaced it. The log then continues after `to`. */
   | { readonly kind: "reset"; readonly to: LogId };
 
 /** Why the core has refused a proposal, a read or a change of membership. */
 export type RefusalReason =
-  /** `leader` names the node to ask instead. */
+  /** This node does not lead. The refusal's `leader` names the node to ask instead, if it is known. */
   | "not_leader"
-  /** The leader is handing over; the caller asks again shortly. */
+  /** The leader is handing leadership over. The caller should ask again shortly. */
   | "transferring"
   /** An earlier change of membership is not committed yet, or no entry of this leader's term is. */
   | "change_in_progress"
   | "invalid_membership"
-  /** The leader was replaced, or did not answer in time; the caller asks again. */
+  /** The leader was replaced, or did not answer in time. The caller should ask again. */
   | "interrupted"
-  /** A bounded table is full; the caller asks again shortly. */
+  /** Too many requests are waiting. The caller should ask again shortly. */
   | "overloaded"
   | "not_a_voter"
   | "already_initialized";
 
 /**
- * What the shell must do, in this order (duties RS1 to RS6 of SPEC.md). `after` names a `persist` effect: the message leaves
- * when that write, and every one before it, is durable. 0 waits for nothing.
+ * An action that the core asks its caller to carry out, in the order of the list (duties RS1 to RS6 of SPEC.md). The
+ * `after` of a `send` is the sequence number of a `persist`: the message may leave only when that write, and every one
+ * before it, is durable. 0 waits for nothing.
  */
 export type Effect =
-  /** Hand it to the log store before the next step; report `persisted` when it is durable. Sequences grow by one. */
+  /**
+   * Hand this operation to the log store before the next step, and report `persisted` when it is durable. `sequence`
+   * grows by one with each write.
+   */
   | { readonly kind: "persist"; readonly sequence: number; readonly operation: LogOperation }
   | { readonly kind: "send"; readonly to: NodeId; readonly message: Message; readonly after: number }
   /** Entries up to here are committed, and durable on this node: apply them in order. */
   | { readonly kind: "apply"; readonly through: LogIndex }
-  /** A proposal or membership change was appended at `logId`. It is committed once that entry is applied. */
+  /**
+   * A proposal or membership change was appended at `logId`. It has succeeded once the entry with that id is applied.
+   */
   | { readonly kind: "proposed"; readonly token: Token; readonly logId: LogId }
   | {
       readonly kind: "refused";
@@ -51,7 +57,7 @@ export type Effect =
       readonly token: Token;
       readonly term: Term;
       readonly isWanted: boolean;
-      /** This node's log is durable and committed up to here. */
+      /** The receiving node's log is durable and committed up to this index. */
       readonly matched: LogIndex;
     }
   /** Stream the latest snapshot to this follower; report `snapshotSending`, then `snapshotSent`. */

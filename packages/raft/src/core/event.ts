@@ -10,10 +10,16 @@ import type {
 } from "@aspenjs/api";
 import type { Message } from "./message.ts";
 
-/** Names a caller's request in events and effects. Chosen by the shell, never sent, never used twice. */
+/**
+ * Identifies a caller's request in events and effects. The core's caller chooses it, and never uses it twice. It is not
+ * sent to other nodes.
+ */
 export type Token = number;
 
-/** Names one transfer of a snapshot in effects and events. Chosen by the core, never sent, never used twice. */
+/**
+ * Identifies one transfer of a snapshot in effects and events. The core chooses it, and never uses it twice. It is not
+ * sent to other nodes.
+ */
 export type SnapshotTransferId = number;
 
 /** A command to append to the log. Effects refer to it by its token. */
@@ -26,16 +32,18 @@ export interface Proposal {
 export interface MembershipTarget {
   readonly voters: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** At least one record for every node named above. */
+  /** The records of the members. There must be one for every node in `voters` and `learners`. */
   readonly nodes: readonly NodeRecord[];
 }
 
 /** Everything that can happen to a node. The core changes only in response to these. */
 export type RaftEvent =
-  /** `graceTicks`: for how much longer than an election timeout a leader, or its quorum, may be silent from now on. */
+  /**
+   * Time has passed. `graceTicks` extends how long a leader, or its quorum, may be silent beyond an election timeout.
+   */
   | { readonly kind: "tick"; readonly elapsedTicks: number; readonly graceTicks?: number }
   | { readonly kind: "receive"; readonly from: NodeId; readonly message: Message }
-  /** The first membership of a new cluster, on a node without a log. */
+  /** Founds a new cluster with this membership. Only a node without a log accepts it. */
   | { readonly kind: "bootstrap"; readonly token: Token; readonly membership: Membership }
   | { readonly kind: "propose"; readonly proposals: readonly Proposal[] }
   | { readonly kind: "changeMembership"; readonly token: Token; readonly target: MembershipTarget }
@@ -45,8 +53,10 @@ export type RaftEvent =
   | { readonly kind: "persisted"; readonly sequence: number }
   /** The state machine has applied everything up to here. */
   | { readonly kind: "applied"; readonly index: LogIndex }
-  /** The state machine has found its state damaged, or a snapshot has replaced the damaged state. */
-  /** `isBehindLog`: the state ends before the log starts, so this node may not know the membership. */
+  /**
+   * The state machine has found its state damaged, or a snapshot has replaced the damaged state. `isBehindLog` means
+   * that the state ends before the log starts, so that this node may not know the membership.
+   */
   | { readonly kind: "stateDamaged"; readonly isDamaged: boolean; readonly isBehindLog?: boolean }
   /** The state machine's state up to here is durable: only slow followers still need the log up to here. */
   | { readonly kind: "stateDurable"; readonly through: LogIndex }
@@ -67,7 +77,10 @@ export type RaftEvent =
       readonly transfer: SnapshotTransferId;
       readonly lastIncluded: LogId;
     }
-  /** The transfer ended. `matched` is what the follower now holds; `undefined` when the transfer failed. */
+  /**
+   * The transfer of a snapshot has ended. `matched` is the last index that the follower now has, or `undefined` if it
+   * failed.
+   */
   | {
       readonly kind: "snapshotSent";
       readonly to: NodeId;

@@ -33,8 +33,8 @@ function assertLeader(raft: Raft, leader: Leader): void {
   const isCommittable = quorum > raft.committed && raft.log.termAt(quorum) === raft.term;
   assert(!isCommittable, "entries of this term that a quorum holds are committed (R4)");
   const { membership } = raft.memberships.effective;
-  // A power cut may make a node forget its commit index. After its election two changes may then look uncommitted. It starts
-  // no third one before it has committed an entry (R8).
+  // A power cut may make a node forget its commit index. After its election, two membership changes may then look
+  // uncommitted. That is safe, because it starts no third one before it has committed an entry of its term (R8).
   const isOneChange = raft.committed < leader.termStart || raft.memberships.uncommittedCount(raft.committed) <= 1;
   assert(isOneChange, "at most one membership is uncommitted (R7)");
   if (isJoint(membership)) assert(leader.termStart > 0, "a joint membership has a leader to end it (R7)");

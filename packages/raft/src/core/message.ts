@@ -39,7 +39,10 @@ export interface VoteRequest {
   readonly kind: "voteRequest";
   readonly term: Term;
   readonly last: LogId;
-  /** The leader asked for this election, so voters that hear it grant their votes nevertheless (section 3.10). */
+  /**
+   * Whether the leader has asked for this election. Voters then grant their votes although they still hear that leader
+   * (dissertation section 3.10).
+   */
   readonly isTransfer: boolean;
 }
 
@@ -49,18 +52,21 @@ export interface VoteResponse {
   readonly isGranted: boolean;
 }
 
-/** Entries after `previous`, possibly none. The follower answers when they are durable there. */
+/** Asks a follower to append entries, possibly none, after `previous`. It answers when they are durable on its disk. */
 export interface AppendRequest {
   readonly kind: "appendRequest";
   readonly term: Term;
-  /** Grows with every append of this leader's term, to any follower. The answer repeats it. */
+  /** A number that grows with every append of this leader's term, to any follower. The answer repeats it. */
   readonly sequence: number;
   readonly previous: LogId;
   readonly entries: readonly LogEntry[];
   readonly committed: LogIndex;
-  /** The latest read round when this message left. The answer confirms this round, and no later one. */
+  /**
+   * The number of the leader's latest read round (its check that it still leads) when this message left. The answer
+   * confirms this round, and no later one.
+   */
   readonly round: number;
-  /** The leader has leases, and asks for the receiver's promise. */
+  /** Set by a leader with leases, which asks the receiver to promise that it keeps out of elections for a while. */
   readonly isPromiseWanted?: boolean;
 }
 
@@ -69,18 +75,18 @@ export interface AppendResponse {
   readonly term: Term;
   readonly sequence: number;
   readonly round: number;
-  /** Repeats the request. */
+  /** Repeats the request's flag, by which the leader has asked for a promise to keep out of elections. */
   readonly isPromiseWanted?: boolean;
   /**
-   * For this time from the arrival of the request on, the sender keeps out of elections (R13). Absent when it promises nothing.
-   * Release 0.1.0 neither asks nor promises.
+   * For how long, from the arrival of the request, the sender promises to keep out of elections. The leader's lease
+   * relies on that (R13). It is absent if the sender promises nothing, as nodes of release 0.1.0 never do.
    */
   readonly promisedMs?: number;
   readonly outcome: AppendOutcome;
 }
 
 export type AppendOutcome =
-  /** Durable and equal to the leader's log up to here. */
+  /** The follower's log is durable, and equal to the leader's, up to `index`. */
   | { readonly kind: "matched"; readonly index: LogIndex }
   /**
    * The follower does not have the entry `previous`. `hint` is its last entry that can still match: at or below `previous`,
@@ -89,15 +95,16 @@ export type AppendOutcome =
   | { readonly kind: "conflict"; readonly previousIndex: LogIndex; readonly hint: LogId };
 
 /**
- * Resets the followers' election timeouts, and belongs to a read round. From the log, it names only a commit index that
- * the follower has confirmed, so a late heartbeat is never a conflict. The answer does not wait for a disk.
+ * Resets a follower's election timeout, and asks it to confirm the leader for waiting reads (`round`). Of the log it
+ * names only a commit index that the follower has confirmed, so a late heartbeat is never a conflict. The answer does
+ * not wait for a disk.
  */
 export interface HeartbeatRequest {
   readonly kind: "heartbeatRequest";
   readonly term: Term;
   readonly committed: LogIndex;
   readonly round: number;
-  /** As in an append. */
+  /** Set by a leader with leases, which asks the receiver to promise that it keeps out of elections for a while. */
   readonly isPromiseWanted?: boolean;
 }
 
@@ -105,7 +112,9 @@ export interface HeartbeatResponse {
   readonly kind: "heartbeatResponse";
   readonly term: Term;
   readonly round: number;
-  /** As in the answer to an append. */
+  /**
+   * This field repeats the request's flag. `promisedMs` is for how long the sender promises to keep out of elections.
+   */
   readonly isPromiseWanted?: boolean;
   readonly promisedMs?: number;
 }
@@ -127,6 +136,9 @@ export interface ReadIndexResponse {
   readonly kind: "readIndexResponse";
   readonly term: Term;
   readonly requestId: number;
-  /** `undefined`: the asked node does not lead, or has too many reads. */
+  /**
+   * The index from which the read may be answered. It is `undefined` if the asked node does not lead, or has too many
+   * reads.
+   */
   readonly readIndex: LogIndex | undefined;
 }

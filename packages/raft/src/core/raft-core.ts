@@ -19,23 +19,23 @@ import { dueTick } from "./timeouts.ts";
 import { transitionTable, type RoleEventKind, type RoleHandlers } from "./transition-table.ts";
 import { describeRaft, type RaftView } from "./view.ts";
 
-/** Events in which callers ask for something. */
+/** The kinds of events that are requests of callers, and not messages, completions or time. */
 const REQUESTS: ReadonlySet<RaftEventKind> = new Set([
   ...(["bootstrap", "propose", "changeMembership"] as const),
   ...(["transferLeadership", "readIndex", "campaign"] as const),
 ]);
 
 /**
- * One Raft node as a synchronous state machine: events in, effects out. It has no clock, disk, network or promises. Their
- * results arrive as events, and requests to them leave as effects.
+ * One Raft node as a synchronous state machine: events in, effects out. It has no clock, disk, network or promises.
+ * Their results arrive as events, and requests to them leave as effects.
  *
- * The shell that runs it has six duties, RS1 to RS6 in SPEC.md. The invariants R1 to R13 in SPEC.md are asserted after
- * every step.
+ * The code that runs it (the "shell") has six duties, RS1 to RS6 in SPEC.md. The invariants R1 to R13 in SPEC.md are
+ * asserted after every step.
  */
 export class RaftCore {
   readonly #raft: Raft;
   #isInStep = false;
-  /** Only a step changes it, and a node reads it for each request. */
+  /** The cached result of `view`. Only a step invalidates it, and a node reads it for each request. */
   #view: RaftView | undefined;
 
   constructor(config: RaftConfig, random: Random, start: RaftStart) {
@@ -47,19 +47,19 @@ export class RaftCore {
     return (this.#view ??= describeRaft(this.#raft));
   }
 
-  /** After how many ticks time alone makes this node act, unless an event comes first: 1 or more. */
+  /** The number of ticks, at least 1, after which a timeout makes this node act, unless an event comes first. */
   get ticksUntilDue(): number {
     return Math.max(1, dueTick(this.#raft) - this.#raft.now);
   }
 
-  /** Whether this node acts when a write has become durable. If not, it can be told together with the next event. */
+  /** Whether a write that becomes durable would make this node act. If not, `persisted` may wait for the next event. */
   get isAwaitingWrite(): boolean {
     const { role, committed, applying } = this.#raft;
     if (role.kind === "leader") return canCommitMore(this.#raft, role);
     return role.kind === "candidate" || committed > applying;
   }
 
-  /** Whether this node acts on the message. If not, it can be told together with the next event. */
+  /** Whether this message would make this node act. If not, the caller may hold it back until the next event. */
   isAwaiting(from: NodeId, message: Message): boolean {
     const { role } = this.#raft;
     return (
@@ -92,8 +92,9 @@ export class RaftCore {
 }
 
 /**
- * The time is told first (RS5), and what is due by then happens after the messages and completions of the same step. They may
- * have waited while this node was paused, and show that other nodes and the disk are not silent.
+ * Handles the events of one step. The clock advances first (RS5), but timeouts fire only after the step's messages and
+ * completions. Those may have waited while this process was paused, and show that the other nodes and the disk are not
+ * silent.
  */
 function takeAll(raft: Raft, events: readonly RaftEvent[]): void {
   let tick: Extract<RaftEvent, { readonly kind: "tick" }> | undefined;
@@ -157,7 +158,8 @@ function receive(raft: Raft, from: NodeId, message: Message): void {
   if (message.kind === "preVoteRequest") return dispatchMessage(raft, from, message);
   if (message.term > raft.term) {
     const isElection = message.kind === "voteRequest";
-    // A node that hears a leader does not adopt the candidate's term: the candidate will hear that leader too (4.2.3).
+    // A node that hears a leader does not adopt the candidate's term, because the candidate will hear that leader too
+    // (dissertation section 4.2.3).
     if (isElection && !message.isTransfer && hearsLeader(raft)) return;
     becomeFollower(raft, message.term, undefined);
   }
@@ -166,7 +168,10 @@ function receive(raft: Raft, from: NodeId, message: Message): void {
   dispatchMessage(raft, from, message);
 }
 
-/** A request of an earlier term: from the answer the sender learns this term. Late answers are dropped. */
+/**
+ * Answers a request from an earlier term, so that its sender learns the current term. Answers from earlier terms are
+ * dropped.
+ */
 function answerStale(raft: Raft, from: NodeId, message: Message): void {
   switch (message.kind) {
     case "voteRequest":
@@ -194,7 +199,10 @@ function answerStale(raft: Raft, from: NodeId, message: Message): void {
   }
 }
 
-/** The table has handlers of the same type for each role, which the compiler cannot see through the lookup. */
+/**
+ * Returns the handlers of a role. The cast is needed because the compiler cannot see that the lookup matches the role's
+ * type.
+ */
 function handlersOf(role: Role): RoleHandlers<Role> {
   return transitionTable[role.kind] as unknown as RoleHandlers<Role>;
 }
@@ -225,7 +233,7 @@ function noteApplied(raft: Raft, index: LogIndex): void {
   raft.applied = Math.max(raft.applied, index);
 }
 
-/** Hands out entries that are committed, and durable here (R5). */
+/** Asks for the entries to be applied that are both committed and durable on this node (R5). */
 function emitApply(raft: Raft): void {
   const through = Math.min(raft.committed, raft.durable);
   if (through <= raft.applying) return;

@@ -35,31 +35,42 @@ export interface RaftStart {
 }
 
 const RANDOM_BOUND = 2 ** 32;
-/** Numbers that one process may use up before it meets those of the next start value. Sums stay below 2^53. */
+/**
+ * The distance between two random start values of a request counter, so a process can use this many numbers before it
+ * may repeat those of another start. The counters stay below 2^53.
+ */
 const COUNTER_STRIDE = 2 ** 20;
 
-/** The connection to the leader broke, and there is no other leader yet; see `election/failover.ts`. */
+/**
+ * The state of a fast failover: the connection to the leader broke, and no new leader is known. See
+ * `election/failover.ts`.
+ */
 export interface Failover {
   readonly lostLeader: NodeId;
-  /** Range from which the next delay is drawn. */
+  /** The upper bound of the random delay before the next campaign. */
   ticksMax: number;
 }
 
-/** The state of this node is damaged; see `leadership/standing-back.ts`. */
+/** The state of a node that leaves leading to others because its data is damaged. See `leadership/standing-back.ts`. */
 export interface StandingBack {
-  /** When it first left an election to the others; `undefined` when a leader was heard since. */
+  /**
+   * The tick at which this node first left an election to the others. It is `undefined` if a leader was heard since.
+   */
   leaderlessSinceTick: number | undefined;
   handOver: HandOver;
-  /** The node may have missed changes of the membership, so it could be elected by the wrong quorum. */
+  /**
+   * Whether the state ends before the log starts. The node may then have missed changes of the membership, so it must
+   * not campaign: the wrong quorum could elect it.
+   */
   readonly isBehindLog: boolean;
 }
 
 /** The attempts of a damaged leader to hand over in one term. */
 export interface HandOver {
   readonly term: Term;
-  /** Voters that did not take over in this round. */
+  /** The voters that were already asked to take over in this pass over all voters. */
   readonly tried: Set<NodeId>;
-  /** After a round in which no voter took over, the next one begins later and later. */
+  /** When the next pass over the voters may begin. The delay doubles after each pass in which no voter took over. */
   nextRoundTick: number;
   roundDelayTicks: number;
 }
@@ -77,21 +88,33 @@ export class Raft {
   role: Role;
   now = 0;
   /**
-   * When a leader was last heard; minus infinity when never, or when its connection broke. Does not change with role or
-   * term: for a while after it this node refuses votes (section 4.2.3), on which leases rely.
+   * The tick at which a leader was last heard. It is minus infinity if none was, or if its connection broke. It
+   * survives changes of role and term, because this node must refuse votes for a while after it (dissertation section
+   * 4.2.3), on which leases rely.
    */
   contactTick = Number.NEGATIVE_INFINITY;
-  /** Until then this node keeps what it may have promised before it restarted; see `election/restart-promise.ts`. */
+  /**
+   * Until this tick the node keeps out of elections, as it may have promised a leader before it restarted. See
+   * `election/restart-promise.ts`.
+   */
   readonly promisedTick: number;
-  /** Pre-votes that this node answers at `promisedTick`, the latest of each candidate. */
+  /**
+   * The pre-votes whose answers wait until `promisedTick`, the end of the wait after a restart. Each candidate has its
+   * latest.
+   */
   readonly heldPreVotes = new Map<NodeId, PreVoteRequest>();
-  /** `undefined` when the leader is known, or when the delay has grown to an ordinary election timeout. */
+  /**
+   * The fast failover under way. It is `undefined` once a leader is known, or the delay has grown to an election
+   * timeout.
+   */
   failover: Failover | undefined;
-  /** `undefined` while the state of this node is whole. */
+  /** Set while this node's state is damaged, so that it leaves leading to the other voters. */
   standingBack: StandingBack | undefined;
   /** Everything up to here is committed as far as this node knows. Never decreases (R3). */
   committed: LogIndex;
-  /** Everything up to here is durable here. Decreases only when a leader overwrites uncommitted entries. */
+  /**
+   * The log is durable on this node up to this index. It decreases only when a leader overwrites uncommitted entries.
+   */
   durable: LogIndex;
   /** The state machine was told to apply up to here. */
   applying: LogIndex;
@@ -99,13 +122,20 @@ export class Raft {
   applied: LogIndex;
   /** The state machine's state up to here survives a power cut: the log up to here may be purged. */
   stateDurable: LogIndex;
-  // Numbers of this node's pre-votes, forwarded reads and snapshot transfers: each answer repeats the number that it is for.
+  // These counters number this node's pre-votes, forwarded reads and snapshot transfers. Each answer repeats the number
+  // of its request.
   campaigns: number;
   readRequests: number;
   snapshotTransfers = 0;
-  /** When the oldest write that is still under way was handed out; `undefined` when none is. */
+  /**
+   * The tick since which the log store has had unfinished writes without finishing one. It is `undefined` if it has
+   * none.
+   */
   writeStalledSinceTick: number | undefined;
-  /** From the latest tick. It only delays elections and stepping down, which no guarantee depends on. */
+  /**
+   * The extra ticks of silence that are tolerated, as the latest `tick` event has set them. They only delay elections
+   * and stepping down, on which no guarantee depends.
+   */
   graceTicks = 0;
   #hardState: HardState;
   #effects: Effect[] = [];
@@ -121,18 +151,20 @@ export class Raft {
     this.memberships = new MembershipHistory(start.memberships);
     this.#hardState = start.log.hardState;
     if (start.log.last.term > this.term) {
-      // A snapshot of a later term was installed, and a power cut came before that term was durable here. Votes and answers
-      // wait for the durable term, so this node has promised nothing in it.
+      // A snapshot of a later term was installed, and a power cut came before that term was durable here. Votes and
+      // answers wait for the durable term, so this node has sent no vote in it.
       this.setHardState(start.log.last.term, undefined);
     }
     this.durable = start.log.last.index;
     this.committed = Math.min(Math.max(start.log.committed, start.applied.index), start.log.last.index);
     this.applying = start.applied.index;
     this.applied = start.applied.index;
-    // After a restart the state machine may show entries that it has not synced. Purged entries were synced.
+    // Only purged entries are known to be durable in the state: after a restart it may show entries that it has not
+    // synced.
     this.stateDurable = start.log.purged.index;
     this.memberships.commit(this.committed);
-    // A random start value: an answer to a request from before the restart must not match a new request.
+    // The counters start at random values, so that an answer to a request from before the restart matches no new
+    // request.
     this.campaigns = random.below(RANDOM_BOUND) * COUNTER_STRIDE;
     this.readRequests = random.below(RANDOM_BOUND) * COUNTER_STRIDE;
     this.promisedTick = restartPromiseTicks(config, this.term, this.memberships.effective);
@@ -162,8 +194,9 @@ export class Raft {
   }
 
   /**
-   * A node whose disk stalls, or that is not a voter, must not campaign. While the entry that removes a voter is uncommitted,
-   * that voter still may: it can be the only node that is able to commit the entry (section 4.2.2).
+   * Whether this node may campaign. A node whose disk stalls, or that is not a voter, must not campaign. While the
+   * entry that removes a voter is uncommitted, that voter still may: it can be the only node that is able to commit the
+   * entry (section 4.2.2).
    */
   canCampaign(): boolean {
     const { logId, membership } = this.memberships.effective;
@@ -189,7 +222,7 @@ export class Raft {
     this.writes.setHardState(this.#hardState);
   }
 
-  /** Appends an entry. A membership is in force at once. */
+  /** Appends an entry of this term to the log. A membership entry is in force at once, before it is committed. */
   append(payload: EntryPayload): LogId {
     const logId = this.log.append(this.term, payload);
     this.noteAppended(logId, payload);
@@ -224,17 +257,20 @@ export class Raft {
     this.#effects.push(effect);
   }
 
-  /** For vote requests, votes, and every answer that depends on the term. */
+  /**
+   * Sends a message once the term and vote are durable. It is for vote requests, votes, and answers that depend on the
+   * term.
+   */
   sendOnceTermIsDurable(to: NodeId, message: Message): void {
     this.emit({ kind: "send", to, message, after: this.writes.hardStateSequenceToAwait() });
   }
 
-  /** For answers that confirm entries: they leave when everything up to now is durable. */
+  /** Sends a message once everything that was written so far is durable. It is for answers that confirm entries. */
   sendOnceLogIsDurable(to: NodeId, message: Message): void {
     this.emit({ kind: "send", to, message, after: this.writes.sequenceToAwait() });
   }
 
-  /** For messages of a leader: its term was durable before its election. */
+  /** Sends a message at once. That is safe for a leader, because its term was durable before its election. */
   send(to: NodeId, message: Message): void {
     this.emit({ kind: "send", to, message, after: 0 });
   }

@@ -1,6 +1,6 @@
 /**
  * What each role does when time passes, and when that is due next. `dueTick` names every tick that the `tick` functions
- * compare with `now`: a change to one is a change to the other.
+ * compare with `now`: a new timeout must be added in both places.
  */
 import { startPreVote } from "./election/campaign.ts";
 import { backOff } from "./election/failover.ts";
@@ -20,7 +20,7 @@ export function tickFollower(raft: Raft, follower: Follower): void {
   if (raft.now >= follower.electionTick) startPreVote(raft);
 }
 
-/** No candidate won in time: this one asks again, with a new timeout. */
+/** Starts another pre-vote, with a new timeout, if the election has not been decided in time. */
 export function tickCandidate(raft: Raft, role: PreCandidate | Candidate): void {
   if (raft.now < role.electionTick) return;
   backOff(raft);
@@ -58,7 +58,8 @@ export function quorumContactTick(raft: Raft, leader: Leader): number {
  * them (RS5). Any event in between may move it.
  */
 export function dueTick(raft: Raft): number {
-  // Only before the first step: it applies what was committed before the restart, and writes the term of a later snapshot.
+  // This holds only before the first step, which is due at once. That step applies what was committed before the
+  // restart, and writes the term of a snapshot that is newer than the stored term.
   if (Math.min(raft.committed, raft.durable) > raft.applying || raft.writes.isDirty) return raft.now;
   const due = roleDueTick(raft);
   return raft.heldPreVotes.size === 0 ? due : Math.min(due, raft.promisedTick);

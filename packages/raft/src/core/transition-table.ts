@@ -60,10 +60,10 @@ export type RoleHandlers<R extends Role> = {
 
 export type TransitionTable = { readonly [Kind in RoleKind]: RoleHandlers<RoleOf<Kind>> };
 
-/** An answer to a request of an earlier role. */
+/** Ignores an answer to a request that this node made in an earlier role. */
 function ignoreLate(): void {}
 
-/** Does not concern this role, and needs no answer. */
+/** Ignores an event or message that does not concern this role, and needs no answer. */
 function ignore(): void {}
 
 /** Election safety (R1) excludes a second leader of one term. To continue would corrupt data, so the node stops. */
@@ -132,7 +132,7 @@ const preCandidate: RoleHandlers<PreCandidate> = {
     preVoteRequest: (raft, _role, message, from) => answerPreVote(raft, from, message),
     preVoteResponse: (raft, role, message, from) => onPreVoteResponse(raft, role, from, message),
     voteRequest: (raft, _role, message, from) => {
-      // The other node is ahead, with an election under way.
+      // Give up the pre-vote, because the other node is further ahead: its real election is already under way.
       becomeFollower(raft, raft.term, undefined);
       answerVote(raft, from, message);
     },

@@ -3,7 +3,7 @@ import type { Raft } from "./raft.ts";
 import type { RoleKind } from "./roles/role.ts";
 import { quorumContactTick } from "./timeouts.ts";
 
-/** A copy of a node's state for its shell. */
+/** A read-only copy of the core's state, for the code that runs the core. */
 export interface RaftView {
   readonly nodeId: NodeId;
   readonly role: RoleKind;

@@ -1,39 +1,50 @@
 import { assert } from "@aspenjs/runtime/internal";
 
-/** Bounds of the shell. `RaftConfig` has those of the core. */
+/** The bounds of `RaftNode`, which runs the core. `RaftConfig` has those of the core itself. */
 export const limits = {
-  /** Proposals that wait for their commit, by default. Beyond it callers get `resource_exhausted`. */
+  /** The default for how many proposals may wait for their commit. Further callers get `resource_exhausted`. */
   proposalsMax: 8_192,
   proposalBytesMax: 64 * 1024 * 1024,
-  /** Commands wait for the write before them, but not longer than this after its start. */
+  /**
+   * New commands wait for the previous write of the log, so that they share the next one, but at most this long after
+   * its start.
+   */
   holdMsMax: 10,
-  /** Then they wait for the next commands of its callers, but not longer than this after it was applied. */
+  /** After a write was applied, new commands wait at most this long for the next commands of that write's callers. */
   gatherMsMax: 1,
-  /** Commands of this many bytes wait for no other write. */
+  /** Once the waiting commands have this many bytes, they are proposed without waiting for the previous write. */
   heldBytesMax: 128 * 1024,
-  /** Reads that wait, over all rounds, by default. */
+  /** The default for how many reads may wait in total. */
   readsMax: 65_536,
-  /** Up to this many reads of one turn are answered together; more are answered in two halves. */
+  /** Up to this many reads of one turn of the event loop are answered together. More are answered in two halves. */
   groupReadsMax: 32,
-  /** The only voter answers this many reads at once, and the next ones after a turn of the event loop. */
+  /**
+   * A node that is the only voter answers this many reads immediately, and then makes reads wait for a turn of the
+   * event loop.
+   */
   loneReadsMax: 256,
-  /** Entries in one apply call. The first one has one entry; later ones adapt to how long the entries take. */
+  /**
+   * The most entries in one call of `apply`. The first call has one entry, and later ones adapt to how long entries
+   * take.
+   */
   applyEntriesMax: 1_024,
   applyBytesMax: 1024 * 1024,
   /** How long one apply call should block the event loop. */
   applySliceMs: 4,
   /**
-   * What a node with few writes keeps for each retained entry, by default. An entry may hold many writes, and each start
-   * verifies all of them.
+   * By default, a node with few writes retains this many bytes of log for each entry of `retainedEntriesMin`. The size
+   * is bounded because an entry may hold many writes, and each start verifies all of them.
    */
   quietEntryBytes: 1_024,
   snapshotChunkBytes: 256 * 1024,
   snapshotOpenMs: 10_000,
   /** A snapshot transfer without progress for this long fails. */
   snapshotStallMs: 30_000,
-  /** Between a failed transfer and the next one. */
+  /** The pause between a failed snapshot transfer and the next attempt. */
   snapshotRetryMs: 1_000,
-  /** For replacing a damaged state. A transfer that stalls fails much earlier. */
+  /**
+   * The deadline for replacing a damaged state by another member's snapshot. A transfer that stalls fails much earlier.
+   */
   repairMsMax: 86_400_000,
   repairPollMs: 50,
   latencySamplesMax: 1_024,

@@ -1,12 +1,12 @@
 import type { CancelTimer, Clock } from "@aspenjs/api";
 
-/** Counts time in whole ticks for the core, and wakes the node when time alone makes it act (RS5). */
+/** Counts time in whole ticks for the core, and wakes the node when one of the core's timeouts is due (RS5). */
 export class NodeTicks {
   readonly #clock: Clock;
   readonly #tickMs: number;
   readonly #onDue: () => void;
   #toldMs = 0;
-  /** When the core acts next unless a message comes first. */
+  /** The time at which the core's next timeout is due, unless a message comes first. */
   #dueMs = Number.POSITIVE_INFINITY;
   /** When the wake-up timer fires; infinity when none is set. */
   #wakeMs = Number.POSITIVE_INFINITY;
@@ -26,20 +26,23 @@ export class NodeTicks {
     this.#cancelWake();
   }
 
-  /** Since the core was last told the time. */
+  /** The number of whole ticks since the core was last told the time. */
   get elapsed(): number {
     const nowMs = this.#clock.nowMs();
     const ticks = Math.floor((nowMs - this.#toldMs) / this.#tickMs);
-    // The sum in `arm` may round down. A virtual clock would then wake the node at the same moment for ever.
+    // Count the tick by the same sum as `arm` does, which may round down. Otherwise a virtual clock could wake the node
+    // at the same moment for ever, without a tick having passed.
     return this.#toldMs + (ticks + 1) * this.#tickMs <= nowMs ? ticks + 1 : ticks;
   }
 
-  /** Whether this process was busy or paused when the core should have acted. Messages may wait to be read. */
+  /**
+   * Whether this process was busy or paused when the core's timeout was due. Messages may then be waiting to be read.
+   */
   get isLate(): boolean {
     return this.#clock.nowMs() >= this.#dueMs + this.#tickMs;
   }
 
-  /** The core is told of these ticks now. */
+  /** Returns the elapsed ticks, and marks them as reported to the core. */
   take(): number {
     const { elapsed } = this;
     this.#toldMs += elapsed * this.#tickMs;
@@ -47,8 +50,8 @@ export class NodeTicks {
   }
 
   /**
-   * Sets a timer for the tick that is due next. Most messages move that tick further away. The timer stays as it is then, and
-   * sets the next one when it fires.
+   * Sets a timer for the core's next timeout. Most messages move that timeout further away, and the earlier timer is
+   * then left as it is, which is cheaper: the step that it triggers sets the next one.
    */
   arm(ticksUntilDue: number): void {
     this.#dueMs = this.#toldMs + ticksUntilDue * this.#tickMs;

@@ -24,10 +24,12 @@ export interface RaftPeers {
   peerIdOf(nodeId: NodeId): PeerId | undefined;
 }
 
-/** Called within the node's turn: return soon, and do not call the node from here. */
+/**
+ * Callbacks for changes of a node. They run inside the node's own work, so they must return soon and not call the node.
+ */
 export interface RaftListener {
   onRoleChanged?(role: RoleKind, term: Term, leader: NodeId | undefined): void;
-  /** The membership in force, committed or not. */
+  /** Called with the new membership in force, whether it is committed or not. */
   onMembershipChanged?(stored: StoredMembership): void;
   onApplied?(index: LogIndex): void;
   /** The node stopped because a disk failed or an invariant broke. Find the reason before you restart it. */
@@ -49,11 +51,15 @@ export interface RaftNodeDeps<Result> {
   readonly random: Random;
   readonly logger: Logger;
   readonly listener?: RaftListener;
-  /** For how much longer than an election timeout a leader, or its quorum, may be silent at the moment. @internal */
+  /**
+   * Returns how much longer than an election timeout a leader, or its quorum, may be silent at the moment. @internal
+   */
   readonly electionGraceMs?: () => number;
   /** Keeps other nodes from filling the disk of this one. Without it, the node stores whatever it is sent. */
   readonly room?: {
-    /** `false` drops a message with entries, which the leader sends again later. */
+    /**
+     * Whether there is room for a message with entries. `false` drops the message, and the leader sends it again later.
+     */
     admitEntries(byteLength: number): boolean;
     /** Rejects if a snapshot of this size cannot be received and installed. */
     admitSnapshot(byteLength: number): Promise<void>;
@@ -63,28 +69,39 @@ export interface RaftNodeDeps<Result> {
 /** The id of a node, and the timings and limits that differ from the defaults. */
 export interface RaftNodeOptions {
   readonly nodeId: NodeId;
-  /** Protocol names on the transport. */
+  /**
+   * The names under which the node's two protocols, for messages and for snapshots, are registered on the transport.
+   */
   readonly messageProtocol?: string;
   readonly snapshotProtocol?: string;
   readonly tickMs?: number;
   readonly heartbeatMs?: number;
   readonly electionMsMin?: number;
   readonly electionMsMax?: number;
-  /** Delay of a fast failover after the connection to the leader breaks; 0 switches it off. */
+  /**
+   * The longest delay before a follower campaigns after its connection to the leader breaks. 0 disables this fast
+   * failover.
+   */
   readonly failoverMsMax?: number;
-  /** Enables leader leases. Each is shorter by this time, for clocks that run at unequal rates. */
+  /** Enables leader leases. Each lease is shortened by this time, to allow for clocks that run at unequal rates. */
   readonly leaseDriftMs?: number;
-  /** The log is compacted when it can lose this many entries, or this many bytes. */
+  /** The log is compacted when this many entries, or `compactionBytes`, can be removed from it. */
   readonly compactionEntries?: number;
   readonly compactionBytes?: number;
   /** Entries that compaction leaves in the log, for followers that are slightly behind. */
   readonly retainedEntriesMin?: number;
-  /** Fewer stay when they take more than this. By default `compactionBytes`, and on a node with few writes 1 KiB for each. */
+  /**
+   * The most bytes that the retained entries may take. The default is `compactionBytes`, and on a node with few writes
+   * 1 KiB for each entry of `retainedEntriesMin`.
+   */
   readonly retainedBytesMax?: number;
-  /** Entries in one append message, and messages under way to one follower. */
+  /** The most entries in one append message and, in the next field, the most messages under way to one follower. */
   readonly messageEntriesMax?: number;
   readonly inflightMessagesMax?: number;
-  /** Writes that wait for consensus, and reads that do. Beyond it callers get `resource_exhausted`. */
+  /**
+   * The most writes and, in the next field, reads that may wait for consensus. Further callers get
+   * `resource_exhausted`.
+   */
   readonly proposalsMax?: number;
   readonly readsMax?: number;
 }
@@ -112,13 +129,13 @@ export function raftOptionsProblem(options: RaftNodeOptions): string | undefined
   if (compactionEntries < 1 || compactionBytes < 1) return "a compaction is of at least one entry and one byte";
   if (retained.entries < 0 || retained.bytes < 0) return "the entries that stay in the log are not negative";
   if (proposalsMax < 1 || readsMax < 1) return "at least one write and one read may wait";
-  // Followers refuse longer messages, and would never catch up.
+  // Followers refuse a message with more entries than this, so they would never catch up.
   const entriesMax = messageLimits.entriesMax;
   if (core.messageEntriesMax > entriesMax) return `a message has at most ${entriesMax} entries`;
   return raftConfigProblem(core);
 }
 
-/** Converts milliseconds to ticks. The core asserts how settings relate. */
+/** Fills in the defaults, and converts milliseconds to ticks. It does not check that the settings fit together. */
 export function resolveOptions(options: RaftNodeOptions): RaftTiming {
   const tickMs = options.tickMs ?? TICK_MS_DEFAULT;
   const ticks = (durationMs: number) => Math.round(durationMs / tickMs);
@@ -135,7 +152,8 @@ export function resolveOptions(options: RaftNodeOptions): RaftTiming {
       options.leaseDriftMs === undefined
         ? { kind: "disabled" }
         : { kind: "enabled", driftTicks: ticks(options.leaseDriftMs) },
-    // The compactor retains entries by number and size. The core purges what it may.
+    // The core retains nothing by itself, because `Compactor` already leaves the retained entries out, by number and
+    // size.
     retainedEntriesMin: 0,
     messageEntriesMax: options.messageEntriesMax ?? RAFT_CONFIG_DEFAULTS.messageEntriesMax,
     inflightMessagesMax: options.inflightMessagesMax ?? RAFT_CONFIG_DEFAULTS.inflightMessagesMax,

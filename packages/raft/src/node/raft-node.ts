@@ -66,8 +66,8 @@ export async function createRaftNode<Result>(
 }
 
 /**
- * The shell around the core. It passes what has arrived to the core as one step, when `StepScheduler` says so, and
- * carries out the effects over the ports. It takes no decision of consensus. Its duties are RS1 to RS7 of SPEC.md.
+ * Runs the Raft core over a log store, a state machine and a transport. It passes what has arrived to the core as one
+ * step, and carries out the effects. It takes no decision of consensus. Its duties are RS1 to RS7 of SPEC.md.
  */
 export class RaftNode<Result> {
   readonly #deps: RaftNodeDeps<Result>;
@@ -134,7 +134,7 @@ export class RaftNode<Result> {
         },
         onRefused: (index) => this.#proposals.reject(index, loneDamageError("this write needs the damaged part")),
       },
-      // Another leader applies what is committed. This node continues voting, and keeps the log.
+      // A node that cannot apply entries fails its waiting calls, but still votes and keeps the log.
       onStuck: () => {
         this.#proposals.rejectAll(unknownOutcomeError());
         this.#reads.rejectAll(stuckStateError(this.#core.view.membership.membership));
@@ -174,7 +174,7 @@ export class RaftNode<Result> {
     });
     const { membership } = this.#core.view;
     this.#deps.listener?.onMembershipChanged?.(membership);
-    // Entries that were committed before the restart are applied without waiting for a leader.
+    // Take a first step, so that entries committed before the restart are applied without waiting for a leader.
     this.#steps.scheduleAfterInput();
   }
 
@@ -198,7 +198,7 @@ export class RaftNode<Result> {
       const result = this.#proposals.add(token, command.byteLength);
       this.#proposing.push(token, command);
       this.#steps.schedule(1);
-      // The state machine has a result for every command.
+      // The cast is safe, because the state machine returns a result for every command.
       return result as Promise<Result>;
     } catch (error) {
       return Promise.reject(error);
@@ -219,7 +219,7 @@ export class RaftNode<Result> {
     }
   }
 
-  /** The first membership of a new cluster. @throws AspenError `already_initialized`, `invalid_request` */
+  /** Founds a cluster with this first membership. @throws AspenError `already_initialized`, `invalid_request` */
   async bootstrap(membership: Membership): Promise<void> {
     this.#assertRunning();
     const token = this.#nextToken();
@@ -238,7 +238,7 @@ export class RaftNode<Result> {
       this.#onPlaced.set(token, (logId) => {
         this.#memberships.wait(logId.index).then(resolve, reject);
       });
-      // The first entry alone decides only when it is refused or lost.
+      // The change fails if its first entry is refused or lost. Success needs the final membership too.
       placed.catch(reject);
     });
     this.#enqueue({ kind: "changeMembership", token, target });
@@ -268,7 +268,7 @@ export class RaftNode<Result> {
     const outcome = await this.#deps.stateMachine.takeSnapshot();
     if (outcome.kind === "fault") {
       const { fault } = outcome;
-      // There was no room for the snapshot. The state needs none.
+      // A full disk fails only this call and not the node, because the state itself is unharmed.
       if (fault.code === "disk_full") throw new AspenError("disk_full", fault.message);
       const isDamaged = this.#deps.stateMachine.damage !== undefined;
       if (!isDamaged) this.#fail({ kind: "storage", fault });
@@ -303,7 +303,7 @@ export class RaftNode<Result> {
     throw new AspenError("internal", outcome.fault.message, { cause: outcome.fault });
   }
 
-  /** @throws AspenError `unavailable` or `corrupt`: damage keeps the state from following the log; `shutting_down` */
+  /** Asserts that the node runs and applies entries. @throws AspenError `unavailable`, `corrupt`, `shutting_down` */
   assertApplying(): void {
     this.#assertRunning();
     if (this.#applier.isStuck) throw stuckStateError(this.#core.view.membership.membership);
@@ -336,14 +336,14 @@ export class RaftNode<Result> {
     }
   }
 
-  /** @param isUrgent otherwise the core learns of the event together with the next one */
+  /** Queues an event for the core. Unless `isUrgent`, it triggers no step, and waits for the next event. */
   #enqueue(event: RaftEvent, isUrgent = true): void {
     if (this.#state !== "running") return;
     this.#inbox.push(event);
     if (isUrgent) this.#steps.schedule(event.kind === "receive" && event.message.kind === "appendRequest" ? 1 : 0);
   }
 
-  /** Everything that arrived since the last turn is one step of the core: one write, one message per follower. */
+  /** Passes everything that has arrived to the core as one step, which gives one write and one message per follower. */
   #turn(): void {
     if (this.#state !== "running") return;
     const { fault } = this.#deps.stateMachine;
@@ -357,7 +357,7 @@ export class RaftNode<Result> {
     }
   }
 
-  /** Time first (RS5), then events in the order of arrival, then new requests of callers. */
+  /** Collects a step's events: elapsed time first (RS5), then events in order of arrival, then new requests. */
   #takeEvents(): readonly RaftEvent[] {
     const events = this.#inbox;
     this.#inbox = [];
@@ -389,7 +389,7 @@ export class RaftNode<Result> {
       case "send":
         return this.#pipeline.send(effect);
       case "apply":
-        // The leader's clients wait for a follower's confirmation, and seldom for what the follower applies.
+        // A follower confirms entries before it applies any, because the leader's clients wait for the confirmation.
         return this.#pipeline.afterMessages(() => this.#applier.applyThrough(effect.through));
       case "proposed":
         this.#onPlaced.get(effect.token)?.(effect.logId);

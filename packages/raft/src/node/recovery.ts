@@ -17,9 +17,10 @@ const SCAN_BYTES_MAX = 1024 * 1024;
 const SCAN_ENTRIES_MAX = 4_096;
 
 /**
- * Reconciles the log store with the state machine (RS6). A crash may fall between any two of their writes: the state machine
- * may be ahead, because it installed a snapshot, or behind, because it had not synced its last batches. Nothing else puts it
- * ahead (R5). A log that was restored from a copy has lost votes as well, and the node might vote twice: it is refused.
+ * Reconciles the log store with the state machine (RS6). A crash may fall between any two of their writes: the state
+ * machine may be ahead, because it installed a snapshot, or behind, because it had not synced its last batches. Nothing
+ * else can put it ahead, because only durable entries are applied (R5). So any other log that ends too early is
+ * refused: it may be an old copy that has lost votes as well, and the node might vote twice.
  */
 export async function recover(logStore: LogStore, stateMachine: StateMachine<unknown>): Promise<RecoveryOutcome> {
   const { damage, appliedState } = stateMachine;

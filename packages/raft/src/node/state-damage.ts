@@ -32,16 +32,16 @@ export class StateDamage {
   }
 }
 
-/** For callers of a node whose state machine can apply no more entries. Nothing was proposed. */
+/** Returns the error for a call on a node whose damaged state can apply no more entries. The call had no effect. */
 export function stuckStateError({ nodes }: Membership): AspenError {
   const problem = "the state of this node is damaged, and cannot follow the log any more";
   const details = { outcome: "not_applied" };
   if (nodes.length > 1) return new AspenError("unavailable", problem, { details });
-  // Waiting would not help: no other member can answer, or send a snapshot.
+  // A lone node reports `corrupt`, because retrying would not help: no other member can answer, or send a snapshot.
   return loneDamageError("cannot follow the log any more");
 }
 
-/** For callers of the only member of a cluster. */
+/** Returns the error for damage on the only member of a cluster. Its message says how to recover the data. */
 export function loneDamageError(consequence: string): AspenError {
   const remedy =
     'Stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable ' +

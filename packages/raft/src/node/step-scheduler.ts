@@ -17,20 +17,23 @@ export class StepScheduler {
     this.#batches = new BatchScheduler(clock, () => this.#run());
   }
 
-  /** @param requestCount commands, reads and appends, which cost less when one step takes many */
+  /**
+   * Schedules a step. `requestCount` is the number of new commands, reads and appends, which are cheaper in a batch.
+   */
   schedule(requestCount: number): void {
     if (!this.#isReadingAfterPause) this.#batches.schedule(requestCount);
   }
 
-  /** For timers, which fire before the event loop reads its input. */
+  /** Schedules a step after the event loop has read its input. Timers use it, because they fire before that. */
   scheduleAfterInput(): void {
     if (!this.#isReadingAfterPause) this.#batches.scheduleDeferred();
   }
 
   #run(): void {
     if (!this.#ticks.isLate) return this.#step();
-    // After a pause of this process, what has arrived meanwhile is read first: it may show that the others are alive (RS5).
-    // The current turn may have looked for input before the pause, so the step waits for the end of the next one.
+    // After a pause of this process, the messages that have arrived meanwhile are read before the step, because they
+    // may show that the other nodes are alive (RS5). The current turn may have looked for input before the pause, so
+    // the step waits for the end of the next one.
     this.#isReadingAfterPause = true;
     this.#clock.defer(() => this.#clock.defer(this.#stepAfterPause));
   }

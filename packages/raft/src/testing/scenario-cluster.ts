@@ -22,19 +22,19 @@ interface Held {
 /** One node of a scenario, with the disk that outlives its crashes. */
 export interface ScenarioNode {
   readonly nodeId: NodeId;
-  /** Used from the next start on. */
+  /** The node's settings. A change takes effect at its next start. */
   config: RaftConfig;
   readonly random: Random;
   disk: ScenarioDisk;
-  /** `undefined` while the node is down. */
+  /** The node's running core, or `undefined` while the node is down. */
   core: RaftCore | undefined;
-  /** The disk takes writes and finishes none, not even during `settle`. */
+  /** Whether the disk is stalled: it accepts writes and finishes none, not even during `settle`. */
   isStalled: boolean;
   syncedSequence: number;
   held: Held[];
   applyThrough: number;
   isHalted: boolean;
-  /** Events that wait for a common step; `undefined` when each event is a step of its own. */
+  /** The events that are collected for one common step. It is `undefined` when each event is a step of its own. */
   gathered: RaftEvent[] | undefined;
 }
 
@@ -44,7 +44,10 @@ interface SnapshotTransfer {
   readonly id: SnapshotTransferId;
   readonly snapshot: ScenarioSnapshot;
   readonly decision: SnapshotDecision | undefined;
-  /** What the receiver reports at the end; `undefined` until it holds the snapshot. */
+  /**
+   * The index that the receiver reports at the end of the transfer. It is `undefined` until the receiver has the
+   * snapshot.
+   */
   matched: LogIndex | undefined;
 }
 
@@ -55,8 +58,9 @@ const SETTLE_STEPS_MAX = 10_000;
 const WIDE_BOUND = 2 ** 20;
 
 /**
- * Timeouts in scenarios depend on the node id, so that it is known which node campaigns first, unless `draws` names others.
- * Draws from a wide range, which are start values of counters, count up.
+ * Creates a predictable source of random numbers for a scenario. A timeout depends on the node id, so that it is known
+ * which node campaigns first, unless `draws` supplies other numbers. Draws from a wide range, which are the start
+ * values of counters, count up from 1.
  */
 export function createNodeRandom(nodeId: NodeId, draws: number[] = []): Random {
   let wideDraws = 0;
@@ -81,7 +85,7 @@ export class ScenarioCluster {
   readonly nodes = new Map<NodeId, ScenarioNode>();
   readonly #observe: EffectObserver;
   readonly #transfers = new Map<string, SnapshotTransfer>();
-  /** The latest transfer that a node asked for, by link. */
+  /** The id of the latest snapshot transfer that a core has requested, for each link such as `1->4`. */
   readonly #requests = new Map<string, SnapshotTransferId>();
   #flight: Envelope[] = [];
   #cuts = new Set<string>();
@@ -101,7 +105,7 @@ export class ScenarioCluster {
   }
 
   addNode(nodeId: NodeId, overrides: Partial<RaftConfig>, random = createNodeRandom(nodeId)): ScenarioNode {
-    // Without leases nodes have promised nothing, and may vote at once after a start.
+    // Without leases a node makes no promise to keep out of elections, so it need not wait after a start.
     const promiseMsMax = overrides.lease?.kind === "enabled" ? RAFT_CONFIG_DEFAULTS.promiseMsMax : 0;
     const config = { ...RAFT_CONFIG_DEFAULTS, retainedEntriesMin: 0, promiseMsMax, ...overrides, nodeId };
     const node: ScenarioNode = {
@@ -130,7 +134,7 @@ export class ScenarioCluster {
     node.isHalted = false;
   }
 
-  /** The process ends, or the power fails. Messages that have left the node still arrive. */
+  /** Simulates a killed process or, with `unflushed`, a power cut. Messages that have left the node still arrive. */
   crash(nodeId: NodeId, stateMachine: "kept" | "unflushed" = "kept"): void {
     const node = this.node(nodeId);
     node.core = undefined;
@@ -142,7 +146,7 @@ export class ScenarioCluster {
     }
   }
 
-  /** An empty disk replaces the node's disk. */
+  /** Replaces the disk of a node that is down by an empty one. */
   erase(nodeId: NodeId): void {
     const node = this.node(nodeId);
     assert(node.core === undefined, "only the disk of a node that is down is replaced");
@@ -155,7 +159,10 @@ export class ScenarioCluster {
     return node;
   }
 
-  /** One step with these events, unless they are gathered for a common one. A node that is down ignores them. */
+  /**
+   * Runs one step of a node with these events, or collects them if `gather` was called. A node that is down ignores
+   * them.
+   */
   step(nodeId: NodeId, ...events: readonly RaftEvent[]): readonly Effect[] {
     const node = this.node(nodeId);
     if (node.core === undefined || node.isHalted) return [];
@@ -171,7 +178,7 @@ export class ScenarioCluster {
     return effects;
   }
 
-  /** From now on events of this node wait for `release`, as in a busy shell. */
+  /** Collects this node's events until `release` passes them in one step, as happens on a busy node. */
   gather(nodeId: NodeId): void {
     this.node(nodeId).gathered ??= [];
   }
@@ -201,21 +208,23 @@ export class ScenarioCluster {
     this.step(nodeId, { kind: "applied", index: node.applyThrough });
   }
 
-  /** The state machine syncs what it applied: the log may be compacted. */
+  /** Makes the state machine sync what it has applied, and tells the core that the log may be compacted. */
   flush(nodeId: NodeId): void {
     const { disk } = this.node(nodeId);
     disk.flush();
     this.step(nodeId, { kind: "stateDurable", through: disk.flushed.index });
   }
 
-  /** Carries a snapshot of one node to another and installs it, as the shells would. */
+  /** Sends a snapshot from one node to another and installs it, as real nodes would. */
   transferSnapshot(from: NodeId, to: NodeId): void {
     this.offerSnapshot(from, to);
     this.installSnapshot(from, to);
     this.finishSnapshot(from, to);
   }
 
-  /** The first part of a transfer: the sender offers a snapshot, and the receiver decides whether it needs it. */
+  /**
+   * The first part of a snapshot transfer: the sender offers a snapshot, and the receiver decides whether it needs it.
+   */
   offerSnapshot(from: NodeId, to: NodeId): void {
     const { core, disk } = this.node(from);
     assert(core !== undefined, "a node that is down sends nothing");
@@ -233,7 +242,7 @@ export class ScenarioCluster {
     this.#transfers.set(`${from}->${to}`, { id, snapshot, decision, matched });
   }
 
-  /** The second part: the snapshot has arrived, and the receiver's state machine installs it. */
+  /** The second part of a snapshot transfer: the snapshot has arrived, and the receiver's state machine installs it. */
   installSnapshot(from: NodeId, to: NodeId): void {
     const transfer = this.#transfers.get(`${from}->${to}`);
     const target = this.node(to);
@@ -246,7 +255,7 @@ export class ScenarioCluster {
     this.step(to, { kind: "snapshotInstalled", ...snapshot });
   }
 
-  /** The last part: the sender gets the report. */
+  /** The last part of a snapshot transfer: the sender gets the receiver's report. */
   finishSnapshot(from: NodeId, to: NodeId): void {
     const transfer = this.#transfers.get(`${from}->${to}`);
     if (transfer === undefined) return;

@@ -54,10 +54,10 @@ export class ScenarioDisk {
   readonly #underWay: Persist[] = [];
   #applied: AppliedImage = APPLIED_EMPTY;
   #flushed: AppliedImage = APPLIED_EMPTY;
-  /** Reads fail. */
+  /** While this is set, every read of the log fails with `io_failed`. */
   isUnreadable = false;
 
-  /** Starts with a history instead of nothing. */
+  /** Gives the disk an initial term, vote and log, of which the entries up to `applied` are applied. */
   preset(hardState: HardState, entries: readonly LogEntry[], applied: LogIndex): void {
     this.#durable = { ...IMAGE_EMPTY, hardState, entries };
     this.#written = this.#durable;
@@ -85,7 +85,7 @@ export class ScenarioDisk {
     return this.#flushed.logId;
   }
 
-  /** What a crash leaves, for checks. */
+  /** The term and vote that a crash would leave. Checks of invariants read them. */
   get durableHardState(): HardState {
     return this.#durable.hardState;
   }
@@ -117,7 +117,10 @@ export class ScenarioDisk {
     return sequence;
   }
 
-  /** Leaves the synced part of the log, and the whole state of the state machine or its flushed part. */
+  /**
+   * Simulates a crash, which loses the unsynced part of the log. With `unflushed`, the state machine also falls back to
+   * its last flush.
+   */
   crash(stateMachine: "kept" | "unflushed"): void {
     this.#underWay.length = 0;
     this.#written = this.#durable;
@@ -168,7 +171,10 @@ export class ScenarioDisk {
     return { kind: "entries", entries };
   }
 
-  /** What a starting node finds. A log that ends before its state machine, or contradicts it, is reset to it (RS6). */
+  /**
+   * Returns what a starting node finds on this disk. A log that ends before the state machine's last entry, or
+   * contradicts it, is first reset to that entry (RS6).
+   */
   start(): RaftStart {
     assert(this.applied.index >= this.#durable.purged.index, "the state machine reaches the purge point (RS6)");
     if (!holds(this.#durable, this.applied)) {

@@ -62,7 +62,7 @@ export function messageText(message: Message): string {
   }
 }
 
-/** With `?` when the leader asks for a promise, and with the promise in the answer. */
+/** Formats a message's read round. A `?` marks a request for a lease promise, and an answer shows the promised time. */
 function roundText(message: Extract<Message, { readonly round: number }>): string {
   const isRequest = message.kind === "appendRequest" || message.kind === "heartbeatRequest";
   if (isRequest) return `round ${message.round}${message.isPromiseWanted === true ? "?" : ""}`;

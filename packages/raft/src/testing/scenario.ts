@@ -94,7 +94,10 @@ class Scenario {
     return ids.length > 0 ? ids : [...this.cluster.nodes.keys()];
   }
 
-  /** Takes the messages that the words select. Prints a line when there are none, which is a mistake in the scenario. */
+  /**
+   * Takes the messages that the words select from the network. If there are none, it prints a line, so that this
+   * mistake in the scenario shows.
+   */
   take(words: readonly string[]): readonly Envelope[] {
     const nth = Number(optionOf(words, "nth") ?? "0");
     const matches = envelopeFilter(words.filter((word) => !word.includes("=")));
@@ -113,12 +116,12 @@ class Scenario {
   }
 }
 
-/** A step for each node that is named. */
+/** Makes a scenario step that runs `act` for each node id among its words. */
 function forEachNode(act: (scenario: Scenario, nodeId: NodeId) => void): Step {
   return (scenario, words) => words.forEach((word) => act(scenario, Number(word)));
 }
 
-/** A step for a link such as `1->4`. */
+/** Makes a scenario step whose first word is a link such as `1->4`. */
 function forLink(act: (cluster: ScenarioCluster, from: NodeId, to: NodeId) => void): Step {
   return ({ cluster }, [word = ""]) => act(cluster, ...linkOf(word));
 }
@@ -233,12 +236,12 @@ function presetNode(scenario: Scenario, [nodeId, ...words]: readonly string[]): 
   );
 }
 
-/** One tick at a time, as a shell would count them. */
+/** Advances a node's time by one tick per step, as on a node that keeps running. */
 function tick(scenario: Scenario, nodeId: NodeId, ticks: number): void {
   for (let count = 0; count < ticks; count += 1) scenario.cluster.step(nodeId, { kind: "tick", elapsedTicks: 1 });
 }
 
-/** A process was paused: it learns afterwards for how long. */
+/** Simulates a paused process: the node learns of all elapsed ticks in one step. */
 function pause({ cluster }: Scenario, [nodeId, ticks]: readonly string[]): void {
   cluster.step(Number(nodeId), { kind: "tick", elapsedTicks: Number(ticks) });
 }
@@ -360,7 +363,10 @@ function runQuietly(scenario: Scenario, [verb = "", ...words]: readonly string[]
   scenario.silence();
 }
 
-/** `1->2`, a message kind, or both. Without words, every message. */
+/**
+ * Returns a filter for messages from words that name a link (`1->2`), a message kind, or both. Without words, all
+ * match.
+ */
 function envelopeFilter(words: readonly string[]): (envelope: Envelope) => boolean {
   const link = words.find((word) => word.includes("->"));
   const kind = words.find((word) => !word.includes("->"));
@@ -371,7 +377,7 @@ function envelopeFilter(words: readonly string[]): (envelope: Envelope) => boole
     (kind === undefined || envelope.message.kind === kind);
 }
 
-/** `1->2`; `*` stands for every node. */
+/** Parses a link such as `1->2`. A `*` stands for every node, and gives NaN. */
 function linkOf(word: string): readonly [NodeId, NodeId] {
   const [from = "", to = ""] = word.split("->");
   return [from === "*" ? Number.NaN : Number(from), to === "*" ? Number.NaN : Number(to)];

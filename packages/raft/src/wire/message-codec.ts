@@ -11,7 +11,7 @@ import type {
   MessageKind,
 } from "../core/message.ts";
 
-/** A message holds one command of the largest size, or several up to the bytes that the sender is configured for. */
+/** The bounds on a received message. They fit one command of the largest size, or a batch of smaller ones. */
 export const messageLimits = {
   bytesMax: 10 * 1024 * 1024,
   entriesMax: 10_000,
@@ -36,8 +36,9 @@ const KIND_NUMBERS: Readonly<Record<MessageKind, number>> = {
 };
 
 /**
- * Release 0.1.0 refuses rows with cells that it does not know, and its followers repeat the number of a round unchanged. So a
- * leader that reads promises adds this to the number of a round, and only answers to such a request may have a promise.
+ * The flag by which a leader asks for a lease promise on the wire: it is added to the number of the read round. A new
+ * field is impossible, because release 0.1.0 refuses unknown fields, while it repeats a round's number unchanged. Only
+ * the answer to such a request may have the extra field with the promise.
  */
 const PROMISE_WANTED = 2 ** 50;
 
@@ -101,7 +102,9 @@ export function encodeMessage(message: Message): Uint8Array {
   return encodeRow(rowOf(message));
 }
 
-/** For messages with entries, which may be large and are not copied. The pieces must not change any more. */
+/**
+ * Encodes a message as several pieces, so that large entries are not copied. Their bytes must not change afterwards.
+ */
 export function encodeMessagePieces(message: Message): readonly Uint8Array[] {
   return encodeRowPieces(rowOf(message));
 }
@@ -188,7 +191,7 @@ function readAppendRequest(row: RowReader, term: Term): Message {
   return { kind: "appendRequest", term, sequence, previous, entries, committed, ...round };
 }
 
-/** The core relies on contiguous entries, so a message with others is refused here. */
+/** Refuses a message whose entries do not follow each other in index and term, because the core relies on that. */
 function assertContiguous(entries: readonly LogEntry[], previousIndex: number, term: Term): void {
   let before = { term: 0, index: previousIndex };
   for (const entry of entries) {

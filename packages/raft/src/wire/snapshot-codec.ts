@@ -13,7 +13,7 @@ export interface SnapshotOffer {
 
 export interface SnapshotAnswer {
   readonly term: Term;
-  /** Bytes that the follower already has; `undefined` when it does not need the snapshot. */
+  /** How many bytes of the snapshot the follower already has, or `undefined` if it does not need the snapshot. */
   readonly offset: number | undefined;
   /** The follower's log is durable and committed up to here. */
   readonly matched: LogIndex;
@@ -82,7 +82,10 @@ export function decodeReport(bytes: Uint8Array): SnapshotReport {
 /** The term of an offer that a member has requested to replace its damaged state. No leader has this term. */
 export const REPAIR_TERM: Term = 0;
 
-/** A request on the same protocol: send me a snapshot that includes at least this entry. */
+/**
+ * Encodes a member's request for a snapshot to repair its state. The snapshot must include at least the entry
+ * `indexMin`.
+ */
 export function encodeRepairRequest(indexMin: LogIndex): Uint8Array {
   return encodeRow([indexMin]);
 }

@@ -16,8 +16,9 @@ import { isPromised } from "./promise.ts";
 import { isOnlyVoter } from "./restart-promise.ts";
 
 /**
- * Asks the voters before it campaigns (section 9.6). The term stays as it is, so a node that returns from isolation does
- * not depose the leader. Each campaign draws a new timeout, so that candidates do not split votes again and again.
+ * Starts a pre-vote: the node asks the voters whether they would elect it, before it really campaigns (dissertation
+ * section 9.6). The term stays as it is, so a node that returns from isolation does not depose the leader. Each
+ * campaign draws a new timeout, so that candidates do not split votes again and again.
  */
 export function startPreVote(raft: Raft): void {
   if (!raft.canCampaign() || leavesElectionToOthers(raft)) return awaitElectionOfAnother(raft);
@@ -65,7 +66,9 @@ export function startElection(raft: Raft, isTransfer: boolean): void {
   }
 }
 
-/** An operator asks for an election. While a leader may rely on this node's promise, the request is ignored. */
+/**
+ * Starts an election at an operator's request, unless a leader's lease may rely on this node to keep out of elections.
+ */
 export function campaignOnRequest(raft: Raft): void {
   if (!isPromised(raft)) startPreVote(raft);
 }
@@ -112,7 +115,10 @@ function decideVote(raft: Raft, role: Candidate): void {
   }
 }
 
-/** Writes the first entry of the term at once: it announces the leader, and commits the entries before it (R4). */
+/**
+ * Makes this node the leader. It appends a blank entry at once, which announces the leader, and whose commit also
+ * commits the entries of earlier terms (R4).
+ */
 function becomeLeader(raft: Raft): void {
   const next = raft.log.last.index + 1;
   const leader: Leader = {
@@ -146,7 +152,10 @@ function postponeCampaign(raft: Raft): void {
   else becomeFollower(raft, raft.term, undefined);
 }
 
-/** Campaigns after the promise of the time before the restart, and not at the same moment as others that restarted. */
+/**
+ * Postpones the campaign of a restarted node, which may have promised a leader before the restart to keep out of
+ * elections. A random delay is added, so that nodes which restarted together do not campaign at the same moment.
+ */
 function keepPromise(raft: Raft): void {
   const follower = raft.role.kind === "follower" ? raft.role : becomeFollower(raft, raft.term, undefined);
   const isAlone = isOnlyVoter(raft.membership, raft.nodeId);

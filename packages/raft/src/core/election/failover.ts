@@ -1,13 +1,14 @@
 /**
  * Fast failover. A follower whose connection to the leader breaks assumes that the leader's process is gone. It forgets
- * that it heard the leader, and starts a pre-vote after a short random delay instead of an election timeout. A voter that
- * still hears the leader refuses, so it does not disturb a leader that still works.
+ * that it heard the leader, and starts a pre-vote after a short random delay instead of an election timeout. A voter
+ * that still hears the leader refuses, so it does not disturb a leader that still works.
  *
- * A follower that does not win asks again, after a delay drawn from twice the range, until the range reaches the ordinary
- * election timeout. Reasons are a voter that has not noticed the failure yet, a longer log, a rival, or a question that
- * was sent before the connection to the voter existed.
+ * A follower that does not win asks again, after a delay drawn from twice the range, until the range reaches the
+ * ordinary election timeout. Reasons are a voter that has not noticed the failure yet, a longer log, a rival, or a
+ * question that was sent before the connection to the voter existed.
  *
- * Votes decide who leads, as always; only their timing changes. Switched off by leases, which rely on voters that wait.
+ * Votes decide who leads, as always; only their timing changes. Leader leases switch this off, because they rely on
+ * voters that wait for their election timeout.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { Failover, Raft } from "../raft.ts";
@@ -21,13 +22,16 @@ export function onPeerDisconnected(raft: Raft, follower: Follower, nodeId: NodeI
   campaignSoon(raft, follower, raft.failover);
 }
 
-/** A ballot was lost. During a failover the next one follows soon. */
+/** Handles a lost vote or pre-vote. During a fast failover, the next attempt comes sooner than an election timeout. */
 export function retrySoon(raft: Raft, follower: Follower): void {
   backOff(raft);
   if (raft.failover !== undefined) campaignSoon(raft, follower, raft.failover);
 }
 
-/** How long a pre-vote waits for answers. It disturbs no other node, so a failover repeats it early. */
+/**
+ * Returns how long a pre-vote waits for answers. During a fast failover that is short, as a pre-vote disturbs no other
+ * node.
+ */
 export function drawPreVoteTicks(raft: Raft): number {
   const electionTicks = raft.drawElectionTicks();
   const { failover } = raft;
@@ -35,14 +39,19 @@ export function drawPreVoteTicks(raft: Raft): number {
   return Math.min(electionTicks, failover.ticksMax + 1 + raft.random.below(failover.ticksMax));
 }
 
-/** A campaign failed: the next delay comes from twice the range. */
+/**
+ * Doubles the range of the failover delay after a failed campaign. At a whole election timeout, the fast failover ends.
+ */
 export function backOff(raft: Raft): void {
   if (raft.failover === undefined) return;
   raft.failover.ticksMax *= 2;
   if (raft.failover.ticksMax >= raft.config.electionTicksMin) raft.failover = undefined;
 }
 
-/** Counts the lost leader as a refusal, because it will hardly answer. */
+/**
+ * Returns the answers that a campaign starts with. In a fast failover the lost leader counts as refusing, because it is
+ * unlikely to answer.
+ */
 export function assumedAnswers(raft: Raft): readonly (readonly [NodeId, boolean])[] {
   return raft.failover === undefined ? [] : [[raft.failover.lostLeader, false]];
 }

@@ -5,7 +5,10 @@
 import type { AppendRequest, HeartbeatRequest } from "../message.ts";
 import type { Raft } from "../raft.ts";
 
-/** The part of an answer that tells the promise. Without leases this node makes none. */
+/**
+ * Returns the fields of an answer that say for how long this node promises to keep out of elections. A node without
+ * leases promises nothing.
+ */
 export function promiseTo(
   { config }: Raft,
   request: AppendRequest | HeartbeatRequest,
@@ -17,7 +20,7 @@ export function promiseTo(
   return { isPromiseWanted: true, promisedMs };
 }
 
-/** Whether a leader may rely on a promise of this node. */
+/** Whether a leader's lease may still rely on this node's promise to keep out of elections. */
 export function isPromised({ config, now, contactTick, promisedTick }: Raft): boolean {
   return now < promisedTick || (config.lease.kind === "enabled" && now - contactTick < config.electionTicksMin);
 }

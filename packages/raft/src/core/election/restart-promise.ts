@@ -1,6 +1,6 @@
 /**
- * A restarted node does not know what it promised to a leader before. So it keeps the longest promise
- * that there is, even with changed settings (R13).
+ * A voter promises a leader with a lease to keep out of elections for a while, and forgets that promise when it
+ * restarts. So a restarted node waits for the longest possible promise, even if its settings have changed (R13).
  */
 import type { Membership, NodeId, StoredMembership, Term } from "@aspenjs/api";
 import type { RaftConfig } from "../config.ts";
@@ -9,11 +9,15 @@ import type { RaftConfig } from "../config.ts";
 export function restartPromiseTicks(config: RaftConfig, term: Term, latest: StoredMembership): number {
   if (!mayHavePromised(config.nodeId, term, latest)) return 0;
   const ticks = Math.ceil(config.promiseMsMax / config.tickMs);
-  // Leaders of release 0.1.0 ask for no promise. They rely on voters that have leases and wait for an election timeout.
+  // Leaders of release 0.1.0 ask for no promise, and assume that a voter with leases waits for a whole election
+  // timeout.
   return config.lease.kind === "enabled" ? Math.max(ticks, config.electionTicksMin) : ticks;
 }
 
-/** A node of term 0 has heard no leader. One that has been the only voter from the first membership on heard no other. */
+/**
+ * Whether this node may have promised a leader to keep out of elections. It has not if its term is 0, or if it has been
+ * the only voter since the first membership, because it has then heard no other leader.
+ */
 function mayHavePromised(nodeId: NodeId, term: Term, { logId, membership }: StoredMembership): boolean {
   return term > 0 && (logId.index > 1 || !isOnlyVoter(membership, nodeId));
 }

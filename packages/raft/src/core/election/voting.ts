@@ -2,7 +2,10 @@ import { compareLogIds, type LogId, type NodeId } from "@aspenjs/api";
 import type { PreVoteRequest, VoteRequest } from "../message.ts";
 import type { Raft } from "../raft.ts";
 
-/** Says whether this node would vote for the sender in the next term. Changes nothing here. */
+/**
+ * Answers whether this node would vote for the sender in the next term. The answer changes neither term nor vote. If
+ * only the wait after a restart is in the way, the answer is postponed.
+ */
 export function answerPreVote(raft: Raft, from: NodeId, request: PreVoteRequest): void {
   const isWilling = request.term >= raft.term && isUpToDate(raft, request.last);
   const isGranted = isWilling && !hearsLeader(raft);
@@ -20,8 +23,8 @@ export function answerPreVote(raft: Raft, from: NodeId, request: PreVoteRequest)
 }
 
 /**
- * The promise of the time before the restart has ended. Pre-votes that only this promise delayed are answered now, because a
- * refusal would make their candidates wait for another election timeout.
+ * Answers the pre-votes that were postponed while this node kept out of elections after its restart. Refusing them then
+ * would have made their candidates wait for another election timeout.
  */
 export function answerHeldPreVotes(raft: Raft): void {
   if (raft.heldPreVotes.size === 0 || raft.now < raft.promisedTick) return;
@@ -31,8 +34,8 @@ export function answerHeldPreVotes(raft: Raft): void {
 }
 
 /**
- * The request is of this node's own term. The leader counts here too: `receive` asks for it only before this node adopts
- * a later term, and the term may have become known by another message.
+ * Answers a vote request of this node's current term. It checks again whether a leader was heard, because `receive`
+ * checks that only for a request with a later term, and this node may have learned the term from another message.
  */
 export function answerVote(raft: Raft, from: NodeId, request: VoteRequest): void {
   const isFree = raft.vote === undefined || raft.vote === from;
@@ -47,19 +50,22 @@ export function answerVote(raft: Raft, from: NodeId, request: VoteRequest): void
 }
 
 /**
- * Whether a leader was heard within the shortest election timeout, or perhaps before a restart: an election would only disturb
- * it (section 4.2.3), and break its lease (R13).
+ * Whether this node has heard a leader within the shortest election timeout, or may have done so just before a restart.
+ * An election would then only disturb that leader (dissertation section 4.2.3), and break its lease (R13).
  */
 export function hearsLeader(raft: Raft): boolean {
   return hasContact(raft) || raft.now < raft.promisedTick;
 }
 
-/** A leader counts as heard by itself. */
+/** Whether this node is the leader, or has heard one within the shortest election timeout. */
 function hasContact(raft: Raft): boolean {
   return raft.role.kind === "leader" || raft.now - raft.contactTick < raft.config.electionTicksMin + raft.graceTicks;
 }
 
-/** The later last term wins, then the longer log (section 3.6.1): a node that lacks a committed entry is not elected. */
+/**
+ * Whether the candidate's log is at least as up to date as this node's: the later last term wins, then the longer log
+ * (dissertation section 3.6.1). So a node that lacks a committed entry is not elected.
+ */
 function isUpToDate(raft: Raft, last: LogId): boolean {
   return compareLogIds(last, raft.log.last) >= 0;
 }

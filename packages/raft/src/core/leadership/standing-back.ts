@@ -37,14 +37,20 @@ export function leavesElectionToOthers(raft: Raft): boolean {
   return now - standingBack.leaderlessSinceTick <= ELECTIONS_LEFT_TO_OTHERS * config.electionTicksMax;
 }
 
-/** Waits for another election timeout, and names no leader meanwhile. */
+/**
+ * Skips a campaign: the node becomes or stays a follower without a known leader, and waits for another election
+ * timeout.
+ */
 export function awaitElectionOfAnother(raft: Raft): void {
   const { role } = raft;
   if (role.kind === "follower" && role.leader === undefined) role.electionTick = raft.now + raft.drawElectionTicks();
   else becomeFollower(raft, raft.term, undefined);
 }
 
-/** The leader calls it with every heartbeat. */
+/**
+ * If the leader's state is damaged, tries to hand leadership to the next voter. The leader calls it with every
+ * heartbeat.
+ */
 export function handOverIfDamaged(raft: Raft, leader: Leader): void {
   const { standingBack, now, config } = raft;
   if (standingBack === undefined || leader.transfer !== undefined) return;
@@ -63,7 +69,10 @@ export function handOverIfDamaged(raft: Raft, leader: Leader): void {
   }
 }
 
-/** The leader takes no proposals while it waits for its successor, which must be responsive and nearly caught up. */
+/**
+ * Chooses an untried voter to take over. It must be responsive and nearly caught up, because the leader takes no
+ * proposals while it waits for its successor.
+ */
 function nextSuccessor(raft: Raft, leader: Leader, tried: ReadonlySet<NodeId>): NodeId | undefined {
   const { membership, log, config, now } = raft;
   return membership.voters.find((nodeId) => {

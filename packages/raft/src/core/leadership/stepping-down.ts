@@ -23,7 +23,7 @@ export function becomeFollower(raft: Raft, term: Term, leader: NodeId | undefine
   return follower;
 }
 
-/** Reads that wait in a role end with it. */
+/** Refuses the reads that were waiting in a role which this node has just left. */
 export function refuseWaitingReads(raft: Raft, role: Role): void {
   switch (role.kind) {
     case "leader":
@@ -50,7 +50,9 @@ export function refuseWaitingReads(raft: Raft, role: Role): void {
   }
 }
 
-/** A message of this term's leader arrived. */
+/**
+ * Handles any message from the leader of this term: the node follows that leader, and restarts its election timeout.
+ */
 export function followLeader(raft: Raft, leader: NodeId): Follower {
   const role = raft.role;
   const follower = role.kind === "follower" && role.leader === leader ? role : becomeFollower(raft, raft.term, leader);

@@ -17,7 +17,10 @@ export function startTransfer(raft: Raft, leader: Leader, token: Token, wanted: 
   handOverTo(raft, leader, target, token);
 }
 
-/** @param token of the caller that waits for it, if there is one */
+/**
+ * Begins to transfer leadership to `target`. `token` identifies the caller that waits for the transfer, if there is
+ * one.
+ */
 export function handOverTo(raft: Raft, leader: Leader, target: NodeId, token: Token | undefined): void {
   leader.transfer = { token, target, deadlineTick: raft.now + raft.config.electionTicksMax, isSent: false };
   continueTransfer(raft, leader);
@@ -42,7 +45,10 @@ export function expireTransfer(raft: Raft, leader: Leader): void {
   }
 }
 
-/** For a leader that is not a voter any more: the best voter campaigns at once instead of after an election timeout. */
+/**
+ * Steps down a leader that is no longer a voter. It tells the most up-to-date voter to campaign at once, which saves an
+ * election timeout.
+ */
 export function handOverAndStepDown(raft: Raft, leader: Leader): void {
   const successor = mostUpToDateVoter(raft, leader);
   if (successor !== undefined) raft.send(successor, { kind: "timeoutNowRequest", term: raft.term });

@@ -11,7 +11,7 @@ import type {
 } from "@aspenjs/api";
 import { assert, TermRuns } from "@aspenjs/runtime/internal";
 
-/** Reads entries that the log store was handed before. */
+/** The part of the log store through which the core reads back entries that it has handed to the store. */
 export type LogReader = Pick<LogStore, "read">;
 
 interface FreshPart {
@@ -31,7 +31,10 @@ export class RaftLog {
   #terms: TermRuns;
   /** Entries that the store does not have yet, contiguous up to `last`. */
   #fresh: LogEntry[] = [];
-  /** The latest part of `#fresh` that was asked for. Followers that are up to date get the same one. */
+  /**
+   * The last result of `#freshPart`. It is cached so that all followers that are up to date get the same list of
+   * entries.
+   */
   #shared: FreshPart | undefined;
   #purged: LogId;
   #last: LogId;
@@ -51,7 +54,9 @@ export class RaftLog {
     return this.#last;
   }
 
-  /** `undefined` before the purge point and beyond the end. */
+  /**
+   * Returns the term of the entry at this index, or `undefined` before the purge point and beyond the end of the log.
+   */
   termAt(index: LogIndex): Term | undefined {
     if (index === this.#purged.index) return this.#purged.term;
     if (index < this.#purged.index || index > this.#last.index) return undefined;
@@ -97,7 +102,7 @@ export class RaftLog {
     return logId;
   }
 
-  /** A snapshot replaced this log. */
+  /** Empties the log, because a snapshot that ends at `to` has replaced it. */
   reset(to: LogId): void {
     this.#terms = new TermRuns(to.index);
     this.#fresh = [];
@@ -105,7 +110,7 @@ export class RaftLog {
     this.#last = to;
   }
 
-  /** Entries that were appended since the last call. */
+  /** Returns the entries that were appended since the last call, which the caller hands to the log store. */
   takeFresh(): readonly LogEntry[] {
     const fresh = this.#fresh;
     this.#fresh = [];
@@ -128,7 +133,10 @@ export class RaftLog {
     return this.#reader.read(from, Math.min(to, freshStart), bytesMax);
   }
 
-  /** Asked twice, it gives the same list, which is then encoded once. */
+  /**
+   * Returns a range of the entries that the store does not have yet. The same request twice gives the same array, so
+   * that it is encoded only once for all followers.
+   */
   #freshPart(from: number, to: number, bytesMax: number): readonly LogEntry[] {
     const shared = this.#shared;
     const isSame = shared?.log === this.#fresh && shared.from === from && shared.to === to;
@@ -139,8 +147,9 @@ export class RaftLog {
   }
 
   /**
-   * The last entry at or below `logId.index` whose term is at most `logId.term`. Entries between the two cannot match, on
-   * either side of a conflict (section 5.3 of the Raft paper, the optimisation of its last paragraph).
+   * The last entry at or below `logId.index` whose term is at most `logId.term`. After a refused append, both leader
+   * and follower use it to skip entries that cannot match (section 5.3 of the Raft paper, the optimisation of its last
+   * paragraph).
    */
   lastPossibleMatch(logId: LogId): LogId {
     let index = Math.min(logId.index, this.#last.index);
@@ -153,7 +162,7 @@ export class RaftLog {
   }
 }
 
-/** Approximate size in a message. */
+/** Returns the approximate size of an entry in a message. */
 export function entryByteLength(entry: LogEntry): number {
   switch (entry.payload.kind) {
     case "command":

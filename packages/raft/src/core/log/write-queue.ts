@@ -7,7 +7,7 @@ type Persist = Extract<Effect, { readonly kind: "persist" }>;
 
 interface Outstanding {
   readonly sequence: number;
-  /** The log's last id once this write is durable. */
+  /** The id of the log's last entry once this write is durable. */
   readonly last: LogId;
 }
 
@@ -36,13 +36,15 @@ export class WriteQueue {
     return this.#outstanding.length > 0;
   }
 
-  /** The write that makes everything up to now durable; 0 when everything is. */
+  /** Returns the sequence number of the write that makes all changes so far durable, or 0 if they already are. */
   sequenceToAwait(): number {
     if (this.isDirty) return this.#sequence + 1;
     return this.#sequence > this.#durableSequence ? this.#sequence : 0;
   }
 
-  /** The write that makes the current term and vote durable; 0 when they are. */
+  /**
+   * Returns the sequence number of the write that makes the current term and vote durable, or 0 if they already are.
+   */
   hardStateSequenceToAwait(): number {
     if (this.#hardState !== undefined) return this.#sequence + 1;
     return this.#hardStateSequence > this.#durableSequence ? this.#hardStateSequence : 0;
@@ -65,12 +67,15 @@ export class WriteQueue {
     this.#committed = committed;
   }
 
-  /** Follows this step's write: entries of this step must stay readable until the store has them. */
+  /** Purges the log. The store gets the purge after this step's write, so that the step's entries reach it first. */
   purge(through: LogIndex): void {
     this.#purged = this.#log.purge(through);
   }
 
-  /** Drops entries of this step together with the log, but keeps a new term or vote. */
+  /**
+   * Empties the log for a snapshot. The unwritten entries of this step are dropped too, but a new term or vote is still
+   * written.
+   */
   reset(to: LogId): void {
     this.#log.reset(to);
     this.#truncateFrom = undefined;
@@ -103,7 +108,7 @@ export class WriteQueue {
     return effects;
   }
 
-  /** Whether there are changes that no write has yet. */
+  /** Whether there are changes that are not part of any write yet. */
   get isDirty(): boolean {
     return this.#hardState !== undefined || this.#truncateFrom !== undefined || this.#hasEntries;
   }

@@ -47,7 +47,7 @@ function nextMembership(present: Membership, target: MembershipTarget): Membersh
   return withRecords({ voters, outgoingVoters, learners, nodes: [] }, records);
 }
 
-/** The joint membership is committed: the outgoing voters leave. */
+/** Ends a joint membership once it is committed, by appending the membership without the outgoing voters. */
 export function leaveJoint(raft: Raft, leader: Leader): void {
   const { voters, learners, nodes } = raft.membership;
   const next = withRecords({ voters, outgoingVoters: [], learners, nodes: [] }, nodes);
@@ -56,7 +56,9 @@ export function leaveJoint(raft: Raft, leader: Leader): void {
   trackMembers(raft, leader);
 }
 
-/** Starts replication to new members. Removed ones are still served until their removal is committed. */
+/**
+ * Starts replication to new members, and marks removed ones. Those still get entries until their removal is committed.
+ */
 export function trackMembers(raft: Raft, leader: Leader): void {
   for (const nodeId of memberIds(raft.membership)) {
     if (nodeId === raft.nodeId) continue;
@@ -74,15 +76,16 @@ export function trackMembers(raft: Raft, leader: Leader): void {
 }
 
 /**
- * A removed node is served until it holds the entry that removes it, and is told that this entry is committed. Otherwise it
- * would campaign in vain. After an election timeout the leader stops trying.
+ * Stops replicating to removed nodes. A removed node gets entries until it has the one that removes it, and is then
+ * told that this entry is committed. Otherwise it would campaign in vain. After an election timeout the leader stops
+ * trying.
  */
 export function forgetRemovedMembers(raft: Raft, leader: Leader): void {
   for (const [nodeId, progress] of leader.progress) {
     if (progress.removedAt === undefined || progress.removedAt > raft.committed) continue;
     if (progress.matchIndex >= progress.removedAt) {
       const committed = Math.min(progress.matchIndex, raft.committed);
-      // The last message to this node asks for no promise.
+      // This last heartbeat asks for no lease promise, because a removed node counts for no quorum.
       raft.send(nodeId, { kind: "heartbeatRequest", term: raft.term, committed, round: leader.round });
       leader.progress.delete(nodeId);
       continue;

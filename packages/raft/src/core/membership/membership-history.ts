@@ -8,7 +8,7 @@ import { assert } from "@aspenjs/runtime/internal";
 export class MembershipHistory {
   #stored: StoredMembership[];
 
-  /** `stored` is ascending and starts with the membership in force at the applied index. */
+  /** @param stored the memberships in log order, starting with the one in force at the applied index */
   constructor(stored: readonly StoredMembership[]) {
     assert(stored.length > 0, "there is always a membership, at least the empty one");
     this.#stored = [...stored];
@@ -20,7 +20,9 @@ export class MembershipHistory {
     return latest;
   }
 
-  /** The one in force at `index`, as far as it is still known. */
+  /**
+   * Returns the membership in force at `index`. For an index before the oldest known membership, it returns that one.
+   */
   at(index: LogIndex): StoredMembership {
     const found = this.#stored.findLast((stored) => stored.logId.index <= index) ?? this.#stored[0];
     assert(found !== undefined, "there is always a membership");
@@ -36,7 +38,7 @@ export class MembershipHistory {
     this.#stored.push(stored);
   }
 
-  /** @returns whether another membership is in force now */
+  /** Forgets the memberships from index `from` on. Returns whether another membership is in force now. */
   truncate(from: LogIndex): boolean {
     const kept = this.#stored.filter((stored, position) => position === 0 || stored.logId.index < from);
     const hasChanged = kept.length < this.#stored.length;

@@ -1,6 +1,6 @@
 import type { Membership, NodeId } from "@aspenjs/api";
 
-/** Votes needed among `count` voters. */
+/** Returns how many of `count` voters are a majority. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
@@ -15,8 +15,8 @@ export function ballotOutcome(membership: Membership, answers: ReadonlyMap<NodeI
 }
 
 /**
- * The largest number that a quorum has reached, where `reached` gives the number of each voter: a log index, a read round or
- * a tick. Minus infinity without voters.
+ * Returns the largest number that a quorum has reached, where `reached` gives the number of each voter: a log index, a
+ * read round or a tick. Without voters it is minus infinity.
  */
 export function quorumValue(membership: Membership, reached: (nodeId: NodeId) => number): number {
   const { voters, outgoingVoters } = membership;
@@ -39,7 +39,7 @@ function majorityOutcome(voters: readonly NodeId[], answers: ReadonlyMap<NodeId,
 }
 
 function majorityValue(voters: readonly NodeId[], reached: (nodeId: NodeId) => number): number {
-  // An insertion sort: voters are few, and a leader calls this several times in every step.
+  // An insertion sort is used because voters are few, and a leader calls this several times in every step.
   const descending: number[] = [];
   for (const voter of voters) {
     const value = reached(voter);

@@ -17,7 +17,9 @@ export function forwardRead(raft: Raft, follower: Follower, token: Token): void 
   });
 }
 
-/** This node does not lead, or has too many reads: the follower learns it at once. */
+/**
+ * Tells a follower at once that its forwarded read is refused, because this node does not lead or has too many reads.
+ */
 export function refuseForwardedRead(raft: Raft, from: NodeId, requestId: number): void {
   raft.sendOnceTermIsDurable(from, { kind: "readIndexResponse", term: raft.term, requestId, readIndex: undefined });
 }
@@ -33,7 +35,9 @@ export function onReadIndexResponse(raft: Raft, follower: Follower, response: Re
   }
 }
 
-/** The request or its answer was lost: the caller asks again. */
+/**
+ * Refuses forwarded reads that the leader has not answered within an election timeout, so that their callers ask again.
+ */
 export function expireForwardedReads(raft: Raft, follower: Follower): void {
   for (const [requestId, read] of follower.reads) {
     if (raft.now - read.sentTick <= raft.config.electionTicksMin) continue;

@@ -10,8 +10,8 @@ import type { Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 
 /**
- * Remembers when a round was opened, because promises count from then on. One record a tick is enough, and those that the
- * longest promise does not outlast are dropped.
+ * Remembers the tick at which a read round was opened, because the voters' lease promises count from then. One record
+ * per tick is enough. Records that are older than the longest promise are dropped.
  */
 export function recordRound({ now, config }: Raft, { round, roundTicks }: Leader): void {
   if (config.lease.kind === "disabled") return;
@@ -20,12 +20,17 @@ export function recordRound({ now, config }: Raft, { round, roundTicks }: Leader
   while ((roundTicks[0]?.tick ?? now) + promiseTicksMax < now) roundTicks.shift();
 }
 
-/** The part of an append or a heartbeat that asks for the voter's promise. Empty without leases. */
+/**
+ * Returns the field of an append or heartbeat that asks a voter to keep out of elections. It is empty without leases.
+ */
 export function promiseRequest({ config }: Raft): { readonly isPromiseWanted?: true } {
   return config.lease.kind === "enabled" ? { isPromiseWanted: true } : {};
 }
 
-/** A voter answered a message of a round, perhaps with a promise, which counts from when that round was opened. */
+/**
+ * Records a voter's promise to keep out of elections, if its answer has one. The promise counts from when the leader
+ * opened the round that the voter answers.
+ */
 export function notePromise(
   raft: Raft,
   leader: Leader,
@@ -40,14 +45,19 @@ export function notePromise(
   progress.promisedTick = Math.max(progress.promisedTick, promisedTick);
 }
 
-/** A hand-over ends the lease for the whole term: that election does not wait for the voters' promises. */
+/**
+ * Whether the leader may answer reads by its lease. A hand-over ends the lease for the whole term, because the
+ * successor's election does not wait for the voters' promises.
+ */
 export function holdsLease(raft: Raft, leader: Leader): boolean {
   const { lease } = raft.config;
   if (lease.kind === "disabled" || leader.transfer !== undefined || leader.isLeaseForfeited) return false;
   return raft.now < promisedTick(raft, leader) - lease.driftTicks;
 }
 
-/** Until then a quorum of voters keeps out of elections. The leader itself does as long as it leads. */
+/**
+ * Returns the tick until which a quorum of voters has promised to keep out of elections. The leader counts for ever.
+ */
 function promisedTick(raft: Raft, leader: Leader): number {
   return quorumValue(raft.membership, (nodeId) =>
     nodeId === raft.nodeId

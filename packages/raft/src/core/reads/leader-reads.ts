@@ -8,8 +8,9 @@ import { holdsLease } from "./leader-lease.ts";
 import { askReadQuorum, noteRoundConfirmed, openRound, sendHeartbeats } from "./read-rounds.ts";
 
 /**
- * Linearizable reads without a log entry (section 6.4). The leader notes the commit index when a read arrives, and answers
- * once a quorum has confirmed a round that was opened after that. All reads that wait when a round opens share it.
+ * Linearizable reads without a log entry (section 6.4). The leader notes the commit index when a read arrives, and
+ * answers once a quorum has confirmed a "round" of heartbeats that was opened after that, which proves that it still
+ * led. All reads that wait when a round opens share it.
  */
 export function acceptRead(raft: Raft, leader: Leader, origin: ReadOrigin, mode: "quorum" | "lease"): void {
   if (leader.reads.length >= raft.config.readsMax) return refuseRead(raft, origin);
@@ -21,7 +22,7 @@ export function acceptRead(raft: Raft, leader: Leader, origin: ReadOrigin, mode:
   leader.reads.push({ origin, round: undefined, readIndex: isReadable ? raft.committed : undefined });
 }
 
-/** Opens a round when reads wait for one and none is under way. Runs once at the end of each step. */
+/** Opens a round of heartbeats if reads wait for one and none is under way. It runs once at the end of each step. */
 export function openReadRound(raft: Raft, leader: Leader): void {
   if (raft.committed < leader.termStart) return;
   const waiting = leader.reads.filter((read) => read.round === undefined);
@@ -31,10 +32,11 @@ export function openReadRound(raft: Raft, leader: Leader): void {
   const round = openRound(raft, leader);
   for (const read of waiting) {
     read.round = round;
-    // Before its first commit a leader does not know which entries of earlier terms are committed (R6).
+    // A read that arrived before this term's first commit gets its index only now. Until that commit, a leader does not
+    // know which entries of earlier terms are committed (R6).
     read.readIndex ??= raft.committed;
   }
-  // A follower that forwarded a read may lack the commit index, which its heartbeat carries.
+  // For a forwarded read all followers get a heartbeat, because the one that asked may need the commit index in it.
   if (waiting.some((read) => read.origin.kind === "remote")) sendHeartbeats(raft, leader);
   else askReadQuorum(raft, leader);
   releaseReads(raft, leader);
@@ -61,7 +63,7 @@ export function releaseReads(raft: Raft, leader: Leader): void {
   leader.reads = waiting;
 }
 
-/** Too many reads wait (R12). */
+/** Refuses a read because too many are waiting: their number is bounded (R12). */
 function refuseRead(raft: Raft, origin: ReadOrigin): void {
   if (origin.kind === "local") raft.refuse(origin.token, "overloaded", "too many reads wait");
   else refuseForwardedRead(raft, origin.from, origin.requestId);

@@ -4,7 +4,10 @@ import type { Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 import { promiseRequest, recordRound } from "./leader-lease.ts";
 
-/** The current tick may be almost over, so this is the shortest wait that lasts a whole tick. */
+/**
+ * How long the leader waits for the fastest quorum before it asks all followers. The current tick may be almost over,
+ * so two ticks are the shortest wait that lasts a whole one.
+ */
 const READ_QUORUM_TIMEOUT_TICKS = 2;
 
 /**
@@ -17,7 +20,7 @@ export function openRound(raft: Raft, leader: Leader): number {
   return leader.round;
 }
 
-/** Sends the latest round to all followers. */
+/** Sends a heartbeat with the latest read round to all followers. */
 export function sendHeartbeats(raft: Raft, leader: Leader): void {
   leader.heartbeatTick = raft.now + raft.config.heartbeatTicks;
   leader.readQuorum = undefined;
@@ -25,8 +28,8 @@ export function sendHeartbeats(raft: Raft, leader: Leader): void {
 }
 
 /**
- * Sends the latest round to the fastest quorum only, which halves the messages. After a new entry that quorum is unknown
- * again: its members may be busy with the entry, or no longer be voters.
+ * Sends the latest read round only to the followers that were fastest last time, which halves the messages. After a new
+ * log entry all followers are asked again, because the fastest ones may be busy with the entry, or no longer be voters.
  */
 export function askReadQuorum(raft: Raft, leader: Leader): void {
   const quorum = leader.readQuorum;
@@ -37,7 +40,10 @@ export function askReadQuorum(raft: Raft, leader: Leader): void {
   }
 }
 
-/** A quorum has confirmed the latest round. */
+/**
+ * Handles a read round that a quorum has confirmed. If all followers were asked, it remembers the fastest for later
+ * rounds.
+ */
 export function noteRoundConfirmed(raft: Raft, leader: Leader): void {
   if (leader.readQuorum !== undefined) {
     leader.readQuorum.deadlineTick = undefined;
@@ -50,7 +56,10 @@ export function noteRoundConfirmed(raft: Raft, leader: Leader): void {
   leader.readQuorum = { followers, committed: raft.committed, deadlineTick: undefined };
 }
 
-/** When all followers get the next heartbeat. A lone leader has no reason to wake up for it. */
+/**
+ * Returns the tick of the next heartbeat to all followers. A leader without followers or reads need not wake up for
+ * one.
+ */
 export function nextHeartbeatTick({ heartbeatTick, readQuorum, progress, reads }: Leader): number {
   if (progress.size === 0 && reads.length === 0) return Number.POSITIVE_INFINITY;
   return Math.min(heartbeatTick, readQuorum?.deadlineTick ?? heartbeatTick);

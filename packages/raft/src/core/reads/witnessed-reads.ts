@@ -3,12 +3,13 @@ import { quorumValue } from "../membership/quorum.ts";
 import type { RaftView } from "../view.ts";
 
 /**
- * A read without a round, for a client that asks other voters for their term itself (R14). The read is linearizable if each
- * of these witnesses names the returned term, in answer to a question that was sent after the read began: then no quorum had
- * elected a later leader.
+ * Lets the leader answer a read without a round of heartbeats, for a client that itself asks other voters ("witnesses")
+ * for their term (R14). The read is linearizable if each of these witnesses names the returned term, in answer to a
+ * question that was sent after the read began: then no quorum had elected a later leader.
  *
  * @param applied the index of the state that is read
- * @param witnesses by peer id, because a node id may have belonged to an earlier member (R9)
+ * @param witnesses the voters that the client asks. They are named by peer id, because a node id may have belonged to
+ * an earlier member (R9)
  * @returns `undefined` when the read needs a round
  */
 export function termToWitness(view: RaftView, applied: LogIndex, witnesses: readonly PeerId[]): Term | undefined {

@@ -7,12 +7,12 @@ import type { Raft } from "../raft.ts";
 import type { Leader } from "../roles/role.ts";
 
 /**
- * Commits what a quorum holds durably, if it is of this term. An entry of an earlier term is never committed by counting
- * its copies, only by a later entry of this term (section 5.4.2 of the paper, figure 8; R4). The leader counts itself only
- * for entries that are durable here, and only while it is a voter.
+ * Commits what a quorum holds durably, if it is of this term. An entry of an earlier term is never committed by
+ * counting its replicas, only by a later entry of this term (section 5.4.2 of the paper, figure 8; R4). The leader
+ * counts itself only for entries that are durable here, and only while it is a voter.
  */
 export function advanceCommit(raft: Raft, leader: Leader): void {
-  // Leaving a joint membership changes the quorum, so that more entries may be committed at once.
+  // This loops because leaving a joint membership changes the quorum, so that more entries may be committed at once.
   while (raft.role === leader) {
     const index = quorumMatchIndex(raft, leader);
     if (index <= raft.committed || raft.log.termAt(index) !== raft.term) return;
@@ -21,7 +21,10 @@ export function advanceCommit(raft: Raft, leader: Leader): void {
   }
 }
 
-/** Whether more entries are committed, or handed over, once this leader's own log is durable up to its end. */
+/**
+ * Whether the leader could commit or apply more entries, or continue a hand-over, once its own log is durable to its
+ * end.
+ */
 export function canCommitMore(raft: Raft, leader: Leader): boolean {
   const isWaiting = leader.transfer !== undefined || raft.committed > raft.applying;
   return isWaiting || quorumMatchIndex(raft, leader, raft.log.last.index) > raft.committed;
@@ -35,7 +38,7 @@ export function quorumMatchIndex(raft: Raft, leader: Leader, ownIndex = raft.dur
   });
 }
 
-/** In any role: every entry up to `index` is committed. */
+/** Raises the commit index to `index`, in any role. */
 export function commitTo(raft: Raft, index: LogIndex): void {
   if (index <= raft.committed) return;
   assert(index <= raft.log.last.index, "only entries of the log are committed (R2)");
@@ -47,7 +50,9 @@ export function commitTo(raft: Raft, index: LogIndex): void {
   raft.memberships.commit(index);
 }
 
-/** A leader continues a membership change when it has committed an entry of its term. */
+/**
+ * Continues a membership change after the leader has committed an entry: it leaves a joint membership, or steps down.
+ */
 function afterLeaderCommit(raft: Raft, leader: Leader): void {
   forgetRemovedMembers(raft, leader);
   const effective = raft.memberships.effective;

@@ -5,7 +5,10 @@ import type { AppendRequest, HeartbeatRequest } from "../message.ts";
 import type { Raft } from "../raft.ts";
 import { commitTo } from "./commit.ts";
 
-/** The leader of this term sends entries. The answer leaves when everything that it confirms is durable (R2, R10). */
+/**
+ * Handles an append from the leader of this term. The answer leaves when all entries that it confirms are durable (R2,
+ * R10).
+ */
 export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): void {
   followLeader(raft, from);
   const { previous, entries } = request;
@@ -17,7 +20,8 @@ export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): 
     ...promiseTo(raft, request),
   } as const;
   if (previous.index < raft.committed) {
-    // The append is late, or the leader does not know this log yet. Every leader's log has what is committed here.
+    // The append is late, or the leader does not know this log yet. Answering with the commit index is safe, because
+    // every leader's log has the entries that are committed here.
     raft.sendOnceLogIsDurable(from, { ...answer, outcome: { kind: "matched", index: raft.committed } });
     return;
   }
@@ -30,7 +34,7 @@ export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): 
   for (const entry of entries) {
     const term = raft.log.termAt(entry.index);
     if (term === entry.term) continue;
-    // Only a conflict truncates. A late append with fewer entries than the log must not.
+    // Only a conflicting entry truncates the log. A late append that merely has fewer entries than the log must not.
     if (term !== undefined) raft.truncate(entry.index);
     raft.noteAppended(raft.log.appendEntry(entry), entry.payload);
   }
@@ -39,7 +43,10 @@ export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): 
   raft.sendOnceLogIsDurable(from, { ...answer, outcome: { kind: "matched", index: matched } });
 }
 
-/** A heartbeat brings a commit index up to which this node has confirmed its log. The answer waits for no entry. */
+/**
+ * Handles a heartbeat. Its commit index is one up to which this node has confirmed its log, so a shorter log means lost
+ * data. The answer does not wait for entries to be written.
+ */
 export function acceptHeartbeat(raft: Raft, from: NodeId, request: HeartbeatRequest): void {
   followLeader(raft, from);
   if (request.committed > raft.log.last.index) {

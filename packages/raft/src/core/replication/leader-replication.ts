@@ -26,7 +26,9 @@ function replicateTo(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progr
   }
 }
 
-/** @returns whether an append left; otherwise the follower needs a snapshot, or the log cannot be read */
+/**
+ * Sends one append to a follower. Returns `false` if the follower needs a snapshot instead, or the log cannot be read.
+ */
 function sendAppend(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): boolean {
   const previousIndex = progress.nextIndex - 1;
   if (raft.log.termAt(previousIndex) === undefined) {
@@ -79,7 +81,7 @@ function byteLengthOf(entries: readonly LogEntry[]): number {
   return entries.reduce((sum, entry) => sum + entryByteLength(entry), 0);
 }
 
-/** The log no longer has the entries that the follower lacks. */
+/** Starts sending a snapshot to a follower, because the log no longer has the entries that it lacks. */
 function requestSnapshot(raft: Raft, nodeId: NodeId, progress: Progress): void {
   raft.snapshotTransfers += 1;
   const transfer = raft.snapshotTransfers;
@@ -87,7 +89,10 @@ function requestSnapshot(raft: Raft, nodeId: NodeId, progress: Progress): void {
   raft.emit({ kind: "sendSnapshot", to: nodeId, term: raft.term, transfer });
 }
 
-/** Answers may come late, twice and out of order. Each is credited to the append that it answers (R6, R9). */
+/**
+ * Handles a follower's answer to an append. Answers may come late, twice and out of order, so each is matched by its
+ * sequence number and confirms only that append and its read round (R6, R9).
+ */
 export function onAppendResponse(raft: Raft, leader: Leader, from: NodeId, response: AppendResponse): void {
   const progress = leader.progress.get(from);
   if (progress === undefined || response.sequence <= progress.sinceSequence) return;
@@ -104,7 +109,10 @@ export function onAppendResponse(raft: Raft, leader: Leader, from: NodeId, respo
   }
 }
 
-/** Whether the answer changes nothing but what this leader remembers of a follower: a quorum was faster. */
+/**
+ * Whether an answer only updates the leader's record of a follower, because a faster quorum has already committed its
+ * entries.
+ */
 export function isLateAnswer(raft: Raft, leader: Leader, from: NodeId, response: AppendResponse): boolean {
   const progress = leader.progress.get(from);
   return (
@@ -141,7 +149,7 @@ function onConflict(
   if (conflict.previousIndex < progress.matchIndex) return;
   if (conflict.previousIndex === progress.matchIndex) {
     if (progress.matchIndex === 0 || sequence <= progress.matchSequence) {
-      // The append left before the follower confirmed this entry: it was refused, but no entry is lost.
+      // This append left before the follower confirmed the entry, so its refusal does not mean that an entry was lost.
       if (progress.flow.kind === "replicate") startProbe(progress, raft.now, false);
       return;
     }
@@ -175,7 +183,7 @@ export function onHeartbeatResponse(raft: Raft, leader: Leader, from: NodeId, re
   confirmRound(raft, leader, progress, response.round);
 }
 
-/** The follower is alive, but an append or its answer may be lost. */
+/** Resumes replication to a follower that has answered a heartbeat, in case an append or its answer was lost. */
 function continueStalledFlow(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
   switch (progress.flow.kind) {
     case "probe":
@@ -193,8 +201,9 @@ function continueStalledFlow(raft: Raft, leader: Leader, nodeId: NodeId, progres
 }
 
 /**
- * Large appends may need longer than an election timeout, and sending them again would only delay them. So the leader sends an
- * append without entries after them. A follower that lacks one of them refuses it, and the pipeline restarts.
+ * Finds out whether overdue appends have arrived. Large appends may need longer than an election timeout, and sending
+ * them again would only delay them. So the leader sends an append without entries after them. A follower that lacks one
+ * of them refuses it, and the pipeline restarts.
  */
 function askWhatArrived(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
   if (raft.log.termAt(progress.nextIndex - 1) === undefined) return startProbe(progress, raft.now, false);
@@ -202,13 +211,19 @@ function askWhatArrived(raft: Raft, leader: Leader, nodeId: NodeId, progress: Pr
   sendEntries(raft, leader, nodeId, progress, []);
 }
 
-/** Appends under way are lost. The next heartbeat that the follower answers starts replication again. */
+/**
+ * Pauses replication to a disconnected follower, whose appends under way are lost. Its next heartbeat answer resumes
+ * it.
+ */
 export function onFollowerDisconnected(raft: Raft, leader: Leader, nodeId: NodeId): void {
   const progress = leader.progress.get(nodeId);
   if (progress !== undefined && progress.flow.kind !== "snapshot") startProbe(progress, raft.now, true);
 }
 
-/** A full queue to the follower does not empty sooner when it gets more messages: the next heartbeat's answer resumes. */
+/**
+ * Pauses replication after the transport has dropped an append, because more messages would not help a full queue. The
+ * follower's next heartbeat answer resumes it.
+ */
 export function onAppendDropped(raft: Raft, leader: Leader, nodeId: NodeId): void {
   const progress = leader.progress.get(nodeId);
   if (progress?.flow.kind === "replicate") startProbe(progress, raft.now, true);

@@ -5,11 +5,14 @@ import type { SnapshotTransferId } from "../event.ts";
 
 /** How the leader sends entries to one follower. */
 export type Flow =
-  /** One append at a time, until the last entry that both logs have is found. */
+  /** The leader sends one append at a time, until it has found the last entry that both logs have. */
   | { readonly kind: "probe"; isWaiting: boolean }
-  /** Pipelined: the appends under way, oldest first. */
+  /** The leader sends appends without waiting for answers. `inflight` has those under way, the oldest first. */
   | { readonly kind: "replicate"; readonly inflight: InflightAppend[]; inflightBytes: number }
-  /** No appends until the snapshot transfer ends. Entries after `lastIncluded` stay in the log for the follower. */
+  /**
+   * The leader sends no appends until the snapshot transfer ends. It keeps the entries after `lastIncluded` for the
+   * follower.
+   */
   | { readonly kind: "snapshot"; readonly transfer: SnapshotTransferId; lastIncluded: LogIndex | undefined }
   /** The follower no longer has entries that it confirmed: it gets no appends, and counts for no quorum. */
   | { readonly kind: "lost" };
@@ -23,23 +26,35 @@ export interface InflightAppend {
 
 /** What a leader knows of one follower during its term. */
 export interface Progress {
-  /** Durable at the follower and equal to this log. Never decreases (R9). */
+  /** The follower's log is durable and equal to the leader's up to this index. It never decreases (R9). */
   matchIndex: LogIndex;
   nextIndex: LogIndex;
   flow: Flow;
   /** Number of the last append sent to this follower. The leader numbers its appends over all followers. */
   sequence: number;
-  /** Answers to appends up to this one come from an earlier member of this node id, which may have had another disk. */
+  /**
+   * Answers to appends up to this sequence number are ignored. They come from an earlier member with the same node id,
+   * which may have had another disk.
+   */
   readonly sinceSequence: number;
-  /** The same for answers to read rounds. */
+  /**
+   * Answers to read rounds up to this number carry no lease promise, because they come from an earlier member with this
+   * node id.
+   */
   readonly sinceRound: number;
   /** Number of the latest append that was answered. Refusals of earlier ones are out of date. */
   answeredSequence: number;
-  /** Number of the last append sent when `matchIndex` grew. Only the refusal of a later one shows that entries were lost. */
+  /**
+   * The number of the last append that had been sent when `matchIndex` grew. Only the refusal of a later append shows
+   * that the follower has lost entries.
+   */
   matchSequence: number;
   /** The latest read round that the follower confirmed. */
   confirmedRound: number;
-  /** Until then the follower promised to keep out of elections (R13); minus infinity when it promised nothing. */
+  /**
+   * The tick until which the follower has promised to keep out of elections, on which the lease relies (R13). It is
+   * minus infinity without a promise.
+   */
   promisedTick: number;
   /** When the follower last answered in this term; at first, when replication to it started. */
   contactTick: number;
@@ -47,7 +62,10 @@ export interface Progress {
   advanceTick: number;
   /** Index of the entry that removes the follower from the cluster. */
   removedAt: LogIndex | undefined;
-  /** When the leader stops telling a removed follower of its removal; set once that is committed. */
+  /**
+   * The tick at which the leader stops telling a removed follower of its removal. It is set once the removal is
+   * committed.
+   */
   forgetTick: number | undefined;
 }
 
@@ -70,7 +88,10 @@ export function createProgress(nextIndex: LogIndex, tick: number, sinceSequence:
   };
 }
 
-/** Restarts replication from what is confirmed: at once, or with `isWaiting` when the follower answers a heartbeat. */
+/**
+ * Restarts replication from the follower's last confirmed entry. With `isWaiting`, that waits until it answers a
+ * heartbeat.
+ */
 export function startProbe(progress: Progress, tick: number, isWaiting: boolean): void {
   if (progress.flow.kind === "lost") return;
   progress.flow = { kind: "probe", isWaiting };
@@ -127,7 +148,10 @@ export function recordSent(progress: Progress, sequence: number, append: Infligh
   }
 }
 
-/** Independent of the size of the next append: at most one exceeds `inflightBytesMax` (R12). */
+/**
+ * Whether another append may be sent to the follower. The append's size is not considered, so at most the last one
+ * exceeds `inflightBytesMax` (R12).
+ */
 export function canSend(progress: Progress, bounds: InflightBounds): boolean {
   switch (progress.flow.kind) {
     case "probe":

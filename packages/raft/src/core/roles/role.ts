@@ -35,7 +35,9 @@ export interface Candidate {
   readonly isTransfer: boolean;
   readonly answers: Map<NodeId, boolean>;
   readonly electionTick: number;
-  /** The write that holds this node's vote for itself: the vote counts once that write is durable (R1). */
+  /**
+   * The sequence number of the write with this node's vote for itself. The vote counts once that write is durable (R1).
+   */
   readonly voteSequence: number;
 }
 
@@ -49,15 +51,18 @@ export interface Leader {
   /** The sequence number of the latest append to any follower. */
   sequence: number;
   heartbeatTick: number;
-  /** The latest read round. */
+  /** The number of the latest read round: a set of heartbeats by which the leader confirms that it still leads. */
   round: number;
-  /** When the latest rounds were opened: the first of each tick, as long as promises may count from then on. */
+  /**
+   * When the recent read rounds were opened, for computing the lease. It has the first round of each tick, for as long
+   * as a voter's promise may still count from it.
+   */
   readonly roundTicks: RoundTick[];
   reads: LeaderRead[];
   readQuorum: ReadQuorum | undefined;
   /**
-   * A successor was told to campaign at once. That message may arrive at any time, so this leader has no lease for the
-   * rest of its term.
+   * Whether a successor was told to campaign at once. That message may arrive at any time, so this leader has no lease
+   * for the rest of its term.
    */
   isLeaseForfeited: boolean;
   transfer: LeadershipTransfer | undefined;
@@ -68,12 +73,18 @@ export interface RoundTick {
   readonly tick: number;
 }
 
-/** The voters that were first to confirm the latest round that went to all followers. With the leader they are a quorum. */
+/**
+ * The fastest voters: those that first confirmed the last read round that went to all followers. With the leader they
+ * are a quorum, so later rounds go only to them.
+ */
 export interface ReadQuorum {
   readonly followers: readonly NodeId[];
-  /** The commit index at that time. */
+  /** The commit index when these followers were chosen. They are used only while the log ends at this index. */
   readonly committed: LogIndex;
-  /** While a round waits for these followers: when the leader asks all of them instead. */
+  /**
+   * The tick at which the leader stops waiting for these followers and asks all. It is `undefined` while no round
+   * waits.
+   */
   deadlineTick: number | undefined;
 }
 
@@ -93,6 +104,6 @@ export interface LeadershipTransfer {
   readonly token: Token | undefined;
   readonly target: NodeId;
   readonly deadlineTick: number;
-  /** The target was told to campaign. */
+  /** Whether the target was already told to campaign. */
   isSent: boolean;
 }

@@ -6,7 +6,8 @@ import type { Raft } from "../raft.ts";
  * need after the snapshots which are on their way to them.
  */
 export function compactLog(raft: Raft, through: LogIndex): void {
-  // The state machine may have applied entries that it has not reported yet.
+  // The state machine may be ahead of what it has reported as applied, and the durable index must not exceed that
+  // report.
   raft.stateDurable = Math.max(raft.stateDurable, Math.min(through, raft.applied));
   const neededBehind: LogIndex[] = [];
   if (raft.role.kind === "leader") {

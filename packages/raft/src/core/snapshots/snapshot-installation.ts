@@ -4,19 +4,23 @@ import type { Token } from "../event.ts";
 import { followLeader } from "../leadership/stepping-down.ts";
 import type { Raft } from "../raft.ts";
 
-/** A leader offers a snapshot because its log no longer has the entries that this node lacks. */
+/**
+ * Decides whether to accept a snapshot, which a leader offers when its log no longer has the entries that this node
+ * lacks.
+ */
 export function decideSnapshot(raft: Raft, from: NodeId, token: Token, term: Term, lastIncluded: LogId): void {
   const isLegitimate = term === raft.term && raft.role.kind !== "leader";
   if (isLegitimate) followLeader(raft, from);
   const isWanted = isLegitimate && lastIncluded.index > raft.committed;
-  // A deposed leader of release 0.3.0 would count this node's entries as copies of its own (R4).
+  // A deposed leader gets 0, because one of release 0.3.0 would count this node's entries as replicas of its own (R4).
   const matched = isLegitimate ? Math.min(raft.committed, raft.durable) : 0;
   raft.emit({ kind: "decideSnapshot", token, term: raft.term, isWanted, matched });
 }
 
 /**
- * The state machine holds the snapshot's state now. If the log has the snapshot's last entry, the entries after it stay
- * (dissertation section 5.1). Otherwise the log contradicts what is committed, and all of it goes.
+ * Updates the core after the state machine has installed a snapshot. If the log has the snapshot's last entry, the
+ * entries after it stay (dissertation section 5.1). Otherwise the log contradicts what is committed, and is discarded
+ * entirely.
  */
 export function onSnapshotInstalled(raft: Raft, lastIncluded: LogId, membership: StoredMembership): void {
   if (lastIncluded.index <= raft.applied) return;
@@ -25,7 +29,8 @@ export function onSnapshotInstalled(raft: Raft, lastIncluded: LogId, membership:
     assert(raft.committed < lastIncluded.index, "a snapshot never contradicts what is committed (R3)");
     raft.writes.reset(lastIncluded);
   }
-  // Entries up to here that the log has not written yet are in the snapshot.
+  // Entries up to the snapshot's end count as durable even if the log has not written them, because the snapshot has
+  // them.
   raft.durable = isWhole ? lastIncluded.index : Math.max(raft.durable, lastIncluded.index);
   const before = raft.memberships.effective;
   const committedBefore = raft.memberships.at(raft.committed);

@@ -7,7 +7,10 @@ import { advanceCommit } from "../replication/commit.ts";
 import { advanceMatch, startProbe, type Progress } from "../roles/progress.ts";
 import type { Leader } from "../roles/role.ts";
 
-/** From now on the log keeps the entries after the snapshot, which the follower needs next. */
+/**
+ * Notes where a snapshot that is being sent ends. The log then keeps the entries after it, which the follower needs
+ * next.
+ */
 export function onSnapshotSending(
   leader: Leader,
   to: NodeId,
@@ -18,7 +21,10 @@ export function onSnapshotSending(
   if (flow?.kind === "snapshot" && flow.transfer === transfer) flow.lastIncluded = lastIncluded;
 }
 
-/** @param matched what the follower holds now; `undefined` when the transfer failed */
+/**
+ * Handles the end of a snapshot transfer. `matched` is the follower's last index now, or `undefined` if the transfer
+ * failed.
+ */
 export function onSnapshotSent(
   raft: Raft,
   leader: Leader,
@@ -28,16 +34,21 @@ export function onSnapshotSent(
 ): void {
   const progress = leader.progress.get(to);
   if (progress === undefined || !isReceiving(progress, transfer)) return;
-  // The follower reports what it has committed, perhaps under a later leader. Only committed entries are the same here (R4).
+  // The follower reports what it has committed, perhaps under a later leader. Its log is known to equal this one only
+  // up to this leader's own commit index (R4).
   if (matched !== undefined) advanceMatch(progress, Math.min(matched, raft.committed), raft.now);
-  // After a failure the next heartbeat that the follower answers starts again: no transfer is tried to a dead follower.
+  // After a failure, replication waits until the follower answers a heartbeat, so that no snapshot is sent to a dead
+  // node.
   startProbe(progress, raft.now, matched === undefined);
   advanceCommit(raft, leader);
   forgetRemovedMembers(raft, leader);
   if (raft.role === leader) continueTransfer(raft, leader);
 }
 
-/** A report may be about an earlier member of this node id, which had another disk (R9). */
+/**
+ * Whether a report is about the current transfer. It may be about an earlier member with this node id and another disk
+ * (R9).
+ */
 function isReceiving({ flow }: Progress, transfer: SnapshotTransferId): boolean {
   return flow.kind === "snapshot" && flow.transfer === transfer;
 }

@@ -17,16 +17,24 @@ export interface ApplierDeps<Result> {
   readonly stateMachine: StateMachine<Result>;
   readonly clock: Clock;
   readonly latency: LatencyRecorder;
-  /** These entries took effect. Each has its result, or `undefined`, at the same position. */
+  /**
+   * Called after entries were applied. `results` has the result of each entry, or `undefined`, at the same position.
+   */
   readonly onResults: (entries: readonly LogId[], results: readonly (Result | undefined)[]) => void;
   /** Everything up to `through` is applied. */
   readonly onApplied: (through: LogIndex) => void;
   readonly onFault: (fault: StorageFault) => void;
-  /** The state machine can apply no more entries: its state is damaged. */
+  /** Called when the state machine can apply no more entries, because its state is damaged or is being replaced. */
   readonly onStuck: () => void;
-  /** Without it, an entry that needs a damaged part of the state is never refused. */
+  /**
+   * Lets the applier refuse an entry that needs a damaged part of the state, and apply a blank one in its place.
+   * Without this, applying stops at such an entry.
+   */
   readonly refusals?: {
-    /** Whether no other node has the entry or is about to get it, and no caller was told that it took effect. */
+    /**
+     * Whether the entry may be refused: no other node has it or is about to get it, and no caller was told that it took
+     * effect.
+     */
     isAllowed(index: LogIndex): boolean;
     onRefused(index: LogIndex): void;
   };
@@ -44,7 +52,10 @@ export class Applier<Result> {
   /** Resolves when the state machine is free for the next task. */
   #tail: Promise<void> = Promise.resolve();
   #isRunning = false;
-  /** The last entry that a damaged state could apply. A snapshot moves the state machine on. */
+  /**
+   * The applied index at which damage has stopped the state machine. Applying resumes when a snapshot changes that
+   * index.
+   */
   #stuckAt: LogIndex | undefined;
   #isPaused = false;
 
@@ -57,7 +68,7 @@ export class Applier<Result> {
     return this.#deps.stateMachine.appliedState.lastApplied.index;
   }
 
-  /** The last entry that the core has handed out. It is committed, and durable in the log. */
+  /** The last index that the core has asked to be applied. That entry is committed, and durable in the log. */
   get through(): LogIndex {
     return this.#through;
   }
@@ -66,14 +77,14 @@ export class Applier<Result> {
     return this.#isPaused || this.#stuckAt === this.applied || this.isBehindLog;
   }
 
-  /** The state is damaged, and ends before the log starts (RS6). */
+  /** Whether the state is damaged and ends before the log starts, so that only a snapshot can repair it (RS6). */
   get isBehindLog(): boolean {
     return this.#deps.stateMachine.damage !== undefined && this.applied < this.#deps.logStore.state.purged.index;
   }
 
   /**
-   * The first index at which a snapshot may replace the state. If the state is behind the log, the core counts the purge
-   * point as applied, and takes the membership only from a later snapshot.
+   * The lowest index at which a snapshot for a repair may end. If the state is behind the log, that is after the purge
+   * point: the core counts that point as applied, and takes the membership only from a later snapshot.
    */
   get neededIndex(): LogIndex {
     return this.isBehindLog ? this.#deps.logStore.state.purged.index + 1 : this.applied;
@@ -86,7 +97,10 @@ export class Applier<Result> {
     return this.#tail;
   }
 
-  /** Also tries a state again that was stuck: a snapshot at the same index may have replaced it. */
+  /**
+   * Continues applying after `pause`. It also retries a stuck state, which a snapshot at the same index may have
+   * replaced.
+   */
   resume(): void {
     this.#isPaused = false;
     this.#stuckAt = undefined;
@@ -158,7 +172,10 @@ export class Applier<Result> {
     return true;
   }
 
-  /** The refusal counts only when the state is durable beyond the entry, because a restart would apply it again. */
+  /**
+   * Applies the entries with a blank one in place of the refused entry at `index`. The refusal is reported only when
+   * the state is durable beyond that entry, because a restart would otherwise apply it after all.
+   */
   async #applyWithout(index: LogIndex, entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>> {
     const { stateMachine, refusals } = this.#deps;
     const outcome = await stateMachine.apply(
@@ -193,7 +210,8 @@ export class Applier<Result> {
 
   #adaptSlice(entryCount: number, durationMs: number): void {
     if (durationMs > limits.applySliceMs) {
-      // One command may take a second, so what such entries would have needed counts, not half of the slice.
+      // Shrink the slice in proportion to the measured time. Halving it would adapt too slowly, as one command may take
+      // a second.
       this.#sliceEntries = Math.max(1, Math.floor((entryCount * limits.applySliceMs) / durationMs));
     } else if (entryCount >= this.#sliceEntries && durationMs < limits.applySliceMs / 2) {
       this.#sliceEntries = Math.min(limits.applyEntriesMax, this.#sliceEntries * 2);

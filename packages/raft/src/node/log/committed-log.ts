@@ -3,7 +3,7 @@ import type { LogEntry, LogIndex, LogStore, StorageFault } from "@aspenjs/api";
 /** Entries that are committed and applied on this node, from the requested index on. */
 export type CommittedRead =
   | { readonly kind: "entries"; readonly entries: readonly LogEntry[] }
-  /** The log begins after that index: it was compacted, or a snapshot replaced it. */
+  /** The log begins after the requested index, because it was compacted or a snapshot replaced it. */
   | { readonly kind: "compacted"; readonly firstIndex: LogIndex };
 
 export type CommittedReadOutcome = CommittedRead | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -11,14 +11,16 @@ export type CommittedReadOutcome = CommittedRead | { readonly kind: "fault"; rea
 export interface CommittedRange {
   readonly fromIndex: LogIndex;
   /**
-   * As the core knows it. The state machine may be ahead of it, when it has installed a snapshot that has not replaced the log
-   * yet. The log may then still hold entries of an old leader up to there.
+   * The commit index as the core knows it. The state machine may be ahead, when it has installed a snapshot that has
+   * not replaced the log yet. The log may then still hold uncommitted entries of an old leader, which must not be read.
    */
   readonly committed: LogIndex;
   readonly applied: LogIndex;
 }
 
-/** Synchronous, so that no compaction happens between its entries. */
+/**
+ * Reads entries that are committed and applied. It is synchronous, so that no compaction can happen during the read.
+ */
 export function readCommittedEntries(
   logStore: LogStore,
   { fromIndex, committed, applied }: CommittedRange,

@@ -8,18 +8,18 @@ export interface CompactorDeps {
   readonly compactionEntries: number;
   readonly compactionBytes: number;
   readonly retained: Retention;
-  /** What a quiet node retains at most, if that is less than `retained.bytes`. */
+  /** The most bytes of log that a node with few writes retains, if that is less than `retained.bytes`. */
   readonly quietRetainedBytes?: number;
-  /** The last entries that followers have confirmed which answer and replicate the log. */
+  /** Returns the last confirmed log index of each follower that is answering and being sent entries. */
   readonly confirmed: () => readonly LogIndex[];
-  /** The state is durable, and the log may lose the entries up to here. */
+  /** Called when the state is durable, so that the log may be purged up to `through`. */
   readonly onPurgeable: (through: LogIndex) => void;
   readonly onFault: (fault: StorageFault) => void;
 }
 
 /**
- * A node is quiet if it applies at most `appliedMax` entries and `appliedBytesMax` in a period. It then compacts at a share of the
- * usual count or size.
+ * A node counts as quiet if it applies at most `appliedMax` entries and `appliedBytesMax` in `periodMs`. A quiet node
+ * compacts its log earlier: at `share` of the usual count or size, but not below `entriesMin` or `bytesMin`.
  */
 const QUIET = {
   periodMs: 10_000,
@@ -36,7 +36,10 @@ const QUIET = {
  */
 export class Compactor {
   readonly #deps: CompactorDeps;
-  /** How far the state was applied at the last compaction, which may have left entries to a slow follower. */
+  /**
+   * The applied index at the last compaction. The next one waits for enough new entries after it, even if the last one
+   * left many entries for a slow follower.
+   */
   #attempted: LogIndex = 0;
   #isFlushing = false;
   #period = { elapsedMs: 0, applied: 0 };
@@ -50,12 +53,15 @@ export class Compactor {
     if (isDue && !this.#isFlushing) void this.#compact(through, () => this.#makeDurable(through));
   }
 
-  /** Each start verifies the whole log, so what a burst of writes has left should not stay until the next burst. */
+  /**
+   * Compacts the log of a node that has become quiet. Each start verifies the whole log, so what a burst of writes has
+   * left should not stay until the next burst.
+   */
   noteElapsed(elapsedMs: number, applied: LogIndex): void {
     this.#period.elapsedMs += elapsedMs;
     if (this.#period.elapsedMs < QUIET.periodMs) return;
     const { logStore, stateMachine, retained, compactionEntries, compactionBytes, quietRetainedBytes } = this.#deps;
-    // A snapshot that was just installed ends beyond the log.
+    // Skip this period if a snapshot that was just installed ends beyond the log.
     if (applied > logStore.state.last.index) return;
     const isQuiet =
       applied - this.#period.applied <= QUIET.appliedMax &&
@@ -71,18 +77,21 @@ export class Compactor {
     if (isEnough) void this.#compact(applied, () => this.#makeDurable(applied), bytes);
   }
 
-  /** Makes everything durable that is applied. */
+  /** Makes everything that is applied durable, and then compacts the log, of which at most `bytesMax` are retained. */
   flush(through: LogIndex, bytesMax = Infinity): Promise<void> {
     return this.#compact(through, () => this.#deps.stateMachine.flush(), bytesMax);
   }
 
-  /** The state machine stores what it applies at times of its own. When it has stored half of the log, that is enough. */
+  /**
+   * Makes enough of the state durable for a compaction. The state machine flushes on its own schedule, so a flush is
+   * forced only if it has stored less than half of the log.
+   */
   async #makeDurable(through: LogIndex): Promise<FlushOutcome> {
     const { stateMachine, logStore } = this.#deps;
     const synced = await stateMachine.sync?.();
     if (synced?.kind === "fault") return synced;
     const purged = logStore.state.purged.index;
-    // A machine that postpones its flush bounds the log itself.
+    // No flush is forced on a state machine that postpones it on purpose, because that machine bounds the log itself.
     if (synced?.isFlushPostponed === true) return synced;
     const isEnough = synced !== undefined && synced.durable.index - purged >= (through - purged) / 2;
     return isEnough ? synced : stateMachine.flush();
@@ -94,7 +103,7 @@ export class Compactor {
     try {
       const outcome = await makeDurable();
       if (outcome.kind === "fault") return this.#deps.onFault(outcome.fault);
-      // A snapshot that was installed meanwhile ends beyond the log.
+      // The index is capped, because a snapshot that was installed meanwhile may end beyond the log.
       const durable = Math.min(outcome.durable.index, this.#deps.logStore.state.last.index);
       this.#deps.onPurgeable(this.#purgeableThrough(durable, bytesMax));
     } catch (cause) {
@@ -120,7 +129,7 @@ export class Compactor {
     );
   }
 
-  /** Whether the entries after `index` are worth a compaction, besides those that stay. */
+  /** Whether the entries after `index` are enough for a compaction, not counting the given amount that is retained. */
   #isEnough(index: LogIndex, through: LogIndex, { entries, bytes }: Retention): boolean {
     const { logStore, compactionEntries, compactionBytes } = this.#deps;
     if (through - index >= entries + compactionEntries) return true;
@@ -128,8 +137,8 @@ export class Compactor {
   }
 
   /**
-   * A follower that catches up keeps what it lacks, up to the size of a snapshot: it would need one otherwise, and while that
-   * is on its way as much may be written again.
+   * Returns how far the log may be purged. The entries that a slow follower still lacks are kept, up to the size of a
+   * snapshot: otherwise it would need a snapshot, and as much may be written again while that is on its way.
    */
   #purgeableThrough(durable: LogIndex, bytesMax: number): LogIndex {
     const { logStore, retained, stateMachine, confirmed } = this.#deps;

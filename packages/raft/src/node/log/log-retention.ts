@@ -3,16 +3,23 @@ import type { RaftView } from "../../core/view.ts";
 
 export type SizedLog = Pick<LogStore, "state" | "byteLength">;
 
-/** What stays in the log for followers that are slightly behind: this many of the newest entries, or fewer of that size. */
+/**
+ * How much of the log is kept for followers that are slightly behind: the newest `entries`, or fewer if they exceed
+ * `bytes`.
+ */
 export interface Retention {
   readonly entries: number;
   readonly bytes: number;
 }
 
-/** The log may lose the entries up to the returned one, when those up to `through` are no longer needed here. */
+/**
+ * Returns the index up to which the log may be purged, if the state is durable up to `through` and some entries are
+ * retained.
+ */
 export function purgeableThrough(log: SizedLog, through: LogIndex, { entries, bytes }: Retention): LogIndex {
   const { purged } = log.state;
-  // The answer is in low..high: after `high` nothing is retained.
+  // This is a binary search for the lowest index after which the retained entries fit `bytes`. At `high` none is
+  // retained.
   let low = Math.max(purged.index, through - entries);
   let high = Math.max(low, through);
   while (low < high) {

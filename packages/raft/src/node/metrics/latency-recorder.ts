@@ -1,8 +1,11 @@
 import type { LatencySummary } from "@aspenjs/api";
 
-/** The last durations of one kind, for metrics. They are sorted when a summary is asked for, because most never are. */
+/**
+ * Records the latest durations of one kind of operation, for metrics. They are sorted only when a summary is requested,
+ * because most samples are never looked at.
+ */
 export class LatencyRecorder {
-  /** A ring buffer, by age. */
+  /** A ring buffer of durations, in which the newest overwrites the oldest. */
   readonly #samples: Float64Array;
   #count = 0;
   #summary: LatencySummary = { count: 0, p50Ms: 0, p99Ms: 0, maxMs: 0 };

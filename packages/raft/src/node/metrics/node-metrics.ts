@@ -4,7 +4,10 @@ import type { RaftView } from "../../core/view.ts";
 export interface NodeMeasures {
   readonly view: RaftView;
   readonly tickMs: number;
-  /** Ticks since the core was last told the time, which happens only when a tick is due. */
+  /**
+   * The ticks that have passed since the core's last step. Its ages lag by this much, because it is not woken for every
+   * tick.
+   */
   readonly untoldTicks: number;
   readonly snapshot: LogId | undefined;
   readonly proposalsInFlight: number;
@@ -13,7 +16,7 @@ export interface NodeMeasures {
   readonly logWriteLatency: LatencySummary;
 }
 
-/** Translates the core's view and the shell's measures into the public contract. */
+/** Builds the public `NodeMetrics` from the core's state and the node's own measurements. */
 export function describeNode(measures: NodeMeasures): NodeMetrics {
   const { view, tickMs, untoldTicks } = measures;
   const { leading } = view;
@@ -42,7 +45,7 @@ export function describeNode(measures: NodeMeasures): NodeMetrics {
   };
 }
 
-/** The contract calls a follower that is not a voter a learner. */
+/** Returns the role for the public metrics, which call a follower that is not a voter a learner. */
 function roleOf(view: RaftView): NodeRole {
   const { voters, outgoingVoters } = view.membership.membership;
   const isVoter = voters.includes(view.nodeId) || outgoingVoters.includes(view.nodeId);

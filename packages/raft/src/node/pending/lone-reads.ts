@@ -4,8 +4,8 @@ import type { RaftView } from "../../core/view.ts";
 import { limits } from "../limits.ts";
 
 /**
- * Reads that need no step of the core. A leader that is the only voter is a quorum by itself, so it is the only witness that
- * a read needs (R14). That ends as soon as the leader appends a membership with another voter.
+ * Admits reads without a step of the core on a leader that is the only voter. Such a leader is a quorum by itself, so
+ * no other node has to confirm that it leads (R14). That ends as soon as it appends a membership with another voter.
  */
 export class LoneReads {
   readonly #stateMachine: Pick<StateMachine<unknown>, "damage" | "fault">;
@@ -23,7 +23,7 @@ export class LoneReads {
   /** Whether the state is fresh enough for a linearizable read now. */
   admit(view: RaftView, applied: LogIndex): boolean {
     if (view.membership.membership.voters.length !== 1 || this.isTurnDue) return false;
-    // The node reacts to damage and faults in its next step.
+    // After damage or a fault the read takes the normal path, because the node reacts to those in its next step.
     if (this.#stateMachine.damage !== undefined || this.#stateMachine.fault !== undefined) return false;
     if (termToWitness(view, applied, []) === undefined) return false;
     this.#countSinceStep += 1;

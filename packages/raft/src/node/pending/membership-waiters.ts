@@ -6,7 +6,10 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** Callers that wait for a membership change: until a membership that is not joint is committed at or after its entry. */
+/**
+ * The callers that wait for a membership change. Each waits until a membership that is not joint is committed at or
+ * after the first entry of its change.
+ */
 export class MembershipWaiters {
   #waiters: Waiter[] = [];
 

@@ -6,9 +6,12 @@ import { limits } from "../limits.ts";
 export interface UnsealedCommand {
   /** The approximate size of the final bytes. */
   readonly byteLength: number;
-  /** Must not throw. */
+  /** Returns the command's final bytes. It must not throw. */
   readonly seal: () => Uint8Array;
-  /** It is worth a write of the log by itself, and its sender does not wait for its result before it sends more. @internal */
+  /**
+   * Whether the command is large enough for a write of its own, and its sender sends more without waiting for the
+   * result. @internal
+   */
   readonly isPipelined?: boolean;
 }
 
@@ -18,14 +21,14 @@ interface WaitingCommand {
 }
 
 /**
- * Commands that have no log entry yet. Each write of the log costs much more than another command in it: syncs, messages to
- * the followers, and turns of the event loop on all nodes. So commands wait while earlier ones are written and applied. Then
- * they wait a moment for the callers that have just got their answers: otherwise two groups of callers would wait for each
- * other in turn.
+ * Implements group commit: it holds the commands that have no log entry yet, and decides when to propose them. Each
+ * write of the log costs much more than another command in it: syncs, messages to the followers, and turns of the event
+ * loop on all nodes. So commands wait while earlier ones are written and applied. Then they wait a moment for the
+ * callers that have just got their answers: otherwise two groups of callers would wait for each other in turn.
  *
- * A node without other members pays only one sync for a write. There, two groups of callers are better than one if each is large:
- * the node works for one group while the disk, or the callers' thread, works for the other. So nothing waits there while
- * pipelined commands arrive.
+ * A node without other members pays only one sync for a write. There, two groups of callers are better than one if each
+ * is large: the node works for one group while the disk, or the callers' thread, works for the other. So such a node
+ * proposes at once while pipelined commands (see `UnsealedCommand`) arrive.
  */
 export class ProposalQueue {
   readonly #clock: Clock;
@@ -34,17 +37,22 @@ export class ProposalQueue {
   #waitingBytes = 0;
   /** How many writes of the log have started since the last pipelined command has arrived. */
   #writesSincePipelined = Number.POSITIVE_INFINITY;
-  /** The newest write: its last entry, how many commands it had, and when it started and was applied. */
+  /**
+   * These four fields describe the newest write: its last entry, its number of commands, and when it started and was
+   * applied.
+   */
   #lastIndex: LogIndex = 0;
   #count = 0;
   #startMs = Number.NEGATIVE_INFINITY;
   #appliedMs: number | undefined;
-  /** How many commands wait once all callers of the newest write have sent their next one. */
+  /** How many commands will be waiting once every caller of the newest write has sent its next one. */
   #expectedCount = 0;
   #timerMs = Number.POSITIVE_INFINITY;
   #cancelTimer: CancelTimer = () => {};
 
-  /** @param onDue called when `take` has something to give although nothing else has happened */
+  /**
+   * @param onDue called by a timer when the waiting commands are due, so that the node takes a step and calls `take`
+   */
   constructor(clock: Clock, onDue: () => void) {
     this.#clock = clock;
     this.#onDue = onDue;
@@ -54,7 +62,10 @@ export class ProposalQueue {
     return this.#waiting.length === 0;
   }
 
-  /** Whether a pipelined command waits, or was in one of the last two writes. The second one has the short rest that its sender had. */
+  /**
+   * Whether a pipelined command waits, or was in one of the last two writes. Two writes count because the second one
+   * often has the sender's last few commands, which are too few to be marked as pipelined.
+   */
   get isPipelining(): boolean {
     return this.#writesSincePipelined <= 2;
   }
@@ -65,7 +76,10 @@ export class ProposalQueue {
     this.#waitingBytes += command.byteLength;
   }
 
-  /** What the next step of the core proposes. @param isAlone the cluster has no other member */
+  /**
+   * Returns the commands to propose in the core's next step, or none if they should wait for more.
+   * @param isAlone whether the cluster has no other member
+   */
   take(applied: LogIndex, isAlone = false): readonly Proposal[] {
     if (this.isEmpty) return [];
     const nowMs = this.#clock.nowMs();

@@ -8,7 +8,7 @@ interface Waiter<Result> {
   readonly byteLength: number;
   readonly resolve: (result: Result | undefined) => void;
   readonly reject: (error: Error) => void;
-  /** The term of the entry; 0 until there is an entry. */
+  /** The term of the proposal's log entry. It is 0 until the entry is appended. */
   term: number;
 }
 
@@ -38,7 +38,10 @@ export class ProposalTable<Result> {
     return new Promise((resolve, reject) => this.#unplaced.set(token, { byteLength, resolve, reject, term: 0 }));
   }
 
-  /** The core appended the proposal at `logId`. An earlier proposal at this index was overwritten. */
+  /**
+   * Notes that the core has appended the proposal at `logId`. An earlier proposal at this index was overwritten, and is
+   * rejected.
+   */
   place(token: Token, logId: LogId): void {
     const waiter = this.#unplaced.get(token);
     if (waiter === undefined) return;
@@ -65,7 +68,7 @@ export class ProposalTable<Result> {
     this.#take(index)?.reject(error);
   }
 
-  /** These entries were applied. Each has its result at the same position. */
+  /** Answers the callers of entries that were applied. `results` has each entry's result at the same position. */
   settle(entries: readonly LogId[], results: readonly (Result | undefined)[]): void {
     for (let position = 0; position < entries.length && this.#placed.size > 0; position += 1) {
       const { term, index } = entries[position] ?? LOG_ID_ZERO;
@@ -76,14 +79,18 @@ export class ProposalTable<Result> {
     }
   }
 
-  /** A snapshot replaced these entries: their results are not known here. */
+  /**
+   * Rejects the callers of entries up to `index` with an unknown outcome, because a snapshot has replaced those
+   * entries.
+   */
   skipThrough(index: LogIndex): void {
     this.#loseTrack((placed) => placed <= index);
   }
 
   /**
-   * This node stopped leading: another leader decides whether these entries are committed. The first entry of a cluster
-   * has term 0 and is in the log of every leader, so its caller keeps waiting.
+   * Rejects the callers of uncommitted entries with an unknown outcome, because this node has stopped leading and
+   * another leader decides about them. The first entry of a cluster has term 0 and is in the log of every leader, so
+   * its caller keeps waiting.
    */
   abandonBehind(committed: LogIndex): void {
     this.#loseTrack((placed, term) => placed > committed && term > 0);

@@ -6,7 +6,7 @@ import { limits } from "../limits.ts";
 /** How a leader confirms that it still leads: by asking a quorum, or by its lease, which relies on clocks. */
 export type ReadMode = "quorum" | "lease";
 
-/** Reads of one turn that share a promise. */
+/** Reads from the same turn of the event loop, which share one promise. */
 interface ReadGroup {
   readonly outcome: PromiseWithResolvers<void>;
   count: number;
@@ -17,7 +17,10 @@ interface Ready {
   readonly groups: readonly ReadGroup[];
 }
 
-/** Reads that wait for the next turn, for their round, or for their index to be applied. Reads of one turn share a token. */
+/**
+ * Holds linearizable reads while they wait: for the core's next step, for the leader's confirmation, and for their
+ * index to be applied. The reads of one step share a token.
+ */
 export class ReadTable {
   readonly #sizeMax: number;
   readonly #clock: Pick<Clock, "defer">;
@@ -100,15 +103,15 @@ export class ReadTable {
   }
 
   /**
-   * Clients handle the first half of the answers while this node prepares the second. With all answers in one write, node and
-   * clients would wait for each other in turn.
+   * Answers many reads in two halves, so that clients handle the first half while this node prepares the second. With
+   * all answers in one write, node and clients would wait for each other in turn.
    */
   #resolveInHalves(groups: readonly ReadGroup[]): void {
     if (groups.length === 1) return this.#resolve(groups);
     const half = Math.floor(groups.length / 2);
     this.#resolve(groups.slice(0, half));
     this.#postponed.push(groups.slice(half));
-    // The transport sends the first half in the next turn.
+    // The second half waits two turns of the event loop, because the transport sends the first half in the next one.
     this.#clock.defer(() => this.#clock.defer(() => this.#resolve(this.#postponed.shift() ?? [])));
   }
 

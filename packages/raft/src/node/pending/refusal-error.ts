@@ -14,7 +14,8 @@ const CODES: Readonly<Record<RefusalReason, ErrorCode>> = {
 
 /** The error that a refused caller gets. A refused request has not taken effect. */
 export function refusalError(refused: Extract<Effect, { readonly kind: "refused" }>): AspenError {
-  // A caller that is told no leader cannot ask another node: for this node the cluster is unavailable.
+  // Without a known leader the caller cannot be sent to another node, so the code is `unavailable` and not
+  // `not_leader`.
   const isLeaderless = refused.reason === "not_leader" && refused.leader === undefined;
   return new AspenError(isLeaderless ? "unavailable" : CODES[refused.reason], refused.detail, {
     ...(refused.reason === "change_in_progress" ? { retryable: true } : {}),
@@ -26,14 +27,16 @@ export function refusalError(refused: Extract<Effect, { readonly kind: "refused"
   });
 }
 
-/** Another leader overwrote the entry, so it never takes effect. */
+/** Returns the error for a write whose entry another leader has overwritten, so that it never takes effect. */
 export function supersededError(): AspenError {
   return new AspenError("unavailable", "another leader took over before this was committed", {
     details: { outcome: "not_applied" },
   });
 }
 
-/** A snapshot or another leader decides about the entry, so this node does not know its outcome. */
+/**
+ * Returns the error for a write whose outcome this node cannot know, because a snapshot or another leader decides it.
+ */
 export function unknownOutcomeError(): AspenError {
   return new AspenError(
     "unavailable",

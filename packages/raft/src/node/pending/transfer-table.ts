@@ -8,21 +8,24 @@ interface Waiter {
 }
 
 /**
- * Callers that wait for leadership to move. A new leader answers the requests of earlier steps only: it was not elected
- * because of a request that the core takes in the same step.
+ * The callers that wait for a transfer of leadership. A change of leader answers only the requests of earlier steps,
+ * because a request that the core takes in the same step cannot have caused it.
  */
 export class TransferTable {
   #waiting: Waiter[] = [];
-  /** Taken by the core in the current step, by token. */
+  /** The requests that the core takes in the current step, by token. */
   #fresh = new Map<Token, Waiter>();
-  /** Taken by the core in an earlier step. */
+  /** The requests that the core has taken in an earlier step, by token. */
   readonly #underWay = new Map<Token, Waiter>();
 
   add(target: NodeId | undefined): Promise<NodeId> {
     return new Promise((resolve, reject) => this.#waiting.push({ target, resolve, reject }));
   }
 
-  /** Call it once per step, and put the events after all others: what those change happened before. */
+  /**
+   * Returns the events for new requests. Call it once per step, and pass them last, so that a change of leader by the
+   * step's other events is not mistaken for their result.
+   */
   takeEvents(nextToken: () => Token): readonly RaftEvent[] {
     if (this.#fresh.size === 0 && this.#waiting.length === 0) return [];
     for (const [token, waiter] of this.#fresh) this.#underWay.set(token, waiter);

@@ -39,11 +39,11 @@ export interface SnapshotReceiverDeps {
   readonly nextToken: () => Token;
   /** Passes the offer to the core, which answers through `decide`. */
   readonly onOffer: (token: Token, from: NodeId, term: Term, meta: SnapshotMeta) => void;
-  /** No entry is applied while the task runs. */
+  /** Runs a task while no entry is being applied. */
   readonly exclusive: <Value>(task: () => Promise<Value>) => Promise<Value>;
   readonly onInstalled: (meta: SnapshotMeta) => void;
   readonly repair: Pick<StateRepair, "isWanted" | "canInstall">;
-  /** A snapshot that this node has asked for has replaced its state. */
+  /** Called when a snapshot that this node has requested for a repair has replaced its state. */
   readonly onRepaired: (meta: SnapshotMeta) => void;
   readonly onFault: (fault: StorageFault) => void;
 }
@@ -79,7 +79,7 @@ export class SnapshotReceiver {
     await this.#deps.room?.admitSnapshot(meta.byteLength);
     this.#current?.abort(new AspenError("unavailable", "a newer snapshot replaces this one"));
     this.#current = stream;
-    // The replaced transfer closes its sink first.
+    // This transfer starts only after the one that it replaces has closed its sink.
     const turn = this.#turn.then(() => this.#receive(stream, meta, decision, isRepair ? from : undefined));
     this.#turn = turn.catch(() => {});
     await turn;
@@ -128,7 +128,7 @@ export class SnapshotReceiver {
     if (repairSource !== undefined) {
       if (!this.#deps.repair.canInstall(repairSource, meta)) throw unwantedError(meta);
     } else if (lastApplied.index >= meta.lastIncluded.index) {
-      // Appends brought this node beyond the snapshot during the transfer.
+      // The snapshot is not needed any more, because appends have brought this node beyond it during the transfer.
       return { isInstalled: true, matched: meta.lastIncluded.index, reason: "" };
     }
     const outcome = await sink.install();

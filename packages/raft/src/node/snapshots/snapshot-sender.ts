@@ -28,9 +28,12 @@ export interface SnapshotSenderDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly peerIdOf: (nodeId: NodeId) => PeerId | undefined;
-  /** Where the log begins. After an older snapshot a follower would still lack entries. */
+  /**
+   * Returns the index of the last purged entry. A snapshot that ends earlier is useless: a follower would still lack
+   * entries.
+   */
   readonly purgedIndex: () => LogIndex;
-  /** The log after the snapshot is too long to keep it for a follower. */
+  /** Whether the log has grown so much since this snapshot that it cannot be kept for a follower that installs it. */
   readonly isOvertaken: (meta: SnapshotMeta) => boolean;
   readonly onEvent: (event: RaftEvent) => void;
 }
@@ -39,14 +42,19 @@ export interface SnapshotSenderDeps {
 export class SnapshotSender {
   readonly #deps: SnapshotSenderDeps;
   readonly #sending = new Map<NodeId, AbortController>();
-  /** The latest snapshot was refused or could not be read, so it may be damaged. */
+  /**
+   * Whether the latest snapshot was refused or could not be read. It may then be damaged, and is not reused unchecked.
+   */
   #isInDoubt = false;
 
   constructor(deps: SnapshotSenderDeps) {
     this.#deps = deps;
   }
 
-  /** Replaces a transfer to the same node id that is still running: that was to an earlier member of this id. */
+  /**
+   * Starts sending a snapshot to a follower. A running transfer to the same node id is aborted, because it was meant
+   * for an earlier member with that id.
+   */
   send(request: SnapshotRequest): void {
     const { to } = request;
     this.#sending.get(to)?.abort();
@@ -80,7 +88,7 @@ export class SnapshotSender {
     }
   }
 
-  /** This node stopped leading, or shuts down. */
+  /** Aborts all transfers to followers, because this node has stopped leading or shuts down. */
   abortAll(): void {
     for (const controller of this.#sending.values()) controller.abort();
   }
@@ -92,7 +100,8 @@ export class SnapshotSender {
       this.#deps.onEvent({ kind: "snapshotSent", to, transfer, matched });
       return;
     }
-    // After the report the core requests a transfer with the follower's next answer. The delay bounds how often it fails.
+    // The failure is reported after a delay, which limits the rate of retries: once the core has the report, it
+    // requests a new transfer at the follower's next answer.
     this.#deps.clock.setTimer(limits.snapshotRetryMs, () => {
       this.#deps.onEvent({ kind: "snapshotSent", to, transfer, matched: undefined });
     });
@@ -116,7 +125,7 @@ export class SnapshotSender {
     }
   }
 
-  /** The latest snapshot if it includes this entry and is not in doubt, otherwise a new one. */
+  /** Opens the latest snapshot. It takes a new one first if the latest ends before `indexMin`, or may be damaged. */
   async #openSource(indexMin: LogIndex): Promise<SnapshotSource> {
     const { stateMachine } = this.#deps;
     const latest = stateMachine.latestSnapshot;
@@ -186,7 +195,7 @@ async function sendChunks(
     offset += outcome.bytes.byteLength;
   }
   await stream.end();
-  // The follower verifies and installs the state now, which may take long.
+  // Restart the stall timer, because the follower now verifies and installs the snapshot, which may take long.
   onProgress();
 }
 

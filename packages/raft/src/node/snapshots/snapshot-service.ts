@@ -17,7 +17,9 @@ export interface SnapshotService {
   readonly repair: StateRepair;
 }
 
-/** Creates the parts that move snapshots, and has them handle the snapshot protocol. */
+/**
+ * Creates the sender and receiver of snapshots and the repair of states, and registers them for the snapshot protocol.
+ */
 export function serveSnapshots(deps: RaftNodeDeps<unknown>, options: SnapshotServiceOptions): SnapshotService {
   const { peers, logStore, transport } = deps;
   const shared = { ...deps, ...options };

@@ -37,7 +37,10 @@ export class StateRepair {
     this.#deps = deps;
   }
 
-  /** @throws AspenError if the state was not replaced */
+  /**
+   * Requests a snapshot from `source`, and resolves when it is installed. @throws AspenError if the state was not
+   * replaced
+   */
   async replaceState(source: NodeId, indexMin: LogIndex, signal: AbortSignal): Promise<void> {
     const { transport, protocol, peers, applier } = this.#deps;
     const peerId = peers.peerIdOf(source);
@@ -69,7 +72,10 @@ export class StateRepair {
     return this.canInstall(from, meta);
   }
 
-  /** Answers when the other member has installed the snapshot. */
+  /**
+   * Serves another member's request for a repair by sending it a snapshot. It answers when that member has installed
+   * it.
+   */
   async serve({ peerId, body, signal }: IncomingRequest): Promise<Uint8Array> {
     const to = this.#deps.peers.nodeIdOf(peerId);
     if (to === undefined) throw new AspenError("forbidden", "not a member of this cluster");
