@@ -1,4 +1,8 @@
-/** The step that adds to an integer. */
+// The transaction step `add`, which adds to an integer that a key holds as decimal text.
+//
+// A "draining" integer falls by 1,000 per millisecond until it is 0. No write is needed for that: the stored number is
+// the time, in microseconds of log time, at which the integer reaches 0. The key gets a time to live that ends then.
+
 import { limits, type AddResult, type AddStep } from "@aspenjs/api";
 import { integerOf } from "@aspenjs/api/internal";
 import type { ChangeContext, KeyChanges, Refused } from "./key-changes.ts";

@@ -25,7 +25,7 @@ export function isExpected(actual: KeyValueEntry | undefined, expected: Expected
   }
 }
 
-/** @returns `undefined` if the range compares of the command have read too many keys */
+/** Whether all compares hold. Returns `undefined` if the command's range compares have read more keys than they may. */
 export function allHold(
   compares: readonly (Compare | RangeCompare)[],
   changes: KeyChanges,
@@ -46,7 +46,10 @@ export function allHold(
   return true;
 }
 
-/** A table counts without reading the keys, so a count has no limit. */
+/**
+ * Returns the number of keys in a range or their newest revision, or `undefined` if that would read too many keys. A
+ * count has no such limit, because a table counts without reading the keys.
+ */
 function measureRange(
   { range, target }: RangeCompare,
   changes: KeyChanges,
@@ -64,7 +67,10 @@ function measureRange(
   return changes.comparedKeyCount > limits.comparedKeysMax ? undefined : newest;
 }
 
-/** Reads each key once: a thousand compares may name the same large value. */
+/**
+ * Whether all compares of single keys hold. It reads each key once, as a thousand compares may name the same large
+ * value.
+ */
 function keysHold(compares: readonly Compare[], context: ChangeContext): boolean {
   const byKey = new Map<string, Compare[]>();
   for (const compare of compares) {
@@ -90,7 +96,10 @@ function numberOf(target: NumberTarget, entry: KeyValueEntry | undefined): numbe
   return target === "lease" ? (entry.leaseId ?? 0) : entry[target];
 }
 
-/** @param difference negative when the left side is the smaller one */
+/**
+ * Whether `left operator right` holds. `difference` is negative, zero or positive if `left` is smaller, equal or
+ * larger.
+ */
 function isInOrder(operator: CompareOperator, difference: number): boolean {
   switch (operator) {
     case "=":

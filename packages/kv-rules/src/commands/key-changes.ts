@@ -17,11 +17,14 @@ import type { FoundLease } from "../leases/all-leases.ts";
 import { KeyLeases } from "../leases/key-leases.ts";
 import type { LeaseTable } from "../leases/lease-table.ts";
 
-/** Hears what each revision changed. */
+/** Receives the changes of each revision, to keep them as the history for watches. */
 export interface ChangeRecorder {
-  /** When the previous entries of a revision have more bytes of keys and values, it keeps none of them. */
+  /**
+   * If the previous entries of a revision have more bytes of keys and values than this, the recorder keeps none of
+   * them.
+   */
   readonly previousBytesMax?: number;
-  /** `record` keeps no reference to the values that it gets. @internal */
+  /** Whether `record` copies the values, so that the caller may pass views of memory that it reuses. @internal */
   readonly copiesChanges?: boolean;
   /** @param changes what is different after the revision: each key once, in key order */
   record(revision: Revision, logTimeMs: number, changes: readonly KeyChange[]): void;
@@ -38,8 +41,8 @@ export interface ChangeContext {
   readonly index: LogIndex;
   readonly logTimeMs: number;
   /**
-   * Compares values by their bytes, as `Buffer.compare` does. These sources import no module of Node.js; without this
-   * function they use a loop, which takes 50 times as long for a value of 1 MiB.
+   * Compares values by their bytes, as `Buffer.compare` does. This package imports no module of Node.js, so without
+   * this function it uses a loop, which takes 50 times as long for a value of 1 MiB.
    */
   readonly compareBytes?: (left: Uint8Array, right: Uint8Array) => number;
 }
@@ -60,27 +63,30 @@ export interface KeyStep {
 }
 
 interface UndoableStep extends KeyStep {
-  /** The key's own lease, which ended with this step. */
+  /** The lease of the key's earlier time to live, if this change has ended one. Undoing the change restores it. */
   readonly ended: FoundLease | undefined;
-  /** The key's own lease, which this step granted. */
+  /** The lease that this change has granted for the key's time to live, if any. Undoing the change ends it. */
   readonly granted: LeaseId | undefined;
 }
 
 const NO_VALUE = new Uint8Array();
 
 /**
- * What one command changes and returns. Changes take effect at once, so that later operations of the command see them;
- * all of them have the same revision. In the end the caller keeps them all, or undoes them all when the command is
- * refused.
+ * Makes the changes of one command, and counts them and its results against the limits. Changes take effect at once, so
+ * that later operations of the command see them; all of them have the same revision. In the end the caller keeps them
+ * all, or undoes them all when the command is refused.
  */
 export class KeyChanges {
-  /** Keys that the ranges of the command have deleted. */
+  /** How many keys the command has deleted or moved by ranges. */
   rangedKeyCount = 0;
-  /** Keys that its range compares have read. */
+  /** How many keys the command's range compares have read. */
   comparedKeyCount = 0;
-  /** Keys that it has appended. */
+  /** How many keys the command's `append` steps have created. */
   appendedCount = 0;
-  /** Lines that its moves have passed over, because their first key was not due. */
+  /**
+   * How many "lines" (keys that differ only in their timestamp suffix) the command's `move` steps have skipped, because
+   * the first key of the line was not due yet.
+   */
   passedLineCount = 0;
   readonly leases: KeyLeases;
   readonly #context: ChangeContext;
@@ -119,7 +125,9 @@ export class KeyChanges {
     return true;
   }
 
-  /** Gives an entry another key. It keeps its lease, also one of its own. Returns the new entry. */
+  /**
+   * Moves an entry to another key, and returns the new entry. It keeps its lease, even the one of its own time to live.
+   */
   rename(previous: KeyValueEntry, key: string): KeyValueEntry {
     const { table, revision } = this.#context;
     const entry = entryOf(key, previous.value, revision + 1, revision + 1, previous.version + 1, previous.leaseId);
@@ -134,7 +142,8 @@ export class KeyChanges {
   set(key: string, value: Uint8Array, binding: LeaseBinding = {}): SetOutcome {
     const { table, revision } = this.#context;
     const { ttlMs } = binding;
-    // The index is read before the key and written after it, because a table is fastest at the key that it has read last.
+    // The expiry index is read before the key and written after it. That keeps the key's read and write together, and a
+    // table is fastest at the key that it has read last.
     const indexed = ttlMs !== undefined && this.leases.isIndexed ? this.leases.takeNumber() : undefined;
     const previous = table.get(key);
     const isKept = binding.keepLifetime === true;
@@ -165,14 +174,17 @@ export class KeyChanges {
     return previous;
   }
 
-  /** Records the changes in the history. */
+  /** Commits the command's changes: stores the next free lease number, and records the changes in the history. */
   keep(): void {
     const { history, logTimeMs } = this.#context;
     this.leases.keep();
     if (this.#steps.length > 0) history.record(this.revision, logTimeMs, netChanges(this.#steps));
   }
 
-  /** Restores keys and leases. The history has heard nothing yet. */
+  /**
+   * Restores the keys and leases that the command has changed. The history needs no undoing, because only `keep` writes
+   * to it.
+   */
   undo(): void {
     assert(
       this.#isUndoable || this.#steps.length === 0,
@@ -188,8 +200,9 @@ export class KeyChanges {
   }
 
   /**
-   * Drops values that neither `undo` nor the history needs: those of a range may not fit in memory together. The history
-   * still counts enough bytes to drop the previous entries.
+   * Returns the previous entry to remember, without its value if neither `undo` nor the history will need that. The
+   * values of a whole range may not fit in memory together. Values are dropped only beyond the history's limit, so the
+   * history still sees that it must drop all previous entries.
    */
   #needed(previous: KeyValueEntry | undefined): KeyValueEntry | undefined {
     const { history, revision } = this.#context;
@@ -199,7 +212,7 @@ export class KeyChanges {
     return previous;
   }
 
-  /** Binds a key to a lease of the lease table. */
+  /** Binds a key to the lease that the command names or, for a time to live, to a new lease in the lease table. */
   #bind({ leaseId: named, ttlMs }: LeaseBinding): BindingOutcome {
     const { leases } = this.#context;
     let leaseId = named;
@@ -208,7 +221,7 @@ export class KeyChanges {
       if (outcome.kind === "refused") return outcome;
       leaseId = outcome.leaseId;
     } else if (leaseId !== undefined) {
-      // AL4: no command can name a key's own lease.
+      // No command may bind a key to the lease of another key's time to live, which belongs to that key alone (AL4).
       if (leases.find(leaseId)?.isOwnedByKey !== false) return { kind: "refused", reason: "leaseNotFound" };
       if (leases.keyCount(leaseId) >= limits.changedKeysMax) return { kind: "refused", reason: "tooManyKeys" };
     }

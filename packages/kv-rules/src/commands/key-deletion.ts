@@ -9,7 +9,7 @@ export type DeleteOutcome =
 
 export const RESULT_TOO_LARGE: Refused = { kind: "refused", reason: "resultTooLarge" };
 
-/** Previous entries are returned in key order. */
+/** Deletes the keys that exist. If their previous entries are wanted, it returns them in key order. */
 export function deleteKeys(
   keys: readonly string[],
   isPreviousWanted: boolean | undefined,

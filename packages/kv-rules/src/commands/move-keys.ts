@@ -1,4 +1,8 @@
-/** The steps that put keys into a line and take them from its front. */
+/**
+ * The transaction steps `append` and `move`, on which queues are built. `append` creates a key that ends with a
+ * "stamp", which sorts by the time at which the key is due. Keys that differ only in their stamps form a "line". `move`
+ * renames or deletes the first keys under a prefix.
+ */
 import {
   limits,
   type AppendResult,
@@ -41,9 +45,10 @@ export function moveKeys(step: MoveStep, changes: KeyChanges, context: ChangeCon
     if (utf8ByteLength(newKey) > limits.keyBytesMax) return KEY_TOO_LARGE;
     const previous = context.table.get(key);
     assert(previous !== undefined, "a move changes no key that it has yet to take");
-    // Values count even if they are not returned: the command holds them in memory until it ends.
+    // Values count towards the result's limit even if they are not returned, because the command holds them in memory.
     if (!changes.addToResult({ key: newKey, value: previous.value })) {
-      // The other steps may rely on this one taking a key if there is any.
+      // Refuse the command if not even one key fits: its other steps may rely on this step taking a key whenever there
+      // is one.
       if (entries.length === 0) return RESULT_TOO_LARGE;
       break;
     }
@@ -64,15 +69,18 @@ function dueMsOf(key: string, from: string): number | undefined {
 }
 
 interface Front {
-  /** One more than the limit, if there are that many. */
+  /**
+   * The first keys that may be taken. There is one more than the step's limit if more exist, which shows the
+   * truncation.
+   */
   readonly keys: readonly string[];
   readonly nextDueMs: number | undefined;
 }
 
 /**
- * Keys that differ only in their stamps are in the order of their times. So the first one that is not due ends its
- * line, and the search goes on behind the line without reading the rest of it.
- * @returns `undefined` if the command has passed over too many lines
+ * Finds the first keys that a `move` may take. Keys that differ only in their timestamp suffix form a "line", and sort
+ * by their due times. So at the first key that is not due, the search jumps past the rest of that line.
+ * @returns `undefined` if the command has skipped too many lines
  */
 function findFront(
   { from, limit, isDueOnly }: MoveStep,

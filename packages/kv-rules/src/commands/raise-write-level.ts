@@ -3,7 +3,10 @@ import { WRITE_LEVEL_KEY, writeLevelIn } from "@aspenjs/api/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import { systemEntry } from "../leases/expiry-block.ts";
 
-/** Takes no revision. The level never falls. */
+/**
+ * Raises the cluster's write level, which enables commands of newer releases. It never lowers it, and takes no
+ * revision.
+ */
 export function raiseWriteLevel(level: number, table: KeyValueTable): void {
   if (level > writeLevelIn(table)) table.put(writeLevelEntry(level));
 }

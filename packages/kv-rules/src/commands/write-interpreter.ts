@@ -103,7 +103,7 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
   },
 };
 
-/** A step counts every entry that it returns with `addToResult`. */
+/** The rule for each kind of transaction step. A rule must count every entry that it returns with `addToResult`. */
 const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult> } = {
   get: ({ key }, changes, { table }) => {
     const entry = table.get(key);
@@ -120,7 +120,8 @@ const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult
   delete: ({ key, returnPrevious }, changes) => deleteKeys([key], returnPrevious, changes),
   deleteRange,
   scan: ({ range, limit, reverse, keysOnly }, changes, { table }) => {
-    // The memory store gets the caller's own fields, which may be `null`.
+    // `??` is used instead of default values, because the in-memory store passes on the caller's fields, which may be
+    // `null`.
     const order = { reverse: reverse ?? false, keysOnly: keysOnly ?? false };
     const page = scanTable(table, { range, limit: limit ?? limits.scanLimitDefault, ...order, after: undefined });
     return page.entries.every((entry) => changes.addToResult(entry)) ? { kind: "scan", ...page } : RESULT_TOO_LARGE;
@@ -180,7 +181,8 @@ function runCompare(
   }
   if (command.kind === "compareAndDelete") changes.delete(command.key);
   else {
-    // An entry that is spread into a swap names its lease, which may be that of its own time to live.
+    // If the swap names the lease that the key already has, the key keeps it. A caller may spread a read entry into the
+    // swap, and so name the lease of the key's own time to live, which would otherwise be refused.
     const isKept = command.leaseId !== undefined && command.leaseId === actual?.leaseId;
     const outcome = changes.set(command.key, command.value, isKept ? { keepLifetime: true } : command);
     if (outcome.kind === "refused") return outcome;

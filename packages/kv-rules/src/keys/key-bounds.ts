@@ -8,7 +8,7 @@ import { compareKeys, limits, SYSTEM_KEY_PREFIX, type KeyRange, type ScanQuery }
 import { prefixEnd } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** `lower` is included, `upper` is not. Without `upper` the range reaches to the last key. */
+/** A range of keys: `lower` is included, and `upper` is not. Without `upper` the range reaches to the last key. */
 export interface KeyBounds {
   readonly lower: string;
   readonly upper: string | undefined;
@@ -16,7 +16,9 @@ export interface KeyBounds {
 
 const USER_KEY_LOWEST = "\u0001";
 
-/** The part of the query's range that its `after` leaves; `undefined` when no key can lie in it. */
+/**
+ * Returns the bounds of the keys that a scan has yet to visit after `query.after`, or `undefined` if they are empty.
+ */
 export function scanBounds(query: ScanQuery): KeyBounds | undefined {
   assert(Number.isSafeInteger(query.limit), "a scan limit is an integer");
   assert(query.limit >= 0 && query.limit <= limits.scanLimitMax, "a scan limit is within its bound");
@@ -24,7 +26,7 @@ export function scanBounds(query: ScanQuery): KeyBounds | undefined {
   return unlessEmpty(query.after === undefined ? bounds : behind(query.after, query.reverse, bounds));
 }
 
-/** The users' keys in the range; `undefined` when no key can lie in it. */
+/** Returns the bounds of a range without the system keys, or `undefined` if no key can lie within them. */
 export function userKeyBounds(range: KeyRange): KeyBounds | undefined {
   return unlessEmpty(withoutSystemKeys(rangeBounds(range)));
 }
@@ -51,7 +53,7 @@ function withoutSystemKeys({ lower, upper }: KeyBounds): KeyBounds {
 function behind(after: string, isReverse: boolean, { lower, upper }: KeyBounds): KeyBounds {
   assertWellFormed(after);
   if (isReverse) return { lower, upper: upper === undefined || compareKeys(after, upper) < 0 ? after : upper };
-  // The string right after another one is that string and U+0000.
+  // The smallest string above `after` is `after` followed by U+0000.
   const next = `${after}\u0000`;
   return { lower: compareKeys(next, lower) > 0 ? next : lower, upper };
 }

@@ -4,9 +4,12 @@ import type { KeyBounds } from "./key-bounds.ts";
 /** In which direction a table returns its entries, and whether it may leave out their values. */
 export interface EntryOrder {
   readonly reverse: boolean;
-  /** Entries come with empty values. */
+  /** Whether the table returns the entries with empty values. */
   readonly keysOnly: boolean;
-  /** With `keysOnly`: the caller uses only the keys, so the table may return 0 for the revisions and the version. */
+  /**
+   * Set together with `keysOnly` if the caller uses only the keys. The table may then return 0 for revisions and
+   * version.
+   */
   readonly namesOnly?: boolean;
 }
 
@@ -15,14 +18,19 @@ export const NAMES_ASCENDING: EntryOrder = { reverse: false, keysOnly: true, nam
 /** What commands need of a backend. Each call sees the changes of all earlier calls. */
 export interface KeyValueTable {
   get(key: string): KeyValueEntry | undefined;
-  /** For tables that copy values: as `get`, without the copy. The value may change with the next call of any method. */
+  /**
+   * Like `get`, but without copying the value, which the next call of any method may overwrite. Only a table that
+   * copies values has this method.
+   */
   peek?(key: string): KeyValueEntry | undefined;
   /** Stores exactly this entry, in place of any other with its key. */
   put(entry: KeyValueEntry): void;
   /** Does nothing when the key does not exist. */
   delete(key: string): void;
   count(bounds: KeyBounds): number;
-  /** At most `entriesMax`, read as they are asked for. The iteration must end before the next change. */
+  /**
+   * Yields at most `entriesMax` entries within the bounds, lazily. The iteration must end before the table is changed.
+   */
   entriesIn(bounds: KeyBounds, order: EntryOrder, entriesMax: number): Iterable<KeyValueEntry>;
   /** Keys that are bound to the lease, in key order. */
   leaseKeys(leaseId: LeaseId, keysMax: number): readonly string[];

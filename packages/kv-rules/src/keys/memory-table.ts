@@ -54,7 +54,7 @@ export class MemoryTable implements KeyValueTable {
     return this.#entries.get(key);
   }
 
-  /** Every entry, by key. */
+  /** Returns every entry in key order, without copying. The caller must not change them. */
   heldEntries(): readonly KeyValueEntry[] {
     const held: KeyValueEntry[] = [];
     for (const key of this.#keys.ascending(EVERY_KEY)) {
@@ -89,7 +89,9 @@ export class MemoryTable implements KeyValueTable {
   }
 }
 
-/** By the constructor: `slice` of a Node.js Buffer would share its memory. */
+/**
+ * Copies an entry with its value. It uses the constructor, because `slice` of a Node.js Buffer would share its memory.
+ */
 export function copyOf(entry: KeyValueEntry): KeyValueEntry {
   return { ...entry, value: new Uint8Array(entry.value) };
 }

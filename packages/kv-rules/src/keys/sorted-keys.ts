@@ -3,14 +3,17 @@ import type { KeyBounds } from "./key-bounds.ts";
 
 /** A block that grows beyond this is cut in two. Small enough to sort fast, large enough to keep the blocks few. */
 const BLOCK_KEYS_MAX = 512;
-/** Up to this many added keys are inserted one by one. Sorting compares all keys of the block. */
+/** Up to this many unsorted keys of a block are inserted one by one, which is cheaper than sorting the whole block. */
 const INSERTED_KEYS_MAX = 32;
 
 interface Block {
-  /** Its keys are not below this one, and below that of the next block. The first block has no lower bound. */
+  /**
+   * The lower bound of the block's keys, which are also below the next block's `start`. The first block has no lower
+   * bound.
+   */
   readonly start: string;
   readonly keys: string[];
-  /** The keys after these are in the order in which they were added. */
+  /** How many keys at the start of `keys` are sorted. The rest are in the order in which they were added. */
   sortedCount: number;
 }
 
@@ -25,17 +28,20 @@ interface Position {
  * above its upper bound.
  */
 export class SortedKeys {
-  /** At least one block. Only a block that is alone may be empty. */
+  /** The blocks in key order. There is at least one, and a block may be empty only if it is the only one. */
   readonly #blocks: Block[] = [{ start: "", keys: [], sortedCount: 0 }];
   #size = 0;
-  /** The block that was found last. Changes come in runs of neighbouring keys, such as at the ends of a queue. */
+  /**
+   * The index of the block that was found last. It is tried first, because changes often hit neighbouring keys, as in a
+   * queue.
+   */
   #lastBlock = 0;
 
   get size(): number {
     return this.#size;
   }
 
-  /** The key must not be there yet. */
+  /** Adds a key, which must not be in the set yet. */
   add(key: string): void {
     this.#size += 1;
     const block = this.#blockOf(key);
@@ -47,7 +53,7 @@ export class SortedKeys {
     this.#blocks.splice(block + 1, 0, { start: keys[0] ?? "", keys, sortedCount: keys.length });
   }
 
-  /** The key must be there. */
+  /** Deletes a key, which must be in the set. */
   delete(key: string): void {
     this.#size -= 1;
     const { block, offset } = this.#positionOf(key);
@@ -94,7 +100,7 @@ export class SortedKeys {
     return { block, offset: this.#at(block).keys.length };
   }
 
-  /** Where the key is, or would be. */
+  /** Returns the position at which the key is, or would be inserted. */
   #positionOf(key: string): Position {
     const block = this.#blockOf(key);
     const keys = this.#sorted(block);
@@ -127,7 +133,10 @@ function offsetOf(sorted: readonly string[], key: string): number {
   return lowest(sorted.length, (candidate) => compareKeys(sorted[candidate] ?? "", key) >= 0);
 }
 
-/** The lowest number below `end` for which the test holds, or `end`. It must hold for all higher numbers too. */
+/**
+ * Binary search: returns the lowest number below `end` for which `holds` is true, or `end`. `holds` must be true for
+ * all higher numbers too.
+ */
 function lowest(end: number, holds: (candidate: number) => boolean): number {
   let low = 0;
   let high = end;

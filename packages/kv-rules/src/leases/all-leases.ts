@@ -2,9 +2,9 @@ import type { LeaseId, StoredLease } from "@aspenjs/api";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
 import type { LeaseTable, SavedLease } from "./lease-table.ts";
 
-/** A lease, and where it is. */
+/** A lease, with the information whether the lease table or the expiry index holds it. */
 export interface FoundLease extends SavedLease {
-  /** It is in the expiry index, and not in the table of leases. */
+  /** Set if the lease is in the expiry index, and not in the table of leases. */
   readonly isIndexed?: true;
 }
 
@@ -25,16 +25,17 @@ export class AllLeases {
     return this.#leases.status(leaseId) ?? this.#indexed(leaseId);
   }
 
-  /** In the order of their numbers, from the first one above `after` on. */
+  /** Returns up to `leasesMax` leases with numbers above `after`, in the order of their numbers. */
   page(after: LeaseId, leasesMax: number): readonly StoredLease[] {
     const all = [...this.#leases.page(after, leasesMax), ...this.#leases.expiry.page(this.#table, after, leasesMax)];
     return all.sort((left, right) => left.leaseId - right.leaseId).slice(0, leasesMax);
   }
 
   /**
-   * In the order of their numbers. If there are too many, those of the lease table are chosen first, so that a lock does
-   * not wait for a million keys, and then those with the earliest deadlines.
-   * @param isKeysOnly leaves out granted leases
+   * Returns the leases that are due by this log time, in the order of their numbers. If there are too many, those of
+   * the lease table are chosen first, so that a lock does not wait for a million keys, and then those with the earliest
+   * deadlines.
+   * @param isKeysOnly leaves out granted leases, and returns only those of keys with a time to live
    */
   dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
     const due = this.#leases.dueBy(logTimeMs, leasesMax, isKeysOnly);
@@ -60,7 +61,7 @@ export class AllLeases {
     return (this.status(leaseId)?.deadlineMs ?? Infinity) <= logTimeMs;
   }
 
-  /** Returns those that exist. @internal */
+  /** Gives the leases their full time to live again, and returns the ids of those that exist. @internal */
   renew(leaseIds: readonly LeaseId[], logTimeMs: number): readonly LeaseId[] {
     const renewed = new Set(this.#leases.renew(leaseIds, logTimeMs));
     return leaseIds.filter((leaseId) => {

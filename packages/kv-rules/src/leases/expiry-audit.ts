@@ -12,7 +12,11 @@ import {
   nextNumberIn,
 } from "./expiry-block.ts";
 
-/** Checks AX1 in one pass over all entries of a stored state, in key order, with sums in place of a list of the leases. */
+/**
+ * Checks that each lease of the expiry index has exactly one key, and that each block of the index is listed under its
+ * earliest deadline (AX1). It takes all entries of a state once, in key order. To need no list of the leases, it adds a
+ * hash for each lease or block and subtracts one for its counterpart: the sums must end at 0.
+ */
 export class ExpiryAudit {
   leaseCount = 0;
   readonly #isInLeaseTable: (leaseId: LeaseId) => boolean;
@@ -39,7 +43,7 @@ export class ExpiryAudit {
     }
   }
 
-  /** `undefined` when the index and the keys agree. */
+  /** Describes what is wrong, or is `undefined` if the expiry index and the keys agree. */
   get problem(): string | undefined {
     if (this.#numberSum !== 0) return "a key is bound to a lease that does not exist, or a time to live has no key";
     const hasNext = Number.isSafeInteger(this.#nextNumber) && this.#highestNumber < this.#nextNumber;

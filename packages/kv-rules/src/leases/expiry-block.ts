@@ -46,7 +46,7 @@ export function blockOf(leaseId: LeaseId): number {
   return Math.floor(leaseId / BLOCK_LEASES);
 }
 
-/** New leases get the same block 32 times in a row. */
+/** The last result of `blockKey`. It is cached because 32 new leases in a row fall into the same block. */
 let last = { block: -1, key: "" };
 
 export function blockKey(block: number): string {
@@ -79,7 +79,7 @@ export function findRecord(records: Uint8Array, leaseId: LeaseId): StoredLease |
   return records[at] === letterOf(leaseId) ? leaseAt(blockOf(leaseId), records, at) : undefined;
 }
 
-/** `Infinity` without records. */
+/** Returns the earliest deadline among a block's records, or `Infinity` if it has none. */
 export function earliestIn(records: Uint8Array): number {
   let earliestMs = Infinity;
   for (let at = 1 + TTL_DIGITS; at < records.length; at += RECORD_BYTES) {
@@ -88,14 +88,14 @@ export function earliestIn(records: Uint8Array): number {
   return earliestMs;
 }
 
-/** `Infinity` without records. */
+/** Returns the deadline of a block's first record, or `Infinity` if it has none. */
 export function firstDeadlineIn(records: Uint8Array): number {
   return records.length === 0 ? Infinity : readNumber(records, 1 + TTL_DIGITS, DIGITS);
 }
 
 /**
- * A copy of the records in which this lease is replaced, added or, without times, left out.
- * @param memory holds the copy; by default it gets memory of its own
+ * Returns a copy of a block's records in which this lease is added or replaced, or removed if `times` is `undefined`.
+ * @param memory the buffer for the copy. By default a new one is allocated.
  */
 export function withRecord(
   records: Uint8Array,
@@ -117,7 +117,7 @@ export function withRecord(
   return changed;
 }
 
-/** The entries of an index that has these leases. @param leases by number */
+/** Yields the system entries of an expiry index with these leases, which must be sorted by number. */
 export function* expiryEntries(leases: Iterable<StoredLease>): Generator<KeyValueEntry> {
   let lastId: LeaseId = 0;
   let records: Uint8Array = NO_VALUE;
@@ -146,7 +146,9 @@ export function nextNumberIn(value: Uint8Array): LeaseId {
   return readNumber(value, 0, DIGITS);
 }
 
-/** It takes no revision, so its numbers are the lowest that an entry may have. */
+/**
+ * Creates an entry of the system. It takes no revision, so it has the lowest revisions and version that are allowed.
+ */
 export function systemEntry(key: string, value: Uint8Array = NO_VALUE): KeyValueEntry {
   return { key, value, createRevision: 1, modRevision: 1, version: 1 };
 }
@@ -155,7 +157,7 @@ function letterOf(leaseId: LeaseId): number {
   return FIRST_LETTER + (leaseId % BLOCK_LEASES);
 }
 
-/** Where its record is, or would be. */
+/** Returns the offset in a block at which the lease's record is, or would be inserted. */
 function placeOf(records: Uint8Array, leaseId: LeaseId): number {
   const letter = letterOf(leaseId);
   let at = 0;

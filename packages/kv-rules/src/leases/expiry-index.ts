@@ -1,12 +1,13 @@
 /**
- * The leases of keys with a time to live, as system entries in the table of keys (`expiry-block.ts`). A backend keeps them
- * wherever it keeps keys, so millions of them take no memory on SQLite, and checksums and snapshots cover them.
+ * The expiry index holds the leases of keys with a time to live, as system entries in the table of keys
+ * (`expiry-block.ts`). A backend keeps them wherever it keeps keys, so millions of them take no memory on SQLite, and
+ * checksums and snapshots cover them.
  *
  * Invariants
  * AX1  A lease of the index has exactly one key, and a number below the next free one. Each block is listed under its
  *      earliest deadline.
  * AX2  These entries take no revision, and the history does not have them.
- * AX3  The table has all of them, except during `batch`.
+ * AX3  The table has all of these entries, except during `batch`.
  */
 import type { LeaseId, StoredLease } from "@aspenjs/api";
 import { WRITE_LEVELS, writeLevelIn } from "@aspenjs/api/internal";
@@ -35,9 +36,11 @@ const NO_VALUE = new Uint8Array();
 const BLOCK_BYTES = EXPIRY_LAYOUT.blockLeases * EXPIRY_LAYOUT.recordBytes;
 const SCRATCH = new ArrayBuffer(BLOCK_BYTES);
 
-/** The entries that every new lease reads or changes. */
+/**
+ * What the expiry index caches during a batch of commands: the system entries that every new lease reads or changes.
+ */
 interface Batch {
-  /** A command of the batch has found the write level of the index, which never falls. */
+  /** Whether a command of the batch has found that the write level enables the index. That level never falls. */
   isInUse: boolean;
   nextNumber: LeaseId | undefined;
   block: number | undefined;
@@ -46,15 +49,21 @@ interface Batch {
 
 type ReadTable = Pick<KeyValueTable, "get" | "peek" | "entriesIn">;
 
-/** All replicated state is in the table that the methods get. */
+/**
+ * Reads and changes the leases of keys with a time to live. All replicated state is in the table that the methods get.
+ */
 export class ExpiryIndex {
-  /** No block is listed below this key. A search from the start would pass over all entries that were deleted lately. */
+  /**
+   * A lower bound on the index's deadline keys, at which `dueBy` begins. A search from the very start would have to
+   * skip all entries that were deleted lately.
+   */
   #floor = deadlines.lower;
   #batch: Batch | undefined;
 
   /**
-   * Stores the newest block and the next number only for the first command that changes them, so that a damaged file fails
-   * that command, and again at the end. If `work` throws, the table is unusable.
+   * Runs a batch of commands, and saves repeated writes of the newest block of leases and of the next free number. Each
+   * is written for the first command that changes it, so that a damaged file fails that command, and again at the end.
+   * If `work` throws, the table is unusable.
    */
   batch<Result>(table: KeyValueTable, work: () => Result): Result {
     const batch: Batch = { isInUse: false, nextNumber: undefined, block: undefined, records: NO_VALUE };
@@ -69,7 +78,7 @@ export class ExpiryIndex {
     }
   }
 
-  /** Whether the write level allows leases in the index. */
+  /** Whether the cluster's write level is high enough for new leases to go into the expiry index. */
   isInUse(table: ReadTable): boolean {
     if (this.#batch?.isInUse === true) return true;
     const get = (key: string) => (table.peek === undefined ? table.get(key) : table.peek(key));
@@ -82,7 +91,7 @@ export class ExpiryIndex {
     return findRecord(this.#recordsOf(table, blockOf(leaseId)), leaseId);
   }
 
-  /** In the order of their numbers. */
+  /** Returns up to `leasesMax` leases with numbers above `after`, in the order of their numbers. */
   page(table: ReadTable, after: LeaseId, leasesMax: number): StoredLease[] {
     assert(this.#batch === undefined, "AX3: no command lists the leases");
     const page: StoredLease[] = [];
@@ -98,7 +107,10 @@ export class ExpiryIndex {
     return page.slice(0, leasesMax);
   }
 
-  /** The earliest one first, and the others about in the order of their deadlines. */
+  /**
+   * Returns leases that are due by this log time: the earliest first, and the others roughly in the order of their
+   * deadlines.
+   */
   dueBy(table: ReadTable, logTimeMs: number, leasesMax: number): LeaseId[] {
     const due: LeaseId[] = [];
     if (leasesMax === 0 || this.#floor === deadlines.upper || deadlineIn(this.#floor) > logTimeMs) return due;
@@ -120,7 +132,7 @@ export class ExpiryIndex {
     this.#change(table, lease.leaseId, lease);
   }
 
-  /** Returns the lease, if the index had it. */
+  /** Removes a lease, and returns it if the index had it. */
   remove(table: KeyValueTable, leaseId: LeaseId): StoredLease | undefined {
     return this.#change(table, leaseId, undefined);
   }
@@ -155,9 +167,11 @@ export class ExpiryIndex {
     const block = blockOf(leaseId);
     const before = this.#recordsOf(table, block);
     const previous = findRecord(before, leaseId);
-    // A table with `peek` copies what it stores.
+    // A table with `peek` copies what it stores, so the shared scratch buffer can be used instead of a new one.
     const records = withRecord(before, leaseId, lease, table.peek === undefined ? undefined : SCRATCH);
-    // Deadlines mostly rise with the numbers, so the first record shows that the earliest one stays.
+    // This shortcut avoids searching the block for its earliest deadline. If the first record's deadline is earlier
+    // than the old one and not after the new one, the earliest cannot change. That is usual, as deadlines mostly rise
+    // with lease numbers.
     const firstMs = firstDeadlineIn(before);
     const isEarliestKept = firstMs < (previous?.deadlineMs ?? Infinity) && firstMs <= (lease?.deadlineMs ?? Infinity);
     const [beforeMs, afterMs] = isEarliestKept ? [0, 0] : [earliestIn(before), earliestIn(records)];
@@ -177,7 +191,7 @@ function storeBlock(table: KeyValueTable, block: number, records: Uint8Array): v
   else table.put(systemEntry(blockKey(block), records));
 }
 
-/** The value may change with the next call of the table. */
+/** Returns a key's value, or an empty one if the key is absent. The next call of the table may overwrite the value. */
 function peek(table: ReadTable, key: string): Uint8Array {
   return (table.peek === undefined ? table.get(key) : table.peek(key))?.value ?? NO_VALUE;
 }

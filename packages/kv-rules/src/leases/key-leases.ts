@@ -1,4 +1,6 @@
-/** What one command does to the leases of the keys that it changes. */
+// `KeyLeases` makes the changes that one command causes to the leases of the keys that it sets and deletes.
+
+/** The state that a command runs on, and the index and time of its log entry. */
 import { limits, type KeyValueEntry, type LeaseId, type StoredLease } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueTable } from "../keys/key-value-table.ts";
@@ -15,7 +17,7 @@ interface Place {
 export class KeyLeases {
   readonly #place: Place;
   #isIndexed: boolean | undefined;
-  /** Only after the command has taken a number. It is stored when the command is kept. */
+  /** The next free lease number, once this command has taken one. `keep` stores it. */
   #nextNumber: LeaseId | undefined;
 
   constructor(place: Place) {
@@ -38,7 +40,10 @@ export class KeyLeases {
     return leases.grant({ leaseId, firstNumber, ttlMs, logTimeMs, isOwnedByKey });
   }
 
-  /** (AX1) A number that no lease has. It is the index of the entry, unless transactions have taken numbers ahead. */
+  /**
+   * Returns a lease number that is not in use (AX1). It is the index of the log entry, unless earlier commands have
+   * taken several numbers each and so run ahead of the log.
+   */
   takeNumber(): LeaseId {
     const { table, leases, index } = this.#place;
     const leaseId = leases.firstFree(this.#nextNumber ?? Math.max(index, leases.expiry.nextNumber(table)));
@@ -46,14 +51,22 @@ export class KeyLeases {
     return leaseId;
   }
 
-  /** @param leaseId from `takeNumber` @param durationMs may be below the least time to live, which the lease then reports */
+  /**
+   * Adds the lease for a key's time to live to the expiry index.
+   * @param leaseId a number from `takeNumber`
+   * @param durationMs the time until the deadline. If it is below the minimum time to live, the lease reports that
+   * minimum.
+   */
   addToIndex(leaseId: LeaseId, durationMs: number): void {
     const { table, leases, logTimeMs } = this.#place;
     const ttlMs = Math.max(durationMs, limits.leaseTtlMsMin);
     leases.expiry.put(table, { leaseId, ttlMs, deadlineMs: Math.ceil(logTimeMs) + durationMs });
   }
 
-  /** Unbinds the key. AL4: ends the key's own lease, and returns it. */
+  /**
+   * Unbinds a key from its lease. If that is the lease of the key's own time to live, it ends too (AL4), and is
+   * returned.
+   */
   release(entry: KeyValueEntry | undefined): FoundLease | undefined {
     if (entry?.leaseId === undefined) return undefined;
     const { leases } = this.#place;
@@ -71,11 +84,14 @@ export class KeyLeases {
     const { table, leases } = this.#place;
     if (ended?.isIndexed === true) return leases.expiry.put(table, ended);
     if (ended !== undefined) leases.put(ended);
-    // The index counts no keys.
+    // Only a lease of the lease table needs its key counted again, because the expiry index keeps no counts.
     if (entry?.leaseId !== undefined && leases.find(entry.leaseId) !== undefined) leases.bind(entry.leaseId);
   }
 
-  /** Undoes the binding of a new entry. @param isGranted the lease was made for it */
+  /**
+   * Undoes the binding of a new entry to its lease. With `isGranted`, the lease was created for that entry and ends
+   * too.
+   */
   unbind(leaseId: LeaseId, isGranted: boolean): void {
     const { leases } = this.#place;
     if (leases.find(leaseId) === undefined) {

@@ -26,14 +26,17 @@ export function applyLeaseAction(action: LeaseAction, context: ChangeContext): L
   }
 }
 
-/** Ends those that are due, up to the number of keys that one entry may delete. The leader names the rest again. */
+/**
+ * Ends those of the named leases that are due, up to the number of keys that one log entry may delete. The leader
+ * proposes the rest again.
+ */
 function expireLeases(leaseIds: readonly LeaseId[], context: ChangeContext): LeasesTouched {
   const { logTimeMs } = context;
   const leases = new AllLeases(context.leases, context.table);
   const changes = new KeyChanges(context, false);
   const ended: LeaseId[] = [];
   for (const leaseId of leaseIds) {
-    // AL1: a lease that was renewed since the leader looked is not due any more.
+    // A lease ends only after its deadline (AL1), so one that was renewed since the leader proposed this is skipped.
     if (!leases.isDue(leaseId, logTimeMs)) continue;
     if (changes.count + leases.keyCount(leaseId) > limits.changedKeysMax) break;
     endLease(leaseId, context, changes);
@@ -43,13 +46,15 @@ function expireLeases(leaseIds: readonly LeaseId[], context: ChangeContext): Lea
   return { kind: "leasesTouched", revision: changes.revision, leaseIds: ended };
 }
 
-/** Deletes the keys of the lease too, and returns their number. One command may always delete that many. */
+/**
+ * Ends a lease, deletes its keys, and returns their number. A lease never has more keys than one command may delete.
+ */
 export function endLease(leaseId: LeaseId, { table, leases }: ChangeContext, changes: KeyChanges): number {
   const keyCount = new AllLeases(leases, table).keyCount(leaseId);
   const keys = table.leaseKeys(leaseId, keyCount);
   assert(keys.length === keyCount, "AL3: the table and the leases agree on the bound keys");
   for (const key of keys) changes.delete(key);
-  // A key's own lease has ended with the key.
+  // This does nothing for the lease of a key's own time to live, which has already ended with the key.
   leases.end(leaseId);
   return keyCount;
 }

@@ -38,7 +38,7 @@ export class LeaseNumbers {
   /** The lowest free number from `first` on. After the largest number, the search continues at 1. */
   firstFree(first: LeaseId): LeaseId {
     const start = this.#positionOf(first);
-    // Without a gap, each number is as far from the first one as their positions are.
+    // Find the first gap: before it, each number exceeds `first` by exactly as much as its position exceeds `start`.
     const end = this.#lowest(start, (candidate) => this.#at(candidate) - first > candidate - start);
     const free = first + (end - start);
     return free > limits.leaseIdMax ? this.firstFree(1) : free;
@@ -52,7 +52,10 @@ export class LeaseNumbers {
     return this.#numbers[position] ?? Infinity;
   }
 
-  /** The lowest position from `start` on for which the test holds, or the end. It must hold for all higher ones too. */
+  /**
+   * Binary search: returns the lowest position from `start` on for which `holds` is true, or the end of the array.
+   * `holds` must be true for all higher positions too.
+   */
   #lowest(start: number, holds: (position: number) => boolean): number {
     let low = start;
     let high = this.#numbers.length;

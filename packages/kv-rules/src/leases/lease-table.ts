@@ -18,19 +18,25 @@ import { LeaseNumbers } from "./lease-numbers.ts";
 
 /** A lease as a backend stores it. */
 export interface SavedLease extends StoredLease {
-  /** The lease belongs to one key alone (AL4). */
+  /** Whether the lease was created for one key's time to live, and so ends with that key (AL4). */
   readonly isOwnedByKey: boolean;
 }
 
 /** All that a backend must store to rebuild a {@link LeaseTable}. */
 export interface SavedLeases {
   readonly leases: readonly SavedLease[];
-  /** The log time at which all leases were last extended (AL2): one number, so that not every lease is written. */
+  /**
+   * The log time at which all leases last got their full time to live again (AL2). It is one number for all, so that
+   * such an extension need not rewrite every lease.
+   */
   readonly extendedAtMs: number;
 }
 
 export interface LeaseGrant {
-  /** By default the first free number from `firstNumber` on. */
+  /**
+   * The number that the caller wants for the lease. If it is `undefined`, the first free one from `firstNumber` on is
+   * taken.
+   */
   readonly leaseId: LeaseId | undefined;
   readonly firstNumber: LeaseId;
   readonly ttlMs: number;
@@ -55,7 +61,7 @@ export class LeaseTable {
   readonly #changed = new Set<LeaseId>();
   #extendedAtMs: number;
 
-  /** @param keyCounts of the leases that hold keys */
+  /** @param keyCounts how many keys are bound to each lease that has any */
   constructor(saved: SavedLeases, keyCounts: Iterable<readonly [LeaseId, number]> = []) {
     this.#extendedAtMs = saved.extendedAtMs;
     for (const lease of saved.leases) this.#leases.set(lease.leaseId, lease);
@@ -78,13 +84,13 @@ export class LeaseTable {
     return this.#leases.get(leaseId);
   }
 
-  /** With the deadline that counts the last extension of all leases. */
+  /** Returns a lease with its effective deadline, which takes the last extension of all leases into account. */
   status(leaseId: LeaseId): StoredLease | undefined {
     const lease = this.#leases.get(leaseId);
     return lease === undefined ? undefined : this.#statusOf(lease);
   }
 
-  /** In the order of their numbers, from the first one above `after` on. */
+  /** Returns up to `leasesMax` leases with numbers above `after`, in the order of their numbers. */
   page(after: LeaseId, leasesMax: number): readonly StoredLease[] {
     return this.#named(this.#numbers.above(after, leasesMax)).map((lease) => this.#statusOf(lease));
   }
@@ -112,7 +118,7 @@ export class LeaseTable {
     this.#changed.add(lease.leaseId);
   }
 
-  /** No key may be bound to it any more. */
+  /** Removes a lease, and returns it if it existed. No key may be bound to it any more. */
   end(leaseId: LeaseId): SavedLease | undefined {
     const lease = this.#leases.get(leaseId);
     if (lease === undefined) return undefined;
@@ -135,7 +141,7 @@ export class LeaseTable {
     else this.#keyCounts.set(leaseId, count - 1);
   }
 
-  /** Returns those that exist. */
+  /** Gives the leases their full time to live again, and returns the ids of those that exist. */
   renew(leaseIds: readonly LeaseId[], logTimeMs: number): readonly LeaseId[] {
     return leaseIds.filter((leaseId) => {
       const lease = this.#leases.get(leaseId);
@@ -144,7 +150,7 @@ export class LeaseTable {
     });
   }
 
-  /** AL2. */
+  /** Gives all leases their full time to live again, counted from this log time (AL2). */
   extendAll(logTimeMs: number): void {
     assert(logTimeMs >= this.#extendedAtMs, "log time never goes back");
     this.#extendedAtMs = logTimeMs;
@@ -155,7 +161,10 @@ export class LeaseTable {
     return lease !== undefined && this.#deadlineOf(lease) <= logTimeMs;
   }
 
-  /** In the order of their numbers. */
+  /**
+   * Returns the leases that are due by this log time, in the order of their numbers. `isKeysOnly` leaves out granted
+   * leases.
+   */
   dueBy(logTimeMs: number, leasesMax: number, isKeysOnly = false): readonly LeaseId[] {
     const due: LeaseId[] = [];
     for (const [leaseId, lease] of this.#leases) {

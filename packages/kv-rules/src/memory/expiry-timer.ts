@@ -1,8 +1,9 @@
 import type { CancelTimer, Clock } from "@aspenjs/api";
 
 /**
- * Wakes a memory store when something is due to expire. The timer is set only while a watch waits for a change: nobody
- * else can see an expiry before the next call. So a store, which has no `close`, holds no timer when it is left alone.
+ * Wakes a memory store when something is due to expire. The timer is set only while a watch waits for a change, because
+ * otherwise an expiry cannot be observed before the store's next call. So a store, which has no `close`, holds no timer
+ * when it is left alone.
  */
 export class ExpiryTimer {
   readonly #clock: Clock | undefined;
@@ -43,7 +44,7 @@ export class ExpiryTimer {
     if (this.#clock === undefined || this.#waitingCount === 0 || this.#dueAtMs === Infinity) return;
     this.#cancel = this.#clock.setTimer(Math.max(0, this.#dueAtMs - this.#clock.nowMs()), () => {
       this.#catchUp();
-      // The timers of the system may fire a little early.
+      // Set the timer again, because the system's timers may fire a little early, before anything is due.
       this.#reset();
     });
   }

@@ -1,6 +1,6 @@
 /**
- * The two user-facing contracts in one process, without I/O or dice, by a clock that is given: what programs test
- * themselves with.
+ * In-memory implementations of `KeyValueStore` and `ClusterController`, for the tests of programs. They use no I/O and
+ * no randomness, and take their time from a clock that is passed in.
  * @packageDocumentation
  */
 export { createMemoryClusterController } from "./memory-cluster-controller.ts";

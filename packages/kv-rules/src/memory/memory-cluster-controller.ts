@@ -42,15 +42,15 @@ export interface MemoryClusterOptions {
 }
 
 /**
- * A cluster that is all talk: nodes are records, a change commits in the call that asks for it, and the leader, which
- * answers every call, is the lowest voter until leadership is transferred. Starts without members: `init` comes first.
- * Made for programs that manage clusters, to be tested without one.
+ * Creates a simulated cluster, for testing programs that manage clusters. Its nodes are only records, and a change
+ * commits within the call that asks for it. The leader answers every call, and is the voter with the lowest id until
+ * leadership is transferred. The cluster starts without members, so call `init` first.
  */
 export function createMemoryClusterController(options: MemoryClusterOptions = {}): ClusterController {
   return new MemoryClusterController(options);
 }
 
-/** What the nodes agree on once there is a cluster. Replaced as a whole, never changed in place. */
+/** The state of the simulated cluster after `init`. It is replaced as a whole, and never changed in place. */
 interface Agreement {
   readonly term: Term;
   readonly leader: NodeId;
@@ -186,12 +186,12 @@ class MemoryClusterController implements ClusterController {
     return this.#agreement;
   }
 
-  /** A removed leader finishes the change, then the lowest voter leads. */
+  /** Commits a new membership at once. If that removes the leader, the voter with the lowest id leads afterwards. */
   #commit(present: Agreement, membership: Membership): ClusterState {
     const problem = membershipProblem(membership);
     assert(problem === undefined, problem ?? "");
     const isSameVoters = membership.voters.join() === present.membership.voters.join();
-    // Other voters take two entries: the joint membership, and the one that ends it.
+    // A change of the voters takes two log entries: the joint membership, and the one that ends it.
     const lastIndex = present.lastIndex + (isSameVoters ? 1 : 2);
     const membershipLogId = { term: present.term, index: lastIndex };
     const changed = { ...present, lastIndex, membership, membershipLogId };
@@ -210,7 +210,7 @@ class MemoryClusterController implements ClusterController {
   }
 }
 
-/** The next term, which its leader opens with a blank entry. */
+/** Returns the state under a new leader, which begins the next term with a blank entry. */
 function underLeader(present: Agreement, leader: NodeId): Agreement {
   return { ...present, leader, term: present.term + 1, lastIndex: present.lastIndex + 1 };
 }

@@ -79,7 +79,9 @@ export function createMemoryKeyValueStore(options: MemoryKeyValueStoreOptions = 
   return setEnvironment(new MemoryKeyValueStore(options), plainEnvironment(options.clock));
 }
 
-/** Runs the rules of the replicated state machine, with a log of which only the length is kept. */
+/**
+ * Runs the same rules as the replicated state machine. It has no log, and only counts the entries that one would have.
+ */
 class MemoryKeyValueStore implements KeyValueStore {
   static {
     limitArguments(this.prototype, STORE_ARGUMENTS);
@@ -192,7 +194,7 @@ class MemoryKeyValueStore implements KeyValueStore {
     return new MemoryWatch(this.#history, this.#expiry, request, this.#clock, options?.signal);
   }
 
-  /** Moves to the current time, and ends each lease that is due by an entry of its own. */
+  /** Advances to the clock's current time, and ends each lease that is due, as if by a log entry of its own. */
   #catchUp(): void {
     const nowMs = this.#clock?.nowMs() ?? 0;
     this.#nowMs = nowMs;
@@ -203,13 +205,15 @@ class MemoryKeyValueStore implements KeyValueStore {
     this.#expiry.dueAtMs = this.#earliestOf(this.#granted.dueBy(Infinity, Infinity));
   }
 
-  /** The first deadline of these leases and of the keys with a time to live. */
+  /** Returns the earliest deadline among the given leases and all keys with a time to live. */
   #earliestOf(granted: readonly LeaseId[]): number {
     const leaseIds = [...granted, ...this.#granted.expiry.dueBy(this.#table, Infinity, 1)];
     return leaseIds.reduce((ms, leaseId) => Math.min(ms, this.#leases.status(leaseId)?.deadlineMs ?? ms), Infinity);
   }
 
-  /** Every command counts as an entry of the log, whether or not it changes anything. */
+  /**
+   * Returns the context for the next command. Each command counts as a log entry, whether or not it changes anything.
+   */
   #nextEntry(): ChangeContext {
     this.#appliedIndex += 1;
     return {

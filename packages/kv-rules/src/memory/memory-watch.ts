@@ -20,7 +20,7 @@ export class MemoryHistory implements ChangeRecorder {
   readonly #revisions: RevisionChanges[] = [];
   readonly #listeners = new Set<() => void>();
 
-  /** Copies the values, which belong to the caller of the write. */
+  /** Records a revision and wakes the watches. It copies the values, because they belong to the caller of the write. */
   record(revision: Revision, _logTimeMs: number, changes: readonly KeyChange[]): void {
     this.#revisions.push({ revision, changes: changes.map((change) => copyOfChange(change, true)) });
     for (const listener of [...this.#listeners]) listener();
@@ -49,7 +49,9 @@ interface Reader {
 
 const DONE: IteratorResult<WatchBatch, undefined> = { done: true, value: undefined };
 
-/** Reads the history on from its revision, and waits at the end for more. */
+/**
+ * A watch on the in-memory store. It reads the history from its start revision on, and then waits for new revisions.
+ */
 export class MemoryWatch implements Watch {
   static {
     keepUnproxied(this.prototype);
