@@ -24,23 +24,6 @@ export interface AdapterOptions {
   readonly namespace?: string;
 }
 
-/** Checks the arguments of an adapter, in which options for Redis may be left. @throws AspenError `invalid_request` */
-export function namespaceOf(
-  client: AdapterClient,
-  options: AdapterOptions,
-  byDefault: string,
-  otherOptions: readonly string[] = [],
-): ClientNamespace {
-  if (typeof client?.namespace !== "function") {
-    throw new AspenError(
-      "invalid_request",
-      "the first argument must be the client itself, as from await open(…) or await connect()",
-    );
-  }
-  assertKnownOptions(options, ["namespace", ...otherOptions], `(aspen, { namespace: "${byDefault}" })`);
-  return client.namespace(options.namespace ?? byDefault);
-}
-
 /** The adapter's namespace. It checks the arguments at once, and opens nothing. @throws AspenError `invalid_request` */
 export function lazyNamespaceOf(
   source: ClientSource,
