@@ -1,6 +1,6 @@
 /**
- * Documents that several writers change offline, and whose copies are equal again once synchronized. Copies come from
- * `./sqlite` and `./memory`.
+ * Documents that several writers change offline, and whose replicas are equal again once synchronized. The entry points
+ * `./sqlite`, `./indexeddb` and `./memory` open replicas.
  * @packageDocumentation
  */
 export { SharedDocument } from "./document/shared-document.ts";

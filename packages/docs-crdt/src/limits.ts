@@ -7,84 +7,93 @@ const MINUTE_MS = 60_000;
 /** Every limit of this package. Beyond a limit the caller gets a typed error; no value is clamped. */
 export const limits = {
   keyBytesMax: apiLimits.keyBytesMax,
-  /** Values up to this size lie in their entry. Larger ones are blobs, and the entry holds hash and size. */
+  /** Values up to this size are stored in their entry. Larger ones are blobs, and the entry holds hash and size. */
   inlineBytesMax: 4 * KIB,
   blobBytesMax: 2 ** 44,
-  /** An encoded entry with its grant and both signatures. */
+  /** The size of an encoded entry, including its grant and both signatures. */
   entryBytesMax: 8 * KIB,
-  /** An entry that is dated further ahead waits until its time has come. */
+  /** An entry that is dated further ahead of the local clock than this waits until its time has come. */
   aheadMsMax: 10 * MINUTE_MS,
-  /** An own entry that is further ahead gets a new time if a peer holds it back. Others are due soon anyway. */
+  /**
+   * A replica gives its own entry a new time if it is dated further ahead than this and a peer holds it back. Entries
+   * that are less far ahead become due soon anyway.
+   */
   redatedAheadMsMin: 30 * MINUTE_MS,
-  /** Entries that wait. Beyond it, those that are furthest ahead are refused. */
+  /** How many future-dated entries can wait. Beyond this, those that are dated furthest ahead are refused. */
   waitingEntriesMax: 1_000,
-  /** Entries of one update of a Yjs document: 16 MiB. */
+  /** How many entries one update of a Yjs document can be split into, which makes about 16 MiB. */
   mergedUpdatePartsMax: 4_096,
   /** Edits that a full storage has refused are tried again at least this often. */
   editRetryMsMax: 10_000,
-  /** The awareness state of one participant, as JSON. */
+  /** The size of the awareness state of one participant, as JSON. */
   presenceStateBytesMax: 16 * KIB,
   presenceStateDepthMax: 64,
-  /** Participants in all Yjs documents of one document. */
+  /** How many awareness participants a document can have, in all its Yjs documents together. */
   presenceStatesMax: 2_000,
-  /** A message about awareness ends after about this much, or after this many participants. */
+  /** An awareness message is cut off after about this many bytes, or after `presenceReportsMax` participants. */
   presenceMessageBytesTarget: 32 * KIB,
   presenceReportsMax: 500,
   presenceMessageBytesMax: 80 * KIB,
-  /** The least time between two such messages to one peer about one document. */
+  /** The minimum time between two awareness messages to one peer about one document. */
   presenceDelayMs: 25,
-  /** Such messages of one peer about one document that are read in each period. */
+  /** How many awareness messages of one peer about one document are accepted in each `presencePeriodMs`. */
   presenceMessagesMax: 60,
   presencePeriodMs: 1_000,
-  /** Entries that one query returns. */
+  /** How many entries one query returns at most. */
   pageEntriesMax: 1_000,
   ticketBytesMax: 64 * KIB,
-  /** Grants of one author, which a ticket and a copy hold. */
+  /** How many grants a ticket, and so the author of a replica, can have. */
   grantsMax: 8,
   grantPrefixBytesMax: 128,
   ticketPeersMax: 16,
-  /** A message of the reconciliation ends after about this much. The rest follows in later ones. */
+  /** A reconciliation message is cut off after about this many bytes. The rest follows in later messages. */
   messageBytesTarget: 64 * KIB,
   messageBytesMax: 512 * KIB,
-  /** More than fit into the target, with those of the longest prefixes. */
+  /**
+   * How many ranges a message can describe. It is more than fit into `messageBytesTarget`, plus the ranges that the
+   * longest prefixes need.
+   */
   messagePartsMax: 2_560,
-  /** Round trips of one reconciliation without any new entry. A few are enough for millions of entries. */
+  /**
+   * How many round trips in a row may transfer no entry before a reconciliation fails. A few are enough for millions of
+   * entries.
+   */
   idleRoundTripsMax: 32,
-  /** Documents that a node shares with its peers. */
+  /** How many documents a node can share with its peers. */
   documentsMax: 1_000,
-  /** Reconciliations that a node has begun, and messages of peers that it answers at a time. */
+  /** How many reconciliations that this node has started can run at a time. */
   sessionsMax: 8,
-  /** The limit on reconciliations with one peer, so that a slow peer does not hold up the others. */
+  /** How many of those reconciliations can be with the same peer, so that a slow peer does not hold up the others. */
   sessionsPerPeerMax: 2,
   servedMessagesMax: 64,
   answerTimeoutMs: 30_000,
-  /** Copies are compared about this often, besides on connecting and after changes. */
+  /** Replicas are compared about this often, besides on connecting and after changes. */
   roundMs: MINUTE_MS,
-  /** After a failure, the next attempt follows after this time, then after twice as much, up to `roundMs`. */
+  /** The delay before the first retry after a failure. It doubles with each further failure, up to `roundMs`. */
   retryMsMin: 1_000,
-  /** Large values that a document fetches at a time. */
+  /** How many large values a document fetches at a time. */
   contentFetchesMax: 4,
-  /** Large values that no peer had, and that are asked for again before a pause. */
+  /** How many failed fetches of large values are retried before the next pause. */
   contentAttemptsMax: 64,
-  /** Peers that are asked for a large value. */
+  /** How many peers are asked for one large value. */
   contentProvidersMax: 8,
-  /** A copy in a page removes the large values that no entry names this long after it was opened or has changed. */
+  /** A replica in a browser removes its unused large values this long after it was opened or has changed. */
   valueGarbageDelayMs: 5_000,
-  /** How long a call in a page waits for another tab to release the large values. */
+  /** How long a call in a browser waits for another tab to release the lock on the large values. */
   valueLockWaitMsMax: 10_000,
-  /** Changes within this time after another one go to the peers together. */
+  /** After a change was sent to peers, further changes within this time are collected and sent together. */
   newsDelayMs: 50,
-  /** More new entries than these go to peers by comparing copies, not by gossip. */
+  /** New entries of more than this many bytes reach peers by reconciliation instead of gossip. */
   gossipBytesMax: 16 * KIB,
   gossipMessageBytesMax: 32 * KIB,
-  /** Messages of the gossip about one document that are read in each period. */
+  /** How many gossip messages about one document are read in each `gossipPeriodMs`. */
   gossipMessagesMax: 100,
   gossipPeriodMs: 1_000,
-  /** After a change went by gossip, the copy is compared with one of these peers, in case messages were lost. */
+  /** At least this long after gossiping a change, a replica reconciles with one peer, in case messages were lost. */
   gossipRepairMs: 2_000,
-  /** Peers of which a document remembers what they had when both were equal. */
+  /** For how many peers a replica remembers the position at which the two were last equal. */
   rememberedPeersMax: 1_000,
-  /** Entries that a reconciliation may send again, besides each one twice. */
+  /** A reconciliation fails once it has sent twice as many entries as the replica has, plus this many. */
   repeatedEntriesMax: 1_000,
 } as const;
 
@@ -93,7 +102,7 @@ assert(
   "the last entry of a gossiped message fits too",
 );
 
-/** The heads of its cells, and two numbers. */
+/** The bytes of an encoded awareness report besides its key and state: the headers of its cells, and two numbers. */
 const REPORT_FRAME_BYTES = 32;
 const PROOF_BYTES = 4 * KIB;
 assert(
@@ -102,7 +111,7 @@ assert(
   "the last state of a message about awareness fits too",
 );
 
-/** Heads of cells, numbers, two cryptographic keys and two signatures. */
+/** The bytes of an encoded entry besides key, prefix and value: headers, numbers, public keys and two signatures. */
 const ENTRY_FRAME_BYTES = 512;
 assert(
   limits.keyBytesMax + limits.grantPrefixBytesMax + limits.inlineBytesMax + ENTRY_FRAME_BYTES <= limits.entryBytesMax,

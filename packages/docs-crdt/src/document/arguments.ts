@@ -1,4 +1,4 @@
-/** Checks for callers without types. Each refusal shows the right call. */
+/** Argument checks for callers that have no type checker. Each error shows an example of a correct call. */
 import type { PeerAddress } from "@aspenjs/api";
 import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { assertKey, type EntryKind } from "../entries/entry.ts";
@@ -20,7 +20,7 @@ export function assertText(name: string, value: unknown, example: string): void 
   if (typeof value !== "string") throw wrongCall(`${name} must be a string`, example);
 }
 
-/** @param types for each option, what `typeof` says of it, or `array` */
+/** @param types the expected type of each option: the result of `typeof`, or `array` */
 export function assertOptions(options: unknown, types: Readonly<Record<string, string>>, example: string): void {
   assertKnownOptions(options, Object.keys(types), example);
   for (const [name, value] of Object.entries(options as object)) {
@@ -39,7 +39,7 @@ export function assertWrites(changes: unknown): void {
     if (example === undefined) throw wrongCall("the kind of a change is put, blob, delete or deletePrefix", WRITE);
     assertText("the key", key, example);
     assertKey(kind, key);
-    // `instanceof` would refuse the bytes of another realm.
+    // `instanceof` would refuse a Uint8Array from another realm, such as an iframe or a `vm` context.
     if (
       kind === "put" &&
       typeof value !== "string" &&

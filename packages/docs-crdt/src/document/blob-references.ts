@@ -6,18 +6,21 @@ import { sharingOf, type ChangedRows } from "../ports/store-sharing.ts";
 import { LAST } from "../rows/byte-order.ts";
 import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
-/** The entries whose values lie in a blob store, and those of them whose content this copy lacks: DS3 of SPEC.md. */
+/**
+ * Indexes the entries whose large values are kept in a blob store, and lists those whose content has not reached this
+ * replica yet (DS3 of SPEC.md).
+ */
 export class BlobReferences {
-  /** The hash, by the id of the entry. */
+  /** Maps the id of an entry to the hash of its large value. */
   readonly #hashes: Table;
-  /** Ids, each after its hash. */
+  /** The reverse index. Each key is the hash of a large value followed by the id of an entry that refers to it. */
   readonly #ids: Table;
-  /** The positions of entries without their content, in the order in which they came. */
+  /** The positions (arrival numbers) of the entries whose content has not been fetched yet. */
   readonly #missing: Table;
   readonly #keptHashes: () => Iterable<string>;
-  /** `undefined` until it is counted again. */
+  /** The cached number of rows in `#missing`, or `undefined` if they have to be counted again. */
   #missingCount: number | undefined;
-  /** How many entries with a large value were removed since the copy was opened. Their content may be garbage. */
+  /** How many entries with a large value were removed since the replica was opened. Their content may be garbage. */
   removedCount = 0;
 
   constructor(store: SortedStore, keptHashes: () => Iterable<string>) {
@@ -32,7 +35,10 @@ export class BlobReferences {
     return (this.#missingCount ??= this.#countMissing());
   }
 
-  /** After changes that this object has not written. @returns whether they concern missing content */
+  /**
+   * Drops the cached count after the store's rows were changed from outside, by another tab or by a rollback.
+   * @returns whether the list of missing content has changed
+   */
   reload(changed: ChangedRows): boolean {
     const isChanged = this.#missing.isAmong(changed);
     if (isChanged) this.#missingCount = undefined;
@@ -65,7 +71,7 @@ export class BlobReferences {
     else this.#missing.delete(numberBytes(position));
   }
 
-  /** The position of the first entry after this one whose content is missing. */
+  /** Returns the position of the first entry after `position` whose content is missing. */
   missingAfter(position: number): number | undefined {
     if (this.#missingCount === 0) return undefined;
     const [row] = this.#missing.rows({ from: numberBytes(position + 1), before: LAST });
@@ -81,7 +87,10 @@ export class BlobReferences {
     for (const { key } of this.#hashes.rows()) yield key;
   }
 
-  /** Each hash once, with those of entries that are set aside (DG5). */
+  /**
+   * Yields the hash of every large value that is still needed, once. This includes the values of entries that are set
+   * aside until a ticket allows them (DG5).
+   */
   *hashes(): Generator<string> {
     const kept = new Set(this.#keptHashes());
     yield* kept;
@@ -93,7 +102,7 @@ export class BlobReferences {
     }
   }
 
-  /** The ids of the entries with this value. */
+  /** Yields the ids of the entries whose large value has this hash. */
   *idsOf(hash: string): Generator<Uint8Array> {
     for (const { key } of this.#ids.rows(idsBehind(hexToBytes(hash)))) yield key.subarray(HASH_BYTES);
   }

@@ -1,4 +1,7 @@
-/** Compares the entries of a copy with the rows that are derived from them. Most damage makes the two disagree. */
+/**
+ * Checks that the entries of a replica agree with the index rows that are derived from them. Most damage to a file
+ * makes the two disagree.
+ */
 import { hexToBytes, joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { headBytes } from "../entries/entry-head.ts";
 import { entryId, isValueId } from "../entries/entry-id.ts";
@@ -12,7 +15,11 @@ import { NUMBER_BYTES, numberAt, Table } from "../rows/table.ts";
 import { EntrySet } from "./entry-set.ts";
 import { decodeMembership } from "./membership.ts";
 
-/** Reads the whole copy. @returns the first disagreement @throws AspenError `corrupt` for a row that cannot be read */
+/**
+ * Reads the whole replica, and compares its entries with its indexes.
+ * @returns a description of the first disagreement, or `undefined` if there is none
+ * @throws AspenError `corrupt` for a row that cannot be read
+ */
 export function findInconsistency(store: SortedStore): string | undefined {
   return membershipProblem(store) ?? entriesProblem(store) ?? fingerprintsProblem(store);
 }

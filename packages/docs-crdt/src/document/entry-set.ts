@@ -1,6 +1,12 @@
 /**
- * The entries of a replica and everything that is derived from them. Which entries it holds does not depend on the order
- * in which they came: DE3 to DE5, DG2 and DM7 of SPEC.md.
+ * Stores the entries of a replica, with the indexes that are derived from them.
+ *
+ * Replicas receive entries in different orders and must still end up equal, so every rule here depends only on the
+ * entries, not on their arrival. The set keeps the newest entry of each author for each key, and the newest of all
+ * authors decides the value (DE3, DE4). A deletion covers one key or a whole prefix (DE5). A revocation removes the
+ * later entries of its author (DG2), and a snapshot of a Yjs document removes the updates that it contains (DM7).
+ * Keeping only the winner of each key would not do: if its author is revoked, the previous value has to reappear. The
+ * ids refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
@@ -39,11 +45,14 @@ interface LargeValue {
   readonly hash: string;
   readonly byteLength: number;
   readonly position: number;
-  /** Another author has replaced or deleted it. It is needed again only if that author is revoked. */
+  /** Whether another author has overwritten or deleted the value. It is needed again only if that author is revoked. */
   readonly isHidden: boolean;
 }
 
-/** Keeps some of the entries that revocations remove, and needs their large values. */
+/**
+ * Is told of the entries that a revocation removes, so that it can set some of them aside. `blobHashes` lists the large
+ * values that those entries still need.
+ */
 interface EntryKeeper {
   noteRevoked(head: EntryHead, revocation: Entry): void;
   noteRevokedSnapshot(head: EntryHead): void;
@@ -61,13 +70,13 @@ export class EntrySet {
   readonly #sums: Table;
   #fingerprints: FingerprintIndex | undefined;
   readonly #heads: Table;
-  /** Entries by position, so that changes are read in their order. */
+  /** The encoded entries by position (arrival number), so that changes can be read in the order of their arrival. */
   readonly #entries: Table;
   readonly #authors: Table;
-  /** The ids of deletions of prefixes and of revocations, which are few and also kept in memory. */
+  /** The ids of the "rules": prefix deletions and revocations. They are few, so they are also kept in memory. */
   readonly #rules: Table;
   #deletions = new PrefixDeletions();
-  /** The last time of which entries are kept, by revoked author. */
+  /** For each revoked author, the time in microseconds up to which that author's entries stay valid. */
   readonly #revocations = new Map<KeyId, number>();
   readonly #keeper: EntryKeeper | undefined;
   #lastPosition: number;
@@ -81,7 +90,8 @@ export class EntrySet {
     this.#authors = new Table(store, "a");
     this.#rules = new Table(store, "d");
     this.blobs = new BlobReferences(store, () => keeper?.blobHashes() ?? []);
-    // A file shows damage to its sums when it is opened. A page should not read them all before it shows one key.
+    // A file loads its fingerprints at once, so that damage to them is found on opening. A store that browser tabs
+    // share loads them at first use, so that a page need not read them all before it shows one key.
     if (sharingOf(store) === undefined) this.#fingerprints = new FingerprintIndex(this.#heads, this.#sums);
     this.#readRules();
     this.#lastPosition = this.#readLastPosition();
@@ -95,12 +105,15 @@ export class EntrySet {
     return this.#fingerprints !== undefined;
   }
 
-  /** Writes what is only in memory, at the end of a transaction. */
+  /** Writes the fingerprint changes that are only in memory to the store. Call it at the end of a transaction. */
   save(): void {
     this.#fingerprints?.save();
   }
 
-  /** Brings the memory up to date with rows that this object has not written. @returns whether rules have changed */
+  /**
+   * Updates the in-memory state after the store's rows were changed from outside, by another tab or by a rollback.
+   * @returns whether prefix deletions or revocations have changed
+   */
   reload(changed: ChangedRows): boolean {
     const sums = this.#sums.among(changed);
     if (sums === "all") this.#fingerprints = undefined;
@@ -117,7 +130,7 @@ export class EntrySet {
     return this.#lastPosition;
   }
 
-  /** The entries that are added from now on get higher positions than this one. */
+  /** Ensures that the entries that are added from now on get higher positions than `position`. */
   skipTo(position: number): void {
     this.#lastPosition = Math.max(this.#lastPosition, position);
   }
@@ -126,14 +139,15 @@ export class EntrySet {
     return this.#revocations.has(author);
   }
 
-  /** Whether the entry is older than the revocation of its author. */
+  /** Whether the entry survives revocations: its author is not revoked, or it is dated no later than the cutoff. */
   isKept({ author, timeUs }: Pick<Entry, "author" | "timeUs">): boolean {
     return timeUs <= (this.#revocations.get(author) ?? Number.POSITIVE_INFINITY);
   }
 
   /**
-   * Adds a valid entry unless its author has written something newer, or a snapshot replaces it. Within a transaction.
-   * @param hasContent whether a value that lies in a blob store is there
+   * Adds a valid entry, unless its author has written something newer or a snapshot replaces it. Call it within a
+   * transaction.
+   * @param hasContent for an entry with a large value, whether that value is in the blob store already
    * @returns whether the set has changed
    */
   add(signed: SignedEntry, hasContent = true): boolean {
@@ -163,12 +177,16 @@ export class EntrySet {
     return true;
   }
 
-  /** Removes what snapshots replace beside this key, and an earlier release has kept. Within a transaction. */
+  /**
+   * Removes the updates that a snapshot replaces from the Yjs document to which `key` belongs. A store can hold such
+   * updates because earlier releases kept them. Call it within a transaction.
+   */
   removeReplaced(key: string): void {
     const [newest] = this.snapshots.beside(key);
     const head = newest && this.headOf(newest.id);
     if (head === undefined) return;
-    // An entry of the snapshot moves to the end, so that positions only grow and readers learn of the change.
+    // One entry of the snapshot is removed and added again to give it a new position. The last position then does not
+    // fall when the updates are removed, and subscribers learn of the change.
     const signed = this.read(head);
     this.#removeRows(entryId(signed.entry), head, signed.entry.author);
     this.add(signed);
@@ -184,7 +202,7 @@ export class EntrySet {
     for (const id of this.blobs.ids()) yield* this.#largeValueAt(this.headOf(id)?.position ?? 0);
   }
 
-  /** The values of keys whose content this copy lacks. */
+  /** Yields the large values that are the current value of their key, and whose content this replica lacks. */
   *missingValues(): Generator<LargeValue> {
     for (const position of this.blobs.missingPositions()) {
       yield* this.#largeValueAt(position).filter(({ isHidden }) => !isHidden);
@@ -202,7 +220,7 @@ export class EntrySet {
     return signed;
   }
 
-  /** `undefined` if the entry was replaced or removed. */
+  /** Returns the entry at this position, or `undefined` if it was replaced or removed. */
   readAt(position: number): SignedEntry | undefined {
     const bytes = this.#entries.get(numberBytes(position));
     return bytes === undefined ? undefined : storedEntry(bytes);
@@ -240,14 +258,14 @@ export class EntrySet {
     return newest;
   }
 
-  /** The time of the newest entry below a prefix, or of a deletion that reaches there. */
+  /** Returns the time of the newest entry whose key starts with the prefix, or of a deletion that covers the prefix. */
   newestTimeBelow(prefix: string): number {
     let newestUs = this.deletionTimeUs(prefix);
     for (const { head } of this.headsIn(prefixRange(prefix))) newestUs = Math.max(newestUs, head.timeUs);
     return newestUs;
   }
 
-  /** The time of the newest deletion that reaches everything below a prefix, or 0. */
+  /** Returns the time of the newest prefix deletion that covers all keys with this prefix, or 0 if there is none. */
   deletionTimeUs(prefix: string): number {
     return this.#deletions.newest(prefix)?.timeUs ?? 0;
   }
@@ -313,14 +331,15 @@ export class EntrySet {
   }
 
   #readLastPosition(): number {
-    // One row, not a page: an open must not depend on the entries before it.
+    // This asks the store for one row, where `Table.rows` would read a whole page, so that opening does not depend on
+    // the earlier entries.
     const [newest] = this.#store.range({
       from: textToBytes("c"),
       before: textToBytes("d"),
       isDescending: true,
       limit: 1,
     });
-    // A change never removes the newest entry without adding a newer one.
+    // The newest stored entry has the last position, because no change removes it without adding a newer one.
     return newest === undefined ? 0 : numberAt(newest.key, 1);
   }
 

@@ -1,8 +1,8 @@
-/** Sentences for users that say what a copy holds back, and why. */
+/** Builds the messages that tell users which changes a replica has not applied yet, and why. */
 import { US_PER_MS } from "../entries/entry-check.ts";
 import type { Grant } from "../grants/grant.ts";
 
-/** The last time that has a date. */
+/** The largest time that a JavaScript `Date` can represent. */
 const DATE_MS_MAX = 8.64e15;
 
 /** How many entries there are, and the time of the newest one. */
@@ -35,7 +35,7 @@ export function waitingThereText({ count, newestUs }: DatedCount): string {
   );
 }
 
-/** @returns when the last of the grants has expired, or `undefined` if one of them is still valid */
+/** Returns a message that says when the last of the grants expired, or `undefined` if one is still valid. */
 export function expiryText(grants: readonly Grant[], nowMs: number): string | undefined {
   const endMs = lastExpiryMs(grants);
   return grants.length > 0 && endMs < nowMs ? `the ticket of this copy expired at ${timeText(endMs)}` : undefined;
@@ -46,7 +46,7 @@ export function lastExpiryMs(grants: readonly Grant[]): number {
 }
 
 export function timeText(timeMs: number): string {
-  // This locale has the order of ISO 8601.
+  // The Swedish locale is used because it formats dates as ISO 8601 does: year, month, day.
   const format = new Intl.DateTimeFormat("sv-SE", { timeZone: "UTC", dateStyle: "short", timeStyle: "medium" });
   return `${format.format(Math.min(timeMs, DATE_MS_MAX))} UTC`;
 }

@@ -1,12 +1,13 @@
 import { US_PER_MS } from "../entries/entry-check.ts";
 import { limits } from "../limits.ts";
 
-/** Leaves room to count on. */
+/** The highest timestamp that a replica without a wall clock accepts. It leaves room to keep counting safely. */
 const COUNTED_MAX = Number.MAX_SAFE_INTEGER / 2;
 
 /**
- * Wall time that never falls behind the entries that the replica has seen. Without a wall clock it only counts, which
- * orders entries as well. Keeps the invariant DE4 of SPEC.md.
+ * A hybrid logical clock: wall time that never falls behind the entries that the replica has seen, so that a new entry
+ * is always newer than those that it replaces (DE4 of SPEC.md). Without a wall clock it is a plain counter, which
+ * orders entries as well.
  */
 export class HybridClock {
   readonly #wallMs: (() => number) | undefined;
@@ -21,7 +22,7 @@ export class HybridClock {
     return this.#latestUs;
   }
 
-  /** Later entries wait. */
+  /** The latest timestamp that is accepted now. An incoming entry with a later one has to wait until its time comes. */
   get acceptedUntilUs(): number {
     return this.#wallMs === undefined ? COUNTED_MAX : (this.#wallMs() + limits.aheadMsMax) * US_PER_MS;
   }
@@ -30,10 +31,14 @@ export class HybridClock {
     this.#latestUs = Math.max(this.#latestUs, timeUs);
   }
 
-  /** @param floorUs the time of the newest entry that the new one replaces */
+  /**
+   * Returns the timestamp for a new entry.
+   * @param floorUs the time of the newest entry that the new one replaces
+   */
   next(floorUs: number): number {
     const wallUs = Math.floor((this.#wallMs?.() ?? 0) * US_PER_MS);
-    // After a clock was set back by more than peers accept, only the entry that is replaced counts.
+    // If the latest time seen is further ahead than peers accept, the wall clock was set back. That time is then
+    // ignored, and the new entry only has to be newer than the entry that it replaces.
     const seenUs = this.#latestUs > this.acceptedUntilUs ? 0 : this.#latestUs;
     const timeUs = Math.max(wallUs, seenUs + 1, floorUs + 1);
     this.observe(timeUs);

@@ -1,4 +1,8 @@
-/** Decides about entries that others send: DE2, DE6 and DG2 of SPEC.md. */
+/**
+ * Decides whether to add, delay or refuse each entry that a peer sends. An entry needs valid signatures (DE2), waits if
+ * it is dated too far ahead (DE6), and is refused if it is later than its author's revocation (DG2). The ids refer to
+ * SPEC.md.
+ */
 import { tryDecode } from "@aspenjs/codec/internal";
 import type { EntryRefusal } from "../entries/entry-check.ts";
 import { decodeEntry, hashEntry, type Entry, type SignedEntry } from "../entries/entry.ts";
@@ -33,7 +37,7 @@ export class Incoming {
     this.#waiting = new WaitingEntries(deps.store);
   }
 
-  /** After changes that this object has not written. */
+  /** Updates the in-memory state after the store's rows were changed from outside, by another tab or by a rollback. */
   reload(changed: ChangedRows, hasNewRules: boolean): void {
     this.#waiting.reload(changed);
     if (hasNewRules) this.#refused.clear();
@@ -47,7 +51,7 @@ export class Incoming {
     return this.#waiting.timesUs;
   }
 
-  /** The time of the waiting entry with this short name. */
+  /** Returns the timestamp of the waiting (future-dated) entry whose shortened hash is `name`, if there is one. */
   waitingTimeOf(name: string): number | undefined {
     return this.#waiting.timeOf(name);
   }
@@ -56,12 +60,15 @@ export class Incoming {
     return this.#refused.get(name);
   }
 
-  /** Whether it would be in vain to ask for the entry with this short name. */
+  /** Whether the entry with this shortened hash is already waiting or was refused, so that fetching it is useless. */
   isUnwanted(name: string): boolean {
     return this.#waiting.has(name) || this.#refused.has(name);
   }
 
-  /** Within a transaction. @returns whether the set has changed */
+  /**
+   * Validates an encoded entry from a peer, and adds, delays or refuses it. Call it within a transaction.
+   * @returns whether the set of entries has changed
+   */
   admit(bytes: Uint8Array): boolean {
     const signed = tryDecode(decodeEntry, bytes);
     if (signed === undefined) return this.#refuse("malformed", hashEntry(bytes));
@@ -80,7 +87,7 @@ export class Incoming {
     return isNew;
   }
 
-  /** Adds the waiting entries whose time has come. Within a transaction. */
+  /** Adds the future-dated entries whose time has now come. Call it within a transaction. */
   admitDue(): void {
     for (const signed of this.#waiting.takeUntil(this.#deps.clock.acceptedUntilUs)) {
       // The author may have been revoked in the meantime.
@@ -90,7 +97,7 @@ export class Incoming {
 
   #add(signed: SignedEntry): boolean {
     this.#deps.clock.observe(signed.entry.timeUs);
-    // A revocation may allow what another one has refused.
+    // A new revocation may have a later cutoff than the one it replaces, so refused entries get another chance.
     if (signed.entry.content.kind === "revoke") this.#refused.clear();
     const isNew = this.#deps.set.add(signed, false);
     if (isNew) this.#deps.onAdded(signed);

@@ -54,7 +54,11 @@ export function decodeMembership(bytes: Uint8Array): Membership {
   }
 }
 
-/** Whether encoded keys are those of the owner. Decoding them would derive two public keys. @throws DecodeError */
+/**
+ * Whether an encoded membership contains the document's private key, which only the owner has. This is cheaper than
+ * `decodeMembership`, which derives two public keys.
+ * @throws DecodeError
+ */
 export function hasOwnerKey(bytes: Uint8Array): boolean {
   const row = decodeRow(bytes, ROW_BYTES_MAX);
   row.integer("version");
@@ -66,7 +70,10 @@ export function encodePeers(peers: readonly PeerAddress[]): Uint8Array {
   return encodeRow([VERSION, peersCell(peers)]);
 }
 
-/** `undefined` for damaged bytes: without peers, the document waits for others to connect. */
+/**
+ * Decodes the stored peer addresses. Damaged bytes give `undefined` instead of an error, because a replica that knows
+ * no peers can still wait for others to connect.
+ */
 export function decodePeers(bytes: Uint8Array): readonly PeerAddress[] | undefined {
   return tryDecodeRow(bytes, ROW_BYTES_MAX, (row) => {
     row.integer("version", VERSION, VERSION);

@@ -1,4 +1,4 @@
-/** A signal for the next change, for any number of waiters. */
+/** Lets any number of callers wait for the next change, like a condition variable. */
 export class News {
   #next = Promise.withResolvers<void>();
   #isOver = false;
@@ -7,7 +7,7 @@ export class News {
     return this.#isOver;
   }
 
-  /** Take it before looking for changes, so that none is missed. */
+  /** Resolves at the next change. Get this promise before checking for changes, so that none is missed in between. */
   get next(): Promise<void> {
     return this.#next.promise;
   }

@@ -1,4 +1,11 @@
-/** Carries the changes of a copy over to its next ticket. Keeps the invariants DG4, DG5 and DM10 of SPEC.md. */
+/**
+ * Keeps the changes that a replica has written from being lost when its ticket is revoked or replaced.
+ *
+ * Each ticket has its own author, and a revocation removes that author's entries, also those that were written offline
+ * and never sent. Such entries are signed again with the current ticket (DG4), and so are the parts of Yjs snapshots
+ * that a revocation removes (DM10). An entry that the current ticket does not allow is set aside until a later ticket
+ * does (DG5). The ids refer to SPEC.md.
+ */
 import { equalBytes, joinBytes } from "@aspenjs/runtime/internal";
 import { US_PER_MS } from "../entries/entry-check.ts";
 import type { EntryHead } from "../entries/entry-head.ts";
@@ -16,7 +23,7 @@ import type { Membership } from "./membership.ts";
 import type { PeerPositions } from "./peer-positions.ts";
 import { isInScope } from "./scope.ts";
 
-/** The parts of a `Replica` that this needs. */
+/** The members of `Replica` that `OwnChanges` uses. */
 interface Copy {
   readonly membership: Membership;
   readonly prefixes: readonly string[];
@@ -25,19 +32,27 @@ interface Copy {
 }
 
 export class OwnChanges {
-  /** Why changes of this copy cannot reach its peers. */
+  /** Messages for the user that say why some changes of this replica cannot be sent to its peers. */
   heldBack: readonly string[] = [];
   readonly #copy: Copy;
-  /** The authors of this copy's tickets, once it has had more than one. */
+  /** The author ids of all tickets that this replica has used. The table stays empty until it gets a second ticket. */
   readonly #authors: Table;
-  /** By id, the hashes of entries that another holder of such a ticket has written. It may be a thief. */
+  /**
+   * Maps entry ids to the hashes of entries that came from peers although they bear one of this replica's authors.
+   * Another holder of the ticket, perhaps a thief, wrote them, so they are never signed again.
+   */
   readonly #foreign: Table | undefined;
-  /** By id, the entries that wait for a ticket that allows them, each after a byte that says whether its content is here. */
+  /**
+   * The entries that are set aside until a ticket allows them, by id. Each value is one byte, which is 1 unless the
+   * entry's large value is missing, followed by the encoded entry.
+   */
   readonly #aside: Table;
   readonly #known: Set<KeyId>;
   #isDue = true;
 
-  /** @param hasEquals other copies write with the same keys, and their changes count as this one's */
+  /**
+   * @param hasEquals whether other replicas write with the same keys, so that their changes count as this replica's own
+   */
   constructor(copy: Copy, store: SortedStore, hasEquals: boolean) {
     this.#copy = copy;
     this.#authors = new Table(store, "o");
@@ -47,7 +62,7 @@ export class OwnChanges {
     this.reload("all");
   }
 
-  /** After changes that this object has not written. */
+  /** Updates the in-memory state after the store's rows were changed from outside, by another tab or by a rollback. */
   reload(changed: ChangedRows): void {
     if (this.#authors.isAmong(changed)) {
       for (const { key } of this.#authors.rows()) this.#known.add(keyText(key));
@@ -57,7 +72,10 @@ export class OwnChanges {
     this.#describe();
   }
 
-  /** The copy was opened with a ticket of another author. Like all that writes here, it needs a transaction. */
+  /**
+   * Records that a new ticket has replaced the one of the author `former`, and sets aside the unsent entries whose keys
+   * the new ticket does not cover. Call it within a transaction, like every method here that writes.
+   */
   noteReplaced(former: KeyId): void {
     const { set, membership, prefixes, peerPositions } = this.#copy;
     this.#known.add(former);
@@ -72,7 +90,10 @@ export class OwnChanges {
     if (this.#known.has(entry.author)) this.#foreign?.put(entryId(entry), hash);
   }
 
-  /** Before a revocation removes the entry. What the owner may have seen by then, it removes on purpose. */
+  /**
+   * Is called before a revocation removes an entry. It sets an entry of this replica aside if the document's owner
+   * cannot be assumed to have seen it. An entry that the owner may have seen was revoked on purpose.
+   */
   noteRevoked(head: EntryHead, revocation: Entry): void {
     const { set, peerPositions } = this.#copy;
     if (!this.#known.has(revocation.key)) return;
@@ -80,19 +101,25 @@ export class OwnChanges {
     if (isUnseen) this.#setAside(set.read(head), head.position);
   }
 
-  /** Before a revocation removes a part of a snapshot, which may be all that is left of the edits of other authors. */
+  /**
+   * Is called before a revocation removes a part of a Yjs snapshot. It sets the part aside to be signed again, because
+   * the snapshot may be all that is left of the edits of other authors.
+   */
   noteRevokedSnapshot(head: EntryHead): void {
     const { set, membership } = this.#copy;
     const { entry, bytes } = set.read(head);
     const prefix = placeOf(entry.key)?.prefix ?? "";
-    // A snapshot that its author was not allowed to make must not gain the rights of this copy.
+    // A snapshot that its author was not allowed to make must not gain the rights of this replica.
     if (!prefix.startsWith(entry.grant?.prefix ?? "") || entry.content.kind !== "put") return;
     if (!membership.grants.some((grant) => grant.access === "write" && prefix.startsWith(grant.prefix))) return;
     this.#aside.put(entryId(entry), joinBytes([Uint8Array.of(1), bytes]));
     this.#isDue = true;
   }
 
-  /** Signs again what the ticket allows. Entries keep their times, so they replace nothing that was written since. */
+  /**
+   * Signs the set-aside entries again, as far as the current ticket allows them, and adds them to the replica. They
+   * keep their timestamps, so they replace nothing that was written since.
+   */
   settle(): void {
     if (!this.#isDue) return;
     this.#isDue = false;
@@ -111,7 +138,7 @@ export class OwnChanges {
     this.#describe();
   }
 
-  /** For a repair. No peer has these rows. */
+  /** Copies the former authors and the set-aside entries from a damaged store during a repair. No peer has them. */
   copyFrom(store: SortedStore): void {
     for (const { key } of new Table(store, "o").rows()) this.#authors.put(key);
     for (const { key, value } of new Table(store, "n").rows()) this.#aside.put(key, value);

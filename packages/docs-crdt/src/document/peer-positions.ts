@@ -1,4 +1,7 @@
-/** Up to which position others had all of this copy when both were last equal: DX6 of SPEC.md. */
+/**
+ * Remembers for each peer the position (arrival number) up to which it had all entries of this replica when the two
+ * were last equal. The next synchronization can then begin by sending what came later (DX6 of SPEC.md).
+ */
 import { bytesToText, textToBytes } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { SortedStore } from "../ports/sorted-store.ts";
@@ -6,7 +9,7 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
 export class PeerPositions {
   readonly #rows: Table;
-  /** Ordered by the time of the last update, the oldest first. */
+  /** The position of each peer. The peer that was updated longest ago comes first. */
   #positions = new Map<string, number>();
   readonly #unsaved = new Set<string>();
 
@@ -15,7 +18,7 @@ export class PeerPositions {
     this.reload();
   }
 
-  /** Forgets the positions that are not saved. */
+  /** Reads the positions from the store again, and forgets those that were not saved. */
   reload(): void {
     this.#unsaved.clear();
     const stored = Array.from(this.#rows.rows(), ({ key, value }) => [bytesToText(key), numberAt(value, 0)] as const);
@@ -26,12 +29,12 @@ export class PeerPositions {
     return this.#unsaved.size > 0;
   }
 
-  /** No peer is known to have the entries after this position. */
+  /** The highest position of any peer. No peer is known to have the entries after it. */
   get highest(): number {
     return Math.max(0, ...this.#positions.values());
   }
 
-  /** `undefined`: the two were never equal, or too long ago. */
+  /** Returns the position of this peer, or `undefined` if the replicas were never equal or the peer was forgotten. */
   of(peer: string): number | undefined {
     return this.#positions.get(peer);
   }
@@ -47,7 +50,10 @@ export class PeerPositions {
     this.#unsaved.add(oldest);
   }
 
-  /** Call it in a transaction. It can wait for the next change: a lost position only costs a longer comparison. */
+  /**
+   * Writes the changed positions to the store, within a transaction. This can wait for the next change of the document,
+   * because a lost position only makes the next synchronization longer.
+   */
   save(): void {
     for (const peer of this.#unsaved) {
       const position = this.#positions.get(peer);

@@ -4,9 +4,9 @@ export interface PendingChange {
   readonly value?: string | Uint8Array;
 }
 
-/** The writes whose calls have not ended. Views show them on top of what is stored. */
+/** Tracks the writes that have begun and are not finished yet. Views show them at once, on top of the stored values. */
 export class PendingWrites {
-  /** Grows with every change. */
+  /** A counter that increases whenever pending writes are added or removed. */
   version = 0;
   onChange: ((change: "added" | "removed") => void) | undefined;
   readonly #byKey = new Map<string, PendingChange>();
@@ -34,12 +34,14 @@ export class PendingWrites {
     this.onChange?.("removed");
   }
 
-  /** The latest change that concerns the key. */
+  /** Returns the latest pending change that affects the key, which may be the deletion of a prefix. */
   of(key: string): PendingChange | undefined {
     return this.#byKey.get(key) ?? [...this.#prefixDeletions].find((deletion) => key.startsWith(deletion.key));
   }
 
-  /** The keys that may be concerned, if these exist. */
+  /**
+   * Yields the keys that pending writes may affect. While a prefix deletion is pending, that includes all `existing`.
+   */
   *keys(existing: Iterable<string>): Generator<string> {
     yield* this.#byKey.keys();
     if (this.#prefixDeletions.size > 0) yield* existing;

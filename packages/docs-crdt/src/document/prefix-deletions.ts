@@ -2,10 +2,10 @@ import { compareAge, type EntryHead } from "../entries/entry-head.ts";
 import { authorOfId, keyOfId } from "../entries/entry-id.ts";
 import type { KeyId } from "../keys/key-id.ts";
 
-/** The deletions of whole prefixes, found by any key below them. */
+/** An in-memory index of prefix deletions, which finds the deletions that cover a given key. */
 export class PrefixDeletions {
   readonly #byPrefix = new Map<string, Map<KeyId, EntryHead>>();
-  /** How many prefixes have this length, so that a look-up tries only lengths that occur. */
+  /** Counts the deleted prefixes of each length, so that a look-up tries only the lengths that occur. */
   readonly #lengths = new Map<number, number>();
 
   add(id: Uint8Array, head: EntryHead): void {
@@ -29,7 +29,7 @@ export class PrefixDeletions {
     else this.#lengths.set(prefix.length, left);
   }
 
-  /** The newest one that reaches this key: of one author, or of all. */
+  /** Returns the newest prefix deletion that covers this key, by the given author or else by any author. */
   newest(key: string, author?: KeyId): EntryHead | undefined {
     let newest: EntryHead | undefined;
     for (const length of this.#lengths.keys()) {

@@ -1,6 +1,6 @@
 /**
- * A shared store may have to stop a page to read a row synchronously. Where a caller can wait, these functions let the store
- * load the rows ahead. They change no result.
+ * The store in a browser may have to block the page to read a row synchronously. Callers that can wait use these
+ * functions to load the rows into the cache first. They affect only speed, never a result.
  */
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { keyRange } from "../entries/entry-id.ts";
@@ -8,7 +8,10 @@ import type { StoreSharing } from "../ports/store-sharing.ts";
 import { numberBytes } from "../rows/table.ts";
 import type { EntrySet } from "./entry-set.ts";
 
-/** Rules, which follow the newest entry; settings and positions of peers; waiting entries. */
+/**
+ * Preloads the tables that opening a replica reads: prefix deletions and revocations (`d`), which directly follow the
+ * newest entry; settings and the positions of peers (`m` to `p`); and future-dated entries (`w`).
+ */
 export async function preloadOpening(store: StoreSharing): Promise<void> {
   await Promise.all([preloadTables(store, "d", "e"), preloadTables(store, "m", "q"), preloadTables(store, "w", "x")]);
 }

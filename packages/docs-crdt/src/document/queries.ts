@@ -10,10 +10,10 @@ import type { EntrySet } from "./entry-set.ts";
 /** Selects one page of a document's current values, in key order. */
 export interface ValueQuery {
   readonly prefix?: string;
-  /** The last key of the page before. */
+  /** Continues the listing after this key, which is the last key of the previous page. */
   readonly after?: string;
   readonly isDescending?: boolean;
-  /** Default: 1,000. */
+  /** The maximum number of results in the page. Default: 1,000. */
   readonly limit?: number;
 }
 
@@ -50,7 +50,7 @@ export function readValue(set: EntrySet, key: string): Entry | undefined {
   return entry.content.kind === "put" || entry.content.kind === "blob" ? entry : undefined;
 }
 
-/** What each author wrote last to each key, deletions included. */
+/** Lists the last entry of each author for each key, including deletions. */
 export function listEntries(set: EntrySet, query: EntryQuery): readonly Entry[] {
   assertOptions(query, { ...VALUE_QUERY, key: "string", author: "string" }, 'document.entries({ key: "title" })');
   const limit = limitOf(query);
@@ -76,7 +76,7 @@ function limitOf({ limit = limits.pageEntriesMax }: ValueQuery): number {
 function rangeOf({ prefix = "", after, isDescending = false }: ValueQuery): IdRange {
   const range = prefixRange(prefix);
   if (after === undefined) return range;
-  // All authors of this key belong to the page before, and its deletions of prefixes too.
+  // The previous page had all entries for the key `after`, so skip those of every author, and prefix deletions too.
   const { from } = keyRange(after);
   const start = from.subarray(0, -1);
   if (isDescending) return { from: range.from, before: smaller(range.before, start) };

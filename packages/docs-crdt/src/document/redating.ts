@@ -1,4 +1,7 @@
-/** Recovers from a clock that was ahead. Keeps the invariant DE7 of SPEC.md. */
+/**
+ * Recovers from a clock that was ahead. Peers hold back entries that are dated far in the future, so their author signs
+ * them again with a corrected time (DE7 of SPEC.md).
+ */
 import { US_PER_MS } from "../entries/entry-check.ts";
 import { compareAge, type EntryHead } from "../entries/entry-head.ts";
 import { prefixRange } from "../entries/entry-id.ts";
@@ -7,9 +10,10 @@ import { limits } from "../limits.ts";
 import type { Replica } from "./replica.ts";
 
 /**
- * Signs entries of this copy's author again with a corrected time, if they are far ahead of its clock.
- * @param refused entries that a peer holds back. A single clock cannot tell whether it was ahead or is behind
- * @param replacedUs the time of the newest entry of this author that the peer has and that this copy has replaced
+ * Signs entries of this replica's author again with a corrected time, if they are far ahead of its clock.
+ * @param refused entries that a peer holds back. Only these are corrected, because a replica alone cannot tell whether
+ * its clock was ahead then or is behind now
+ * @param replacedUs the time of the newest entry of this author that the peer has and that this replica has replaced
  * @returns how many entries have a new time. They are durable after `flush`
  */
 export function redateEntries(replica: Replica, refused: readonly EntryHead[], replacedUs: number): number {
@@ -28,7 +32,7 @@ export function redateEntries(replica: Replica, refused: readonly EntryHead[], r
     for (const { signed, head, hasContent } of own) {
       const { entry } = signed;
       const timeUs = correctedTimeUs(replica, entry, head, replacedUs);
-      // It replaces an entry of another author that is far ahead too, and has to stay newer than that one.
+      // The entry keeps its old time if it must stay newer than an entry of another author that is far ahead too.
       const isBound = timeUs > farUs;
       set.add(isBound ? signed : signEntry(author, document, { ...entry, timeUs }), hasContent);
       if (!isBound) count += 1;
@@ -38,8 +42,9 @@ export function redateEntries(replica: Replica, refused: readonly EntryHead[], r
 }
 
 /**
- * The true time of the write is unknown. A key gets the current time, so that it keeps the value that this copy shows.
- * The deletion of a prefix gets the earliest time that covers what it has deleted, and spares what others wrote since.
+ * Chooses the new time for an entry whose true time is unknown. A write to one key gets the current time, so that the
+ * key keeps the value that this replica shows. A prefix deletion gets the earliest time that covers what it has
+ * deleted, so that it spares what others wrote since.
  */
 function correctedTimeUs({ set, clock }: Replica, entry: Entry, { position }: EntryHead, replacedUs: number): number {
   const { key, content } = entry;

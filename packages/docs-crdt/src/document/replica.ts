@@ -27,15 +27,21 @@ import { preloadFingerprints } from "./preloading.ts";
 import { coveringPrefixes, isInScope } from "./scope.ts";
 
 export interface ReplicaOptions {
-  /** Makes this a copy of the document of the ticket. Without it, a new document is created, or the stored one opened. */
+  /**
+   * Makes this a replica of the document that the ticket is for. Without a ticket, the stored document is opened, or a
+   * new one is created.
+   */
   readonly ticket?: string;
   /** @internal */
   readonly ticketSinceMs?: number;
-  /** The `keys` of another copy. This one can then do all that the other can, as its equal. */
+  /** The `keys` of another replica. This replica then writes as the same author, with the same rights. */
   readonly keys?: Uint8Array;
-  /** Milliseconds since 1970. Without it, entries are ordered by counting alone, which suits tests. */
+  /**
+   * Returns the current time in milliseconds since 1970. Without this function, entries are ordered by a counter alone,
+   * which suits tests.
+   */
   readonly wallMs?: () => number;
-  /** Makes the keys of new documents and tickets, which are then predictable. For simulations. */
+  /** The source of randomness for the keys of new documents and tickets. Simulations pass a predictable one. */
   readonly random?: Pick<Random, "bytes">;
 }
 
@@ -46,13 +52,18 @@ const TICKET_SINCE = textToBytes("ticket since");
 const LISTENER = textToBytes("listener");
 const LISTENER_KEY = textToBytes("listener key");
 
-/** Where a copy outside of a cluster has last listened for peers, and the private key of its transport. */
+/**
+ * The address at which a replica outside of a cluster last listened for peers, and the private key of its transport.
+ */
 interface Listener {
   readonly address: PeerAddress;
   readonly privateKey: Uint8Array;
 }
 
-/** The options that a copy in this store starts with. Only a new copy waits for a function's ticket. */
+/**
+ * Turns the `ticket` option into the options that a replica starts with. If the option is a function, it is called only
+ * for an empty store, because an existing replica can start with its stored ticket.
+ */
 export async function firstTicket(
   store: SortedStore,
   ticket: string | TicketSource | undefined,
@@ -63,14 +74,17 @@ export async function firstTicket(
   return { ticket: await fetchTicket(ticket, clock), ticketSinceMs: clock.wallMs() };
 }
 
-/** The state of one copy, which `SharedDocument` shows to users and the reconciliation to peers. */
+/**
+ * The internal state of one replica of a document. `SharedDocument` wraps it for users, and the reconciliation reads
+ * and changes it for peers.
+ */
 export class Replica {
   membership: Membership;
   /** Peers that have the document, as the latest ticket names them. */
   peers: readonly PeerAddress[];
-  /** The key prefixes that this copy holds. */
+  /** The key prefixes that this replica holds. */
   prefixes: readonly string[];
-  /** When a function gave the ticket. 0 if that is not known. */
+  /** When the user's ticket function returned the current ticket, in milliseconds since 1970, or 0 if unknown. */
   ticketSinceMs: number;
   renewal: TicketRenewal | undefined;
   readonly set: EntrySet;
@@ -114,7 +128,8 @@ export class Replica {
     const since = this.#settings.get(TICKET_SINCE);
     this.ticketSinceMs = ticketSinceMs ?? (since === undefined ? 0 : numberAt(since, 0));
     this.#storeTicket(known);
-    // The caller flushes the store after opening it, including the entries that a new ticket has signed again.
+    // All entries count as durable, because the caller flushes the store after opening it. That includes the entries
+    // that were just signed again for a new ticket.
     this.#durablePosition = this.set.lastPosition;
     sharingOf(store)?.follow({
       onChange: (rows) => this.#reload(rows, false),
@@ -123,27 +138,36 @@ export class Replica {
     });
   }
 
-  /** Whether the store has other users. Changes then need a turn: `inTurn` or `commit`. */
+  /**
+   * Whether several browser tabs share the store. Changes must then go through `inTurn` or `commit`, which wait for the
+   * tabs' lock.
+   */
   get isShared(): boolean {
     return sharingOf(this.#store) !== undefined;
   }
 
-  /** Whether reads see changes that may still be undone. `news` follows either way. */
+  /**
+   * Whether reads currently see uncommitted changes, which may still be rolled back. `news` announces both the commit
+   * and the rollback.
+   */
   get isTentative(): boolean {
     return this.isShared && this.set.lastPosition > this.#durablePosition;
   }
 
-  /** How often a shared store has undone changes. Reads may have seen them, and their positions are used again. */
+  /**
+   * How often a store that tabs share has rolled changes back. Reads may have seen those changes, and their positions
+   * are given to other entries.
+   */
   get undoCount(): number {
     return this.#undoCount;
   }
 
-  /** Changes up to here survive a crash, and are shown to subscribers. */
+  /** The position up to which changes are durable. Only those changes are shown to subscribers. */
   get durablePosition(): number {
     return this.#durablePosition;
   }
 
-  /** The first damage that the store has found since this copy was opened. */
+  /** The first damage that the store has found since this replica was opened. */
   get damage(): AspenError | undefined {
     return this.#store.damage;
   }
@@ -154,7 +178,7 @@ export class Replica {
     return privateKey && address && { address, privateKey };
   }
 
-  /** Resolves when it is durable. */
+  /** Stores the address and the private key with which this replica listens. Resolves when they are durable. */
   async setListener({ address, privateKey }: Listener): Promise<void> {
     this.change(() => {
       this.#settings.put(LISTENER, encodePeers([address]));
@@ -171,7 +195,10 @@ export class Replica {
     this.renewal = new TicketRenewal(this, bindToContext(source), clock);
   }
 
-  /** As opening the copy with this ticket. @throws AspenError `conflict` for the ticket of another document */
+  /**
+   * Switches the open replica to a new ticket, with the same effect as reopening it with that ticket.
+   * @throws AspenError `conflict` for the ticket of another document
+   */
   async replaceTicket(ticket: string, nowMs: number): Promise<void> {
     const former = this.membership;
     const membership = membershipFor(former, ticket, undefined) ?? former;
@@ -185,7 +212,8 @@ export class Replica {
         this.#storeTicket(former);
       });
     } catch (error) {
-      // The ticket works without being stored, and may be the only way to synchronize what a full storage holds.
+      // A full disk is not an error here: the ticket works without being stored, and may be the only way to get the
+      // replica's changes to its peers.
       if (!AspenError.isCode(error, "disk_full") || this.membership !== membership) throw error;
     }
     this.news.announce();
@@ -202,7 +230,7 @@ export class Replica {
     });
   }
 
-  /** Adds own entries, all or none. Resolves when they are durable. */
+  /** Adds the entries that `sign` returns, all or none. Resolves when they are durable. */
   async write(sign: () => readonly SignedEntry[]): Promise<void> {
     const renewing = this.renewal?.whenUsable();
     if (renewing !== undefined) await renewing;
@@ -217,7 +245,7 @@ export class Replica {
     }
   }
 
-  /** As `inTurn`, and resolves when the changes are durable. */
+  /** Runs the work as `inTurn` does, and resolves only when its changes are durable. */
   async commit<Result>(work: () => Result): Promise<Result> {
     if (this.isShared) return await this.inTurn(work, { needsFingerprints: true });
     const result = work();
@@ -226,15 +254,16 @@ export class Replica {
   }
 
   /**
-   * Runs work that may change the copy: at once, or with a shared store when it is this user's turn (DI1). The work may then
-   * run again, after its changes were undone.
+   * Runs work that may change the replica. With a store that browser tabs share, the work waits for this tab's turn, in
+   * which it holds the lock and has read the changes of the others (DI1). It may then run more than once, if its
+   * changes are rolled back. With any other store, it runs at once.
    */
   async inTurn<Result>(work: () => Result, { needsFingerprints = false } = {}): Promise<Result> {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) return work();
     this.assertUsable();
     const prepare = needsFingerprints && !this.set.hasReadFingerprints ? () => preloadFingerprints(sharing) : undefined;
-    // Work that throws may have added entries before that.
+    // The last position is returned on failure too, because the work may have added entries before it threw.
     const attempt = (): readonly [{ readonly result: Result } | { readonly error: unknown }, number] => {
       try {
         return [{ result: work() }, this.set.lastPosition];
@@ -248,7 +277,9 @@ export class Replica {
     return outcome.result;
   }
 
-  /** Adds entries of others, as far as they are valid and new. They are durable after `flush`. */
+  /**
+   * Adds those entries from a peer that are valid and new, and returns their number. They are durable after `flush`.
+   */
   accept(entries: readonly Uint8Array[]): number {
     this.admitDue();
     if (entries.length === 0) return 0;
@@ -260,15 +291,15 @@ export class Replica {
     if (this.incoming.waitingCount > 0) this.#soon(() => this.change(() => this.incoming.admitDue()));
   }
 
-  /** Notes whether the content with this hash, which the entry at this position names, is in the blob store. */
+  /** Records whether the blob store lacks the large value with this hash, which the entry at `position` refers to. */
   setMissing(position: number, hash: string, isMissing: boolean): void {
     this.#soon(() => {
-      // The entry may have been replaced in the meantime. After an undo, its position goes to another entry.
+      // The entry may have been replaced in the meantime, and after a rollback its position goes to another entry.
       const content = this.set.readAt(position)?.entry.content;
       if (content?.kind !== "blob" || content.hash !== hash) return;
       const wasMissing = this.set.blobs.isMissing(position);
       this.change(() => this.set.blobs.setMissing(position, isMissing));
-      // A reader that finds the content missing again must not be woken to read it once more.
+      // Content that was already known to be missing is not announced, because its reader would retry in a loop.
       if (!isMissing || !wasMissing) this.arrivals.announce();
     });
   }
@@ -299,7 +330,7 @@ export class Replica {
   async close(): Promise<void> {
     const sharing = sharingOf(this.#store);
     if (sharing === undefined) this.#savePositions();
-    // The changes that wait for their turn come first. They report their own failures.
+    // This turn queues behind the pending changes, so they finish first. They report their own failures.
     else await sharing.inTurn(() => this.#savePositions()).catch(() => {});
     this.news.end();
     this.arrivals.end();
@@ -317,7 +348,7 @@ export class Replica {
     }
   }
 
-  /** Runs a transaction. After a failure, memory and store may differ, so the copy has to be opened again. */
+  /** Runs a transaction. After a failure, memory and store may differ, so the replica has to be opened again. */
   change<Result>(run: () => Result): Result {
     this.assertUsable();
     try {
@@ -335,13 +366,16 @@ export class Replica {
     }
   }
 
-  /** For changes that are made again when they are still needed. With a shared store, they may follow a moment later. */
+  /**
+   * Runs a change that may safely be lost, because it is repeated when it is still needed. If tabs share the store and
+   * this tab does not have its turn, the change is queued and its failure is ignored.
+   */
   #soon(work: () => void): void {
     if (sharingOf(this.#store)?.isInTurn === false) this.inTurn(work).catch(() => {});
     else work();
   }
 
-  /** A copy must open also when its storage is full. */
+  /** Writes a setting only if its value differs, so that a replica can be opened even when its storage is full. */
   #setSetting(key: Uint8Array, value: Uint8Array): void {
     const stored = this.#settings.get(key);
     if (stored === undefined || !equalBytes(stored, value)) this.#settings.put(key, value);
@@ -357,7 +391,7 @@ export class Replica {
     this.news.announce();
   }
 
-  /** After rows of a shared store have changed, and all of them are durable. */
+  /** Updates the in-memory state after another tab's commit or a rollback. All rows are durable at that moment. */
   #reload(changed: ChangedRows, isUndo: boolean): void {
     try {
       this.incoming.reload(changed, this.set.reload(changed));

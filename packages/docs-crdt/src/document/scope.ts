@@ -1,9 +1,9 @@
-/** Copies of a part of a document: DX4 of SPEC.md. */
+/** Computes which entries belong to a replica whose ticket covers only some key prefixes (DX4 of SPEC.md). */
 import { ALL_IDS, deletionRange, prefixRange, REVOCATION_IDS, type IdRange } from "../entries/entry-id.ts";
 import type { Entry } from "../entries/entry.ts";
 import { compareBytes } from "../rows/byte-order.ts";
 
-/** The same keys with as few prefixes as possible, in an order that is the same everywhere. */
+/** Drops the prefixes that a shorter one covers, and sorts the rest, so that all peers get the same list. */
 export function coveringPrefixes(prefixes: readonly string[]): readonly string[] {
   const covering = [...new Set(prefixes)].filter((prefix) =>
     prefixes.every((other) => other === prefix || !prefix.startsWith(other)),
@@ -11,7 +11,7 @@ export function coveringPrefixes(prefixes: readonly string[]): readonly string[]
   return covering.toSorted();
 }
 
-/** The keys that both lists cover. */
+/** Returns the prefixes of the keys that both lists cover: their intersection. */
 export function sharedPrefixes(left: readonly string[], right: readonly string[]): readonly string[] {
   return coveringPrefixes(
     left.flatMap((one) =>
@@ -24,8 +24,8 @@ export function sharedPrefixes(left: readonly string[], right: readonly string[]
 }
 
 /**
- * What a copy of these keys consists of, in order: the revocations, the deletions of shorter prefixes, which reach into
- * it, and everything below its own prefixes.
+ * Returns the sorted id ranges that a replica limited to these prefixes holds: all revocations, the deletions of
+ * shorter prefixes, which also cover its keys, and all entries whose keys start with one of the prefixes.
  */
 export function scopeRanges(prefixes: readonly string[]): readonly IdRange[] {
   if (prefixes.includes("")) return [ALL_IDS];

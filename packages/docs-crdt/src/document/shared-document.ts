@@ -26,9 +26,9 @@ import { WriteOrder } from "./write-order.ts";
 
 /** Which document to open, where its large values go, and how much it may store. */
 export interface DocumentOptions extends ReplicaOptions {
-  /** Takes values of more than 4 KiB. */
+  /** The store for values of more than 4 KiB. */
   readonly values?: ValueStore;
-  /** Limits what the copy stores. Default: no limit. */
+  /** Limits what the replica stores. Default: no limit. */
   readonly room?: DocumentRoom | undefined;
 }
 
@@ -36,15 +36,15 @@ export interface DocumentOptions extends ReplicaOptions {
 export interface GrantTerms {
   /** `write` includes reading. */
   readonly access: GrantAccess;
-  /** Default: all keys. */
+  /** The grant covers the keys that start with this prefix. Default: all keys. */
   readonly prefix?: string;
-  /** Milliseconds since 1970. Default: never. */
+  /** When the grant expires, in milliseconds since 1970. Default: never. */
   readonly expiresAtMs?: number;
 }
 
 /** What the bearer of a new ticket may do, and where it finds the document. */
 export interface TicketOptions {
-  /** Default: write everything. */
+  /** What the ticket allows. Default: writing all keys. */
   readonly grants?: readonly GrantTerms[];
   /** Peers that have the document. */
   readonly peers?: readonly PeerAddress[];
@@ -65,19 +65,19 @@ export type DocumentWrite =
   | { readonly kind: "delete"; readonly key: string }
   | { readonly kind: "deletePrefix"; readonly key: string };
 
-/** An entry that this copy has taken, with the position from which to continue after it. */
+/** An entry that this replica has stored, with the position from which `changes` can resume after it. */
 export interface DocumentChange {
-  /** Positions belong to this copy. */
+  /** The arrival number of the entry in this replica. It has no meaning in other replicas. */
   readonly position: number;
   readonly entry: Entry;
 }
 
-/** The author, the grant and the signatures of an entry. */
+/** The approximate size of what an entry holds besides its key and value: the author, the grant and the signatures. */
 export const ENTRY_OVERHEAD_BYTES = 256;
 
 type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 
-/** One copy of a document. It can be changed at any time, and equals the other copies once it is synchronized with them. */
+/** A replica of a document. It can be changed at any time, and equals the other replicas after synchronizing. */
 export class SharedDocument {
   static {
     limitArguments(
@@ -98,7 +98,7 @@ export class SharedDocument {
     );
   }
 
-  /** For the reconciliation with other copies. @internal */
+  /** The internal state, which synchronization with other replicas works on. @internal */
   readonly replica: Replica;
   /** @internal */
   readonly room: DocumentRoom | undefined;
@@ -121,27 +121,30 @@ export class SharedDocument {
     this.random = options.random;
   }
 
-  /** The same for all copies of a document. */
+  /** The id of the document, which is the same in all its replicas. */
   get id(): KeyId {
     return this.replica.membership.document;
   }
 
-  /** Who writes through this copy. */
+  /** The id of the author that signs the writes of this replica. */
   get author(): KeyId {
     return this.replica.membership.author.id;
   }
 
-  /** Peers that have the document, as the ticket of this copy names them. */
+  /** Peers that have the document, as the ticket of this replica names them. */
   get peers(): readonly PeerAddress[] {
     return this.replica.peers;
   }
 
-  /** Makes another copy the equal of this one: pass them as `keys`. Keep them secret: they contain all private keys. */
+  /**
+   * The private keys and grants of this replica, which must stay secret. A replica that is opened with them as `keys`
+   * has the same author and rights.
+   */
   get keys(): Uint8Array {
     return encodeMembership(this.replica.membership);
   }
 
-  /** Resolves when the value is durable. */
+  /** Sets the value of a key. Resolves when the value is durable. */
   async put(key: string, value: string | Uint8Array): Promise<void> {
     await this.write([{ kind: "put", key, value }]);
   }
@@ -150,20 +153,20 @@ export class SharedDocument {
     await this.write([{ kind: "delete", key }]);
   }
 
-  /** Deletes what this copy has below the prefix. The empty prefix stands for everything. */
+  /** Deletes all keys that start with the prefix, as far as this replica has them. The empty prefix deletes all. */
   async deletePrefix(prefix: string): Promise<void> {
     await this.write([{ kind: "deletePrefix", key: prefix }]);
   }
 
   /**
-   * Makes all changes or none. Resolves when they are durable. Many together cost less than one by one. Writes to the same
-   * key take effect in the order of their calls.
+   * Makes all changes or none, and resolves when they are durable. One call with many changes is cheaper than many
+   * calls. Writes to the same key take effect in the order of their calls.
    */
   async write(changes: readonly DocumentWrite[]): Promise<void> {
     assertWrites(changes);
-    // The caller may use its array again.
+    // The changes are copied, because the caller may modify its array while the write is under way.
     const own = changes.map((change) => ({ ...change }));
-    // First, since the listener of a view may write too.
+    // This write takes its place in the order before `pending.add` notifies views, whose listeners may write too.
     const writing = this.writeAt(undefined, own);
     this.pending.add(own);
     try {
@@ -173,7 +176,7 @@ export class SharedDocument {
     }
   }
 
-  /** @param timeUs of the entries. Default: later than what they replace. @internal */
+  /** Writes entries with the time `timeUs`, or by default with a time later than what they replace. @internal */
   async writeAt(timeUs: number | undefined, changes: readonly DocumentWrite[]): Promise<void> {
     const hasLarge = changes.some(isLarge);
     const place = this.#order.enter(changes, hasLarge || this.room !== undefined);
@@ -194,7 +197,7 @@ export class SharedDocument {
     }
   }
 
-  /** The newest entry for the key, or `undefined` if there is no value. */
+  /** Returns the newest entry for the key, or `undefined` if the key has no value. */
   get(key: string): Entry | undefined {
     assertText("the key", key, 'document.get("title")');
     this.replica.assertUsable();
@@ -216,7 +219,10 @@ export class SharedDocument {
     return value === undefined ? undefined : new TextDecoder().decode(value);
   }
 
-  /** Resolves when the content of the current value is in this copy: at once, unless it is a large value of others. */
+  /**
+   * Resolves when this replica has the content of the key's current value. It has to wait only for a large value that
+   * another replica wrote and that is not fetched yet.
+   */
   async waitForContent(key: string, options: { readonly signal?: AbortSignal } = {}): Promise<void> {
     const example = 'await document.waitForContent("photo", { signal })';
     assertText("the key", key, example);
@@ -231,12 +237,12 @@ export class SharedDocument {
     }
   }
 
-  /** Keys whose values are large, and whose content this copy lacks. Replaced and deleted values do not count. */
+  /** The number of keys whose current value is large and has not been fetched yet. */
   get missingContentCount(): number {
     return Array.from(this.replica.set.missingValues()).length;
   }
 
-  /** What this copy knows of and cannot show yet, in one sentence for each reason. */
+  /** Messages that say which changes this replica knows of but cannot show yet, with one sentence for each reason. */
   get heldBack(): readonly string[] {
     const { incoming, set } = this.replica;
     const waiting = datedCount(incoming.waitingTimesUs);
@@ -254,15 +260,15 @@ export class SharedDocument {
     return listValues(this.replica.set, query);
   }
 
-  /** What each author wrote last to each key: overwritten values and deletions too. */
+  /** Lists the last entry of each author for each key, including overwritten values and deletions. */
   entries(query: EntryQuery = {}): readonly Entry[] {
     this.replica.assertUsable();
     return listEntries(this.replica.set, query);
   }
 
   /**
-   * Entries in the order in which they came to this copy, and then those that come. Entries that were replaced in the
-   * meantime are left out. Ends when the document is closed.
+   * Yields the stored entries in the order of their arrival, and then waits for new ones. Entries that were replaced in
+   * the meantime are left out. Ends when the document is closed.
    */
   async *changes(options: ChangesOptions = {}): AsyncGenerator<DocumentChange, void> {
     assertKnownOptions(options, ["after", "signal"], "document.changes({ after: position, signal })");
@@ -273,9 +279,9 @@ export class SharedDocument {
     const { news, set } = this.replica;
     for (let position = after; !news.isOver;) {
       const { next } = news;
-      // Other tabs can delete a shared copy, and nothing would come any more.
+      // Another tab can delete the replica. This throws then, instead of waiting for ever.
       if (this.replica.isShared) this.replica.assertUsable();
-      // An undo would bring back entries that this loop has passed.
+      // Nothing is read while changes are uncommitted, because a rollback would restore entries that were skipped.
       for (const change of this.replica.isTentative ? [] : set.entriesAfter(position)) {
         if (change.position > this.replica.durablePosition) break;
         position = change.position;
@@ -287,7 +293,7 @@ export class SharedDocument {
     }
   }
 
-  /** Creates an author with these grants. Only the copy that created the document can do this. */
+  /** Returns a ticket for a new author with these grants. Only the replica that created the document can do this. */
   createTicket(options: TicketOptions = {}): string {
     assertTicketOptions(options);
     const { grants = [{ access: "write" }], peers = [] } = options;
@@ -306,8 +312,8 @@ export class SharedDocument {
   }
 
   /**
-   * Ends all grants of an author, and removes the entries that are dated after `keepUntilMs`. By default those up to now
-   * stay. An author can date entries back, so use 0 for a hostile one.
+   * Ends all grants of an author, and removes that author's entries that are dated after `keepUntilMs` (default: now).
+   * An author can backdate entries, so use 0 for a hostile one.
    */
   async revoke(author: KeyId, options: { readonly keepUntilMs?: number } = {}): Promise<void> {
     assertOptions(options, { keepUntilMs: "number" }, "await document.revoke(author, { keepUntilMs: 0 })");
@@ -326,8 +332,8 @@ export class SharedDocument {
   }
 
   /**
-   * Revokes the author of one ticket. Its entries up to now stay.
-   * @param ticket its text, or the id of its author
+   * Revokes the author of one ticket. The entries that this author has written up to now stay.
+   * @param ticket the text of the ticket, or the id of its author
    */
   async revokeTicket(ticket: string): Promise<void> {
     assertText("the ticket", ticket, "await document.revokeTicket(ticket)");
@@ -340,22 +346,25 @@ export class SharedDocument {
     if (author === this.author || author === this.id) {
       throw new AspenError("invalid_request", "this is the id of the document or of its creator, not that of a ticket");
     }
-    // A second revocation would admit what the author has written since the first.
+    // A second revocation would move the cutoff forward, and admit what the author has written since the first.
     if (!this.replica.set.isRevoked(author)) await this.revoke(author);
   }
 
-  /** Entries of others that were refused since this copy was opened, by reason. */
+  /** How many entries from peers were refused since this replica was opened, for each reason. */
   get refusals(): Readonly<Partial<Record<EntryRefusal, number>>> {
     return this.replica.incoming.refusals;
   }
 
-  /** The values that lie in a blob store. Pass it as `references` of that store, so that it keeps them. */
+  /**
+   * Yields the hashes of the document's large values. Pass it as `references` of the blob store, so that garbage
+   * collection keeps them.
+   */
   *references(): Generator<{ readonly hash: string; readonly format: "raw" }, void> {
     this.replica.assertUsable();
     for (const hash of this.replica.set.blobs.hashes()) yield { hash, format: "raw" };
   }
 
-  /** Equal for copies with equal entries. */
+  /** A hash of all entries. Two replicas have the same fingerprint if they have the same entries. */
   get fingerprint(): string {
     return keyText(this.replica.set.fingerprints.summary(ALL_IDS).fingerprint);
   }
@@ -370,7 +379,7 @@ export class SharedDocument {
     return this.#store.usedBytes;
   }
 
-  /** Whether this copy can issue tickets and revoke authors. */
+  /** Whether this replica can issue tickets and revoke authors. */
   get isOwner(): boolean {
     return this.replica.membership.owner !== undefined;
   }
@@ -424,7 +433,7 @@ export class SharedDocument {
     try {
       value = await this.#valueStore().read(hash);
     } catch (error) {
-      // A store that has lost the content gets it from peers again.
+      // Marking the content as missing makes the replica fetch it from its peers again.
       if (AspenError.isCode(error, "not_found")) replica.setMissing(position, hash, true);
       throw error;
     }
@@ -464,7 +473,7 @@ function isLarge(change: DocumentWrite): boolean {
   if (change.kind !== "put") return change.kind === "blob";
   const { value } = change;
   if (typeof value !== "string") return value.byteLength > limits.inlineBytesMax;
-  // A code unit takes one to three bytes, so most texts need not be measured.
+  // A UTF-16 code unit takes one to three bytes in UTF-8, so the length alone decides for most texts.
   if (value.length > limits.inlineBytesMax) return true;
   return 3 * value.length > limits.inlineBytesMax && textByteLength(value) > limits.inlineBytesMax;
 }

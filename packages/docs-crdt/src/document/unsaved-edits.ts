@@ -6,12 +6,15 @@ export type SaveState =
   | { readonly kind: "saving" }
   | { readonly kind: "failed"; readonly error: AspenError };
 
-/** Which providers hold edits that the copy does not have. While one does, equal copies do not mean that all is synced. */
+/**
+ * Tracks which Yjs providers have edits that are not stored in the replica yet. While one does, the document is not
+ * fully synchronized, even if its replicas are equal.
+ */
 export class UnsavedEdits {
   readonly news = new News();
   readonly #states = new Map<object, SaveState>();
 
-  /** The worst state of all providers. */
+  /** The worst state among all providers: `failed`, then `saving`, then `saved`. */
   get state(): SaveState {
     const states = [...this.#states.values()];
     return states.find(({ kind }) => kind === "failed") ?? states[0] ?? { kind: "saved" };

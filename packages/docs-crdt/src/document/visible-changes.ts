@@ -1,11 +1,11 @@
-/** Entries as the users of a document see them, in a cluster as in a file. */
+/** Converts stored entries into the values and changes that users see, both through a cluster and in a local file. */
 import type { DocumentChange, DocumentValue } from "@aspenjs/api";
 import type { Entry } from "../entries/entry.ts";
 import type { SharedDocument } from "./shared-document.ts";
 
 export interface VisibleChanges {
   readonly changes: readonly DocumentChange[];
-  /** Everything up to here is among the changes. */
+  /** The position up to which entries were examined. The next call continues after it. */
   readonly position: number;
 }
 
@@ -16,14 +16,14 @@ export interface ChangesBounds {
 
 const UNBOUNDED: ChangesBounds = { countMax: Number.POSITIVE_INFINITY, byteLengthMax: Number.POSITIVE_INFINITY };
 
-/** For entries that have a value. Large ones are left out. */
+/** Converts an entry that has a value into a `DocumentValue`. For a large value, it gives only the size. */
 export function visibleValue({ key, author, timeUs, content }: Entry): DocumentValue {
   const head = { kind: "put", key, author, timeUs } as const;
   if (content.kind === "put") return { ...head, byteLength: content.value.byteLength, value: content.value };
   return { ...head, byteLength: content.kind === "blob" ? content.byteLength : 0, value: undefined };
 }
 
-/** The durable changes after a position, without those that a newer one of another author hides. */
+/** Returns the durable changes after a position, except those that a newer entry of another author overrides. */
 export function visibleChanges(
   { replica: { set, durablePosition } }: SharedDocument,
   after: number,

@@ -11,10 +11,12 @@ interface Waiting extends Pick<Entry, "author" | "key" | "timeUs"> {
   readonly rowKey: Uint8Array;
 }
 
-/** Valid entries from authors whose clocks are ahead, by time. Keeps the invariant DE6 of SPEC.md. */
+/**
+ * Holds valid entries that are dated too far in the future, ordered by time, until their time comes (DE6 of SPEC.md).
+ */
 export class WaitingEntries {
   readonly #rows: Table;
-  /** By short name. */
+  /** The waiting entries, by their shortened hash. */
   readonly #names = new Map<string, Waiting>();
 
   constructor(store: SortedStore) {
@@ -22,7 +24,7 @@ export class WaitingEntries {
     this.reload("all");
   }
 
-  /** After changes that this object has not written. */
+  /** Reads the entries again after the store's rows were changed from outside, by another tab or by a rollback. */
   reload(changed: ChangedRows): void {
     if (!this.#rows.isAmong(changed)) return;
     this.#names.clear();
@@ -46,8 +48,9 @@ export class WaitingEntries {
   }
 
   /**
-   * Drops the waiting entries that a new entry of their author concerns. The author may have corrected their times (DE7),
-   * and they would undo later changes once they are due. A copy that still has them sends them again.
+   * Drops the waiting entries of the new entry's author that have the same key, or that it deletes by prefix. The
+   * author may have signed them again with corrected times (DE7), and the old versions would undo later changes once
+   * they are due. A peer that still has them sends them again.
    */
   dropConcerned({ author, key, content }: Entry): void {
     for (const waiting of this.#names.values()) {
@@ -57,7 +60,10 @@ export class WaitingEntries {
     }
   }
 
-  /** If there is no room, the entry that is furthest ahead is dropped. @returns whether this one waits */
+  /**
+   * Adds an entry to the waiting ones. At the limit, the entry that is dated furthest ahead is dropped.
+   * @returns false if the given entry is the one that was dropped
+   */
   add({ entry, hash, bytes }: SignedEntry): boolean {
     if (this.has(shortName(hash))) return true;
     if (this.#names.size >= limits.waitingEntriesMax) {

@@ -1,6 +1,6 @@
 /**
- * Keeps the writes to one key in the order of their calls, although some must first store a value or wait for room. Writes
- * to other keys do not wait.
+ * Keeps the writes to one key in the order of their calls, although some must first store a large value or wait for
+ * disk space. Writes to other keys do not wait.
  */
 
 interface Change {
@@ -9,19 +9,23 @@ interface Change {
 }
 
 export interface Place {
-  /** Resolves when the earlier writes that may concern the same keys have left. It never rejects. */
+  /** Resolves when all earlier writes that may affect the same keys have called `leave`. It never rejects. */
   readonly earlier: Promise<unknown>;
-  /** Call it when the write has reached the copy, or has failed. Further calls have no effect. */
+  /** Call it when the write has reached the replica, or has failed. Further calls have no effect. */
   readonly leave: () => void;
 }
 
 export class WriteOrder {
-  /** The latest waiting write of each key. */
+  /** For each key, a promise that resolves when its latest queued write is done. */
   readonly #byKey = new Map<string, Promise<unknown>>();
-  /** The latest waiting deletion of a prefix. It is ordered with all writes. */
+  /** The latest queued prefix deletion. It waits for all earlier writes, and all later writes wait for it. */
   #deletion: Promise<unknown> | undefined;
 
-  /** @returns `undefined` for a write that does not have to wait for anything */
+  /**
+   * Queues a write behind the earlier writes to its keys.
+   * @param isSlow whether the write has asynchronous work to do first, so that later ones could overtake it
+   * @returns its place in the queue, or `undefined` if it can proceed at once
+   */
   enter(changes: readonly Change[], isSlow: boolean): Place | undefined {
     const byKey = this.#byKey;
     if (!isSlow && byKey.size === 0 && this.#deletion === undefined) return undefined;
@@ -32,7 +36,7 @@ export class WriteOrder {
     if (!isSlow && waiting.length === 0) return undefined;
     const earlier = Promise.all(waiting);
     const { promise: left, resolve: leave } = Promise.withResolvers<void>();
-    // A write that fails early must not let later ones pass those before it.
+    // `done` waits for `earlier` too, so that if this write fails early, later writes cannot overtake earlier ones.
     const done: Promise<unknown> = Promise.all([earlier, left]).finally(() => {
       for (const key of keys) if (byKey.get(key) === done) byKey.delete(key);
       if (this.#deletion === done) this.#deletion = undefined;

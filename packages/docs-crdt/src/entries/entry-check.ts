@@ -1,4 +1,7 @@
-/** Whether an entry may be part of a document. A function of the entry alone, so all replicas agree: DE2 of SPEC.md. */
+/**
+ * Checks the signatures and the grant of an entry (DE2 of SPEC.md). The result depends on the entry alone, so all
+ * replicas agree on it.
+ */
 import { isGrantGenuine } from "../grants/grant.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import type { SignatureChecker } from "../keys/signature-checker.ts";
@@ -6,7 +9,7 @@ import { signedRow, type Entry } from "./entry.ts";
 
 export const US_PER_MS = 1_000;
 
-/** Why an entry is refused. Replicas count each. */
+/** Why an entry from a peer is refused. A replica counts its refusals for each reason. */
 export type EntryRefusal =
   /** These bytes are not an entry. */
   | "malformed"
@@ -14,13 +17,13 @@ export type EntryRefusal =
   | "forged"
   /** The grant does not allow writing this key. */
   | "notGranted"
-  /** The ticket of this copy covers other keys. */
+  /** The entry's key is outside the prefixes that the ticket of this replica covers. */
   | "outOfScope"
-  /** Written after the grant had expired. */
+  /** The entry is dated after its grant expired. */
   | "expired"
-  /** Written after the document had revoked the author. */
+  /** The entry is dated after the cutoff of its author's revocation. */
   | "revoked"
-  /** Dated so far ahead that it would have to wait, and no room is left. */
+  /** The entry is dated so far ahead that it would have to wait, and too many entries are waiting already. */
   | "tooFarAhead";
 
 export function entryProblem(checker: SignatureChecker, document: KeyId, entry: Entry): EntryRefusal | undefined {

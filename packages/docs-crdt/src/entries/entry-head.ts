@@ -3,11 +3,11 @@ import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
 import { NUMBER_BYTES, numberAt, numberBytes } from "../rows/table.ts";
 import { HASH_BYTES } from "./entry.ts";
 
-/** What is known of an entry without reading it. */
+/** The metadata of an entry, which the index holds so that entries can be compared without reading them. */
 export interface EntryHead {
   readonly hash: Uint8Array;
   readonly timeUs: number;
-  /** Grows with every change of the replica. */
+  /** The arrival number of the entry in this replica. Each added entry gets a higher one. */
   readonly position: number;
 }
 
@@ -23,14 +23,17 @@ export function headOf(value: Uint8Array): EntryHead {
   };
 }
 
-/** How messages name an entry: by the start of its hash. No two entries can be made whose hashes begin alike. */
+/** Messages identify an entry by the first bytes of its hash. This many bytes make a collision infeasible. */
 export const SHORT_HASH_BYTES = 20;
 
 export function shortName(hash: Uint8Array): string {
   return nameOfBytes(hash.subarray(0, SHORT_HASH_BYTES));
 }
 
-/** The last writer wins: by time, then by hash. Two entries never have the same hash (DE3 of SPEC.md). */
+/**
+ * Orders entries for "last writer wins": by time, then by hash (DE3 of SPEC.md). The result is positive if `left` is
+ * newer, and 0 only for the same entry.
+ */
 export function compareAge(
   left: Pick<EntryHead, "hash" | "timeUs">,
   right: Pick<EntryHead, "hash" | "timeUs">,

@@ -1,7 +1,8 @@
 /**
- * The place of an entry in the order of a document: key, 0, kind of place, author. Everything with a common prefix is one
- * range. The entries of an author for one key share a place, and the newest has it. A U+0000 in a key becomes 0, 255, which
- * sorts after the kinds of places and before all other text.
+ * The id of an entry determines its place in the sort order of a document. It consists of the key, a zero byte, a byte
+ * for the kind (prefix deletion or value), and the author. All keys with a common prefix therefore form one range of
+ * ids. The entries of one author for one key have the same id, and only the newest is kept. A U+0000 in a key is
+ * escaped as the bytes 0, 255, which sort after every kind byte and before all other text.
  */
 import { bytesToLatin1, bytesToText, joinBytes, latin1ToBytes, textToBytes } from "@aspenjs/runtime/internal";
 import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
@@ -25,7 +26,7 @@ export function entryId({ author, key, content }: Pick<EntryBody, "author" | "ke
   return joinBytes([startOf(key), mark(kind), keyBytes(author)]);
 }
 
-/** With what the ids of a key, and of all keys that start with it, begin. */
+/** Returns the bytes with which the ids of this key, and of all keys that start with it, begin. */
 function startOf(key: string): Uint8Array {
   const bytes = textToBytes(key);
   return key.includes("\0") ? latin1ToBytes(bytesToLatin1(bytes).replaceAll("\0", ESCAPED_ZERO)) : bytes;
@@ -56,18 +57,18 @@ export function authorOfId(id: Uint8Array): KeyId {
 export const ALL_IDS: IdRange = { from: new Uint8Array(0), before: LAST };
 export const REVOCATION_IDS: IdRange = { from: mark(REVOCATION), before: mark(PREFIX_DELETION) };
 
-/** The values of one key, by all authors. */
+/** Returns the id range of the entries for one key, by all authors. */
 export function keyRange(key: string): IdRange {
   return rangeOfKind(key, VALUE);
 }
 
-/** Everything below a prefix. Without revocations. */
+/** Returns the id range of all entries whose keys start with the prefix. It contains no revocations. */
 export function prefixRange(prefix: string): IdRange {
   if (prefix === "") return { from: mark(PREFIX_DELETION), before: LAST };
   return { from: startOf(prefix), before: joinBytes([startOf(prefix), LAST]) };
 }
 
-/** The deletions of exactly this prefix. */
+/** Returns the id range of the deletions of exactly this prefix, by all authors. */
 export function deletionRange(prefix: string): IdRange {
   return rangeOfKind(prefix, PREFIX_DELETION);
 }

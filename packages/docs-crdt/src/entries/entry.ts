@@ -1,4 +1,7 @@
-/** Signed entries and their bytes. Keeps the invariants DE1 and DE2 of SPEC.md. */
+/**
+ * Encodes, decodes and signs entries. An entry has exactly one encoding (DE1 of SPEC.md), and its signature is valid
+ * for one document only (DE2).
+ */
 import { AspenError } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
@@ -30,7 +33,7 @@ export interface EntryBody {
   /** Microseconds since 1970 by the hybrid logical clock of the author. */
   readonly timeUs: number;
   readonly content: EntryContent;
-  /** Revocations have none: the document signs them itself. */
+  /** The grant that allows the author this write. A revocation has none, because the document's own key signs it. */
   readonly grant: Grant | undefined;
 }
 
@@ -39,7 +42,7 @@ export interface Entry extends EntryBody {
   readonly signature: Uint8Array;
 }
 
-/** An entry with its only encoding and the hash of it. */
+/** An entry together with its canonical encoding and the hash of that encoding. */
 export interface SignedEntry {
   readonly entry: Entry;
   readonly bytes: Uint8Array;
@@ -53,7 +56,7 @@ export function signEntry(signer: SigningKey, document: KeyId, body: EntryBody):
   return toSigned({ ...body, signature: signer.sign(signedRow(document, body)) });
 }
 
-/** What the author signs. It names the document, so that an entry is valid in one document only. */
+/** Returns the row that the author signs. It includes the document's id, so that the entry is valid in no other. */
 export function signedRow(document: KeyId, body: EntryBody): Row {
   return ["aspen document entry", keyBytes(document), ...bodyCells(body)];
 }
@@ -105,7 +108,10 @@ export function decodeEntry(bytes: Uint8Array): SignedEntry {
   return { entry: { author, key, timeUs, content, grant, signature }, bytes, hash: hashEntry(bytes) };
 }
 
-/** For entries that the store of this copy holds. @throws AspenError `corrupt` */
+/**
+ * Decodes an entry from this replica's own store, where malformed bytes mean damage.
+ * @throws AspenError `corrupt`
+ */
 export function storedEntry(bytes: Uint8Array): SignedEntry {
   return mustDecode(decodeEntry, bytes, "corrupt", (why) => `the document holds a damaged entry: ${why}`);
 }

@@ -1,7 +1,9 @@
 /**
- * Fingerprints of any range of entries, without reading the entries. Neighbouring entries form blocks, and each block
- * keeps its count and its set hash, which every change updates. Only the two blocks at the ends of a range are read.
- * Keeps the invariant DX2 of SPEC.md.
+ * Computes the fingerprint of any range of entries, which two replicas compare to find out where they differ.
+ *
+ * Hashing all entries of a range for each comparison would read the whole document. Instead, neighbouring entries form
+ * blocks, and each block keeps its count and the sum of its entries' hashes (`SetHash`), which every change updates. A
+ * range is the sum of its whole blocks, so only the entries of the two blocks at its ends are read (DX2 of SPEC.md).
  */
 import { assert, bytesToHex, firstWhere, joinBytes } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
@@ -15,7 +17,7 @@ const BLOCK_ENTRIES_MAX = 64;
 const REMEMBERED_MAX = 4_096;
 
 interface Block {
-  /** At most the first id of the block, and above the last one of the block before it. */
+  /** The lower bound of the block: no greater than its first id, and greater than the last id of the previous block. */
   readonly start: Uint8Array;
   readonly sum: SetHash;
   count: number;
@@ -33,7 +35,7 @@ export interface RangeSummary {
   readonly fingerprint: Uint8Array;
 }
 
-/** The bytes of the last fingerprint. New ones each time would keep the garbage collector busy. */
+/** A reused buffer for the input of `fingerprintOf`. Allocating one per call would keep the garbage collector busy. */
 const fingerprinted = new Uint8Array(NUMBER_BYTES + SET_HASH_BYTES);
 
 const NOTHING: Sum = { count: 0, sum: SetHash.ofNothing() };
@@ -45,11 +47,11 @@ export class FingerprintIndex {
   readonly #heads: Table;
   readonly #stored: Table;
   readonly #blocks: Block[] = [];
-  /** The sum of all blocks. Most reconciliations compare nothing else. */
+  /** The count and the hash sum of all blocks together. Most reconciliations compare only this total. */
   readonly #total = { count: 0, sum: SetHash.ofNothing() };
   readonly #summed = SetHash.ofNothing();
   readonly #changed = new Set<Block>();
-  /** The part of a block below an id. Neighbouring ranges share their ends. */
+  /** Caches the results of `#partBelow` by id, because the end of one range is usually the start of the next. */
   readonly #remembered = new Map<string, Sum>();
 
   constructor(heads: Table, stored: Table) {
@@ -63,7 +65,7 @@ export class FingerprintIndex {
     if (this.#blocks.length === 0) this.#blocks.push(blockOf(NO_BYTES));
   }
 
-  /** Reads the blocks with these starts again, after they have changed in the store. */
+  /** Reads the blocks that begin at these ids again, after they have changed in the store. */
   reload(starts: readonly Uint8Array[]): void {
     if (starts.length > 0) this.#remembered.clear();
     for (const start of starts) {
@@ -82,7 +84,7 @@ export class FingerprintIndex {
     }
   }
 
-  /** After the head of the entry was written. */
+  /** Adds an entry to the sums. Call it after the entry's row was written to the table `heads`. */
   add(id: Uint8Array, entryHash: Uint8Array): void {
     const position = this.#positionOf(id);
     const block = this.#change(position);
@@ -94,7 +96,7 @@ export class FingerprintIndex {
     if (block.count > BLOCK_ENTRIES_MAX) this.#divide(position);
   }
 
-  /** After the head of the entry was deleted. */
+  /** Subtracts an entry from the sums. Call it after the entry's row was deleted from the table `heads`. */
   remove(id: Uint8Array, entryHash: Uint8Array): void {
     const position = this.#positionOf(id);
     const block = this.#change(position);
@@ -115,7 +117,10 @@ export class FingerprintIndex {
     this.#changed.clear();
   }
 
-  /** @param added an index of further entries that count too */
+  /**
+   * Returns the number of entries in the range, and their fingerprint.
+   * @param added a second index whose entries in the range are included
+   */
   summary(range: IdRange, added?: FingerprintIndex): RangeSummary {
     let { count, sum } = this.#sumOf(range);
     if (added !== undefined) {
@@ -127,7 +132,7 @@ export class FingerprintIndex {
     return { count, fingerprint: fingerprintOf({ count, sum }) };
   }
 
-  /** The sum is valid until the next call. */
+  /** Adds up the entries of a range. The result uses a shared buffer, so it is valid only until the next call. */
   #sumOf({ from, before }: IdRange): Sum {
     if (from.byteLength === 0 && compareBytes(before, LAST) >= 0) return this.#total;
     const [first, last] = [this.#positionOf(from), this.#positionOf(before)];
@@ -145,7 +150,7 @@ export class FingerprintIndex {
     return { count, sum };
   }
 
-  /** Cuts the range at up to `parts - 1` ends of blocks. Returns the range itself if no block ends in it. */
+  /** Divides the range into at most `parts` ranges, at block boundaries. A range within one block is not divided. */
   divide({ from, before }: IdRange, parts: number): readonly IdRange[] {
     const first = this.#positionOf(from) + 1;
     const last = firstWhere(this.#blocks, ({ start }) => compareBytes(start, before) >= 0);
@@ -160,7 +165,7 @@ export class FingerprintIndex {
     return [...ranges, { from: start, before }];
   }
 
-  /** The entries of a block below an id. */
+  /** Returns the count and the hash sum of those entries of the block at `position` whose ids are less than `id`. */
   #partBelow(position: number, id: Uint8Array): Sum {
     const block = this.#block(position);
     if (compareBytes(id, block.start) <= 0) return NOTHING;
@@ -211,7 +216,7 @@ export class FingerprintIndex {
     return block;
   }
 
-  /** The block that has the id, or would have it. */
+  /** Returns the index of the block that contains the id, or would contain it. */
   #positionOf(id: Uint8Array): number {
     return Math.max(0, firstWhere(this.#blocks, ({ start }) => compareBytes(start, id) > 0) - 1);
   }
@@ -223,7 +228,7 @@ export class FingerprintIndex {
   }
 }
 
-/** Without a stored value, the block is empty. */
+/** Decodes a block from its stored row. Without a `value`, it returns an empty block. */
 function blockOf(start: Uint8Array, value?: Uint8Array): Block {
   if (value === undefined) return { start, count: 0, sum: SetHash.ofNothing() };
   return { start: Uint8Array.from(start), count: numberAt(value, 0), sum: SetHash.of(value.subarray(NUMBER_BYTES)) };
@@ -235,7 +240,10 @@ function fingerprintOf({ count, sum }: Sum): Uint8Array {
   return sha256(fingerprinted);
 }
 
-/** The hash sum of the first entries of a block. Adds up the smaller side. */
+/**
+ * Returns the hash sum of the first `count` entries of a block. If they are more than half, it is cheaper to subtract
+ * the others from the block's sum.
+ */
 function sumOfFirst(count: number, hashes: readonly IdAndHash[], block: Block): SetHash {
   const isLowerHalf = count <= hashes.length / 2;
   const sum = isLowerHalf ? SetHash.ofNothing() : SetHash.of(block.sum.bytes);
@@ -247,9 +255,9 @@ function sumOfFirst(count: number, hashes: readonly IdAndHash[], block: Block): 
 }
 
 /**
- * Cuts ids, which are in order, in two: where the shortest start tells the halves apart, and among equally short ones where
- * the hash of the start is the least. That depends little on what was there when, so copies with another history mostly
- * have the same blocks, and compare whole ones.
+ * Chooses where to split a block with these sorted ids: at the shortest separator between two neighbours, and among
+ * equally short separators at the one with the lowest hash. This choice depends little on the order of insertion, so
+ * replicas with different histories mostly have the same blocks, and can compare whole blocks.
  */
 function cutOf(ids: readonly Uint8Array[]): { readonly index: number; readonly start: Uint8Array } {
   const margin = Math.ceil(ids.length / 8);

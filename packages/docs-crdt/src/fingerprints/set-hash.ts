@@ -1,7 +1,7 @@
 /**
- * LtHash with 1,024 lanes of 16 bits (Bellare and Micciancio 1997; Lewi, Kim, Maykov, Weis 2019): the sum of one random
- * vector for each element. Elements are added and removed in any order, and no other set with the same sum can be found.
- * Sums of short hashes, and their XOR, can be forged: DX1 of SPEC.md.
+ * A hash of a set: LtHash with 1,024 lanes of 16 bits (Bellare and Micciancio 1997; Lewi, Kim, Maykov, Weis 2019). It
+ * is the sum of one pseudorandom vector for each element, so elements can be added and removed in any order. No other
+ * set with the same sum can be found (DX1 of SPEC.md), whereas the sum or the XOR of short hashes can be forged.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import { shake128 } from "@aspenjs/runtime/internal/crypto";
@@ -11,7 +11,7 @@ export const SET_HASH_BYTES = LANES * 2;
 
 export class SetHash {
   readonly #lanes: Uint16Array;
-  /** Shares the memory of the sum. */
+  /** The sum as bytes. This is a view of the lanes, so it changes with them. */
   readonly bytes: Uint8Array;
 
   private constructor(lanes: Uint16Array) {
@@ -39,7 +39,7 @@ export class SetHash {
     this.#lanes.fill(0);
   }
 
-  /** Each lane wraps at 2^16 on its own. */
+  /** Adds another sum to this one, lane by lane. Each lane wraps at 2^16, without a carry into the next. */
   add(other: SetHash): void {
     const [target, lanes] = [this.#lanes, other.#lanes];
     for (let lane = 0; lane < LANES; lane += 1) target[lane] = (target[lane] ?? 0) + (lanes[lane] ?? 0);

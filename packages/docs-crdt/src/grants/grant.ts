@@ -1,4 +1,7 @@
-/** Permissions of authors, which the document signs. Keeps the invariants DG1 and DG2 of SPEC.md. */
+/**
+ * Grants are the permissions of authors, signed with the document's key. An author writes only the keys that a grant
+ * covers, and only until it expires (DG1 of SPEC.md) or the author is revoked (DG2).
+ */
 import { AspenError } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import type { Cell, Row, RowReader } from "@aspenjs/codec";
@@ -16,9 +19,9 @@ export type GrantAccess = (typeof GRANT_ACCESSES)[number];
 export interface Grant {
   readonly access: GrantAccess;
   readonly author: KeyId;
-  /** The empty prefix covers all keys. */
+  /** The grant covers the keys that start with this prefix. The empty prefix covers all keys. */
   readonly prefix: string;
-  /** Milliseconds since 1970. Without it, the grant does not expire. */
+  /** When the grant expires, in milliseconds since 1970, or `undefined` if it never does. */
   readonly expiresAtMs: number | undefined;
   readonly signature: Uint8Array;
 }
@@ -43,7 +46,7 @@ function signedRow(document: KeyId, { access, author, prefix, expiresAtMs }: Omi
   return ["aspen document grant", keyBytes(document), access, keyBytes(author), prefix, expiresAtMs ?? null];
 }
 
-/** Leaves out the author, which the enclosing row names. */
+/** Encodes a grant as a cell of a row. The author is left out, because the enclosing row contains it. */
 export function grantCell({ access, prefix, expiresAtMs, signature }: Grant): Cell {
   return [access, prefix, expiresAtMs ?? null, signature];
 }

@@ -1,14 +1,17 @@
 /// <reference lib="dom" />
-/** Reads parts of a Blob, which the browser keeps in a file. */
+/** Reads byte ranges of a stored segment from a Blob, which the browser keeps in a file. */
 import type { SegmentBody } from "./log/log-storage.ts";
 import { storageError } from "./storage-errors.ts";
 
 type ReadBlob = (blob: Blob) => Uint8Array;
 
-/** Only workers have it. */
+/** `FileReaderSync` exists only in Web Workers. */
 declare const FileReaderSync: (new () => { readAsArrayBuffer(blob: Blob): ArrayBuffer }) | undefined;
 
-/** Found at the first use, because a page that may not read synchronously logs each attempt. */
+/**
+ * Caches how a Blob can be read synchronously here. It is probed once, at first use, because the browser logs each
+ * attempt in a page that may not do so.
+ */
 let probed: { readonly read: ReadBlob | undefined } | undefined;
 
 export function blobBody(blob: Blob): SegmentBody {
@@ -54,12 +57,15 @@ function probe(): ReadBlob | undefined {
   try {
     return request(new Blob([sample])).join() === sample.join() ? request : undefined;
   } catch {
-    // A policy of the page forbids it, or this is a service worker.
+    // The page's policy forbids synchronous requests, or this is a service worker, which has none.
     return undefined;
   }
 }
 
-/** The only synchronous read that a page has. It gives text, in which this character set keeps every byte. */
+/**
+ * Reads a Blob with a synchronous XMLHttpRequest, the only synchronous read that a page has. The response is text, and
+ * the character set `x-user-defined` maps each byte to one character.
+ */
 function request(blob: Blob): Uint8Array {
   const url = URL.createObjectURL(blob);
   try {

@@ -1,11 +1,18 @@
 /// <reference lib="dom" />
-/** Turns through a Web Lock, and messages through a BroadcastChannel. Keeps the invariant DI5 of SPEC.md. */
+/**
+ * Coordinates the tabs that share a replica: they take turns to write through a Web Lock, and announce their writes on
+ * a BroadcastChannel. A tab steals the lock from a holder that shows no progress, so that a frozen tab blocks no other
+ * (DI5 of SPEC.md).
+ */
 import type { Tabs } from "./log/log-storage.ts";
 import { storageError } from "./storage-errors.ts";
 
 /** A tab that holds the lock for this long without a sign of life is taken to be frozen. */
 const PATIENCE_MS_MIN = 2_000;
-/** A tab that has announced a write and not its end may have been closed after the commit. */
+/**
+ * If a tab announces a write but not its end, the others look for new records after this time, because that tab may
+ * have been closed just after its commit.
+ */
 const WRITE_MS_MAX = 1_000;
 
 type Message = "writing" | "written" | "taking";
@@ -31,14 +38,15 @@ export class BrowserTabs implements Tabs {
       granted.resolve();
       return ended.promise;
     };
-    // A request also rejects when another tab takes the lock away. The next commit finds out whether that matters.
+    // The request also rejects when another tab steals the lock after it was granted. That is ignored here, because the
+    // next commit detects whether the other tab has written.
     const waiting = new AbortController();
     navigator.locks.request(this.#name, { signal: waiting.signal }, hold).catch((error: unknown) => {
       if (!waiting.signal.aborted) granted.reject(storageError(error));
     });
     const take = (): void => {
       this.#restartPatience = undefined;
-      // A tab that is only slow repeats its change, and gets twice the time for it.
+      // The holder may be only slow. It then repeats its change, so wait twice as long before stealing again.
       this.#patienceMs *= 2;
       this.#tookAtMs = performance.now();
       waiting.abort();

@@ -1,14 +1,20 @@
 /// <reference lib="dom" />
-/** The connection to the database of one copy. Keeps the invariant DI6 of SPEC.md. */
+/**
+ * The IndexedDB connection of one replica. A lost connection is reopened only to the same replica: if the database was
+ * deleted or recreated, all calls fail (DI6 of SPEC.md).
+ */
 import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import { newerFormatError, removedError, storageError } from "./storage-errors.ts";
 
-/** The version of the database. */
+/** The version of the stored format, which is also the IndexedDB version of the database. */
 const FORMAT = 1;
 export const RECORDS = "records";
 export const SEGMENTS = "segments";
-/** An empty object store with a random name tells this copy from a later one with the same name. */
+/**
+ * Each database has an empty object store whose name is this prefix and a random id. It distinguishes the database from
+ * one that is created later under the same name.
+ */
 const COPY_PREFIX = "copy ";
 const BLOCKED_MS_MAX = 10_000;
 
@@ -56,7 +62,7 @@ export class Database {
         transaction.commit();
       });
     } catch (error) {
-      // A browser that clears its storage aborts the transactions first.
+      // A browser that clears its storage aborts the transactions first. Reconnecting reports the deletion instead.
       if (this.#begin("readonly") === undefined) await this.#reconnect();
       throw error;
     }
@@ -67,7 +73,7 @@ export class Database {
     this.#connection.close();
   }
 
-  /** `undefined` if the connection is closed. */
+  /** Begins a transaction, or returns `undefined` if the connection is closed. */
   #begin(mode: IDBTransactionMode): IDBTransaction | undefined {
     try {
       return this.#connection.transaction([RECORDS, SEGMENTS], mode, { durability: "strict" });
@@ -82,7 +88,7 @@ export class Database {
     return this.#connection.transaction([RECORDS, SEGMENTS], mode, { durability: "strict" });
   }
 
-  /** Browsers also close connections whose data is intact, for example while a tab is suspended. */
+  /** Opens the connection again. Browsers also close connections whose data is intact, as when a tab is suspended. */
   #reconnect(): Promise<void> {
     if (this.#end !== undefined) return Promise.reject(this.#end);
     return (this.#reconnecting ??= this.#connectAgain().finally(() => (this.#reconnecting = undefined)));
@@ -110,7 +116,10 @@ export class Database {
     return connection;
   }
 
-  /** A loss reaches the listener. Other failures leave open whether the copy exists, and an idle tab would never ask. */
+  /**
+   * Retries reconnecting until it succeeds or the database is known to be gone, which `onLoss` reports. Without the
+   * retries, an idle tab would never find out whether its replica still exists.
+   */
   #reconnectUntilKnown(): void {
     const closed = this.#connection;
     this.#reconnect().catch(() => {
@@ -129,7 +138,10 @@ export class Database {
   }
 }
 
-/** Waits for a transaction. When Chromium closes its connection by force, the transaction may get no event at all. */
+/**
+ * Waits for a transaction, and rejects if the connection closes first. When Chromium closes a connection by force, its
+ * transactions may get no event at all.
+ */
 export async function unlessClosed<Result>(
   connection: IDBDatabase,
   start: (resolve: (result: Result | Promise<Result>) => void, reject: (error: unknown) => void) => void,
@@ -156,7 +168,7 @@ export function deleteDatabase(name: string): Promise<void> {
   }).catch((error: unknown) => Promise.reject(storageError(error)));
 }
 
-/** The requests before one that throws must not be committed without it. */
+/** Calls `start`, and aborts the transaction if it throws, so that its earlier requests are not committed alone. */
 function startOrAbort<Result>(transaction: IDBTransaction, start: (transaction: IDBTransaction) => Result): Result {
   try {
     return start(transaction);
@@ -181,7 +193,7 @@ function connect(name: string, mayCreate: boolean): Promise<IDBDatabase> {
     });
     request.addEventListener("success", () => resolve(request.result));
     request.addEventListener("error", (event) => {
-      // Firefox would also report it as an uncaught error.
+      // Without this, Firefox would also report the failure as an uncaught error.
       event.preventDefault();
       reject(storageError(request.error));
     });

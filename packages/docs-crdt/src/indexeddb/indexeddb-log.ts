@@ -1,5 +1,8 @@
 /// <reference lib="dom" />
-/** The log and the segments of a copy in IndexedDB. Keeps the invariant DI2 of SPEC.md. */
+/**
+ * Stores the log and the segments of a replica in IndexedDB. A record is appended only if no record or segment has its
+ * sequence number, so two tabs can never both commit the same step (DI2 of SPEC.md).
+ */
 import type { AspenError } from "@aspenjs/api";
 import { NO_BYTES } from "../rows/byte-order.ts";
 import { blobBody, bytesBody } from "./blob-body.ts";
@@ -7,7 +10,7 @@ import { RECORDS, SEGMENTS, type Database } from "./database.ts";
 import type { LogContents, LogRecord, LogStorage, NewSegment, Span, StoredSegment } from "./log/log-storage.ts";
 import { damagedError, storageError } from "./storage-errors.ts";
 
-/** Blocks leave the memory of the page in Blobs of this many. */
+/** While a segment is written, its blocks are moved into a Blob in groups of this many, to free the page's memory. */
 const PART_BLOCKS = 8;
 
 export class IndexedDbLog implements LogStorage {
@@ -25,7 +28,10 @@ export class IndexedDbLog implements LogStorage {
     return this.#read(after, (segments) => readAll(segments, undefined, (key, value) => segmentOf(spanOf(key), value)));
   }
 
-  /** A record that a segment covers already is stored in vain: no reader looks at it, and the next segment removes it. */
+  /**
+   * Appends a record, or returns false if its sequence number is taken. If a segment covers that number, the record is
+   * still stored, which is harmless: readers ignore it, and the next segment removes it.
+   */
   async append({ sequence, bytes }: LogRecord): Promise<boolean> {
     let isTaken = false;
     try {
@@ -39,7 +45,7 @@ export class IndexedDbLog implements LogStorage {
         return () => !isTaken && keys.result.every((key) => spanOf(key).last < sequence);
       });
     } catch (error) {
-      // Browsers differ in whether a transaction that was told to commit survives a handled error.
+      // Some browsers abort a transaction after `commit()` even if its error was handled, so a conflict can end here.
       if (isTaken || (error instanceof Error && error.name === "ConstraintError")) return false;
       throw storageError(error);
     }
@@ -61,7 +67,7 @@ export class IndexedDbLog implements LogStorage {
         } catch (error) {
           const failure = storageError(error);
           if (failure.code !== "unavailable") throw failure;
-          // Private windows of some browsers store no Blobs.
+          // Private windows of some browsers cannot store Blobs, so try again with plain bytes.
           const bytes = await blobBody(body).read(0, body.size);
           await this.#putSegment(span, { index, body: bytes }, replaced).catch(rethrow);
         }
@@ -97,7 +103,7 @@ export class IndexedDbLog implements LogStorage {
         readSegments(transaction.objectStore(SEGMENTS)),
         readAll(transaction.objectStore(RECORDS), IDBKeyRange.lowerBound(after, true), recordOf),
       ]);
-      // If the transaction is aborted, its own error is reported.
+      // This only prevents an unhandled rejection. If the transaction is aborted, its own error is reported.
       results.catch(() => {});
       return () => results;
     });
@@ -117,7 +123,10 @@ async function readAll<Item>(
   return keys.map((key, index) => itemOf(key, values[index]));
 }
 
-/** Chromium keeps values above 64 KiB in files, and may deliver them after their transaction has completed. */
+/**
+ * Waits for the request itself, not for its transaction. Chromium keeps values above 64 KiB in files, and may deliver
+ * them after the transaction has completed.
+ */
 function resultOf<Result>(request: IDBRequest<Result>): Promise<Result> {
   return new Promise((resolve, reject) => {
     request.addEventListener("success", () => resolve(request.result));

@@ -16,29 +16,29 @@ import { collectValueGarbage } from "./values/value-garbage.ts";
 
 /** The name of a document in a browser, and the options that every document has. */
 export interface IndexedDbDocumentOptions extends DocumentOptions {
-  /** Names one copy among those of this origin. All tabs and workers that open the name share that copy. */
+  /** Names one replica among those of this origin. All tabs and workers that open the name share that replica. */
   readonly name: string;
 }
 
 /**
- * Opens the copy with this name. If there is none yet, it is a copy of the document of the ticket, or a new document. A new
- * ticket for the same document replaces the stored one, and keeps all changes.
- * @throws AspenError `conflict` if the copy belongs to another document, `disk_full`, `corrupt`, `unsupported` for a later
- * format or outside of a secure context, or once `not_found` after the browser has removed the copy
+ * Opens the replica with this name. If there is none yet, it creates a replica of the ticket's document, or without a
+ * ticket a new document. A new ticket for the same document replaces the stored one, and keeps all changes.
+ * @throws AspenError `conflict` if the replica belongs to another document, `disk_full`, `corrupt`, `unsupported` for a
+ * later format or outside of a secure context, or once `not_found` after the browser has removed the replica
  * @example
  * const notes = await openDocument({ name: "notes", ticket });
  * await notes.put("title", "Trees");
  */
 export async function openDocument(
   options: Omit<IndexedDbDocumentOptions, "ticket"> & {
-    /** A function is asked if the copy is new, and whenever its ticket has to be replaced. */
+    /** A ticket, or a function that is called to get one when the replica is new and whenever it needs a new one. */
     readonly ticket?: string | (() => string | Promise<string>);
   },
 ): Promise<SharedDocument> {
   assertNoSurplus("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
   const { ticket, ...others } = options;
-  // A damaged ticket must not leave an empty copy.
+  // The ticket is validated first, so that a damaged one does not leave an empty database behind.
   if (ticket !== undefined && typeof ticket !== "function") decodeDocumentTicket(ticket);
   const store = await openStore(databaseName);
   try {
@@ -58,15 +58,15 @@ export async function openDocument(
 }
 
 /**
- * Removes the copy with this name from the browser, with its keys and the changes that were not synchronized. In tabs that
- * have it open, calls then fail with `not_found`. A name without a copy is not an error.
- * @throws AspenError `timeout` if another tab uses the copy and does not respond
+ * Removes the replica with this name from the browser, with its keys and the changes that were not synchronized. In
+ * tabs that have it open, calls then fail with `not_found`. A name without a replica is not an error.
+ * @throws AspenError `timeout` if another tab uses the replica and does not respond
  */
 export async function deleteDocument(options: { readonly name: string }): Promise<void> {
   const databaseName = databaseNameOf(options);
   await deleteWithValues(databaseName, async () => {
     setMarked(databaseName, false);
-    // After a timeout, the browser still deletes the database as soon as it can.
+    // The edits in localStorage are removed after a timeout too, because the browser still deletes the database later.
     await deleteDatabase(databaseName).finally(() => removeRescuedEdits(databaseName));
   });
 }

@@ -21,11 +21,14 @@ export function databaseNameOf(options: { readonly name: unknown } | undefined):
     const advice = "Serve the page over HTTPS or from localhost";
     throw new AspenError("unsupported", `documents need Web Locks, which only a secure context has. ${advice}`);
   }
-  // The escapes keep the names of other databases, which add a colon to this one, apart from those of documents.
+  // Escaping removes colons, so no document's name can collide with a related database such as `NAME:values`.
   return `aspen-document/${encodeURIComponent(name)}`;
 }
 
-/** @throws AspenError `not_found`, once, if the browser has removed the database */
+/**
+ * Opens the store of a replica in IndexedDB, or creates it.
+ * @throws AspenError `not_found` if the browser has removed the database. The next call creates a new one
+ */
 export async function openStore(databaseName: string, limits?: LogLimits): Promise<LogStore> {
   try {
     const database = await Database.open(databaseName, !isMarked(databaseName));

@@ -7,16 +7,17 @@ import type { LogStore } from "./log/log-store.ts";
 export async function startDocument(store: LogStore, options: DocumentOptions): Promise<SharedDocument> {
   await preloadOpening(store);
   let attempted: SharedDocument | undefined;
-  // In a turn, so that two tabs that create the copy at once get the same keys.
+  // The document is created under the tabs' lock, so that two tabs that create it at once get the same keys.
   const starting = store.inTurn(() => (attempted = new SharedDocument(store, options)));
   const document = await starting.catch((error: unknown) => {
-    // A newer ticket works without being stored, and may be the only way to synchronize what a full storage holds.
+    // An existing replica opens even if the storage is too full to save a newer ticket. The ticket works without being
+    // stored, and may be the only way to get the replica's changes to its peers.
     if (AspenError.isCode(error, "disk_full") && attempted !== undefined && store.usedBytes > 0) return attempted;
     throw error;
   });
   const { replica } = document;
   replica.admitDue();
-  // Waits for the entries whose time has come. A full storage only delays them.
+  // Wait until the future-dated entries that are now due are committed. A full storage only delays them.
   if (replica.incoming.waitingCount > 0) await Promise.allSettled([store.flush()]);
   replica.assertUsable();
   return document;

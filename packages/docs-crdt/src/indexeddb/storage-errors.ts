@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 
-/** A failure of the browser's storage as callers see it. */
+/** Converts a failure of the browser's storage into the `AspenError` that callers see. */
 export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   const { name, message } = error instanceof Error ? error : { name: "Error", message: String(error) };

@@ -7,7 +7,7 @@ import { keyBytes, type KeyId } from "./key-id.ts";
 
 const KEYS_MAX = 1_000;
 const REPEATED_MAX = 10_000;
-/** A check in JavaScript takes a few milliseconds. */
+/** How many signatures are checked in JavaScript before yielding to the event loop. Each takes a few milliseconds. */
 const TASK_CHECKS_MAX = 8;
 
 type BackgroundVerifier = ReturnType<NonNullable<typeof ed25519BackgroundVerifier>>;
@@ -18,14 +18,14 @@ interface SignedRow {
   readonly signature: Uint8Array;
 }
 
-/** Checks signatures. Remembers the keys it has seen, and the signatures that come again and again. */
+/** Verifies signatures. It caches the verifier of each public key, and the results for signatures that recur. */
 export class SignatureChecker {
   readonly #verifiers = new Map<KeyId, ReturnType<typeof verifierOf>>();
   readonly #repeated = new Set<string>();
   readonly #backgroundVerifiers = new Map<KeyId, BackgroundVerifier>();
-  /** Results that `isValid` has not been asked for yet. */
+  /** The results of `checkAhead`, each kept until `isValid` asks for it. */
   readonly #checked = new Map<string, boolean>();
-  /** Not where the ordinary check is native code. */
+  /** Whether `checkAhead` is of use. It is false on platforms where the synchronous check is fast native code. */
   readonly canCheckAhead = ed25519BackgroundVerifier !== undefined;
 
   isValid(signer: KeyId, row: Row, signature: Uint8Array): boolean {
@@ -38,8 +38,8 @@ export class SignatureChecker {
   }
 
   /**
-   * Saves the next `isValid` of each signature its work. What the platform does not confirm is checked in JavaScript, a few
-   * signatures in each task.
+   * Verifies signatures in the background and caches the results for `isValid`. A signature that the platform's
+   * asynchronous verifier does not confirm is checked in JavaScript, a few in each task of the event loop.
    */
   async checkAhead(signed: readonly SignedRow[], clock: Pick<Clock, "defer">): Promise<void> {
     const checks = signed.map(({ signer, row, signature }) => ({ signer, message: encodeRow(row), signature }));
@@ -61,7 +61,7 @@ export class SignatureChecker {
     }
   }
 
-  /** For signatures that come with every entry of an author or every message of a peer. */
+  /** Verifies a signature that recurs, as with every entry of an author or message of a peer, and caches a success. */
   isValidAgain(signer: KeyId, row: Row, signature: Uint8Array): boolean {
     const message = encodeRow(row);
     const name = nameOf(signer, message, signature);

@@ -1,4 +1,4 @@
-/** Changes of documents over the gossipsub of a libp2p node. */
+/** Spreads the changes of documents over the gossipsub service of a libp2p node. */
 import {
   gossipsub,
   StrictNoSign,
@@ -16,9 +16,12 @@ import type { EntryGossip, GossipListener, GossipVerdict } from "../ports/entry-
 const BUFFER_BYTES_MAX = 1_048_576;
 /** Release 0.2.0 stops listening to a peer that sends a larger frame. */
 const SENT_FRAME_BYTES_MAX = 32_768;
-/** Release 0.2.0 sends all messages that a peer asks for in one frame. The size of each is checked when it is read. */
+/**
+ * The limit is high because release 0.2.0 sends all messages that a peer asks for in one frame. The size of each
+ * message is checked when it is read.
+ */
 const RECEIVED_FRAME_BYTES_MAX = 4 * BUFFER_BYTES_MAX;
-/** Gossipsub counts the name of a topic and 1 KiB. */
+/** What one subscription counts against `maxTopicBytesPerPeer`: gossipsub charges the topic's name plus 1 KiB. */
 const TOPIC_COST_BYTES_MAX = 2_048;
 
 const RESULTS: Readonly<Record<GossipVerdict, TopicValidatorResult>> = {
@@ -40,10 +43,10 @@ export function createGossipsub(
 ): GossipSub {
   const create = gossipsub({
     fallbackToFloodsub: false,
-    // Entries are signed. So equal messages of two peers are one message.
+    // Messages need no signature, because their entries are signed. Equal messages of two peers then count as one.
     globalSignaturePolicy: StrictNoSign,
     maxInboundDataLength: RECEIVED_FRAME_BYTES_MAX,
-    // Without it, a slow peer takes any amount of memory.
+    // Without this limit, the messages queued for a slow peer could take any amount of memory.
     maxOutboundBufferSize: BUFFER_BYTES_MAX,
     // By default, the subscriptions of a peer to more than about 950 documents are ignored.
     maxTopicBytesPerPeer: limits.documentsMax * TOPIC_COST_BYTES_MAX,
@@ -79,7 +82,7 @@ export class DocumentGossip implements EntryGossip {
   }
 
   publish(document: KeyId, message: Uint8Array): void {
-    // Peers that this does not reach find the change when they compare their copies.
+    // A failure is ignored, because peers that miss the message get the change at their next synchronization.
     this.#service.publish(topicOf(document), message).catch(() => {});
   }
 

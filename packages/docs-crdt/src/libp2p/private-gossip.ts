@@ -1,4 +1,4 @@
-/** Keeps the invariant DY7 of SPEC.md. */
+/** A gossip that sends changes only to admitted peers, and ignores the messages of all others (DY7 of SPEC.md). */
 import { hash } from "node:crypto";
 import type { GossipSub, GossipSubComponents } from "@libp2p/gossipsub";
 import type { PeerId } from "@aspenjs/api";
@@ -6,15 +6,16 @@ import type { KeyId } from "../keys/key-id.ts";
 import type { EntryGossip, GossipListener } from "../ports/entry-gossip.ts";
 import { createGossipsub, DocumentGossip } from "./document-gossip.ts";
 
-/** With a protocol of its own, it can run next to another gossipsub in one node. */
+/** The private gossip has its own protocol id, so that it can run next to another gossipsub in one node. */
 const PROTOCOL = "/aspen/document-gossip/1";
 /**
- * Gossipsub sends no message to a peer below -50, and none of their ids. It reads the subscriptions of a peer above -80,
- * which has to be so because a peer sends them once and may be admitted later.
+ * The score of peers that are not admitted. Below -50, gossipsub sends a peer neither messages nor their ids. Above
+ * -80, it still reads the peer's subscriptions, which is needed because a peer sends them only once and may be admitted
+ * later.
  */
 const OUTSIDER_SCORE = -60;
 
-/** All peers see the topics, and so they do not name the documents. */
+/** Topics contain the hash of a document's id instead of the id, because all peers can see them. */
 const hidden = (document: KeyId): string => hash("sha256", document);
 
 /** Gossip among some peers of a libp2p network. The others get no changes, and their messages are ignored. */
@@ -27,7 +28,9 @@ export class PrivateDocumentGossip implements EntryGossip {
     this.#mayTakePart = mayTakePart;
   }
 
-  /** The service of libp2p. Documents that are added while its node does not run do without gossip. */
+  /**
+   * The factory to list among libp2p's `services`. A document that is added while the node is stopped gets no gossip.
+   */
   readonly service = (components: GossipSubComponents): GossipSub => {
     const appSpecificScore = (peerId: PeerId): number => (this.#mayTakePart(peerId) ? 0 : OUTSIDER_SCORE);
     const service = createGossipsub(components, { appSpecificScore, appSpecificWeight: 1, behaviourPenaltyWeight: 0 });

@@ -2,7 +2,7 @@ import { assertKnownOptions } from "@aspenjs/api/internal";
 import { SharedDocument, type DocumentOptions } from "../document/shared-document.ts";
 import { MemoryStore } from "./memory-store.ts";
 
-/** A copy of a document in memory. Without a ticket it is a new document. */
+/** Creates a replica of a document in memory. Without a ticket or keys, it creates a new document. */
 export function createMemoryDocument(options: DocumentOptions = {}): SharedDocument {
   assertKnownOptions(
     options,

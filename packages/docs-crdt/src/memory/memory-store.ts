@@ -2,7 +2,7 @@ import { firstWhere } from "@aspenjs/runtime/internal";
 import type { RowRange, SortedRow, SortedStore } from "../ports/sorted-store.ts";
 import { nameOfBytes } from "../rows/byte-order.ts";
 
-/** A block that grows beyond this is cut in two. */
+/** A block that grows beyond this many rows is split in two. */
 const BLOCK_ROWS_MAX = 512;
 
 interface NamedRow extends SortedRow {
@@ -15,7 +15,10 @@ interface Place {
   readonly offset: number;
 }
 
-/** Rows in memory, in sorted blocks, of which each change shifts only one. Nothing here can fail. */
+/**
+ * A `SortedStore` in memory, whose calls cannot fail. Rows are kept in small sorted blocks, so that an insertion shifts
+ * the rows of only one block.
+ */
 export class MemoryStore implements SortedStore {
   readonly #blocks: NamedRow[][] = [[]];
 
@@ -69,7 +72,10 @@ export class MemoryStore implements SortedStore {
     return Promise.resolve();
   }
 
-  /** Where the row is, or would be: in the first block whose last row is not below it, else at the very end. */
+  /**
+   * Finds where the row is or would be inserted: in the first block whose last key is at least `name`, or else at the
+   * end of the last block.
+   */
   #placeOf(name: string): Place {
     const found = firstWhere(this.#blocks, (rows) => (rows.at(-1)?.name ?? "") >= name);
     const block = Math.min(found, this.#blocks.length - 1);

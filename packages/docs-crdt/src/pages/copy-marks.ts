@@ -1,7 +1,7 @@
 /// <reference lib="dom" />
 /**
- * Remembers outside of IndexedDB which copies exist, so that the loss of one is noticed: DI6 of SPEC.md. Workers have no
- * `localStorage`, and it may be full or forbidden. A copy then works without its mark.
+ * Marks in `localStorage` which replicas exist, so that it is noticed when the browser removes one from IndexedDB (DI6
+ * of SPEC.md). Workers have no `localStorage`, and it may be full or forbidden. A replica then works without its mark.
  */
 
 export function isMarked(databaseName: string): boolean {

@@ -1,7 +1,8 @@
 /// <reference lib="dom" />
 /**
- * Keeps the edits that a page has not stored when it closes: DM5 of SPEC.md. IndexedDB cannot finish a write by then, so
- * they go to `localStorage`, which is synchronous. Another provider of the same key stores and removes them.
+ * Rescues the Yjs edits that are not stored yet when a page is hidden or closed (DM5 of SPEC.md). IndexedDB cannot
+ * finish a write by then, so the edits go to `localStorage`, which is synchronous. Another provider of the same Yjs
+ * document later stores them in the replica, and removes them from `localStorage`.
  */
 import { AspenError } from "@aspenjs/api";
 import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
@@ -11,20 +12,20 @@ export interface RescuedEditsDeps {
   readonly storageName: string;
   /** The id of the document, and the key of the Yjs document in it. */
   readonly place: readonly [string, string];
-  /** The edits that are not durable yet, as one update. */
+  /** Returns the edits that are not durable yet, merged into one Yjs update. */
   readonly unsaved: () => Uint8Array | undefined;
-  /** Takes the edits of a page that has closed. */
+  /** Applies and stores the edits that another page has left in `localStorage`. */
   readonly adopt: (update: Uint8Array) => void;
   readonly onError: (error: unknown) => void;
 }
 
-/** Removes the edits of a copy that is deleted. */
+/** Removes the rescued edits of a deleted replica from `localStorage`. */
 export function removeRescuedEdits(storageName: string): void {
   const storage = pageStorage();
   for (const name of Object.keys(storage ?? {})) if (name.startsWith(prefixOf(storageName))) storage?.removeItem(name);
 }
 
-/** `undefined` in a worker, and where the page may not use `localStorage`. */
+/** Creates a `RescuedEdits`, or returns `undefined` in a worker and where the page may not use `localStorage`. */
 export function rescueEdits(deps: RescuedEditsDeps): RescuedEdits | undefined {
   const storage = pageStorage();
   return storage && new RescuedEdits(storage, deps);
@@ -34,9 +35,9 @@ export class RescuedEdits {
   readonly #storage: Storage;
   readonly #deps: RescuedEditsDeps;
   readonly #prefix: string;
-  /** The items whose edits this provider has yet to store. */
+  /** The names of the `localStorage` items whose edits this provider has yet to store in the replica. */
   readonly #items = new Set<string>();
-  /** The last item that this provider has written. */
+  /** The last `localStorage` item that this provider has written. */
   #own: { readonly name: string; readonly value: string } | undefined;
   readonly #listening = new AbortController();
   #isLeaving = false;
@@ -58,7 +59,10 @@ export class RescuedEdits {
     for (const name of Object.keys(this.#storage)) this.#adopt(name);
   }
 
-  /** The program may edit in a listener of its own for `pagehide`, or while the page is hidden. */
+  /**
+   * Rescues a new edit if the page is closing or hidden, since no further event may come. The program can still edit
+   * then, for example in its own `pagehide` listener.
+   */
   noteEdit(): void {
     if (this.#isLeaving) this.#write();
     else if (document.hidden && !this.#isWriteDue) {
@@ -71,7 +75,7 @@ export class RescuedEdits {
     }
   }
 
-  /** Call it when all edits are durable. */
+  /** Removes the rescued items from `localStorage`. Call it when all edits are durable in the replica. */
   noteSaved(): void {
     for (const name of this.#items) this.#storage.removeItem(name);
     this.#items.clear();
@@ -91,7 +95,7 @@ export class RescuedEdits {
   #write(): void {
     const update = this.#deps.unsaved();
     if (update === undefined) return;
-    // An item never changes, because another tab may be removing it, and localStorage has no lock.
+    // Each write uses a new item, because another tab may be removing the old one, and localStorage has no lock.
     const [name, value] = [`${this.#prefix}${bytesToBase64Url(PLATFORM_RANDOM.bytes(16))}`, bytesToBase64Url(update)];
     if (value === this.#own?.value) return;
     try {
@@ -125,7 +129,7 @@ function pageStorage(): Storage | undefined {
   try {
     return "document" in globalThis ? localStorage : undefined;
   } catch {
-    // The browser's settings forbid it.
+    // Accessing `localStorage` throws if the browser's settings forbid it.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
 import type { SharedDocument } from "../document/shared-document.ts";
 
-/** For the copies that a browser stores: the name under which all tabs of the origin open the same one. */
+/** Maps each replica that a browser stores to its database name, which is the same in all tabs of the origin. */
 export const STORAGE_NAMES = new WeakMap<SharedDocument, string>();

@@ -1,5 +1,8 @@
 /// <reference lib="dom" />
-/** Links the presence in the tabs that share one stored copy, with or without a network: DW5 of SPEC.md. */
+/**
+ * Exchanges awareness states, such as cursors, between the tabs that share one stored replica. It uses a
+ * BroadcastChannel, so it works without a network (DW5 of SPEC.md).
+ */
 import { tryDecode } from "@aspenjs/codec/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
 import { createSystemRandom } from "@aspenjs/runtime/system";
@@ -15,8 +18,8 @@ interface OtherTab {
 const SHARED = new WeakMap<SharedDocument, { readonly tabs: TabPresence; userCount: number }>();
 
 /**
- * Takes part until the returned function is called. Only pages that use awareness do so, since a held lock keeps a page
- * out of the back/forward cache.
+ * Shares the document's awareness states with other tabs until the returned function is called. Only pages that use
+ * awareness do so, because it holds a Web Lock, which keeps a page out of the back/forward cache.
  */
 export function shareWithTabs(
   document: SharedDocument,
@@ -35,7 +38,10 @@ export function shareWithTabs(
   };
 }
 
-/** Each tab has a channel and a lock with its address as the name. The browser frees the lock however the tab ends. */
+/**
+ * Connects this tab to the others. Each tab has a random address, and listens on a channel and holds a Web Lock of that
+ * name. The browser releases the lock however the tab ends, which tells the others that it is gone.
+ */
 class TabPresence {
   readonly #table: PresenceTable;
   readonly #address: string;
@@ -86,7 +92,7 @@ class TabPresence {
     const other = { inbox: new BroadcastChannel(address), link: this.#table.link(this.#wake) };
     this.#others.set(address, other);
     this.#withLock(address, "shared", () => this.#forget(address));
-    // The first message tells the other tab of this one, even if it is empty.
+    // Send a first message even if it is empty, so that the other tab learns of this one.
     this.#wake();
     return other;
   }

@@ -1,7 +1,7 @@
-/** Limits what a copy stores. Deletions of values that the copy has are always taken, because they make room. */
+/** Limits how much a replica stores. Deletions of existing values are always allowed, because they free space. */
 export interface DocumentRoom {
-  /** Rejects if the changes of this copy's author do not fit. `isDeletion`: they add no value. */
+  /** Rejects if a local write of this size does not fit. `isDeletion` is true if it consists only of deletions. */
   admitWrite(byteLength: number, isDeletion: boolean): Promise<void>;
-  /** Throws if the entries of this peer do not fit. The copies are compared again later. */
+  /** Throws if entries of this size from a peer do not fit. The synchronization is then retried later. */
   admitEntries(byteLength: number, peer: string): void;
 }

@@ -1,4 +1,7 @@
-/** Rows in the order of the bytes of their keys. Keeps the invariants DS1 and DS2 of SPEC.md. */
+/**
+ * The storage interface of a document. A store returns rows in the byte order of their keys (DS1 of SPEC.md), and its
+ * transactions are atomic, and durable after `flush` (DS2).
+ */
 import type { AspenError } from "@aspenjs/api";
 
 /** A row of a {@link SortedStore}, which orders its rows by the bytes of their keys. */
@@ -16,24 +19,24 @@ export interface RowRange {
 }
 
 /**
- * Where a document lies. Calls are synchronous, and each sees all changes before it. Any call may throw an `AspenError`:
- * the document then refuses all further use until it is opened again.
+ * The ordered key-value store that holds a replica. Reads and writes are synchronous, and each sees all changes before
+ * it. Any call may throw an `AspenError`: the document then refuses all further use until it is opened again.
  */
 export interface SortedStore {
   /** The first damage that a call has found. Rows that are intact can still be read. */
   readonly damage?: AspenError | undefined;
   get(key: Uint8Array): Uint8Array | undefined;
   range(range: RowRange): readonly SortedRow[];
-  /** Only within a transaction. The store keeps no reference to the bytes. */
+  /** Writes a row, and may be called only within a transaction. The store keeps no reference to the bytes. */
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
   /** After a crash, either all changes of a transaction are there or none. */
   transaction<Result>(run: () => Result): Result;
   /** Resolves when everything that was written before the call is durable. */
   flush(): Promise<void>;
-  /** The next `flush` removes the bytes of deleted rows from the files. @internal */
+  /** Makes the next `flush` wipe the bytes of deleted rows from the files. @internal */
   eraseDeleted?(): void;
-  /** Writes all rows, as of one moment, to a new file that such a store can open. Only stores with a file have it. */
+  /** Copies all rows, as of one moment, to a new file that such a store can open. Only file stores have this method. */
   copyTo?(path: string): Promise<void>;
   close(): Promise<void>;
 }

@@ -4,11 +4,14 @@ import type { SortedStore } from "./sorted-store.ts";
 /** The keys of the rows that have changed, or `"all"` if any row may have. */
 export type ChangedRows = readonly Uint8Array[] | "all";
 
-/** Keeps what it has read from a shared store up to date. No call comes during a turn. */
+/**
+ * Is notified when a store that tabs share changes, so that it can refresh what it has cached. It is never called while
+ * the work of `inTurn` runs.
+ */
 export interface StoreFollower {
-  /** Another user of the store has committed these changes. The store has no others that are not durable. */
+  /** Is called when another tab has committed changes to these rows. This tab has no uncommitted changes then. */
   onChange(rows: ChangedRows): void;
-  /** The changes of a turn were not committed, and the rows are as before. */
+  /** Is called when this tab's changes to these rows could not be committed, and were rolled back. */
   onUndo(rows: ChangedRows): void;
   onFailure(error: AspenError): void;
 }
@@ -17,18 +20,22 @@ export interface StoreFollower {
 export interface StoreSharing {
   readonly isInTurn: boolean;
   /**
-   * Runs the work on the newest rows, and settles as it did once its transactions are durable. If they cannot be committed,
-   * they are undone, and the work runs again or the call rejects.
-   * @param prepare runs before the turn, while others can still take theirs
+   * Runs the work under the store's lock, on the newest rows. The promise gets the work's result or error once its
+   * transactions are durable. If they cannot be committed, they are rolled back, and the work runs again or the call
+   * rejects.
+   * @param prepare runs before the lock is taken, so that slow loading does not hold up other tabs
    */
   inTurn<Result>(work: () => Result, prepare?: () => Promise<void>): Promise<Result>;
-  /** Loads the rows from one key to another and the one before them. A failure is left for their read to report. */
+  /**
+   * Loads the rows from key `from` to key `to`, and the row before them, into the cache. It never rejects: the later
+   * read reports a failure.
+   */
   preload(from: Uint8Array, to: Uint8Array): Promise<void>;
-  /** Replaces the previous follower. */
+  /** Sets the listener for changes and rollbacks. It replaces the previous one. */
   follow(follower: StoreFollower): void;
 }
 
-/** `undefined` for a store with one user. */
+/** Returns the interface for taking turns if several tabs share the store, and otherwise `undefined`. */
 export function sharingOf(store: SortedStore & { readonly sharing?: StoreSharing }): StoreSharing | undefined {
   return store.sharing;
 }

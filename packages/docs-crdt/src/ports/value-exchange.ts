@@ -1,12 +1,12 @@
 import type { PeerAddress } from "@aspenjs/api";
 
-/** From which peers to fetch a large value, and which entry names it. */
+/** Says from which peers to fetch a large value, and which entry refers to it. */
 export interface ValueFetchOptions {
   /** The ids of the document and of the author whose entry names the value. */
   readonly namedBy?: { readonly document: string; readonly author: string };
   /** Connected peers that have the document. */
   readonly providers: readonly PeerAddress[];
-  /** The size that the entry names. A larger blob is not fetched beyond it. */
+  /** The byte range to fetch, which ends at the size that the entry declares, even if the blob is larger. */
   readonly ranges: readonly [{ readonly start: 0; readonly end: number }];
   readonly signal: AbortSignal;
 }

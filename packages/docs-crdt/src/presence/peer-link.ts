@@ -1,4 +1,7 @@
-/** Exchanges presence in one document with one connected peer. Keeps the invariants DW1 and DW4 of SPEC.md. */
+/**
+ * Exchanges the awareness states of one document with one connected peer. States travel only while the peer proves a
+ * grant for their key (DW1 of SPEC.md), and messages are rate-limited in both directions (DW4).
+ */
 import { AspenError, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { sharedPrefixes } from "../document/scope.ts";
@@ -12,7 +15,7 @@ import { presenceOf, type Link, type PresenceTable } from "./presence-table.ts";
 /** The protocol on which `DocumentSync` carries the awareness of Yjs. The gate of its transport must let peers use it. */
 export const PRESENCE_PROTOCOL = "/aspen/presence/1";
 
-/** Failures of a busy peer or a bad connection. After any other code, the same message would fail again. */
+/** The error codes of a busy peer or a bad connection, which are worth a retry. Any other failure would repeat. */
 const PASSING: ReadonlySet<string> = new Set(["unavailable", "timeout", "resource_exhausted"]);
 
 export interface PeerLinkDeps {
@@ -22,7 +25,7 @@ export interface PeerLinkDeps {
   readonly mayShare: (peerId: PeerId, document: KeyId) => boolean;
 }
 
-/** The prefixes that both this copy and the peer may read now. Empty without a valid proof. */
+/** Returns the key prefixes that both this replica and the peer may read now, or none if the proof is not valid. */
 export function provenPrefixes(
   { transport, clock, mayShare }: PeerLinkDeps,
   peerId: PeerId,
@@ -40,21 +43,25 @@ export function provenPrefixes(
 }
 
 export class PeerLink {
-  /** The latest one that the peer has shown. */
+  /** The latest proof of its grants that the peer has sent. */
   proof: PeerProof;
   readonly #deps: PeerLinkDeps;
   readonly #peerId: PeerId;
   readonly #document: SharedDocument;
   readonly #table: PresenceTable;
   #link: Link;
-  /** `unsupported`: the peer is of an earlier release, or refuses the protocol in any way. */
+  /**
+   * The state is `unsupported` if the peer runs a release without this protocol, or refuses it for any other reason.
+   */
   #state: "open" | "ended" | "unsupported" = "open";
   #pause: AbortController | undefined;
   #ownProof: PeerProof | undefined;
-  /** The prefixes at the last message in either direction. `undefined` before the first one. */
+  /**
+   * The key prefixes that both sides shared at the last message in either direction, or `undefined` before the first.
+   */
   #prefixes: readonly string[] | undefined;
   #isSending = false;
-  /** The next message goes out even without reports. */
+  /** Whether the next message has to be sent even if it has no states to report. */
   #mustSend = false;
   #period = { endMs: Number.NEGATIVE_INFINITY, messageCount: 0 };
 
@@ -79,7 +86,7 @@ export class PeerLink {
     if (this.#period.messageCount > limits.presenceMessagesMax) {
       throw new AspenError("resource_exhausted", "this peer sends awareness too often. Try again later");
     }
-    // The peer continues a link that this side has lost, and has to start again.
+    // The peer continues an exchange whose state this side has lost. This side's first message makes it start over.
     if (this.#prefixes === undefined && !isFirst) this.#sendSoon();
     this.#notePrefixes(prefixes);
     this.#table.receive(this.#link, { isFirst, reports: reports.filter(({ key }) => covers(prefixes, key)) });
@@ -89,16 +96,16 @@ export class PeerLink {
     if (this.#document.replica.set.isRevoked(this.proof.author)) this.close();
   }
 
-  /** Finds out whether the peer still has the document and valid grants, if anyone is present through it. */
+  /** Sends a message to check that the peer still has the document and valid grants, if any state came from it. */
   probe(): void {
     if (this.#link.brought.size > 0) this.#sendSoon();
   }
 
-  /** Ends the link while the connection stays. */
+  /** Ends the exchange of states and tells the peer so. The network connection stays open. */
   close(): void {
     if (this.#state !== "open") return;
     this.end();
-    // If this fails, the peer finds out with its next probe.
+    // A failure is ignored, because the peer's next periodic check also finds that the link has ended.
     if (this.#prefixes !== undefined) this.#request({ isFirst: true, reports: [] }).catch(() => {});
   }
 
@@ -109,7 +116,10 @@ export class PeerLink {
     this.#table.unlink(this.#link);
   }
 
-  /** With other grants, both sides have to drop some participants or to learn of more. */
+  /**
+   * Records the shared prefixes. If they have changed, the exchange starts over, because both sides have to drop some
+   * participants or learn of more.
+   */
   #notePrefixes(prefixes: readonly string[]): void {
     const before = this.#prefixes ?? prefixes;
     this.#prefixes = prefixes;
@@ -131,7 +141,7 @@ export class PeerLink {
     void this.#sendAll();
   };
 
-  /** One message at a time. Whatever changes meanwhile is combined in the next one. */
+  /** Sends messages one at a time until nothing is due. Changes during a request are combined in the next message. */
   async #sendAll(): Promise<void> {
     const { clock } = this.#deps;
     await Promise.resolve();
@@ -145,7 +155,7 @@ export class PeerLink {
     this.#isSending = false;
   }
 
-  /** @returns false if it has to be tried again */
+  /** Sends the states that are due in one message, and returns false if that has to be tried again. */
   async #sendBatch(): Promise<boolean> {
     const prefixes = provenPrefixes(this.#deps, this.#peerId, this.#document, this.proof);
     if (prefixes.length === 0) {
@@ -182,7 +192,7 @@ export class PeerLink {
   }
 }
 
-/** Whether the entries of the Yjs document with this key lie below one of the prefixes. */
+/** Whether one of the prefixes covers the entries of the Yjs document with this key, which start with `KEY/`. */
 function covers(prefixes: readonly string[], key: string): boolean {
   return prefixes.some((prefix) => `${key}/`.startsWith(prefix));
 }

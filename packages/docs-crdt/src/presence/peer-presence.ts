@@ -1,4 +1,7 @@
-/** Links the presence in each document to the peers that have proved that they may read it: DW1 of SPEC.md. */
+/**
+ * Exchanges the awareness states of each document with the peers that have proved that they may read it (DW1 of
+ * SPEC.md).
+ */
 import type { IncomingRequest, PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -8,7 +11,7 @@ import { PeerLink, PRESENCE_PROTOCOL, provenPrefixes, type PeerLinkDeps } from "
 import { decodePresenceMessage } from "./presence-message.ts";
 
 export interface PeerPresenceDeps extends PeerLinkDeps {
-  /** The documents that are shared now. */
+  /** The documents that this node currently synchronizes, by id. */
   readonly documents: ReadonlyMap<KeyId, SharedDocument>;
 }
 
@@ -21,19 +24,21 @@ export class PeerPresence {
     deps.transport.handle(PRESENCE_PROTOCOL, { onRequest: async (request) => this.#answer(request) });
   }
 
-  /** The link verifies the proof before each message. */
+  /**
+   * Opens a link to the peer, or updates its proof. The proof may be unverified: the link checks it before each send.
+   */
   noteProof(peerId: PeerId, document: SharedDocument, proof: PeerProof): void {
     const link = this.#links.get(document)?.get(peerId);
     if (link === undefined || link.state === "ended") this.#open(peerId, document, proof);
     else link.proof = proof;
   }
 
-  /** Call it when the document has changed. */
+  /** Closes the links to peers whose authors are revoked. Call it whenever the document has changed. */
   endRevoked(document: SharedDocument): void {
     for (const link of this.#links.get(document)?.values() ?? []) link.endIfRevoked();
   }
 
-  /** Call it regularly. */
+  /** Checks that the peers from which states came still have their documents and valid grants. Call it regularly. */
   probe(): void {
     for (const links of this.#links.values()) for (const link of links.values()) link.probe();
   }

@@ -5,19 +5,22 @@ import { KEY_BYTES, keyBytes, keyText, type KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
 import type { PeerProof } from "../sync/peer-proof.ts";
 
-/** What the sender knows of one participant. */
+/** What the sender of a message knows about the awareness state of one participant, which is one Yjs client. */
 export interface Report {
   /** The key of the Yjs document. */
   readonly key: string;
   readonly client: number;
-  /** Only the copy of the participant increases it. */
+  /** The version number of the state. Only the participant's own replica increases it. */
   readonly clock: number;
-  /** `undefined`: the sender does not have the state, or has it only from the receiver. */
+  /** The state as JSON text, or `undefined` if the sender does not have it, or has it only from the receiver. */
   readonly state: string | undefined;
 }
 
 export interface ReportBatch {
-  /** The receiver drops what it has from the sender, and sends everything again. */
+  /**
+   * Whether the sender starts over. The receiver then drops the states that came from the sender, and sends all its
+   * other states again.
+   */
   readonly isFirst: boolean;
   readonly reports: readonly Report[];
 }
@@ -45,7 +48,7 @@ export function decodePresenceMessage(bytes: Uint8Array): PresenceMessage {
   return { document, proof: { author, grants, signature }, ...readBatch(row) };
 }
 
-/** Tabs of one stored copy need no proof. */
+/** Encodes reports for another tab. Tabs share one stored replica, so the message needs no proof of grants. */
 export function encodeReportBatch(batch: ReportBatch): Uint8Array {
   return encodeRow(batchCells(batch));
 }

@@ -1,10 +1,13 @@
 /**
- * Who is present in a document, and what each neighbour still has to learn about it. Keeps the invariants DW2 to DW4 of
- * SPEC.md.
+ * Tracks who is present in a document, with their awareness states, and what each neighbour (a connected peer or
+ * another tab) has yet to be told.
  *
- * A state spreads like a route in a distance-vector protocol with sequence numbers. Each copy remembers the link that
- * brought the newest clock first, so these links form a tree with the participant at its root. An absence travels down
- * that tree. An absence from any other link travels up, and makes the participant send a newer clock.
+ * Replicas can be connected in cycles, where plain flooding would never end, and a state could stay alive after its
+ * owner has gone. So a state spreads like a route in a distance-vector protocol with sequence numbers. A replica takes
+ * a state only with a higher clock than it knows, and remembers the link that brought it, so these links form a tree
+ * with the participant at its root (DW2 of SPEC.md). A report that the state is gone travels down that tree. Such a
+ * report from any other link travels up, and makes the participant send a newer clock, which restores the state over
+ * the remaining paths (DW3). The number of states and the size of messages are bounded (DW4).
  */
 import { textByteLength } from "@aspenjs/runtime/internal";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -15,32 +18,32 @@ interface Participant {
   readonly key: string;
   readonly client: number;
   clock: number;
-  /** `undefined` after it has left. */
+  /** The awareness state as JSON text, or `undefined` after the participant has left. */
   state: string | undefined;
-  /** `undefined` if it is in this copy, or has left. */
+  /** The link that brought the state, or `undefined` if the participant is local or has left. */
   via: Link | undefined;
-  /** A neighbour takes the state only with a clock above this one. */
+  /** The highest clock at which a neighbour has reported the state as lost. It takes only a higher clock again. */
   staleClock: number;
 }
 
-/** A connected peer or another tab. Only the table changes its fields. */
+/** The connection to a neighbour, which is a peer or another tab. Only `PresenceTable` changes its fields. */
 export interface Link {
-  /** Called when there is something to take. It must not call the table before it returns. */
+  /** Is called when `take` has something to send on this link. It must not call the table synchronously. */
   readonly onDue: () => void;
   readonly due: Set<Participant>;
-  /** The participants whose `via` is this link. */
+  /** The participants whose current state arrived over this link. */
   readonly brought: Set<Participant>;
   isFirst: boolean;
 }
 
 export interface TakenBatch extends ReportBatch {
-  /** Call it if the neighbour may not have got the batch. */
+  /** Queues the reports again. Call it if the batch may not have reached the neighbour. */
   readonly putBack: () => void;
 }
 
-/** A participant in this copy. */
+/** A local participant: a Yjs client that uses this replica. */
 export interface Member extends Pick<Report, "key" | "client"> {
-  /** Gets the states of the other participants of its key. Must not throw. */
+  /** Receives the states of the other participants in the same Yjs document. It must not throw. */
   readonly onStates: (states: readonly Pick<Report, "client" | "state">[]) => void;
 }
 
@@ -54,11 +57,11 @@ export function presenceOf(document: SharedDocument): PresenceTable {
 
 export class PresenceTable {
   readonly #present = new Map<string, Participant>();
-  /** Oldest first. Their clocks keep late reports from bringing them back. */
+  /** The participants that have left, oldest first. Their clocks are kept so that late reports cannot revive them. */
   readonly #departed = new Map<string, Participant>();
   readonly #links = new Set<Link>();
   readonly #members = new Set<Member>();
-  /** What the members have not been told yet. */
+  /** The participants whose changes the local members have not been told of yet. */
   readonly #changed = new Set<Participant>();
 
   join(member: Member): void {
@@ -83,7 +86,8 @@ export class PresenceTable {
   link(onDue: () => void): Link {
     const link: Link = { onDue, due: new Set(), brought: new Set(), isFirst: true };
     this.#links.add(link);
-    // Others may still have them from a connection whose loss they have not noticed yet.
+    // Local participants get a newer clock, so that their states win over the ones that other replicas may still hold
+    // from a connection whose loss they have not noticed.
     for (const participant of this.#present.values()) if (isLocal(participant)) this.#renew(participant);
     this.#offerAll(link);
     return link;
@@ -92,7 +96,7 @@ export class PresenceTable {
   unlink(link: Link): void {
     this.#links.delete(link);
     for (const participant of link.brought) this.#withdraw(participant);
-    // Without links, no late report can come.
+    // Without links no late report can arrive, so the departed participants can be forgotten.
     if (this.#links.size === 0) this.#departed.clear();
     this.#tellMembers();
   }
@@ -109,7 +113,7 @@ export class PresenceTable {
     this.#tellMembers();
   }
 
-  /** The next message for a neighbour. It has only the latest state of each participant. */
+  /** Removes the next batch of reports from a link's queue. It has only the latest state of each participant. */
   take(link: Link, mayRead: (key: string) => boolean): TakenBatch {
     const taken: Participant[] = [];
     let byteLength = 0;
@@ -137,7 +141,7 @@ export class PresenceTable {
   #receiveState(link: Link, report: Report): void {
     const known = this.#find(report);
     if (known !== undefined && isLocal(known)) {
-      // Someone else uses the client id. The next change here replaces that state.
+      // A remote client uses the same id. Adopting its clock lets the next local change replace its state.
       known.clock = Math.max(known.clock, report.clock);
     } else if (known === undefined || report.clock > known.clock) {
       if (known?.state !== undefined || this.#makeRoom(link)) this.#store(report, link);
@@ -158,7 +162,10 @@ export class PresenceTable {
     }
   }
 
-  /** At the limit, the link that has brought the most participants loses one. So no peer keeps the others out. */
+  /**
+   * Returns whether a new participant from this link fits. At the limit, the link that has brought the most
+   * participants loses one, so that no single peer can crowd out the others.
+   */
   #makeRoom(link: Link): boolean {
     if (this.#present.size < limits.presenceStatesMax) return true;
     let fullest = link;
@@ -204,7 +211,7 @@ export class PresenceTable {
     this.#departed.delete(nameOf(oldest));
     for (const link of this.#links) {
       if (!link.due.has(oldest)) continue;
-      // This neighbour is so far behind that it starts again, which bounds what is kept for it.
+      // This neighbour is so far behind that it is made to start over, which bounds the memory of its queue.
       link.due.clear();
       link.isFirst = true;
       offer(link, oldest);

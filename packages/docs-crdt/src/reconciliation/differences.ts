@@ -1,4 +1,7 @@
-/** What still differs after a reconciliation, because one side holds it back. Keeps the invariant DX7 of SPEC.md. */
+/**
+ * Collects the entries in which two replicas still differ after a reconciliation, because one side delays or refuses
+ * them. Replicas are reported as equal only if there are none (DX7 of SPEC.md).
+ */
 import { tryDecode } from "@aspenjs/codec/internal";
 import { changesText, datedCount, waitingHereText, waitingThereText } from "../document/held-back.ts";
 import type { Replica } from "../document/replica.ts";
@@ -19,39 +22,42 @@ const REFUSAL_TEXTS: Readonly<Record<EntryRefusal, string>> = {
 
 export class Differences {
   readonly #position: number;
-  /** By position. */
+  /** The local entries that the other replica lacks although it was offered them, by position. */
   readonly #lacked = new Map<number, EntryHead>();
-  /** Times and reasons by the short names of the other copy's entries. */
+  /** The timestamps of the other replica's entries that wait here because they are future-dated, by shortened hash. */
   readonly #waiting = new Map<string, number>();
   readonly #refused = new Map<string, EntryRefusal>();
-  /** The time of the newest own entry that the other copy has, and that this one has replaced. */
+  /** The time of the newest entry of this replica's author that the other replica has and this one has replaced. */
   replacedUs = 0;
 
-  /** @param position the other copy has been offered everything up to here */
+  /** @param position the local position up to which all entries have been offered to the other replica */
   constructor(position: number) {
     this.#position = position;
   }
 
-  /** Whether the other copy has everything that it was offered. */
+  /** Whether the other replica has everything that it was offered. */
   isDelivered({ set }: Replica): boolean {
     return [...this.#lacked.keys()].every((position) => set.readAt(position) === undefined);
   }
 
-  /** The other copy lacks this entry. @returns whether it has been offered, so that sending it would be in vain */
+  /**
+   * Records that the other replica lacks this entry, if it was offered before.
+   * @returns whether it was offered before, so that sending it again would be useless
+   */
   noteLacked(head: EntryHead): boolean {
     if (head.position > this.#position) return false;
     this.#lacked.set(head.position, head);
     return true;
   }
 
-  /** The other copy has an entry with this name, and this one does not. */
+  /** Records why this replica lacks an entry that the other one has. `name` is the entry's shortened hash. */
   noteNamed({ incoming }: Replica, name: string): void {
     const [timeUs, refusal] = [incoming.waitingTimeOf(name), incoming.refusalOf(name)];
     if (timeUs !== undefined) this.#waiting.set(name, timeUs);
     else if (refusal !== undefined) this.#refused.set(name, refusal);
   }
 
-  /** Call it after the copy has decided about the entry. */
+  /** Records why a received entry was not added, if so. Call it after the replica has accepted or refused the entry. */
   noteReceived(replica: Replica, bytes: Uint8Array): void {
     const { set, clock, membership } = replica;
     const name = shortName(hashEntry(bytes));
@@ -65,8 +71,9 @@ export class Differences {
   }
 
   /**
-   * The entries that the other copy does not take. Both copies check an entry in the same way, except for its time. A
-   * copy that has a newer entry does not mind the time of an older one: it lacks that one because it was replaced.
+   * Returns the local entries that the other replica holds back. Both replicas check an entry in the same way except
+   * for its time, so these are dated in its future. An entry is left out if the other replica has sent one that is at
+   * least as new: its clock then accepts that time, and it lacks the entry because it was replaced.
    */
   heldThere({ set }: Replica): readonly EntryHead[] {
     const { newestUs } = datedCount(this.#waiting.values());
@@ -75,7 +82,7 @@ export class Differences {
     );
   }
 
-  /** One sentence for each reason. */
+  /** Describes the differences for the user, with one sentence for each reason. */
   describe(replica: Replica): readonly string[] {
     const here = datedCount(this.#waiting.values());
     const there = datedCount(this.heldThere(replica).map(({ timeUs }) => timeUs));

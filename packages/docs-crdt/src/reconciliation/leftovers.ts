@@ -4,12 +4,13 @@ import { FingerprintIndex } from "../fingerprints/fingerprint-index.ts";
 import { MemoryStore } from "../memory/memory-store.ts";
 import { Table } from "../rows/table.ts";
 
-/** About 10 MB. Beyond it, the peer sends the others in every comparison. */
+/** This many entries take about 10 MB. The peer sends any further ones again in every reconciliation. */
 const LEFTOVERS_MAX = 20_000;
 
 /**
- * Entries that a peer has, and that a snapshot has replaced here. Releases up to 0.3.0 keep them for ever. Comparisons with that
- * peer count them as present, so that it finds the copies equal: DX8 of SPEC.md.
+ * Remembers the entries that a peer still has although a Yjs snapshot has replaced them here. Releases up to 0.3.0 keep
+ * such entries for ever. Reconciliations with that peer count them as present, so that it finds the replicas equal (DX8
+ * of SPEC.md).
  */
 export class Leftovers {
   readonly #store = new MemoryStore();
@@ -25,7 +26,7 @@ export class Leftovers {
     this.count += 1;
   }
 
-  /** Forgets those of the range that are not kept. @returns the short names of the others */
+  /** Forgets the entries in the range for which `isKept` is false, and returns the shortened hashes of the others. */
   keep(range: IdRange, isKept: (name: string) => boolean): readonly string[] {
     const kept: string[] = [];
     for (const { key, value } of this.#heads.rows(range)) {

@@ -1,4 +1,7 @@
-/** What two copies send each other. Keeps the invariant DX5 of SPEC.md. */
+/**
+ * Encodes and decodes the messages of the reconciliation. Their size is bounded, and nothing is allocated for a length
+ * before the bytes are there (DX5 of SPEC.md).
+ */
 import { decodeRow, DecodeError, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import { SHORT_HASH_BYTES } from "../entries/entry-head.ts";
@@ -10,32 +13,33 @@ import { compareBytes, NO_BYTES, sharedLength } from "../rows/byte-order.ts";
 const PART_KINDS = ["fingerprint", "hashes", "wanted"] as const;
 
 /**
- * About the entries of one range.
- * `fingerprint`: the sender has a set with this fingerprint.
- * `hashes`: the sender has exactly these entries.
- * `wanted`: the sender asks for these entries.
+ * A statement about the entries in one range of ids. With the kind `fingerprint`, the sender's entries have this
+ * fingerprint. With `hashes`, the sender has exactly these entries. With `wanted`, it asks for these entries.
  */
 export interface RangePart {
   readonly kind: (typeof PART_KINDS)[number];
   readonly range: IdRange;
-  /** The start of the fingerprint, or those of hashes one after another. */
+  /** One shortened fingerprint, or the shortened hashes of entries one after another. */
   readonly hashes: Uint8Array;
 }
 
 export interface SyncMessage {
   /** Encoded entries that the receiver lacks. */
   readonly entries: readonly Uint8Array[];
-  /** In ascending order, without overlaps. */
+  /** The statements about ranges, in ascending order and without overlaps. */
   readonly parts: readonly RangePart[];
 }
 
-/** A key in which each U+0000 takes two bytes, the kind of place, and an author. */
+/** The longest entry id: a key in which each U+0000 is escaped as two bytes, two bytes for the kind, and an author. */
 const ID_BYTES_MAX = 2 * limits.keyBytesMax + 2 + KEY_BYTES;
-/** A message is full when an entry exceeds the target. Checking more signatures at once would hold up the node. */
+/**
+ * The entries of a message exceed the target size by at most one entry. The limit keeps signature checks from blocking
+ * the node for long.
+ */
 const ENTRIES_BYTES_MAX = limits.messageBytesTarget + limits.entryBytesMax;
-/** No entry is shorter. */
+/** A lower bound for the size of an encoded entry, which limits how many entries a message can claim to have. */
 const ENTRY_BYTES_MIN = 128;
-/** A part has up to 16 cells, as `decodeRow` counts them. */
+/** The limit on the cells that `decodeRow` accepts in a message. It counts up to 16 for each range part. */
 export const MESSAGE_CELLS_MAX = 49_152;
 
 export function messageCells({ entries, parts }: SyncMessage): Row {
@@ -50,7 +54,7 @@ export function messageCells({ entries, parts }: SyncMessage): Row {
   ];
 }
 
-/** An id without the bytes that it shares with the one before it. */
+/** Encodes an id with prefix compression: how many bytes it shares with the previous id, and then the rest. */
 function idCells(id: Uint8Array, last: Uint8Array): readonly Cell[] {
   const length = sharedLength(last, id);
   return [length, id.subarray(length)];
@@ -69,7 +73,7 @@ export function readMessage(row: RowReader): SyncMessage {
     const part = readPart(items, last);
     last = part.range.before;
     idsByteLength += part.range.from.byteLength + last.byteLength;
-    // Ids can be much longer than what the message has of them.
+    // Ids are prefix-compressed, so a small message could expand into very long ones.
     if (idsByteLength > limits.messageBytesMax) throw new DecodeError("message.parts: the ids are too long");
     return part;
   });
@@ -79,7 +83,7 @@ export function readMessage(row: RowReader): SyncMessage {
 function readPart(items: RowReader, last: Uint8Array): RangePart {
   const cells = items.row("part");
   const kind = PART_KINDS[cells.integer("kind", 0, PART_KINDS.length - 1)] ?? "fingerprint";
-  // Most ranges begin where the one before them ends.
+  // The start of a range is encoded only if it differs from the end of the previous range.
   const from = cells.remaining > 3 ? readId(cells, last) : last;
   const before = readId(cells, from);
   const hashes = cells.bytes("hashes", limits.messageBytesMax);
@@ -93,7 +97,7 @@ function readPart(items: RowReader, last: Uint8Array): RangePart {
   return { kind, range: { from, before }, hashes };
 }
 
-/** Ids in a message ascend, so that ranges neither overlap nor are empty. */
+/** Reads a prefix-compressed id. It must be greater than `last`, so that ranges neither overlap nor are empty. */
 function readId(cells: RowReader, last: Uint8Array): Uint8Array {
   const length = cells.integer("sharedLength", 0, last.byteLength);
   const rest = cells.bytes("rest", ID_BYTES_MAX - length);

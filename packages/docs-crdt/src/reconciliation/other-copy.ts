@@ -16,7 +16,7 @@ interface Span {
 
 interface News {
   readonly news: readonly Uint8Array[];
-  /** The position of the last one. */
+  /** The position up to which entries were examined. */
   readonly position: number | undefined;
   readonly isAll: boolean;
 }
@@ -24,25 +24,25 @@ interface News {
 const SPANS_MAX = 64;
 
 /**
- * What another copy has of this one, as far as is known. When the two differ, the entries that came since they were equal
- * are sent first. That is no more than a guess, since the other copy may have lost something: they are compared again
- * afterwards.
+ * Tracks which local entries a remote replica is believed to have. When the two differ, the entries that were added
+ * since they were last equal (the "news") are sent first. That is only a guess, since the remote replica may have lost
+ * something, so the two are compared again afterwards.
  */
 export class OtherCopy {
-  /** The local copy. It is replaced when its file was closed and opened again. */
+  /** The local replica. The caller sets a new one when the file was closed and opened again. */
   replica: Replica;
   readonly #name: string;
   readonly #room: DocumentRoom | undefined;
-  /** Everything up to here was sent, or was there when both were equal. */
+  /** The local position up to which all entries were sent to the remote replica, or were there when both were equal. */
   #position: number | undefined;
-  /** Later entries that came from the other copy. */
+  /** The ranges of later positions whose entries came from the remote replica, and need not be sent back. */
   #received: Span[] = [];
   #undoCount: number;
-  /** While a comparison is under way: `lastReplaced` at its latest message. */
+  /** During a reconciliation, the value that `snapshots.lastReplaced` had at the previous message. */
   #seenReplaced: object | undefined;
   #leftovers: { readonly entries: Leftovers; readonly lossCount: number } | undefined;
 
-  /** @param name the same whenever the two meet */
+  /** @param name identifies the remote replica, and must be the same each time the two synchronize */
   constructor(replica: Replica, name: string, room?: DocumentRoom) {
     this.#room = room;
     this.replica = replica;
@@ -51,12 +51,16 @@ export class OtherCopy {
     this.#undoCount = replica.undoCount;
   }
 
-  /** The other copy is known to have everything up to here. */
+  /** The local position up to which the remote replica is known to have all entries. */
   get equalPosition(): number {
     return this.replica.peerPositions.of(this.#name) ?? 0;
   }
 
-  /** Adds entries that the other copy has sent. @returns how many were new @throws AspenError if there is no room */
+  /**
+   * Adds entries that the remote replica has sent.
+   * @returns how many were new
+   * @throws AspenError if there is no room
+   */
   accept(entries: readonly Uint8Array[]): number {
     const { replica } = this;
     const accepted = acceptWithinRoom(replica, entries, (byteLength) =>
@@ -68,7 +72,8 @@ export class OtherCopy {
       if (signed === undefined || replica.incoming.isUnwanted(shortName(signed.hash))) continue;
       if (snapshots.replaces(signed)) this.#addLeftover(entryId(signed.entry), signed.hash);
     }
-    // The other copy would take entries that vanish during a comparison for refused ones.
+    // Entries that a snapshot removes during a reconciliation still count as present for this peer, which would
+    // otherwise conclude that they were refused.
     if (this.#seenReplaced !== undefined && this.#seenReplaced !== snapshots.lastReplaced) {
       for (const { id, hash } of snapshots.lastReplaced) this.#addLeftover(id, hash);
     }
@@ -81,20 +86,25 @@ export class OtherCopy {
     this.#leftovers.entries.add(id, hash);
   }
 
-  /** What the other copy has sent although a snapshot replaces it. */
+  /** The entries that the remote replica still has although a snapshot has replaced them here. */
   get leftovers(): Leftovers | undefined {
     const known = this.#leftovers;
     return known && known.lossCount === this.replica.set.snapshots.lossCount ? known.entries : undefined;
   }
 
-  /** The next entries that the other copy probably lacks, until a message is full. */
+  /**
+   * Returns the next entries that the remote replica probably lacks, up to one full message, and marks them as sent.
+   */
   takeNews(prefixes: readonly string[], until: number): readonly Uint8Array[] {
     const { news, position } = this.#newsUntil(prefixes, until);
     this.#position = position;
     return news;
   }
 
-  /** All of them, unless they are more than one message. Then it is better to ask first. */
+  /**
+   * Returns all entries that the remote replica probably lacks, and marks them as sent. If they do not fit into one
+   * message it returns none, because comparing fingerprints first may show that they are not needed.
+   */
   takeAllNews(prefixes: readonly string[], until: number): readonly Uint8Array[] {
     const { news, position, isAll } = this.#newsUntil(prefixes, until);
     if (!isAll) return [];
@@ -110,7 +120,7 @@ export class OtherCopy {
     let byteLength = 0;
     for (const { position: next, signed } of this.replica.set.entriesAfter(position)) {
       if (next > until) break;
-      // Entries that the other copy may not have count too, so that this ends soon.
+      // Skipped entries count towards the size too, so that the loop never scans far.
       byteLength += signed.bytes.byteLength;
       if (byteLength > limits.messageBytesTarget) return { news, position, isAll: false };
       position = next;
@@ -120,7 +130,7 @@ export class OtherCopy {
     return { news, position, isAll: true };
   }
 
-  /** The entries between these positions came from the other copy. */
+  /** Records that the entries at the positions above `after`, up to `until`, came from the remote replica. */
   noteReceived(after: number, until: number): void {
     this.#forgetUndone();
     const last = this.#received.at(-1);
@@ -129,7 +139,7 @@ export class OtherCopy {
     if (this.#received.length > SPANS_MAX) this.#received.shift();
   }
 
-  /** Everything up to this position was compared. */
+  /** Records that the remote replica has all local entries up to this position. */
   noteEqual(position: number): void {
     this.#forgetUndone();
     this.#seenReplaced = undefined;
@@ -140,7 +150,10 @@ export class OtherCopy {
     this.replica.peerPositions.note(this.#name, reached);
   }
 
-  /** The positions of undone changes go to other entries, which the other copy may lack. */
+  /**
+   * Forgets what was sent and received if the store has rolled changes back. Their positions are given to other
+   * entries, which the remote replica may lack.
+   */
   #forgetUndone(): void {
     if (this.#undoCount === this.replica.undoCount) return;
     this.#undoCount = this.replica.undoCount;

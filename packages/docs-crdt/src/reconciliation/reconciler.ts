@@ -1,7 +1,15 @@
 /**
- * Range-based set reconciliation. Both sides answer each message in the same way, and need nothing from the messages
- * before: ranges with equal fingerprints are done, others are divided until they are short enough to name their entries.
- * Copies that were equal before first send what has come since. Keeps the invariants DX3 to DX6 and DX8 of SPEC.md.
+ * Range-based set reconciliation, which finds the entries that only one of two replicas has.
+ *
+ * Sending the hashes of all entries would cost as much for one difference as for a million. Instead, the two sides
+ * compare the fingerprints of ranges of ids. A range with equal fingerprints is done, so equal replicas need one round
+ * trip (DX3). Any other range is divided until it is short enough to list the hashes of its entries. Both sides answer
+ * each message by the same rules, and need nothing from earlier messages. Replicas that were equal before first send
+ * the entries that were added since, the "news" (DX6).
+ *
+ * Only the keys that both sides may have are compared (DX4), and a full message leaves the rest to the next one (DX5).
+ * Entries that a snapshot has replaced count as present for a peer that still keeps them (DX8). The ids refer to
+ * SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import { firstWhere, latin1ToBytes } from "@aspenjs/runtime/internal";
@@ -19,19 +27,19 @@ import type { RangePart, SyncMessage } from "./message.ts";
 import type { OtherCopy } from "./other-copy.ts";
 
 const PARTS_OF_RANGE = 64;
-/** Shorter ranges are not divided: the hashes of their entries take about as much as the fingerprints would. */
+/** A range with at most this many entries is not divided, because listing their hashes is about as cheap. */
 const NAMED_ENTRIES_MAX = 64;
-/** If the other side has named its entries, they are compared with up to this many. */
+/** If the other side lists the hashes of a range, they are compared with at most this many local entries. */
 const COMPARED_ENTRIES_MAX = 256;
 const PART_BYTES = 8;
 const EMPTY = EMPTY_FINGERPRINT.subarray(0, SHORT_HASH_BYTES);
 
 export interface Answer {
-  /** How many entries have changed this copy. */
+  /** How many of the received entries were new to this replica. */
   readonly accepted: number;
-  /** Empty if nothing is left to say. */
+  /** The message to send back. It is empty if the reconciliation is finished. */
   readonly reply: SyncMessage;
-  /** The other side has asked about everything, and both have the same. */
+  /** Whether the other side has sent the fingerprints of all shared keys, and they match the local ones. */
   readonly isEqual: boolean;
 }
 
@@ -44,9 +52,10 @@ export class Reconciler {
   readonly #isSendOnly: boolean;
 
   /**
-   * @param prefixes the keys that both copies may have
-   * @param differences learns of every entry that only one side has
-   * @param isSendOnly this copy has no room. It sends what the other side lacks, and neither asks for entries nor takes any
+   * @param prefixes the key prefixes that both replicas may have
+   * @param differences is told of every entry that only one side has
+   * @param isSendOnly whether the local storage is full. The replica then sends what the other side lacks, but neither
+   * asks for entries nor accepts any
    */
   constructor(
     replica: Replica,
@@ -63,10 +72,11 @@ export class Reconciler {
     this.#scope = scopeRanges(prefixes);
   }
 
-  /** What this copy has: the first message. */
+  /** The parts of the first message: the fingerprints of all ranges that both replicas may have. */
   get opening(): readonly RangePart[] {
     if (!this.#isSendOnly) return this.#scope.map((range) => this.#fingerprintOf(range));
-    // The other side would answer a question about everything with its news.
+    // The ranges start at the first local entry, because the other side would answer fingerprints of the whole scope
+    // with its new entries, for which there is no room.
     return this.#scope.flatMap((range) => {
       const [first] = this.#replica.set.headsIn(range);
       return first === undefined ? [] : [this.#fingerprintOf({ from: first.id, before: range.before })];
@@ -74,8 +84,9 @@ export class Reconciler {
   }
 
   /**
-   * @param isFirst the other side answers what this one has asked about everything
-   * @throws AspenError `forbidden` for a range outside of the scope
+   * Stores the entries of a message, and computes the reply.
+   * @param isFirst whether the message is the answer to this side's `opening`
+   * @throws AspenError `forbidden` for a range outside of the shared prefixes
    */
   answer({ entries, parts }: SyncMessage, isFirst = false): Answer {
     for (const { range } of parts) this.#assertInScope(range);
@@ -84,7 +95,8 @@ export class Reconciler {
     const { set } = this.#replica;
     const { lastPosition } = set;
     const accepted = this.#other.accept(entries);
-    // Own entries that were signed again follow those that came (DG4).
+    // Only the first `accepted` new positions came from the peer. Any later ones are local entries that were signed
+    // again after a revocation (DG4), and still have to be sent.
     this.#other.noteReceived(lastPosition, lastPosition + accepted);
     for (const bytes of entries) this.#differences?.noteReceived(this.#replica, bytes);
     const isOpening = this.isOpening(parts);
@@ -96,14 +108,14 @@ export class Reconciler {
       }
       const hasNothing = parts.every(({ hashes }) => isSame(hashes, EMPTY));
       const news = hasNothing ? [] : this.#other.takeNews(this.#prefixes, lastPosition);
-      // After some news of the other side, there may be more.
+      // If the other side has just sent new entries, it may have more, so answer with all fingerprints again.
       const isTelling = news.length > 0 || (isOpening && accepted > 0);
       if (isTelling) return { accepted, isEqual: false, reply: { entries: news, parts: opening } };
     }
     return { accepted, isEqual: false, reply: this.#compare(parts) };
   }
 
-  /** Whether these parts ask about everything. */
+  /** Whether these parts open a reconciliation: they are the fingerprints of all ranges that both sides share. */
   isOpening(parts: readonly RangePart[]): boolean {
     return (
       parts.length === this.#scope.length &&
@@ -135,7 +147,7 @@ export class Reconciler {
     }
     if (hashes.byteLength === 0) return this.#send(range, reply);
     const own = this.#fewHeadsIn(range);
-    // Many have come since.
+    // The range has too many local entries to compare one by one, so it is divided again.
     if (own === undefined) return this.#describe(range, COMPARED_ENTRIES_MAX, reply);
     const names = namesIn(hashes);
     if (kind === "wanted") {
@@ -163,11 +175,12 @@ export class Reconciler {
     return heads;
   }
 
-  /** Fingerprints of parts of the range, or the hashes of its entries if these are few. */
+  /** Adds the fingerprints of subranges to the reply, or the hashes of the range's entries if these are few. */
   #describe(range: IdRange, count: number, reply: Reply): void {
     if (count === 0 && this.#isSendOnly) return;
     const ranges = count <= NAMED_ENTRIES_MAX ? [range] : this.#divide(range, count);
-    // A side that is told the names keeps silent about those that it holds back, so the other side has to name its own.
+    // A side that receives hashes does not say which of those entries it holds back. So when differences are being
+    // collected, only fingerprints are sent, which makes the other side list its own hashes.
     if (ranges.length > 1 || this.#differences !== undefined || this.#isSendOnly) {
       for (const part of ranges) reply.addPart(this.#fingerprintOf(part));
       return;
@@ -176,7 +189,10 @@ export class Reconciler {
     reply.addPart({ kind: "hashes", range, hashes: latin1ToBytes([...names].join("")) });
   }
 
-  /** With the leftovers that the other side may still have. */
+  /**
+   * Returns the shortened hashes of the entries `own`, and of the entries in the range that a snapshot has replaced
+   * here but that the other side may still have.
+   */
   #namesOf(range: IdRange, own: Iterable<FoundHead>, mayHave: (name: string) => boolean): ReadonlySet<string> {
     const names = new Set(Array.from(own, ({ head }) => shortName(head.hash)));
     const leftovers = this.#other.leftovers?.keep(range, (name) => mayHave(name) && !names.has(name));
@@ -199,7 +215,7 @@ export class Reconciler {
     this.#sendAll(range, this.#replica.set.headsIn(range), () => true, reply);
   }
 
-  /** Sends entries until the message is full. The rest of the range is compared again. */
+  /** Adds the selected entries to the reply until it is full. The rest of the range is then sent as a fingerprint. */
   #sendAll(range: IdRange, heads: Iterable<FoundHead>, isSent: (found: FoundHead) => boolean, reply: Reply): void {
     for (const found of heads) {
       if (!isSent(found) || this.#differences?.noteLacked(found.head) === true) continue;
@@ -217,7 +233,7 @@ export class Reconciler {
     return { kind: "fingerprint", range, hashes: fingerprint.subarray(0, SHORT_HASH_BYTES) };
   }
 
-  /** One range for all parts that lie in the same range of the scope. */
+  /** Merges the parts into one range for each range of the shared scope that they lie in. */
   #coveringRanges(parts: readonly RangePart[]): readonly IdRange[] {
     return this.#scope.flatMap((scope) => {
       const inside = parts.filter(({ range }) => isWithin(range, scope));
@@ -237,7 +253,10 @@ export class Reconciler {
 class Reply implements SyncMessage {
   readonly entries: Uint8Array[] = [];
   readonly parts: RangePart[] = [];
-  /** For each Yjs document, an entry that was left out because only an earlier release has kept it in this store. */
+  /**
+   * For each Yjs document, the key of an entry that was not sent because a snapshot replaces it. An earlier release has
+   * left such entries in this store, and they are removed once the reply is built.
+   */
   readonly replacedKeys = new Map<string | undefined, string>();
   #byteLength = 0;
 
@@ -255,7 +274,10 @@ class Reply implements SyncMessage {
     this.#byteLength += part.range.before.byteLength + part.hashes.byteLength + PART_BYTES;
   }
 
-  /** What is asked for in the same range is part of the rest. */
+  /**
+   * Adds the fingerprint of the unsent rest of a range. A previous part that overlaps it is shortened or dropped,
+   * because the ranges of a message must not overlap.
+   */
   addRest(part: RangePart): void {
     const previous = this.parts.at(-1);
     if (previous !== undefined && compareBytes(previous.range.before, part.range.from) > 0) {

@@ -10,34 +10,34 @@ import { decodeMessage, encodeMessage, type SyncMessage } from "./message.ts";
 import { OtherCopy } from "./other-copy.ts";
 import { Reconciler } from "./reconciler.ts";
 
-/** What two copies have exchanged to become equal. */
+/** What two replicas have exchanged to become equal. */
 export interface ReconciliationReport {
   readonly roundTrips: number;
   readonly sentEntries: number;
-  /** Entries that changed this copy. */
+  /** How many received entries were new to this replica. */
   readonly receivedEntries: number;
-  /** Why the copies still differ, in one sentence for each reason. Absent if they are equal. */
+  /** Why the replicas still differ, in one sentence for each reason. Absent if they are equal. */
   readonly heldBack?: readonly string[];
-  /** Own entries that were dated by a clock that was ahead, and have a corrected time now. Absent if there are none. */
+  /** How many of this replica's entries were dated in the future, and now have a corrected time. Absent if none. */
   readonly redatedEntries?: number;
 }
 
-/** Sends a message to the other copy and returns its answer. */
+/** Sends a message to the other replica and returns its answer. */
 export type Exchange = (message: SyncMessage) => Promise<SyncMessage>;
 
-/** Runs work that needs the local copy open. */
+/** Runs work that needs the local replica, and keeps that replica open while it runs. */
 export type Borrow = <Result>(work: () => Promise<Result>) => Promise<Result>;
 
 interface ReconcileOptions {
-  /** Whether the first message may have the newest entries, which the other copy probably lacks. Default: yes. */
+  /** Whether the first message may have the newest entries, which the other replica probably lacks. Default: yes. */
   readonly hasNewsFirst?: boolean;
-  /** Default: the copy stays open. */
+  /** Opens the local replica for each step. By default, the replica is assumed to stay open. */
   readonly borrow?: Borrow | undefined;
-  /** Saves a round trip if both copies are in this process. */
+  /** Compares the two replicas directly, which saves a round trip if both are in this process. */
   readonly isEqual?: () => boolean;
 }
 
-/** Makes two copies equal, or finds out why they stay different (DX7). */
+/** Makes two replicas equal, or finds out in a second comparison which entries one side holds back (DX7). */
 export async function reconcile(
   other: OtherCopy,
   prefixes: readonly string[],
@@ -77,7 +77,10 @@ interface Comparison {
   readonly isSendOnly?: boolean;
 }
 
-/** A browser may evict a full storage, so its own changes must get out although those of others do not fit (DI5). */
+/**
+ * Runs `compare`. If a browser's storage is full, it still sends the local changes before it throws, because the
+ * browser may evict a full storage (DI5).
+ */
 async function compareOrSend(comparison: Comparison, hasNewsFirst: boolean): ReturnType<typeof compare> {
   try {
     return await compare(comparison, hasNewsFirst);
@@ -90,7 +93,7 @@ async function compareOrSend(comparison: Comparison, hasNewsFirst: boolean): Ret
 
 /**
  * Exchanges messages until neither side has anything to ask.
- * @returns the position at the start, and whether the last messages have shown equal fingerprints of everything
+ * @returns the last local position at the start, and whether the final messages showed that all fingerprints match
  */
 async function compare(
   { other, prefixes, exchange, borrow, totals, isSendOnly }: Comparison,
@@ -136,22 +139,22 @@ function isEmpty({ entries, parts }: SyncMessage): boolean {
 
 /** What {@link synchronize} has exchanged, with the number of bytes that it took. */
 export interface SynchronizationReport extends ReconciliationReport {
-  /** In both directions. */
+  /** The bytes of all messages, in both directions together. */
   readonly byteLength: number;
 }
 
-/** Makes two copies in this process equal, as far as both may have the keys. `DocumentSync` does it between peers. */
+/** Makes two replicas in this process equal in the keys that both may have. `DocumentSync` does so between peers. */
 export async function synchronize(left: SharedDocument, right: SharedDocument): Promise<SynchronizationReport> {
   for (const document of [left, right]) assertDocument(document, "await synchronize(document, copy)");
   const names = { left: left.author, right: right.author };
   const report = await synchronizeAs(left, right, names);
   if (report.heldBack === undefined || left.replica.incoming.waitingCount === 0) return report;
-  // Only the side that asks can correct the times of its entries.
+  // Synchronize in the other direction too, because only the initiator can correct its future-dated entries.
   const { redatedEntries } = await synchronizeAs(right, left, { left: right.author, right: left.author });
   return redatedEntries === undefined ? report : await synchronizeAs(left, right, names);
 }
 
-/** @param names by which the two know each other again */
+/** @param names the names under which the two replicas remember each other for later synchronizations */
 export async function synchronizeAs(
   left: SharedDocument,
   right: SharedDocument,

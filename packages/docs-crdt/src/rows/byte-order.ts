@@ -2,10 +2,10 @@ export { bytesToLatin1 as nameOfBytes, compareBytes } from "@aspenjs/runtime/int
 
 export const NO_BYTES = new Uint8Array(0);
 
-/** Sorts behind every key, which is text in UTF-8, and behind everything that begins with one. */
+/** An upper bound that sorts after every key and every id that begins with one, because UTF-8 has no byte 0xff. */
 export const LAST = Uint8Array.of(0xff);
 
-/** How many bytes both begin with. */
+/** Returns the length of the common prefix of the two byte strings. */
 export function sharedLength(left: Uint8Array, right: Uint8Array): number {
   const end = Math.min(left.byteLength, right.byteLength);
   let length = 0;

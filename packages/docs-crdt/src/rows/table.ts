@@ -1,4 +1,4 @@
-/** The rows of a document: each table has keys that begin with its own byte. */
+/** Divides the rows of a store into tables. The keys of each table begin with a byte of its own, its tag. */
 import { joinBytes, textToBytes } from "@aspenjs/runtime/internal";
 import type { IdRange } from "../entries/entry-id.ts";
 import type { SortedRow, SortedStore } from "../ports/sorted-store.ts";
@@ -29,10 +29,13 @@ export class Table {
     this.#store.delete(this.#tagged(key));
   }
 
-  /** Reads in pages, the whole table by default. Rows that were read may be deleted in the meantime. */
+  /**
+   * Yields the rows of a range, by default of the whole table. It reads in pages, so the caller may delete rows while
+   * it iterates.
+   */
   *rows(range?: IdRange, isDescending = false): Generator<SortedRow> {
     let from = this.#tagged(range?.from ?? NO_BYTES);
-    // No key of the table is a safe bound: an author or a hash can begin with any byte.
+    // The whole table ends at the next tag. `LAST` would not do, because an author or a hash can begin with 0xff.
     let before = range === undefined ? this.#tag.map((byte) => byte + 1) : this.#tagged(range.before);
     while (compareBytes(from, before) < 0) {
       const page = this.#store.range({ from, before, isDescending, limit: PAGE_ROWS });
@@ -44,7 +47,7 @@ export class Table {
     }
   }
 
-  /** Those of the changed rows that belong to this table. */
+  /** Returns the changed keys that belong to this table, without the table's tag. */
   among(changed: ChangedRows): ChangedRows {
     return changed === "all" ? changed : changed.filter(([tag]) => tag === this.#tag[0]).map((key) => key.subarray(1));
   }
@@ -58,7 +61,7 @@ export class Table {
   }
 }
 
-/** Doubles that are not negative sort like their bytes. */
+/** Encodes numbers as big-endian doubles, whose byte order is their numeric order if they are not negative. */
 export function numberBytes(...numbers: readonly number[]): Uint8Array {
   const view = new DataView(new ArrayBuffer(numbers.length * NUMBER_BYTES));
   numbers.forEach((number, index) => view.setFloat64(index * NUMBER_BYTES, number));

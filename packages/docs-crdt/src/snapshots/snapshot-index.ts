@@ -1,6 +1,7 @@
 /**
- * Finds the entries that snapshots of Yjs documents replace: DM7 of SPEC.md. It needs no Yjs, which nodes lack. It has no rows
- * of its own, since an earlier release may write to the same store.
+ * Finds the entries that the snapshot of a Yjs document contains and therefore replaces (DM7 of SPEC.md). It works
+ * without Yjs, which nodes do not have. It stores no index rows, because an earlier release may write to the same store
+ * and would not update them.
  */
 import { tryDecode } from "@aspenjs/codec/internal";
 import type { EntryHead } from "../entries/entry-head.ts";
@@ -10,14 +11,14 @@ import { decodeSpans, isSnapshotKey, placeOf, SNAPSHOT_MARK, spanOf, type Span }
 import { StoredUpdates } from "./stored-updates.ts";
 import { segmentIn, segmentKey } from "./update-segment.ts";
 
-/** The parts of an `EntrySet` that this needs. */
+/** The members of `EntrySet` that `SnapshotIndex` uses. */
 interface Entries {
   headsIn(range: IdRange): Iterable<{ readonly head: EntryHead }>;
   read(head: EntryHead): SignedEntry;
 }
 
 interface Snapshot {
-  /** The id of one of its entries. */
+  /** The id of one of the entries in which the snapshot is stored. */
   readonly id: Uint8Array;
   readonly timeUs: number;
   readonly spans: ReadonlyMap<number, readonly Span[]>;
@@ -26,9 +27,12 @@ interface Snapshot {
 const REMEMBERED_MAX = 1_000;
 
 export class SnapshotIndex {
-  /** Grows when a snapshot may have gone without a successor. What it has replaced is then wanted again. */
+  /**
+   * Counts the times that a snapshot may have been removed without a newer one replacing it. The entries that it had
+   * replaced are then needed again.
+   */
   lossCount = 0;
-  /** What the latest snapshot has removed, for comparisons that were under way. */
+  /** The entries that the latest snapshot has removed. Reconciliations that were under way still need to know them. */
   lastReplaced: readonly { readonly id: Uint8Array; readonly hash: Uint8Array }[] = [];
   readonly #entries: Entries;
   readonly #byPrefix = new Map<string, readonly Snapshot[]>();
@@ -43,7 +47,7 @@ export class SnapshotIndex {
   }
 
   covers(key: string, timeUs: number, { session, from, before }: Span): boolean {
-    // Two snapshots must not replace each other.
+    // Only a strictly newer snapshot replaces another snapshot, so that two cannot replace each other.
     const earliestUs = isSnapshotKey(key) ? timeUs + 1 : timeUs;
     const includes = (span: Span): boolean => span.from <= from && before <= span.before;
     return this.beside(key).some(
@@ -51,7 +55,7 @@ export class SnapshotIndex {
     );
   }
 
-  /** Whether this entry, which was just added, was the last one that a snapshot lacked. */
+  /** Whether this entry, which was just added, was the last missing part of a snapshot. */
   isCompletedBy(entry: Entry): boolean {
     const { key } = entry;
     const segment = isSnapshotKey(key) ? segmentIn(entry) : undefined;
@@ -63,7 +67,7 @@ export class SnapshotIndex {
     return true;
   }
 
-  /** Call it after the entries of a snapshot have changed. */
+  /** Clears the cache after a snapshot's entries have changed. `isLoss` says that a snapshot may have been removed. */
   forget({ isLoss }: { readonly isLoss: boolean }): void {
     this.#byPrefix.clear();
     if (!isLoss) return;
@@ -71,7 +75,7 @@ export class SnapshotIndex {
     this.lastReplaced = [];
   }
 
-  /** The complete snapshots of the Yjs document to which this key belongs, the newest first. */
+  /** Returns the complete snapshots of the Yjs document to which this key belongs, the newest first. */
   beside(key: string): readonly Snapshot[] {
     const prefix = placeOf(key)?.prefix;
     if (prefix === undefined) return [];

@@ -1,26 +1,32 @@
-/** How a snapshot of a Yjs document names the entries that it replaces: DM7 of SPEC.md. */
+/**
+ * A snapshot of a Yjs document lists the entries that it replaces as spans (DM7 of SPEC.md). Each editing session
+ * numbers what it writes, and a span is a range of one session's numbers.
+ */
 import { DecodeError } from "@aspenjs/codec";
 import { joinBytes } from "@aspenjs/runtime/internal";
 import type { SignedEntry } from "../entries/entry.ts";
 import { segmentIn, type UpdateSegment } from "./update-segment.ts";
 
-/** A part of what one session has written, from a number up to another one. */
+/** The updates that one editing session has written under the numbers from `from` up to, but excluding, `before`. */
 export interface Span {
   readonly session: number;
   readonly from: number;
   readonly before: number;
 }
 
-/** Sessions of earlier releases are client ids of Yjs, which have up to 10 digits. */
+/**
+ * Matches `PREFIX/SESSION/NUMBER`. A session has 15 digits, preceded by `00` for a snapshot. Earlier releases used the
+ * Yjs client id instead, which has up to 10 digits.
+ */
 const UPDATE_KEY = /^(.*\/)(?:(00)?([12]\d{14})|\d{1,10})\/(\d{8})$/s;
 export const SNAPSHOT_MARK = "00";
 export const SESSION_BYTES = 6;
 export const SPAN_BYTES = SESSION_BYTES + 8;
 const FORMAT = 1;
-/** The number of spans, and the format. */
+/** The size of a snapshot's trailer: four bytes for the number of spans, and one for the format. */
 const END_BYTES = 5;
 
-/** The parts of a key `PREFIX/SESSION/NUMBER`. The prefix ends with its slash. */
+/** Parses the key `PREFIX/SESSION/NUMBER` of a Yjs update. The returned prefix includes its final slash. */
 export function placeOf(
   key: string,
 ): { prefix: string; isSnapshot: boolean; session: number | undefined; number: number } | undefined {
@@ -29,35 +35,41 @@ export function placeOf(
   return { prefix, isSnapshot: mark !== undefined, session: Number(session) || undefined, number: Number(number) };
 }
 
-/** Whether an entry with this key may remove entries with other keys. */
+/** Whether this is the key of a part of a Yjs snapshot. Such an entry may remove entries with other keys. */
 export function isSnapshotKey(key: string): boolean {
   return placeOf(key)?.isSnapshot === true;
 }
 
-/** A number of 15 digits, made of the first bytes. */
+/** Derives a session id from the first six bytes. The top bit is set, so that the id always has 15 digits. */
 export function sessionOf(bytes: Uint8Array): number {
   return 2 ** 47 + (bytes.subarray(0, SESSION_BYTES).reduce((sum, byte) => 256 * sum + byte, 0) % 2 ** 47);
 }
 
-/** An update in one entry takes a number for each byte, so that a span tells the versions of a growing entry apart. */
+/**
+ * Returns how many of its session's numbers an entry takes. A whole update takes one for each byte, so that the
+ * versions of a growing entry have different spans. A part of a split update takes one.
+ */
 export function spanLengthOf({ partCount, bytes }: UpdateSegment): number {
   return partCount === 1 ? bytes.byteLength : 1;
 }
 
-/** An entry of an earlier release may change without growing, so its hash stands for its session. */
+/**
+ * Returns the span of the entry with this key. An entry of an earlier release may change without growing, so its
+ * session id is derived from its hash, which tells its versions apart.
+ */
 export function spanAt(key: string, hash: Uint8Array, length: number): Span {
   const { session, number = 0 } = placeOf(key) ?? {};
   if (session === undefined) return { session: sessionOf(hash), from: 0, before: 1 };
   return { session, from: number, before: number + length };
 }
 
-/** `undefined` unless the entry holds an update or a part of one. */
+/** Returns the span of an entry, or `undefined` unless the entry holds a Yjs update or a part of one. */
 export function spanOf({ entry, hash }: SignedEntry): Span | undefined {
   const segment = placeOf(entry.key) && segmentIn(entry);
   return segment && spanAt(entry.key, hash, spanLengthOf(segment));
 }
 
-/** Joins the spans that touch. Sessions keep the order in which they first appear. */
+/** Merges the spans of each session that touch or overlap. Sessions keep the order in which they first appear. */
 export function joinSpans(spans: readonly Span[]): readonly Span[] {
   const joined: Span[] = [];
   for (const ofSession of Map.groupBy(spans, ({ session }) => session).values()) {

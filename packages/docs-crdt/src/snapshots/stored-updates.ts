@@ -9,10 +9,10 @@ export interface StoredUpdate {
 
 /** Reassembles updates that span several entries, which may arrive in any order. */
 export class StoredUpdates {
-  /** The parts received so far, by the key of the first one. */
+  /** The parts of incomplete updates, by the key of the update's first part and its number of parts. */
   readonly #parts = new Map<string, Map<number, { readonly entry: Entry; readonly bytes: Uint8Array }>>();
 
-  /** @returns the update that this entry completes. Entries without an update are ignored */
+  /** Adds an entry, and returns the whole update if this was its last missing part. Other entries are ignored. */
   add(entry: Entry): StoredUpdate | undefined {
     const place = /^(.*\/)(\d+)$/s.exec(entry.key);
     const segment = segmentIn(entry);

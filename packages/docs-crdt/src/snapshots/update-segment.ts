@@ -4,17 +4,19 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { Entry } from "../entries/entry.ts";
 import { limits } from "../limits.ts";
 
-/** A value holds one update of Yjs, or a part of one that is too large for an entry. */
+/**
+ * The value of an entry of a Yjs document: one whole update, or one part of an update that is too large for an entry.
+ */
 export interface UpdateSegment {
   readonly part: number;
   readonly partCount: number;
   readonly bytes: Uint8Array;
 }
 
-/** Two numbers and the heads of the cells. */
+/** The bytes that the encoding adds to a segment: its two numbers, and the headers of the cells. */
 const FRAME_BYTES = 16;
 const SEGMENT_BYTES_MAX = limits.inlineBytesMax - FRAME_BYTES;
-/** No release reads a larger update. */
+/** The size limit of one Yjs update. No release can read a larger one. */
 export const UPDATE_BYTES_MAX = limits.mergedUpdatePartsMax * SEGMENT_BYTES_MAX;
 
 export function encodeSegment({ part, partCount, bytes }: UpdateSegment): Uint8Array {
@@ -35,7 +37,7 @@ export function decodeSegment(value: Uint8Array): UpdateSegment {
   return segment;
 }
 
-/** An update of up to `UPDATE_BYTES_MAX`, in as many segments as it needs. */
+/** Splits an update of up to `UPDATE_BYTES_MAX` into segments that each fit into an entry. */
 export function segmentsOf(update: Uint8Array): readonly UpdateSegment[] {
   assert(update.byteLength <= UPDATE_BYTES_MAX, "a larger update is split before it is stored");
   const partCount = Math.max(1, Math.ceil(update.byteLength / SEGMENT_BYTES_MAX));

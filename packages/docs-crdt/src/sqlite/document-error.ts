@@ -2,14 +2,17 @@ import { AspenError } from "@aspenjs/api";
 import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
-/** The statements are fixed and valid, so only a damaged file makes SQLite reject them. */
+/** The SQLite codes that mean damage. The statements are fixed and valid, so only a damaged file makes them fail. */
 const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|CONSTRAINT|TOOBIG|ERROR$)/;
 
 export function damagedError(problem: string, cause?: unknown): AspenError {
   return new AspenError("corrupt", `the document is damaged: ${problem}`, { cause });
 }
 
-/** A failed disk operation as callers see it. Bugs and errors that have a code already stay as they are. */
+/**
+ * Converts a failed disk operation into an `AspenError`. Errors without a system code, such as bugs, and those that are
+ * an `AspenError` already, are returned unchanged.
+ */
 export function storageError(error: unknown): Error {
   if (!(error instanceof Error)) return new Error("the disk of the document failed", { cause: error });
   const code = systemErrorCode(error);

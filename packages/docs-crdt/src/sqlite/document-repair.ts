@@ -1,8 +1,9 @@
 /**
- * Builds a new copy of a damaged document next to it, from its intact entries and those of peers. The new copy replaces
- * the damaged file only when it provably has everything that the file had: DS5 of SPEC.md.
+ * Repairs a damaged document by building a new replica next to its file, from its intact entries and those of peers.
+ * The new replica replaces the damaged file only when it provably has everything that the file had (DS5 of SPEC.md).
  *
- * A copy records each entry twice, as the entry and as its head. Either list, if it is intact, says what the copy had.
+ * That proof is possible because a file records each entry twice: in full, and as a "head" with its hash, time and
+ * position in an index. Either table, if it is intact, says which entries the file had.
  */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -22,11 +23,11 @@ import { damagedError, storageError } from "./document-error.ts";
 import { openDocument, type SqliteDocumentOptions } from "./open-document.ts";
 import { SqliteStore } from "./sqlite-store.ts";
 
-/** Which damaged copy to rebuild, and how to get the entries that it has lost. */
+/** Which damaged replica to rebuild, and how to get the entries that it has lost. */
 export interface RepairDocumentOptions extends SqliteDocumentOptions {
-  /** The `keys` of the copy. Those in the file may be damaged. */
+  /** The `keys` of the replica. The caller supplies them because those in the file may be damaged. */
   readonly keys: Uint8Array;
-  /** Synchronizes the new copy with peers. It is called only if the damaged file has lost entries. */
+  /** Synchronizes the new replica with peers. It is called only if the damaged file has lost entries. */
   readonly fetch: (copy: SharedDocument) => Promise<void>;
 }
 
@@ -52,7 +53,7 @@ export async function repairDocument({ path, fetch, ...options }: RepairDocument
     if (existsSync(`${staged}-wal`)) {
       throw new AspenError("internal", "the repaired copy cannot be written to its file");
     }
-    // SQLite would apply the WAL of the old file to the new one.
+    // Remove the old file's write-ahead log first, because SQLite would apply it to the new file.
     for (const suffix of ["-wal", "-synced"]) await rm(path + suffix, { force: true });
     await syncDirectory(dirname(path));
     await renameOver(staged, path);
@@ -65,8 +66,10 @@ export async function repairDocument({ path, fetch, ...options }: RepairDocument
 }
 
 /**
- * Makes a new copy at `path` of the records of a damaged file, whatever is lost. Signatures verify the entries.
- * @returns the keys whose entries are lost, and how many more the fingerprints have counted; `undefined` without those
+ * Builds a new replica at `path` from the records that could be read from a damaged file, even if entries are lost. The
+ * signature of each entry is verified.
+ * @returns the keys of the entries that are known to be lost, and how many more are lost according to the counts in the
+ * fingerprint index. That number is `undefined` if those counts did not survive
  */
 export async function salvageDocument(
   options: SqliteDocumentOptions,
@@ -93,7 +96,7 @@ export async function salvageDocument(
   }
 }
 
-/** The `keys` of a copy, among the records of its file. */
+/** Finds the `keys` of a replica among the records that could be read from its damaged file. */
 export function salvageKeys(records: Iterable<{ readonly cells: readonly unknown[] }>): Uint8Array | undefined {
   const key = textToBytes("mmembership");
   for (const { cells } of records) {
@@ -103,13 +106,13 @@ export function salvageKeys(records: Iterable<{ readonly cells: readonly unknown
   return undefined;
 }
 
-/** @returns the heads of the entries that cannot be read */
+/** Copies the intact entries of the damaged file into the new replica, and returns the heads of the lost ones. */
 async function salvage(path: string, copy: SharedDocument): Promise<readonly FoundHead[]> {
   const store = await SqliteStore.open(path);
   try {
     const entries = new Table(store, "c");
     const { heads, lastPosition } = await readHeads(entries, new Table(store, "e"));
-    // Subscribers remember positions of the old copy. With higher positions they skip no change.
+    // Subscribers remember positions of the old file. The new one continues above them, so that they miss no change.
     copy.replica.set.skipTo(lastPosition);
     const lost: FoundHead[] = [];
     for (let from = 0; from < heads.length; from += ENTRIES_PER_TURN) {
@@ -128,7 +131,7 @@ async function salvage(path: string, copy: SharedDocument): Promise<readonly Fou
   }
 }
 
-/** From the table of heads, or else from the entries. In the order of their positions. */
+/** Lists the entries that the file had, by position. It reads the index of heads, or the entries if that is damaged. */
 async function readHeads(entries: Table, stored: Table): Promise<{ heads: FoundHead[]; lastPosition: number }> {
   const collect = async (table: Table, read: (key: Uint8Array, value: Uint8Array) => FoundHead) => {
     const found: FoundHead[] = [];
@@ -155,7 +158,7 @@ function assertRestored(copy: SharedDocument, lost: readonly FoundHead[]): void 
   throw damagedError(`${what} cannot be read, and no peer has sent it`);
 }
 
-/** The entry itself, a newer one of its author, or a snapshot that replaces it. */
+/** Whether the replica has this entry, a newer one of its author for the same key, or a snapshot that replaces it. */
 function hasEntry({ replica }: SharedDocument, { id, head }: FoundHead): boolean {
   const current = replica.set.headOf(id);
   if (current !== undefined && compareAge(current, head) >= 0) return true;

@@ -11,10 +11,10 @@ import BetterSqlite3 from "better-sqlite3";
 
 /** Which file to examine, and where a temporary copy may go. */
 export interface ExamineDocumentOptions {
-  /** No process has it open, and none opens it meanwhile. */
+  /** The path of the document's file. No process may have it open during the examination. */
   readonly path: string;
   readonly documentId: KeyId;
-  /** For a copy, because SQLite changes files that it reads. */
+  /** The directory for a temporary copy of the file, which is needed because SQLite changes files that it reads. */
   readonly scratchDirectory: string;
 }
 
@@ -22,12 +22,15 @@ export interface ExamineDocumentOptions {
 export type DocumentExamination =
   | { readonly kind: "intact"; readonly entryCount: number }
   | { readonly kind: "damaged"; readonly problem: string }
-  /** The problem begins with the code of the system or of SQLite. It may be a lack of memory or files. */
+  /**
+   * The file could not be read, perhaps for lack of memory or file descriptors. `problem` begins with the error code of
+   * the system or of SQLite.
+   */
   | { readonly kind: "unreadable"; readonly problem: string }
-  /** The copy does not fit into the scratch directory. */
+  /** The temporary copy of the file does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
-/** Reads a whole document, and verifies every row. Changes nothing next to the file. */
+/** Reads a whole document, and verifies every row. It works on a copy, so the file's directory stays unchanged. */
 export async function examineDocument(options: ExamineDocumentOptions): Promise<DocumentExamination> {
   const { path, scratchDirectory } = options;
   const copy = join(scratchDirectory, basename(path));
@@ -55,7 +58,7 @@ async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExa
   }
   const store = await SqliteStore.open(path);
   try {
-    // A node that was killed while it created the file continues there.
+    // An empty store is intact: the node was killed while it created the file, and will finish creating it.
     if (store.range({ ...ALL_IDS, limit: 1 }).length === 0) return { kind: "intact", entryCount: 0 };
     await store.verify();
     const document = new SharedDocument(store);

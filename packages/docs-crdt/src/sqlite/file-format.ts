@@ -1,4 +1,4 @@
-/** Creates the file of a document, or upgrades it. Format 1 has a plain table of rows; format 2 has a checked table. */
+/** Creates the file of a document, or upgrades it. Format 1 has a plain table of rows, and format 2 adds checksums. */
 import { AspenError } from "@aspenjs/api";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
@@ -37,7 +37,7 @@ function createTable(database: Database): void {
   database.exec(`PRAGMA application_id = ${APPLICATION_ID}; PRAGMA user_version = ${FORMAT_VERSION}`);
 }
 
-/** The old rows are checked first, because a checksum of a damaged row would hide the damage. */
+/** Upgrades a file from format 1 to 2. The old rows are checked too, because new checksums would hide old damage. */
 function upgrade(database: Database): void {
   const integrity = String(database.pragma("integrity_check(1)", { simple: true }));
   if (integrity !== "ok") throw damagedError(integrity);
@@ -68,7 +68,7 @@ function inconsistencyOf(table: CheckedTable): string | undefined {
   try {
     return findInconsistency(store);
   } catch (error) {
-    // A number was read from a row that is too short.
+    // A `RangeError` means that a number was read from a row that is too short.
     if (error instanceof RangeError) return "a row is incomplete";
     throw error;
   }

@@ -8,14 +8,20 @@ import { SqliteStore } from "./sqlite-store.ts";
 
 /** The file of a document, and the options that every document has. */
 export interface SqliteDocumentOptions extends DocumentOptions {
-  /** A file for this document alone. Created if it is missing. One process at a time has it open. */
+  /**
+   * The path of a file for this document alone, which is created if it is missing. One process at a time can open it.
+   */
   readonly path: string;
-  /** A lock of the caller keeps other processes out of the directory. On Linux, this saves starting a process to lock the file. */
+  /**
+   * Whether the caller already holds a lock that keeps other processes out of the directory. On Linux, this saves
+   * starting a process to lock the file.
+   */
   readonly isDirectoryLocked?: boolean;
 }
 
 /**
- * Opens the document in the file. If there is none yet, it is a copy of the document of the ticket, or a new document.
+ * Opens the document in the file. If there is none yet, it creates a replica of the ticket's document, or without a
+ * ticket a new document.
  * @throws AspenError `conflict` if the file is open already or holds another document, `disk_full`, `corrupt`, or
  * `unsupported` for a later format
  * @example
@@ -24,7 +30,7 @@ export interface SqliteDocumentOptions extends DocumentOptions {
  */
 export async function openDocument(
   given: Omit<SqliteDocumentOptions, "ticket"> & {
-    /** A function is asked if the copy is new, and whenever its ticket has to be replaced. */
+    /** A ticket, or a function that is called to get one when the replica is new and whenever it needs a new one. */
     readonly ticket?: string | (() => string | Promise<string>);
   },
 ): Promise<SharedDocument> {
@@ -42,7 +48,7 @@ export async function openDocument(
     const first = await firstTicket(store, ticket, clock);
     const document = new SharedDocument(store, { wallMs: () => Date.now(), ...options, ...first });
     if (typeof ticket === "function") document.replica.renewWith(ticket, clock);
-    // The keys of a new document exist nowhere else.
+    // Flush before returning, because the private keys of a new document exist nowhere else.
     await store.flush();
     document.replica.admitDue();
     await document.replica.flush();

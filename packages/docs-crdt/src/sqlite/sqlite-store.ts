@@ -1,6 +1,8 @@
 /**
- * Rows in SQLite. A commit writes to the write-ahead log without a sync, so that it does not hold up the event loop;
- * `flush` syncs the log on a thread of Node.js, once for all commits before it. Keeps DS1, DS2 and DS4 of SPEC.md.
+ * Stores the rows of a document in SQLite. A commit writes to the write-ahead log without an fsync, so that it does not
+ * block the event loop. `flush` then syncs the log on Node.js's thread pool, once for all commits before it. Rows are
+ * in key order (DS1 of SPEC.md), transactions are atomic and durable after `flush` (DS2), and every row that is read is
+ * verified by a checksum (DS4).
  */
 import { copyFile, open, rm, stat, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -25,12 +27,13 @@ import { damagedError, openAlreadyError, storageError } from "./document-error.t
 import { openTable } from "./file-format.ts";
 import BetterSqlite3, { type Database } from "better-sqlite3";
 
-/** Rewriting a file holds up the event loop. */
+/** Only files up to this size are rewritten with `VACUUM` to wipe deleted rows, because it blocks the event loop. */
 const REWRITTEN_BYTES_MAX = 8 * 1_048_576;
 
 /**
- * SQLite syncs on the event loop when it creates or closes a file. Hundreds of those in one turn would make a node miss its
- * heartbeats. Each task here ends with asynchronous I/O, so the event loop turns before the next one.
+ * Runs the opening and closing of files one at a time. SQLite calls fsync on the event loop for both, and hundreds of
+ * those in a row would make a node miss its heartbeats. Each task ends with asynchronous I/O, so the event loop runs
+ * before the next one.
  */
 const blockingTasks = /* @__PURE__ */ new SerialQueue();
 
@@ -64,13 +67,14 @@ export class SqliteStore implements SortedStore {
       await makeDirectory(dirname(namedPath));
       assertSqliteCanRun();
       const path = await databasePath(namedPath);
-      // Before SQLite, which would take the write-ahead log away from an owner that has lost its lock of the file.
+      // The claim file is locked before SQLite opens the database. Otherwise SQLite would take the write-ahead log away
+      // from a process that still uses the database but has lost SQLite's own file lock.
       unlock = options.isDirectoryLocked === true ? () => {} : await takeClaim(`${path}-claim`);
       if (unlock === undefined) throw openAlreadyError();
       const opened = await blockingTasks.run(async () => {
         createEmptyFile(path);
         database = withFullSync(new BetterSqlite3(path, { timeout: 0 }));
-        // Holds the lock of the file, which earlier releases look for.
+        // Exclusive mode holds SQLite's lock on the file, by which earlier releases detect that it is in use.
         database.pragma("locking_mode = EXCLUSIVE");
         database.pragma("journal_mode = WAL");
         database.pragma("synchronous = NORMAL");
@@ -130,15 +134,21 @@ export class SqliteStore implements SortedStore {
     this.#isErasing = true;
   }
 
-  /** Reads every row. @throws AspenError `corrupt` */
+  /**
+   * Reads every row to verify its checksum.
+   * @throws AspenError `corrupt`
+   */
   async verify(): Promise<void> {
     const pages = this.#table.pages(LAST);
     while (this.#onDisk(() => pages.next()).done !== true) await turn();
   }
 
-  /** A failed sync is not repeated: the system may have dropped what it could not write. */
+  /**
+   * Makes all commits durable. A failed fsync fails the store for good instead of being retried, because the system may
+   * have dropped the data that it could not write.
+   */
   async flush(): Promise<void> {
-    // The sync under way may have begun before the newest commit.
+    // A sync that is under way may have begun before the newest commit, so wait for it and then check again.
     await this.#flushing;
     if (this.#fault !== undefined) throw this.#fault;
     const { commitCount } = this.#table;
@@ -187,16 +197,19 @@ export class SqliteStore implements SortedStore {
     }
   }
 
-  /** SQLite zeroes a deleted row, but neither its frames in the log nor the places from which it has moved that row. */
+  /**
+   * Wipes the remains of deleted rows from the files. SQLite zeroes a deleted row, but neither its frames in the
+   * write-ahead log nor the places from which it had moved that row.
+   */
   #erase(): void {
     if (!this.#isErasing || !this.#database.open || this.#damage !== undefined) return;
     try {
-      // A temporary file would hold the keys of the document.
+      // `VACUUM` works in memory, because a temporary file would hold the private keys of the document.
       if (this.usedBytes <= REWRITTEN_BYTES_MAX) this.#database.exec("PRAGMA temp_store = MEMORY; VACUUM");
       this.#database.pragma("wal_checkpoint(TRUNCATE)");
       this.#isErasing = false;
     } catch (error) {
-      // The commits are durable, and the next flush tries again.
+      // A full disk is ignored here, because the commits are durable and the next flush tries to wipe again.
       if (!AspenError.isCode(this.#noteFailure(error), "disk_full")) throw error;
     }
   }
@@ -216,7 +229,10 @@ export class SqliteStore implements SortedStore {
   }
 }
 
-/** Makes a verified copy, without a sync, of a closed file that has no write-ahead log. @throws AspenError */
+/**
+ * Copies a closed file that has no write-ahead log, and verifies the copy. It does not sync.
+ * @throws AspenError
+ */
 export async function copyClosedFile(from: string, to: string): Promise<void> {
   try {
     await copyFile(from, to);
@@ -227,11 +243,11 @@ export async function copyClosedFile(from: string, to: string): Promise<void> {
   }
 }
 
-/** Reads every row of a copy, so that no damage reaches a backup. */
+/** Reads every row of a copied file, so that no damage reaches a backup. */
 async function verifyCopy(path: string): Promise<void> {
   const database = withFullSync(new BetterSqlite3(path, { fileMustExist: true }));
   try {
-    // Saves creating and mapping a file of shared memory.
+    // In exclusive mode, SQLite does not need to create and map a shared-memory file.
     database.pragma("locking_mode = EXCLUSIVE");
     for (const _ of new CheckedTable(database, damagedError).pages(LAST)) await turn();
   } finally {
@@ -239,12 +255,15 @@ async function verifyCopy(path: string): Promise<void> {
   }
 }
 
-/** SQLite follows symbolic links, and keeps its other files next to the target. @throws AspenError */
+/**
+ * Resolves symbolic links in the path, because SQLite keeps its auxiliary files next to the link's target.
+ * @throws AspenError
+ */
 async function databasePath(path: string): Promise<string> {
   const target = await findOutputTarget(path);
   if (target.kind === "file") return target.path;
   if (target.kind !== "missing") throw new AspenError("unsupported", `${path} is not a regular file; name one`);
-  // The longest of the names that SQLite and the store derive from this one.
+  // Check that the file system allows `-journal`, the longest suffix that SQLite and the store add to the name.
   const problem = await stat(`${target.path}-journal`).then(() => "", systemErrorCode);
   if (problem !== "ENAMETOOLONG") return target.path;
   throw new AspenError("unsupported", `the files next to ${path} need 8 more characters; choose a shorter name`);

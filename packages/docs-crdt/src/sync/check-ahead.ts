@@ -6,8 +6,9 @@ import { entryId } from "../entries/entry-id.ts";
 import { decodeEntry, signedRow } from "../entries/entry.ts";
 
 /**
- * Checks the signatures of a message off the main thread, or a few at a time. All at once in JavaScript, they would hold up the
- * page, and the other tabs with it, for a large part of a second. It decides nothing: `accept` checks every entry as always.
+ * Verifies the signatures of a message in advance, off the main thread or a few at a time, and caches the results.
+ * Verifying all at once in JavaScript would block the page, and the tabs that wait for its lock, for a large part of a
+ * second. This decides nothing: `accept` still checks every entry, with the cached results.
  */
 export async function checkAhead(
   { checker, membership, set }: Replica,

@@ -3,7 +3,7 @@ import { dialInTurn } from "@aspenjs/api/internal";
 
 /**
  * Connects to the peer at the first of its addresses where it answers.
- * @throws AspenError why the last address failed
+ * @throws AspenError the failure of the last address, if none works
  */
 export async function connectToPeer(
   transport: Pick<Transport, "connect" | "connectedPeers">,
@@ -24,7 +24,10 @@ export async function connectToPeer(
   throw failure;
 }
 
-/** Tickets leave the peer out of its addresses. With it, the transport knows which addresses lead to the same peer. */
+/**
+ * Appends the peer id to an IP or DNS address from a ticket, which omits it. With the id, the transport knows which
+ * addresses lead to the same peer.
+ */
 function withPeer(address: string, peerId: PeerId): string {
   return /^\/(ip[46]|dns[46]?)\//.test(address) && !address.includes("/p2p/") ? `${address}/p2p/${peerId}` : address;
 }

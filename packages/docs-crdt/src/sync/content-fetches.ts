@@ -1,6 +1,7 @@
 /**
- * Fetches the content of large values until the copy has all of it. The document keeps the list of what is missing, so
- * that a restart continues. Keeps the invariant DY4 of SPEC.md.
+ * Fetches the missing large values of a document from its peers, and retries with growing pauses until the replica has
+ * them all (DY4 of SPEC.md). The list of missing values is stored in the document, so fetching continues after a
+ * restart.
  */
 import { AspenError, type CancelTimer, type Clock, type Logger, type PeerAddress } from "@aspenjs/api";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -16,34 +17,34 @@ export interface ContentFetchesDeps {
   readonly providers: () => readonly PeerAddress[];
 }
 
-/** These failures lie with this copy, so no other peer and no later attempt helps until the program acts. */
+/** The error codes whose cause is local, so that neither another peer nor a retry helps until the program acts. */
 const LASTING: ReadonlySet<string> = new Set(["disk_full", "corrupt", "value_too_large", "unsupported", "internal"]);
 
 export class ContentFetches {
   readonly #deps: ContentFetchesDeps;
   readonly #running = new Set<number>();
   readonly #closing = new AbortController();
-  /** Entries after this position were not asked for yet. */
+  /** The position of the newest entry whose value has been requested. Later entries have had no attempt yet. */
   #newest = 0;
-  /** Where the next attempts for the others continue, and how many there are before a pause. */
+  /** The position after which the retries of earlier fetches continue. `#attemptsLeft` limits them until a pause. */
   #again = 0;
   #attemptsLeft = 0;
   #pauseMs: number = limits.retryMsMin;
   #cancelPause: CancelTimer | undefined;
-  /** Since the copy last had all content. */
+  /** Whether a failure was logged as a warning since the replica last had all its large values. */
   #hasWarned = false;
 
   constructor(deps: ContentFetchesDeps) {
     this.#deps = deps;
   }
 
-  /** After new entries. */
+  /** Starts fetches for missing values, up to the limit on concurrent ones. Call it after new entries have arrived. */
   start(): void {
     if (this.#closing.signal.aborted || this.#deps.document.replica.news.isOver) return;
     try {
       while (this.#running.size < limits.contentFetchesMax) {
         const fresh = this.#deps.providers().length > 0 ? this.#takeFresh() : undefined;
-        // Without providers, a fetch succeeds if the content has reached the store in another way.
+        // Retries run even without peers, because the content may have reached the local store in another way.
         const position = fresh ?? this.#takeAgain();
         if (position === undefined) return;
         this.#running.add(position);
@@ -55,7 +56,7 @@ export class ContentFetches {
     }
   }
 
-  /** When a peer may have what the others lacked, and now and then. */
+  /** Retries the failed fetches now. Call it periodically, and when a new peer may have what the others lacked. */
   retry(): void {
     this.#pauseMs = limits.retryMsMin;
     this.#cancelPause?.();
@@ -103,14 +104,16 @@ export class ContentFetches {
         signal: this.#closing.signal,
       });
       if (fetched.byteLength !== byteLength) {
-        // Another attempt would bring the same. Reading the value says what is wrong.
+        // The value still counts as fetched, because a retry would bring the same bytes. Reading it gives an error.
         logger.log("warn", "a value does not have the size that its author declared", { document: document.id, hash });
       }
-      // In a shared copy the mark stays until the turn, and the same position would be taken again at once.
+      // Wait until the value is no longer marked as missing. If tabs share the replica, that needs their lock, and the
+      // same value would be fetched again meanwhile.
       await replica.inTurn(() => replica.setMissing(position, hash, false));
       this.#pauseMs = limits.retryMsMin;
       if (replica.set.blobs.missingCount === 0) this.#hasWarned = false;
-      // Only attempts in vain lead to a pause. A new entry is no reason to ask for old ones again.
+      // A successful retry renews the budget of retries, so that only failures lead to a pause. A successful first
+      // fetch does not, because it says nothing about the older values.
       if (isRetry) this.#attemptsLeft = limits.contentAttemptsMax;
     } catch (error) {
       if (this.#closing.signal.aborted || providers.length === 0) return;

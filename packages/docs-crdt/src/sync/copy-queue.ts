@@ -12,16 +12,16 @@ import { limits } from "../limits.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { PeerCopy } from "./peer-copy.ts";
 
-/** How a document stands to the copy of a connected peer. */
+/** The state of the synchronization of one document with one connected peer. */
 export interface PeerStatus {
   readonly peerId: PeerId;
-  /** The peer is known to have everything that this copy has and that it may read. */
+  /** Whether the peer is known to have every entry of this replica that it may read. */
   readonly isEqual: boolean;
-  /** When the copies were last found or made equal, in milliseconds since 1970. */
+  /** When the replicas were last found or made equal, in milliseconds since 1970. */
   readonly equalAtMs: number | undefined;
-  /** Why the last attempt failed, or why the copies still differed after it. */
+  /** Why the last attempt failed, or why the replicas still differed after it. */
   readonly problem: unknown;
-  /** What one of the two held back at the last comparison, in one sentence for each reason. */
+  /** Messages that say which changes either side delayed or refused at the last comparison, one for each reason. */
   readonly heldBack?: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export interface CopyQueueDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** A comparison has ended, and the two copies had not been equal in this connection before it. */
+  /** Is called after a comparison with a peer whose replica had not yet been equal during the current connection. */
   readonly onMet: (document: SharedDocument) => void;
 }
 
@@ -42,10 +42,16 @@ interface Place {
   cancelRetry: CancelTimer | undefined;
 }
 
-/** The copies of connected peers, which take turns in becoming equal to those of this node. */
+/**
+ * Schedules the reconciliations with the replicas of connected peers. It limits how many run at a time, and retries
+ * those that fail.
+ */
 export class CopyQueue {
   readonly #deps: CopyQueueDeps;
-  /** By the id of the document, so that a write costs the same however many are open. */
+  /**
+   * The state for each document id and peer. It is indexed by document, so that the cost of a write does not grow with
+   * the number of open documents.
+   */
   readonly #places = new Map<string, Map<PeerId, Place>>();
   readonly #waiting = new Set<Place>();
   readonly #running = new Set<Place>();
@@ -71,13 +77,16 @@ export class CopyQueue {
     });
   }
 
-  /** Compares the two as soon as it is their turn. */
+  /** Queues a reconciliation with the peer's replica. It starts as soon as the limits on concurrency allow. */
   request({ peerId, document }: PeerCopy): void {
     this.#waiting.add(this.#placeOf(peerId, document));
     this.#startWaiting();
   }
 
-  /** Compares the two when the peer, which has begun, has said nothing for a while. */
+  /**
+   * Queues a reconciliation after `quietMs`, unless one has finished by then. It is for a peer that has started a
+   * reconciliation itself, and each call restarts the timer.
+   */
   requestAfterQuiet({ peerId, document }: PeerCopy, quietMs: number): void {
     const place = this.#placeOf(peerId, document);
     this.#setRetry(place, quietMs, () => {
@@ -85,7 +94,7 @@ export class CopyQueue {
     });
   }
 
-  /** Compares the two now. */
+  /** Reconciles with the peer's replica now, regardless of the queue, or joins the reconciliation that is running. */
   async run(copy: PeerCopy): Promise<ReconciliationReport> {
     const place = this.#placeOf(copy.peerId, copy.document);
     place.running ??= this.#compare(place).finally(() => {
@@ -116,7 +125,7 @@ export class CopyQueue {
       if (place.running !== undefined) continue;
       if (running.filter(({ copy }) => copy.peerId === place.copy.peerId).length >= limits.sessionsPerPeerMax) continue;
       running.push(place);
-      // The place remembers the failure, and tries again.
+      // The error can be dropped, because `#compare` records it and schedules a retry.
       this.run(place.copy).catch(() => {});
     }
   }
@@ -136,10 +145,10 @@ export class CopyQueue {
       return report;
     } catch (error) {
       this.#deps.logger.log("debug", "a document was not synchronized", { peerId, document: document.id, error });
-      // The peer may have other grants at the next attempt.
+      // Forget the peer's proof, because it may have other grants at the next attempt.
       copy.noteProof(undefined);
       place.problem = error;
-      // A peer that gets the document, or another ticket, begins itself.
+      // A refusal is not retried, because a peer that gets the document or a new ticket starts a comparison itself.
       const isRefused = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "forbidden");
       if (!isRefused) this.#retryLater(place);
       throw error;
@@ -153,7 +162,7 @@ export class CopyQueue {
     this.#setRetry(place, delayMs + this.#deps.random.below(delayMs), () => this.request(place.copy));
   }
 
-  /** A place has one timer, which ends with it. */
+  /** Sets the one retry timer of this document and peer, in place of an earlier one. `forget` cancels it. */
   #setRetry(place: Place, delayMs: number, retry: () => void): void {
     place.cancelRetry?.();
     place.cancelRetry = this.#deps.clock.setTimer(delayMs, retry);

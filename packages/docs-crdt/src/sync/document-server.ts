@@ -1,4 +1,7 @@
-/** Answers peers. Keeps nothing of them between two messages: DY2 of SPEC.md. */
+/**
+ * Answers the reconciliation messages of peers. It keeps no session between two messages, and limits how many it
+ * answers at a time (DY2 of SPEC.md).
+ */
 import { AspenError, type Clock, type ErrorCode, type IncomingRequest, type PeerId } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { sharedPrefixes } from "../document/scope.ts";
@@ -14,7 +17,7 @@ import { documentNotFound, provePeer, readablePrefixes, type PeerProof } from ".
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(["invalid_request", "not_found", "forbidden", "resource_exhausted"]);
 const NOTHING = { entries: [], parts: [] };
 
-/** Opens the document of a message, and keeps it open for the answer. */
+/** Opens the document that a peer's message is about, and keeps it open while `answer` runs. */
 export type WithDocument = (
   peerId: PeerId,
   request: Pick<PeerMessage, "document" | "proof">,
@@ -24,22 +27,25 @@ export type WithDocument = (
 export interface ServerDeps {
   readonly withDocument?: WithDocument | undefined;
   readonly localPeerId: PeerId;
-  /** The document, if the peer may know of it. */
+  /** Returns the document with this id, unless the node does not have it or the peer may not know of it. */
   readonly documentFor: (peerId: PeerId, id: KeyId) => SharedDocument | undefined;
   readonly clock: Pick<Clock, "wallMs" | "defer">;
-  /** The peer may read the document. */
+  /** Is called when a peer has proved that it may read the document. */
   readonly onProof: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
-  /** What the peer has of the copy of this node. */
+  /** Returns the record of which local entries the peer is believed to have. */
   readonly otherCopy: (peerId: PeerId, document: SharedDocument) => OtherCopy;
-  /** The peer had exactly what this copy has. */
+  /** Is called when a message shows that the peer has exactly the same entries as this replica. */
   readonly onEqual: (peerId: PeerId, document: SharedDocument) => void;
-  /** The answer has entries and cannot show that the copies are equal, so the peer asks again when it has stored them. */
+  /**
+   * Is called when an answer carries entries and cannot show that the replicas are equal. The peer will send another
+   * message after it has stored them.
+   */
   readonly onUnfinished?: (peerId: PeerId, document: SharedDocument) => void;
 }
 
 export class DocumentServer {
   readonly #deps: ServerDeps;
-  /** One message at a time for each peer and document. */
+  /** The pairs of document and peer with a message being answered. Each pair may have only one at a time. */
   readonly #answering = new Set<string>();
   refusedCount = 0;
 
@@ -93,7 +99,7 @@ export class DocumentServer {
   }
 }
 
-/** Errors of the local copy may name files of this machine. */
+/** Converts an error for a peer. Local failures become a generic error, because they may name files of this machine. */
 export function refusalFor(error: unknown): unknown {
   if (!(error instanceof AspenError) || REFUSALS.has(error.code)) return error;
   return new AspenError("unavailable", "the peer cannot use its copy of the document", { cause: error });

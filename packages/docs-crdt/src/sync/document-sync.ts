@@ -1,4 +1,7 @@
-/** Keeps the documents of this node equal to those of its peers. Keeps the invariants DY2 to DY4 of SPEC.md. */
+/**
+ * Keeps the documents of this node equal to those of its peers. It answers their messages (DY2 of SPEC.md), compares
+ * replicas on connecting, after changes and about every minute (DY3), and fetches missing large values (DY4).
+ */
 import {
   AspenError,
   SILENT_LOGGER,
@@ -29,32 +32,39 @@ import type { PeerProof } from "./peer-proof.ts";
 
 /** The transport, clock and blob exchange that a {@link DocumentSync} runs on. */
 export interface DocumentSyncDeps {
-  /** Not started yet: `DocumentSync` registers its protocols. */
+  /** The transport must not be started yet, because `DocumentSync` registers its protocols on it. */
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
-  /** Fetches the content of large values. Its store is the one that the documents have as `values`. */
+  /** Fetches the content of large values. It must write to the store that the documents use as `values`. */
   readonly exchange?: ValueExchange;
-  /** Which peers learn that this node has a document. Default: all that the transport admits. */
+  /** Decides whether a peer may learn that this node has a document. Default: all peers that the transport admits. */
   readonly mayShare?: (peerId: PeerId, document: KeyId) => boolean;
-  /** Which peers this node asks about a document first, and tells of changes. Default: those of `mayShare`. */
+  /** Decides whether this node starts comparisons with a peer, and tells it of changes. Default: as `mayShare`. */
   readonly mayAsk?: (peerId: PeerId, document: KeyId) => boolean;
-  /** A peer has proved that it may read the document, as this author and by these grants. */
+  /** Is called when a peer has proved that it may read the document, with the author and grants that it has shown. */
   readonly onReader?: (peerId: PeerId, document: KeyId, reader: Pick<PeerProof, "author" | "grants">) => void;
   readonly logger?: Logger;
-  /** For a node that opens its documents on demand, and limits their number itself. @internal */
+  /**
+   * Opens a document for a peer's message, on a node that opens them on demand and limits their number itself.
+   * @internal
+   */
   readonly withDocument?: WithDocument;
-  /** Peers whose differences the caller finds. They hear of changes, but not of each opening and round. @internal */
+  /**
+   * Whether the caller detects differences with this peer itself. Such a peer is told of changes, but is not compared
+   * with when a document is added, or periodically.
+   * @internal
+   */
   readonly isTracked?: (peerId: PeerId) => boolean;
 }
 
 /** Whether the changes of a document also travel by gossip. */
 export interface SharingOptions {
-  /** Takes small changes to many peers. All peers that take part in it can read them, without a ticket too. */
+  /** Carries small changes to many peers. Every peer in this gossip can read them, even without a ticket. */
   readonly gossip?: EntryGossip | undefined;
 }
 
-/** Keeps documents equal to the copies of connected peers, for as long as it runs. */
+/** Keeps documents equal to the replicas of connected peers, for as long as it runs. */
 export class DocumentSync {
   readonly #deps: DocumentSyncDeps;
   readonly #logger: Logger;
@@ -96,7 +106,7 @@ export class DocumentSync {
         this.#connectedCopy(peerId, document)?.noteEqual();
         this.#meetings.announce();
       },
-      // A second comparison would send the same entries to a peer that is only slow.
+      // Wait long before starting a comparison from this side, which would send a slow peer the same entries again.
       onUnfinished: (peerId, document) => this.#askAfterQuiet(peerId, document, limits.answerTimeoutMs),
     });
     transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#server.answer(request) });
@@ -107,7 +117,7 @@ export class DocumentSync {
     this.#cancelRound = this.#startRound();
   }
 
-  /** Messages of peers that were refused. */
+  /** How many messages of peers were answered with an error. */
   get refusedCount(): number {
     return this.#server.refusedCount;
   }
@@ -116,7 +126,7 @@ export class DocumentSync {
     return [...this.#documents.values()];
   }
 
-  /** From now on the document is kept equal to the copies of connected peers. */
+  /** From now on the document is kept equal to the replicas of connected peers. */
   add(document: SharedDocument, { gossip }: SharingOptions = {}): void {
     assert(!this.#isClosed, "a closed synchronization takes no documents");
     const present = this.#documents.get(document.id);
@@ -150,12 +160,14 @@ export class DocumentSync {
     this.#gossips.delete(document);
   }
 
-  /** Compares all documents with the copies of a peer, once `mayAsk` allows more than when it connected. */
+  /**
+   * Compares all documents with the replicas of a peer. Call it when `mayAsk` begins to allow a connected peer more.
+   */
   compareWith(peerId: PeerId): void {
     if (this.#deps.transport.connectedPeers.includes(peerId)) this.#requestAll(this.documents, [peerId]);
   }
 
-  /** Compares a document with the copies of tracked peers. @internal */
+  /** Compares a document with the replicas of the peers for which `isTracked` is true. @internal */
   compareTracked(document: SharedDocument): void {
     const { transport, isTracked } = this.#deps;
     if (this.#documents.get(document.id) !== document) return;
@@ -165,7 +177,7 @@ export class DocumentSync {
     );
   }
 
-  /** Makes the document equal to the copy of a connected peer now. `heldBack` of the result says why it is not. */
+  /** Synchronizes the document with a connected peer now. If they still differ, `heldBack` of the result says why. */
   async synchronize(document: SharedDocument, peerId: PeerId): Promise<ReconciliationReport> {
     if (!this.#deps.transport.connectedPeers.includes(peerId)) {
       throw new AspenError("unavailable", "the peer is not connected");
@@ -173,7 +185,7 @@ export class DocumentSync {
     return await this.#queue.run(this.#queue.copyOf(peerId, document));
   }
 
-  /** Resolves when the document has been equal to the copy of a connected peer. */
+  /** Resolves once the document has been found equal to the replica of at least one connected peer. */
   async whenSynced(document: SharedDocument, { signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
     for (;;) {
       const { next } = this.#meetings;
@@ -183,14 +195,14 @@ export class DocumentSync {
     }
   }
 
-  /** The connected peers that have the document, or were asked for it. */
+  /** Returns the status of each connected peer that has the document, or was asked for it. */
   statusOf(document: SharedDocument): readonly PeerStatus[] {
     return this.#queue.statusesOf(document);
   }
 
   /**
-   * Whether a connected peer may read this content, because a document that it shares names it. Pass it as `mayRead` of
-   * `BlobExchange` for peers that may read nothing else.
+   * Whether a connected peer may read the blob with this hash, because an entry that it may read refers to that blob.
+   * Pass it as `mayRead` of `BlobExchange` for peers that may read nothing else.
    */
   mayRead(peerId: PeerId, hash: string): boolean {
     return this.documents.some((document) => {
@@ -199,7 +211,7 @@ export class DocumentSync {
     });
   }
 
-  /** The documents stay open. */
+  /** Stops synchronizing. The documents stay open. */
   close(): void {
     this.#isClosed = true;
     this.#cancelRound();
@@ -223,7 +235,7 @@ export class DocumentSync {
     this.#presence.noteProof(peerId, document, proof);
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
-    // The last answer may have made the copy of the peer equal, which only the peer knows.
+    // The last answer may make the replicas equal, which only the peer would know. So check once it falls silent.
     this.#askAfterQuiet(peerId, document, limits.retryMsMin);
   }
 
@@ -232,14 +244,17 @@ export class DocumentSync {
     if (copy?.hasMet === false && this.#mayAsk(peerId, document.id)) this.#queue.requestAfterQuiet(copy, quietMs);
   }
 
-  /** A message may be answered after its peer has gone. Nothing is kept of such a peer. */
+  /**
+   * Returns the state for this peer and document, or `undefined` if the peer has disconnected or the document was
+   * removed. A message may be answered after that, and must not leave state behind.
+   */
   #connectedCopy(peerId: PeerId, document: SharedDocument): PeerCopy | undefined {
     const isConnected = this.#deps.transport.connectedPeers.includes(peerId);
     const isShared = this.#documents.get(document.id) === document;
     return isConnected && isShared ? this.#queue.copyOf(peerId, document) : undefined;
   }
 
-  /** Both sides learn of a connection, and one of them is enough. */
+  /** Both sides learn of a new connection, so only the one with the lower peer id starts the comparison. */
   #onConnected(peerId: PeerId): void {
     if (this.#deps.transport.localPeerId < peerId) this.compareWith(peerId);
   }
@@ -262,7 +277,7 @@ export class DocumentSync {
     this.remove(document);
   }
 
-  /** The first change goes to the peers at once. Those that follow soon go together. */
+  /** Tells peers of changed documents. The first change goes at once, and those within `newsDelayMs` go together. */
   #onNews(): void {
     if (this.#cancelNews !== undefined || this.#changed.size === 0) return;
     const { clock, transport } = this.#deps;
@@ -283,7 +298,10 @@ export class DocumentSync {
     }
   }
 
-  /** Gossip may lose messages. One comparison for each node is enough to spread what some have. */
+  /**
+   * Schedules a comparison with one random peer for each gossiped document, because gossip may lose messages. If every
+   * node does this, a change that some peers have reaches the others.
+   */
   #repairSoon(): void {
     const { clock, random } = this.#deps;
     this.#cancelRepair ??= clock.setTimer(limits.gossipRepairMs + random.below(limits.gossipRepairMs), () => {
@@ -334,7 +352,9 @@ export class DocumentSync {
     }
   }
 
-  /** Another order each time, so that no peer is always asked first. */
+  /**
+   * Returns the peers to ask for a large value, from a random starting point, so that no peer is always asked first.
+   */
   #providersOf(document: SharedDocument): readonly PeerAddress[] {
     const peers = this.#queue.copiesOf(document).filter(({ isMember }) => isMember);
     const first = peers.length === 0 ? 0 : this.#deps.random.below(peers.length);

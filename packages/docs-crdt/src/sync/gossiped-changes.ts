@@ -1,4 +1,7 @@
-/** The changes of one document that travel by gossip. Keeps the invariant DY5 of SPEC.md. */
+/**
+ * Sends and receives the small changes of one document by gossip. A message is forwarded only if it is new and its
+ * signatures are valid (DY5 of SPEC.md).
+ */
 import { AspenError, type Clock, type Logger, type PeerId } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { acceptWithinRoom } from "../document/room.ts";
@@ -22,9 +25,9 @@ const NO_PEERS: ReadonlySet<PeerId> = new Set();
 export class GossipedChanges {
   readonly #deps: GossipedChangesDeps;
   readonly #leave: () => void;
-  /** Up to here, everything has come or gone by gossip, or was too much for it. */
+  /** The position up to which entries need no publishing: they were sent, came by gossip, or were too large for it. */
   #position: number;
-  /** Later positions that came by gossip. */
+  /** The positions after `#position` whose entries came by gossip, and so are not published again. */
   readonly #received = new Set<number>();
   #periodEndMs = 0;
   #receivedInPeriod = 0;
@@ -36,7 +39,7 @@ export class GossipedChanges {
     this.#leave = gossip.join(document.id, (message, from = "") => this.#receive(message, from));
   }
 
-  /** @returns the peers that need not be told of these changes in another way */
+  /** Publishes the new entries, and returns the peers that the gossip reaches, which need no separate comparison. */
   publish(): ReadonlySet<PeerId> {
     try {
       return this.#publish();
@@ -65,7 +68,7 @@ export class GossipedChanges {
     this.#position = durablePosition;
     for (const position of this.#received) if (position <= durablePosition) this.#received.delete(position);
     const peers = gossip.peersOf(document.id);
-    // More is found by comparing copies.
+    // Changes that are too large for gossip, or have no subscribers, are left to the reconciliation.
     if (peers.length === 0 || byteLength > limits.gossipBytesMax) return NO_PEERS;
     if (entries.length > 0) gossip.publish(document.id, encodeMessage({ entries, parts: [] }));
     return new Set(peers);
@@ -78,12 +81,12 @@ export class GossipedChanges {
       const entries = decodeMessage(message).entries.map(decodeEntry);
       const { replica } = this.#deps.document;
       if (!replica.isShared) return this.#accept(entries, from);
-      // The verdict cannot wait for a turn among the tabs, so the message is not passed on.
+      // The verdict is needed at once and cannot wait for the tabs' lock, so the message is stored but not forwarded.
       replica.commit(() => this.#accept(entries, from)).catch((error: unknown) => this.#warn(error));
       return "known";
     } catch (error) {
       if (error instanceof DecodeError) return "invalid";
-      // Comparing copies reports a lack of room.
+      // A lack of room is not logged here, because the next reconciliation reports it.
       if (!AspenError.isCode(error, "resource_exhausted")) this.#warn(error);
       return "known";
     }
@@ -95,7 +98,7 @@ export class GossipedChanges {
     const isForged = ({ entry }: SignedEntry): boolean =>
       entryProblem(checker, membership.document, entry) === "forged";
     const covered = entries.filter(({ entry }) => isInScope(prefixes, entry)).map(({ bytes }) => bytes);
-    // This copy does not have the other keys, but the peers behind it may.
+    // This replica does not store keys outside its prefixes, but forwards them because other peers may.
     const others = entries.filter(({ entry }) => !isInScope(prefixes, entry));
     const { lastPosition } = set;
     const forgedCount = replica.incoming.refusals.forged ?? 0;
@@ -119,7 +122,7 @@ export class GossipedChanges {
     logger.log("warn", "a document cannot be used", { document: document.id, error });
   }
 
-  /** Comparing copies finds what was ignored. */
+  /** Applies the rate limit to one incoming message. The reconciliation later finds the entries of dropped messages. */
   #mayReceive(): boolean {
     const nowMs = this.#deps.clock.nowMs();
     if (nowMs >= this.#periodEndMs) {

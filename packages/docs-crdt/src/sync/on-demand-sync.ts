@@ -1,4 +1,7 @@
-/** Keeps the invariant DY6 of SPEC.md. */
+/**
+ * Synchronizes a replica that may be closed between any two messages, and that other processes may change meanwhile
+ * (DY6 of SPEC.md).
+ */
 import { AspenError, type Clock, type IncomingRequest, type PeerId, type Transport } from "@aspenjs/api";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { OtherCopy } from "../reconciliation/other-copy.ts";
@@ -8,10 +11,10 @@ import { DOCUMENTS_PROTOCOL, PeerCopy } from "./peer-copy.ts";
 
 /** The transport that an {@link OnDemandSync} runs on, and how it opens its document. */
 export interface OnDemandSyncDeps {
-  /** Not started yet: `OnDemandSync` registers its protocol. */
+  /** The transport must not be started yet, because `OnDemandSync` registers its protocol on it. */
   readonly transport: Transport;
   readonly clock: Clock;
-  /** Opens the document for the time of the work, which never waits for a peer. Calls may overlap. */
+  /** Opens the document, and keeps it open while `work` runs. The work never waits for a peer. Calls may overlap. */
   readonly withDocument: <Result>(work: (document: SharedDocument) => Promise<Result>) => Promise<Result>;
 }
 
@@ -21,10 +24,10 @@ export interface OnDemandSyncDeps {
  */
 export class OnDemandSync {
   readonly #deps: OnDemandSyncDeps;
-  /** One for each connected peer. */
+  /** What is known of the replica of each connected peer. */
   readonly #copies = new Map<PeerId, PeerCopy>();
   readonly #server: DocumentServer;
-  /** Open while a call of `#withDocument` works with it. */
+  /** The document that was opened last. It is open only while a call of `#withDocument` works with it. */
   #document: SharedDocument | undefined;
 
   constructor(deps: OnDemandSyncDeps) {
@@ -50,7 +53,7 @@ export class OnDemandSync {
     return [...this.#copies.values()].filter(({ isMember }) => isMember).map(({ peerId }) => peerId);
   }
 
-  /** Exchanges entries with a connected peer. One call at a time for each peer. */
+  /** Exchanges entries with a connected peer. Calls for the same peer must not overlap. */
   async synchronize(peerId: PeerId): Promise<ReconciliationReport> {
     const copy = await this.#withDocument((document) => Promise.resolve(this.#copyOf(peerId, document)));
     if (copy === undefined) throw new AspenError("unavailable", "the peer is not connected");
@@ -62,13 +65,15 @@ export class OnDemandSync {
     try {
       return await copy.reconcile(borrow);
     } catch (error) {
-      // The peer may have other grants at the next attempt.
+      // Forget the peer's proof, because it may have other grants at the next attempt.
       copy.noteProof(undefined);
       throw error;
     }
   }
 
-  /** As `DocumentSync.mayRead`. */
+  /**
+   * Whether a connected peer may read the blob with this hash, because an entry that it may read refers to that blob.
+   */
   async mayRead(peerId: PeerId, hash: string): Promise<boolean> {
     if (this.#copies.get(peerId)?.isMember !== true) return false;
     return await this.#withDocument(() => Promise.resolve(this.#copies.get(peerId)?.mayRead(hash) === true));

@@ -1,4 +1,4 @@
-/** The copy of a connected peer: what is known of it, and how the two become equal. */
+/** Represents the replica that a connected peer has: it keeps what is known of it, and reconciles with it. */
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { expiryText, lastExpiryMs, timeText } from "../document/held-back.ts";
@@ -19,7 +19,7 @@ export const DOCUMENTS_PROTOCOL = "/aspen/documents/1";
 export interface PeerCopyDeps {
   readonly transport: Transport;
   readonly clock: Clock;
-  /** The peer has answered with this proof, which is not verified yet. */
+  /** Is called with the proof of grants in each answer of the peer, before that proof is verified. */
   readonly onAnswer?: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
 }
 
@@ -27,7 +27,7 @@ export class PeerCopy {
   readonly peerId: PeerId;
   #document: SharedDocument;
   readonly #deps: PeerCopyDeps;
-  /** What the peer has of the local copy. */
+  /** Tracks which local entries the peer is believed to have. */
   readonly other: OtherCopy;
   #proof: PeerProof | undefined;
   #equalAtMs: number | undefined;
@@ -44,13 +44,15 @@ export class PeerCopy {
     return this.#document;
   }
 
-  /** The file of the document was closed and opened again. */
+  /** Switches to the new `SharedDocument` after the document's file was closed and opened again. */
   continueWith(document: SharedDocument): void {
     this.#document = document;
     this.other.replica = document.replica;
   }
 
-  /** Why the two differed after the last comparison. */
+  /**
+   * Messages that say why the two replicas still differed after the last comparison, or `undefined` if they did not.
+   */
   get heldBack(): readonly string[] | undefined {
     return this.#heldBack;
   }
@@ -60,17 +62,17 @@ export class PeerCopy {
     return this.#equalAtMs !== undefined || this.#heldBack !== undefined;
   }
 
-  /** Whether this copy has something that the peer may lack. */
+  /** Whether the local replica has entries that the peer may lack. */
   get isBehind(): boolean {
     return this.other.equalPosition < this.document.replica.durablePosition;
   }
 
-  /** Wall time of the last comparison after which both had the same. */
+  /** When a comparison last ended with equal replicas, in milliseconds since 1970. */
   get equalAtMs(): number | undefined {
     return this.#equalAtMs;
   }
 
-  /** What the peer has proved, in this connection. It gets no entries before that. */
+  /** Records the proof of grants that the peer has shown in this connection. The peer gets no entries without one. */
   noteProof(proof: PeerProof | undefined): void {
     this.#proof = proof;
   }
@@ -87,8 +89,9 @@ export class PeerCopy {
   }
 
   /**
-   * Whether an entry that the peer may read has this content. Naming it is not enough: the store may hold the same blob for
-   * another purpose.
+   * Whether the peer may read the blob with this hash: an entry that it may read must refer to the blob, and the
+   * content must have arrived for that entry. A reference alone is not enough, because the store may hold the same blob
+   * for another purpose.
    */
   mayRead(hash: string): boolean {
     try {
@@ -99,13 +102,15 @@ export class PeerCopy {
         if (hasArrived && prefixes.some((prefix) => keyOfId(id).startsWith(prefix))) return true;
       }
     } catch (error) {
-      // Its grants have expired or were revoked.
+      // The peer's grants have expired or were revoked, so it may read nothing.
       if (!(error instanceof AspenError)) throw error;
     }
     return false;
   }
 
-  /** What both copies may have. Checked each time, since grants expire and are revoked. */
+  /**
+   * The key prefixes that both replicas may have. The proof is checked each time, since grants expire and are revoked.
+   */
   get prefixes(): readonly string[] | undefined {
     if (this.#proof === undefined) return undefined;
     const { transport, clock } = this.#deps;
@@ -152,7 +157,10 @@ export class PeerCopy {
     throw new OtherPrefixes();
   }
 
-  /** Earlier releases give no reason, so only the clock of this copy can tell that its ticket has expired. */
+  /**
+   * Adds to a peer's `not_found` error that this replica's ticket has, or may have, expired. Peers of earlier releases
+   * give no reason, so only the local clock can tell then.
+   */
   #explained(cause: unknown): unknown {
     const { grants } = this.document.replica.membership;
     const endMs = lastExpiryMs(grants);
@@ -167,7 +175,7 @@ export class PeerCopy {
   }
 }
 
-/** The peer shares different keys than was assumed. */
+/** Restarts a reconciliation when the peer's first answer shows that it shares other prefixes than was assumed. */
 class OtherPrefixes extends Error {}
 
 function decodedAnswer(bytes: Uint8Array): ReturnType<typeof decodePeerMessage> {

@@ -10,7 +10,7 @@ import type { PeerProof } from "./peer-proof.ts";
 export interface PeerMessage {
   readonly document: KeyId;
   readonly proof: PeerProof;
-  /** The keys that the message is about. If a peer has to name others, it names them and says nothing else. */
+  /** The key prefixes that the message is about. A receiver that shares different ones answers only with those. */
   readonly prefixes: readonly string[];
   readonly message: SyncMessage;
 }

@@ -1,4 +1,7 @@
-/** How a peer proves what it may read. Keeps the invariant DY1 of SPEC.md. */
+/**
+ * Creates and checks the proof with which a peer shows what it may read. A peer gets no entries without a valid proof
+ * (DY1 of SPEC.md).
+ */
 import { AspenError, type PeerId } from "@aspenjs/api";
 import type { Row } from "@aspenjs/codec";
 import { coveringPrefixes } from "../document/scope.ts";
@@ -9,12 +12,15 @@ import { keyBytes, type KeyId } from "../keys/key-id.ts";
 export interface PeerProof {
   readonly author: KeyId;
   readonly grants: readonly Grant[];
-  /** By the author, over the two peers. The transport has authenticated them, so the proof is of no use to others. */
+  /**
+   * The author's signature over the ids of sender and receiver. The transport authenticates both, so no other peer can
+   * replay the proof.
+   */
   readonly signature: Uint8Array;
 }
 
 const PROOFS_MAX = 256;
-/** Every message to a peer has the same proof. */
+/** Caches the signatures by sender and receiver, because every message to a peer carries the same proof. */
 const proofs = new WeakMap<Replica["membership"], Map<string, Uint8Array>>();
 
 export function provePeer({ membership }: Replica, from: PeerId, to: PeerId): PeerProof {
@@ -27,7 +33,7 @@ export function provePeer({ membership }: Replica, from: PeerId, to: PeerId): Pe
 }
 
 /**
- * The prefixes below which the peer may read.
+ * Verifies a peer's proof, and returns the key prefixes that it may read.
  * @throws AspenError `not_found` without a valid grant, so that other peers do not learn which documents are here;
  * `forbidden` if the author was revoked
  */
@@ -49,7 +55,10 @@ export function readablePrefixes(
   return coveringPrefixes(valid.map(({ prefix }) => prefix));
 }
 
-/** Only the holder of a genuine ticket gets another reason than for a document that is not here. */
+/**
+ * The error for a peer that may not read a document, which looks the same as for a document that is not here. Only the
+ * holder of a genuine but expired ticket gets the reason `expired`.
+ */
 export function documentNotFound(reason: "missing" | "expired" = "missing"): AspenError {
   return new AspenError("not_found", "this peer does not have the document, or may not share it", {
     details: { reason },

@@ -3,5 +3,5 @@ import type { DocumentStoreSubject } from "./document-store-subject.ts";
 import { documentCases } from "./document-cases.ts";
 import { rowCases } from "./row-cases.ts";
 
-/** Requirements for every `SortedStore`: its rows, and documents on it. */
+/** The acceptance cases that every `SortedStore` must pass. They test its rows directly, and documents stored in it. */
 export const documentStoreCases: readonly AcceptanceCase<DocumentStoreSubject>[] = [...rowCases, ...documentCases];

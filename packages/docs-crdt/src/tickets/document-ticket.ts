@@ -1,4 +1,7 @@
-/** What a ticket grants, as text: DG3 of SPEC.md. */
+/**
+ * Encodes and decodes tickets. A ticket is a text with the private key of one author and that author's grants, which
+ * are signed, so that it cannot be changed to allow more (DG3 of SPEC.md).
+ */
 import { AspenError, limits as apiLimits, type PeerAddress } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow, type Cell, type Row, type RowReader } from "@aspenjs/codec";
 import { SigningKey } from "@aspenjs/protocol";

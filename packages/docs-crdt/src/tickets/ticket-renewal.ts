@@ -1,4 +1,7 @@
-/** Replaces the ticket of an open copy with those of a function. It has no timer: writes and `syncDocument` call it. */
+/**
+ * Renews the ticket of an open replica by calling a function of the user. It has no timer: writes and `syncDocument`
+ * check whether a renewal is due.
+ */
 import { AspenError, type Clock } from "@aspenjs/api";
 import { waitFor } from "@aspenjs/runtime/internal";
 import { expiryText } from "../document/held-back.ts";
@@ -8,7 +11,7 @@ import { decodeDocumentTicket } from "./document-ticket.ts";
 export type TicketSource = () => string | Promise<string>;
 export type RenewalClock = Pick<Clock, "setTimer" | "wallMs">;
 
-/** The parts of a `Replica` that this needs. */
+/** The members of `Replica` that `TicketRenewal` uses. */
 interface Copy {
   readonly membership: Membership;
   readonly ticketSinceMs: number;
@@ -19,7 +22,9 @@ const FETCH_MS = 10_000;
 const PAUSE_MS_MIN = 500;
 const PAUSE_MS_MAX = 16_000;
 
-/** Rejects with the error of the source. */
+/**
+ * Calls the user's function for a ticket, with a deadline, and validates the result. It rejects if the function does.
+ */
 export async function fetchTicket(source: TicketSource, clock: RenewalClock): Promise<string> {
   const asked = (async () => source())();
   const text: unknown = await waitFor(asked, clock, { deadlineMs: FETCH_MS }, "the function has not returned a ticket");
@@ -32,11 +37,13 @@ export async function fetchTicket(source: TicketSource, clock: RenewalClock): Pr
 }
 
 export class TicketRenewal {
-  /** What the last attempt has thrown. */
+  /** The error of the last renewal, or `undefined` if it succeeded. */
   failure: { readonly cause: unknown } | undefined;
   /** The attempt that is under way. It does not reject. */
   #running: Promise<void> | undefined;
-  /** The same, once a write waits for it. Later writes then wait too, and keep their order. */
+  /**
+   * The renewal under way, once a write waits for it. Later writes then wait for it too, so that they keep their order.
+   */
   #blocking: Promise<void> | undefined;
   readonly #copy: Copy;
   readonly #source: TicketSource;
@@ -51,17 +58,20 @@ export class TicketRenewal {
     this.#clock = clock;
   }
 
-  /** The ticket does not work, whatever the clock of this device says. */
+  /** Makes a renewal due because the ticket was found not to work, even if it is valid by the local clock. */
   doubt(): void {
     this.#isDoubted = true;
   }
 
-  /** The network may be back, so the next attempt need not wait. */
+  /** Ends the pause between attempts. Call it when the network may be back. */
   wake(): void {
     this.#pauseMs = 0;
   }
 
-  /** Asks when half of the ticket's time has passed, which leaves the other half for work without a network. */
+  /**
+   * Starts a renewal once half of the ticket's lifetime has passed, which leaves the other half for offline work.
+   * @returns the renewal that is under way, if any
+   */
   renewIfDue(): Promise<void> | undefined {
     const nowMs = this.#clock.wallMs();
     const isDue = this.#isDoubted || nowMs >= Math.min(this.#endMs, (this.#copy.ticketSinceMs + this.#endMs) / 2);
@@ -71,7 +81,9 @@ export class TicketRenewal {
     return this.#running;
   }
 
-  /** What a write has to wait for: nothing while the ticket is valid. */
+  /**
+   * Returns the renewal that a write has to wait for, or `undefined` if the write can proceed with the current ticket.
+   */
   whenUsable(): Promise<void> | undefined {
     const running = this.renewIfDue();
     if (running !== undefined && this.#blocking === undefined && this.#clock.wallMs() >= this.#endMs) {
@@ -81,7 +93,9 @@ export class TicketRenewal {
     return this.#blocking;
   }
 
-  /** A write that an expired ticket has refused may succeed later. */
+  /**
+   * Turns the `forbidden` error of an expired ticket into `unavailable`, because the write may succeed after a renewal.
+   */
   explained(error: unknown): unknown {
     const grants = this.#copy.membership.grants.filter(({ access }) => access === "write");
     const expiry = expiryText(grants, this.#clock.wallMs());

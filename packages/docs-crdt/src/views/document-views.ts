@@ -1,4 +1,4 @@
-/** Keys of a document in the shape that user interfaces subscribe to. */
+/** Exposes keys of a document as views with `subscribe` and `getSnapshot`, the shape that UI frameworks expect. */
 import { AspenError } from "@aspenjs/api";
 import {
   assertKnownOptions,
@@ -18,7 +18,7 @@ import { ViewedValues, type ViewedKeys } from "./viewed-values.ts";
 
 /** How a view of a document reads values. */
 export interface DocumentViewOptions<Value> {
-  /** Default: text. */
+  /** Decodes the stored bytes into values. Default: text. */
   readonly codec?: Codec<Value>;
   /** Called once for each value that cannot be read, with its key in `details.key`. Default: prints a warning. */
   readonly onError?: (error: AspenError) => void;
@@ -26,16 +26,16 @@ export interface DocumentViewOptions<Value> {
 
 /** The values below a prefix at one moment, in key order. Keys include the prefix. */
 export interface PrefixSnapshot<Value> extends MapSnapshot<Value> {
-  /** A large value has not been read yet. Until then its key keeps the value that it had. */
+  /** Whether a large value is still being loaded. Until it is, its key keeps its previous value. */
   readonly isLoading: boolean;
 }
 
 /** The value of one key at one moment. */
 export interface KeySnapshot<Value> {
   readonly value: Value | undefined;
-  /** A large value has not been read yet. Until then `value` is the one before it. */
+  /** Whether a large value is still being loaded. Until it is, `value` is the previous value. */
   readonly isLoading: boolean;
-  /** Why the value follows the document no longer: `shutting_down` after a close, or the failure. */
+  /** Why the view has stopped updating: `shutting_down` after the document was closed, or the document's failure. */
   readonly error: AspenError | undefined;
 }
 
@@ -82,7 +82,8 @@ function view<Value, Snapshot extends Status>(
   snapshotOf: (values: ReadonlyMap<string, Value>, status: Status) => Snapshot,
 ): Subscribable<Snapshot> {
   const notifier = notifierOf(document);
-  // Values are decoded for whoever writes to the document or takes a snapshot next.
+  // The callbacks are bound to this caller's asynchronous context, because decoding happens later, inside the call of
+  // another writer or reader.
   const decode = bindToContext((bytes: Uint8Array) => codec.decode(bytes));
   const onUnreadable = bindToContext((error: AspenError) => void report(onError, error));
   const viewed = new ViewedValues({
@@ -124,7 +125,7 @@ async function follow(news: News, notifier: Notifier): Promise<void> {
 }
 
 async function report(onError: (error: AspenError) => unknown, error: AspenError): Promise<void> {
-  // Snapshots are taken while a component renders, where the program must not change its state.
+  // The callback is deferred, because snapshots are taken during rendering, when a component must not set state.
   await Promise.resolve();
   try {
     await onError(error);
@@ -133,7 +134,7 @@ async function report(onError: (error: AspenError) => unknown, error: AspenError
   }
 }
 
-/** For callers without type checks. */
+/** Validates the arguments of a view, for callers that have no type checker. */
 function assertArguments(document: unknown, keys: unknown, options: unknown, example: string): void {
   assertDocument(document, example);
   assertText("the key or prefix", keys, example);

@@ -1,4 +1,4 @@
-/** The decoded values of some keys of a document. It reads the changes of the document only when it is asked to. */
+/** Caches the decoded values of one key or prefix of a document. It reads changes only when `refresh` is called. */
 import { AspenError, compareKeys } from "@aspenjs/api";
 import type { Codec } from "@aspenjs/api/views";
 import { AssertionFailure } from "@aspenjs/runtime";
@@ -17,24 +17,24 @@ export interface ViewedValuesDeps<Value> {
   readonly keys: ViewedKeys;
   readonly codec: Pick<Codec<Value>, "decode">;
   readonly onUnreadable: (error: AspenError) => void;
-  /** The reading of a large value has ended. */
+  /** Is called when the reading of a large value has succeeded or failed. */
   readonly onLoaded: () => void;
 }
 
-/** Below this many new entries, reading them costs less than listing even an empty view. */
+/** Below this many new entries, reading them one by one is cheaper than listing the prefix, even for an empty view. */
 const FEW_ENTRIES = 16;
 
 export class ViewedValues<Value> {
   readonly #deps: ViewedValuesDeps<Value>;
-  /** What each key has in the document, unreadable and large values too. */
+  /** The undecoded content of each key, including values that are large or cannot be decoded. */
   readonly #contents = new Map<string, EntryContent>();
   readonly #values = new Map<string, Value>();
-  /** Large values pass through these in turn: not in this copy yet, ready to be read, being read. */
+  /** A large value passes through these three sets in order: not fetched yet, ready to be read, and being read. */
   readonly #missing = new Set<string>();
   readonly #ready = new Set<string>();
   readonly #reading = new Set<EntryContent>();
   #position: number | undefined;
-  /** The keys that show a write which is not durable yet. */
+  /** The keys for which the view shows a write that is not durable yet. */
   #pending = new Map<string, PendingChange>();
   #pendingVersion = 0;
   #undoCount = 0;
@@ -48,7 +48,7 @@ export class ViewedValues<Value> {
     this.#deps = deps;
   }
 
-  /** Grows when a value changes. */
+  /** A counter that increases whenever a value changes. */
   get version(): number {
     return this.#version;
   }
@@ -61,7 +61,7 @@ export class ViewedValues<Value> {
     return this.#error === undefined && this.#missing.size + this.#ready.size + this.#reading.size > 0;
   }
 
-  /** In key order. */
+  /** The decoded values, in key order. */
   get values(): ReadonlyMap<string, Value> {
     if (this.#isSorted) return this.#values;
     const sorted = [...this.#values].sort(([left], [right]) => compareKeys(left, right));
@@ -71,18 +71,18 @@ export class ViewedValues<Value> {
     return this.#values;
   }
 
-  /** Catches up with the document. A failure ends the view, and is in `error`. */
+  /** Reads the changes of the document since the last call. A failure ends the view, and is reported in `error`. */
   refresh(): void {
     if (this.#error !== undefined) return;
     const { replica, pending } = this.#deps.document;
     try {
       replica.assertUsable();
       const { durablePosition, arrivals, undoCount } = replica;
-      // The view may have read changes that a full storage has undone since.
+      // After a rollback, as when the storage is full, read everything again: the view may show undone changes.
       if (this.#undoCount !== undoCount) this.#position = undefined;
       this.#undoCount = undoCount;
       if (this.#position !== durablePosition || this.#pendingVersion !== pending.version) {
-        // A read that fails must not leave half of a write in the view, so all of them come first.
+        // All changes are read before any is applied, so that a failed read cannot leave half of a write in the view.
         for (const [key, content] of this.#withPending(this.#readChanges())) this.#note(key, content);
         this.#position = durablePosition;
         this.#pendingVersion = pending.version;
@@ -96,7 +96,10 @@ export class ViewedValues<Value> {
     }
   }
 
-  /** What to show for each key that may have changed. A key whose write has ended shows what is stored again. */
+  /**
+   * Overlays the pending writes on the stored entries, and returns the content to show for each key that may have
+   * changed. A key whose pending write has ended shows its stored value again.
+   */
   #withPending(stored: ReadonlyMap<string, Entry | undefined>): ReadonlyMap<string, EntryContent | undefined> {
     const { document, keys } = this.#deps;
     const contents = new Map(Array.from(stored, ([key, entry]) => [key, entry?.content]));
@@ -125,7 +128,7 @@ export class ViewedValues<Value> {
     return contents;
   }
 
-  /** The current entry of each key that may have changed. */
+  /** Returns the current entry of each key that may have changed since the last refresh. */
   #readChanges(): ReadonlyMap<string, Entry | undefined> {
     const { document, keys } = this.#deps;
     if ("key" in keys) return new Map([[keys.key, document.get(keys.key)]]);
@@ -137,7 +140,7 @@ export class ViewedValues<Value> {
     for (const { signed } of set.entriesAfter(after)) {
       const { key, content } = signed.entry;
       const isInside = key.startsWith(prefix);
-      // These hide or remove entries, and may show older ones again.
+      // Revocations, prefix deletions and snapshots can affect many keys at once, so the whole prefix is listed again.
       const isSweeping =
         content.kind === "revoke" || (content.kind === "deletePrefix" && (isInside || prefix.startsWith(key)));
       if (isSweeping || (isInside && isSnapshotKey(key))) return this.#list(prefix);

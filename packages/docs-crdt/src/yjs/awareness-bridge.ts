@@ -1,4 +1,7 @@
-/** Connects an `Awareness` of y-protocols to the presence in a document: DW6 of SPEC.md. */
+/**
+ * Connects an `Awareness` of y-protocols to the `PresenceTable` of a document. Only JSON objects of bounded size and
+ * depth reach the awareness, and no peer changes its local state (DW6 of SPEC.md).
+ */
 import { AspenError } from "@aspenjs/api";
 import { bindToContext, textByteLength } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
@@ -21,7 +24,7 @@ export interface AwarenessBridgeDeps {
   readonly table: PresenceTable;
   readonly key: string;
   readonly awareness: YjsAwareness;
-  /** The origin of the events for the states of others. */
+  /** The `origin` that is passed to the listeners of the awareness when the state of a remote client changes. */
   readonly origin: object;
   readonly onError: (error: unknown) => void;
 }
@@ -29,7 +32,7 @@ export interface AwarenessBridgeDeps {
 export class AwarenessBridge {
   readonly #deps: AwarenessBridgeDeps;
   readonly #member: Member;
-  /** The text of the states that this bridge has put into the awareness. */
+  /** The JSON text of each remote state that this bridge has put into the awareness, by client id. */
   readonly #shown = new Map<number, string>();
 
   constructor(deps: AwarenessBridgeDeps) {
@@ -41,7 +44,10 @@ export class AwarenessBridge {
     this.#publish();
   }
 
-  /** The local state stays in the awareness: `setLocalStateField` would do nothing without it. */
+  /**
+   * Removes the remote states from the awareness, and leaves the table. The local state stays, because
+   * `setLocalStateField` would do nothing without it.
+   */
   close(): void {
     this.#deps.awareness.off("update", this.#onUpdate);
     this.#show(Array.from(this.#shown.keys(), (client) => ({ client, state: undefined })));
@@ -63,7 +69,10 @@ export class AwarenessBridge {
     table.setState(this.#member, text);
   }
 
-  /** Does what `applyAwarenessUpdate` does, without its comparison of clocks, which hides a peer that reconnects. */
+  /**
+   * Puts remote states into the awareness. It does what `applyAwarenessUpdate` does, but without comparing clocks,
+   * which would ignore a peer that reconnects.
+   */
   #show(reports: Parameters<Member["onStates"]>[0]): void {
     const { states, meta } = this.#deps.awareness;
     const changes: Changes = { added: [], updated: [], removed: [] };
@@ -79,7 +88,8 @@ export class AwarenessBridge {
       (states.has(client) ? changes.updated : changes.added).push(client);
       this.#shown.set(client, text);
       states.set(client, state);
-      // A state lasts as long as its connection. The timeout of Awareness would remove tabs whose timers are throttled.
+      // `lastUpdated` is infinite to disable the timeout of Awareness, which would remove tabs whose timers are
+      // throttled. A state lasts as long as its connection instead.
       meta.set(client, { clock: meta.get(client)?.clock ?? 0, lastUpdated: Number.POSITIVE_INFINITY });
     }
     if (Object.values(changes).some((clients) => clients.length > 0)) this.#emit(changes);
@@ -91,14 +101,17 @@ export class AwarenessBridge {
       try {
         awareness.emit(name, [changes, origin]);
       } catch (error) {
-        // A listener of the program, which may not expect what a peer has sent.
+        // A listener of the program has thrown, perhaps because it did not expect the state that a peer has sent.
         onError(error);
       }
     }
   }
 }
 
-/** @throws AspenError if others would not take the state */
+/**
+ * Serializes the local state as JSON.
+ * @throws AspenError if it is too large or too deep for peers to accept
+ */
 function textOf(state: object | undefined): string | undefined {
   if (state === undefined) return undefined;
   const text = JSON.stringify(state);

@@ -1,6 +1,9 @@
 import { limits } from "../limits.ts";
 
-/** The state in this JSON text. `undefined` unless it is an object that editors can compare without exhausting the stack. */
+/**
+ * Parses an awareness state from JSON. Returns `undefined` unless it is an object that is shallow enough for editors to
+ * compare without overflowing the stack.
+ */
 export function parseAwarenessState(text: string): object | undefined {
   let state: unknown;
   try {

@@ -1,4 +1,11 @@
-/** Replaces the stored updates of a Yjs document by one snapshot of their state: DM8 of SPEC.md. */
+/**
+ * Replaces the stored updates of a Yjs document by one snapshot of their state.
+ *
+ * Every edit adds an update, so the stored size grows even when text is deleted. Deleting the old entries would not
+ * help, because each deletion is an entry too. Instead, the snapshot lists the updates that it contains as spans, which
+ * are ranges of each editing session's numbers, and every replica that gets it removes those updates itself. The
+ * snapshot has all insertions and deletions of the updates that it lists (DM8 of SPEC.md).
+ */
 import { AspenError } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
 import {
@@ -28,11 +35,17 @@ import type { StoredUpdate } from "../snapshots/stored-updates.ts";
 import { segmentKey, segmentsOf, UPDATE_BYTES_MAX } from "../snapshots/update-segment.ts";
 import { newSessionPrefix, segmentWrites } from "./session-log.ts";
 
-/** Below 2, since the size is not measured after every edit. */
+/**
+ * A compaction is due when the stored updates are this many times as large as the state. The promise to users is a
+ * factor of 2, and this is lower because the size is not measured after every edit.
+ */
 const GROWTH_MAX = 1.8;
-/** A snapshot that saves less is not worth sending. */
+/** A snapshot that saves fewer bytes than this is not worth sending to peers. */
 const SAVED_BYTES_MIN = 2_048;
-/** A snapshot repeats spans of earlier ones, for copies that were away: this share of its size, or this many. */
+/**
+ * A snapshot repeats the spans (lists of replaced updates) of earlier snapshots, for replicas that were offline. They
+ * may take this share of its size, but at least `FORMER_SPANS_MIN` spans are allowed.
+ */
 const FORMER_SPANS_SHARE = 0.25;
 const FORMER_SPANS_MIN = 128;
 
@@ -41,7 +54,7 @@ export class Compaction {
   readonly #prefix: string;
   readonly #doc: Doc;
   readonly #read: () => readonly StoredUpdate[];
-  /** About how many bytes can be written or become garbage until a snapshot is due. */
+  /** An estimate of how many more bytes can be written or deleted before a compaction may be due. */
   #slackBytes = 0;
   /** Resolves when no compaction runs. It never rejects. */
   idle: Promise<unknown> = Promise.resolve();
@@ -55,7 +68,7 @@ export class Compaction {
 
   noteEdit(update: Uint8Array, { deleteSet }: Transaction): void {
     this.#slackBytes -= 2 * update.byteLength;
-    // A deleted character takes up to three bytes from the state.
+    // Deleting a character shrinks the state by up to three bytes, which brings the next compaction closer.
     for (const ranges of deleteSet.clients.values()) {
       for (const { len } of ranges) this.#slackBytes -= 3 * GROWTH_MAX * len;
     }
@@ -76,7 +89,7 @@ export class Compaction {
     const stored = this.#read();
     const [storedBytes, stateBytes] = [bytesOf(stored), stateBytesOf(this.#doc)];
     const slackBytes = Math.max(GROWTH_MAX * stateBytes, stateBytes + SAVED_BYTES_MIN) - storedBytes;
-    // Copies that see the same edits measure at different times, so that they seldom compact at once.
+    // The minimum interval depends on the client id, so that replicas with the same edits seldom compact at once.
     this.#slackBytes = Math.max(slackBytes, Math.max(stateBytes, SAVED_BYTES_MIN) / (8 + (this.#doc.clientID % 16)));
     if (when === "ifDue" && slackBytes > 0) return;
     const { state, merged } = merge(stored, this.#doc);
@@ -87,7 +100,7 @@ export class Compaction {
     const segments = segmentsOf(snapshot);
     const snapshotBytes = segments.reduce((sum, { bytes }) => sum + bytes.byteLength + ENTRY_OVERHEAD_BYTES, 0);
     if (when === "ifDue" && bytesOf(merged) - snapshotBytes < Math.max(SAVED_BYTES_MIN, snapshotBytes / 4)) return;
-    // As old as its content, so that it does not outlive a deletion of the whole Yjs document.
+    // The snapshot is dated like its newest update, not now, so that a later deletion of the Yjs document covers it.
     const timeUs = entries.reduce(
       (newest, each) => Math.max(newest, each.timeUs + (isSnapshotKey(each.key) ? 1 : 0)),
       0,
@@ -98,23 +111,30 @@ export class Compaction {
   }
 }
 
-/** A snapshot cannot be split: a copy removes the replaced entries as soon as it has the one update that names them. */
+/**
+ * The error for a state that exceeds the limit of one update. A snapshot cannot be split into several updates, because
+ * a replica removes the replaced entries as soon as it has the one update that lists them.
+ */
 function tooLargeError(size: number): AspenError {
   const problem = `a Yjs document of ${size} bytes cannot be compacted, because the limit is ${UPDATE_BYTES_MAX}`;
   const remedy = "Its edits are stored, but deleted content keeps its space. Move large content out with document.put";
   return new AspenError("value_too_large", `${problem}. ${remedy}`, { details: { size, max: UPDATE_BYTES_MAX } });
 }
 
-/** In a new Yjs document: the open one may hold deleted text for undo, and edits that are revoked or not stored. */
+/**
+ * Merges the stored updates in a new Yjs document. The open one cannot be used, because it may hold deleted text for
+ * undo, and edits that are revoked or not stored.
+ */
 function merge(stored: readonly StoredUpdate[], { gc, gcFilter }: Doc): { state: Uint8Array; merged: StoredUpdate[] } {
   const doc = new Doc({ gc, gcFilter });
   const readable = stored.filter(({ update }) => isUpdate(update));
   transact(doc, (transaction) => {
     for (const { update } of readable) applyUpdate(doc, update);
-    // After remote changes, Yjs would tidy up formatting with deletions of its own.
+    // The transaction is marked as local, because after remote changes Yjs tidies up formatting with its own deletions.
     transaction.local = true;
   });
-  // Updates that wait for others keep their entries. Deletions that wait are part of the state.
+  // Insertions that Yjs cannot apply yet, for lack of earlier ones, are left out of the snapshot and keep their
+  // entries. Deletions that it cannot apply yet are included in the snapshot.
   doc.store.pendingStructs = null;
   const merged = readable.filter(({ update }) =>
     [...parseUpdateMeta(update).to].every(([client, clock]) => clock <= getState(doc.store, client)),
@@ -136,7 +156,7 @@ function bytesOf(stored: readonly StoredUpdate[]): number {
   return stored.flatMap(({ entries }) => entries).reduce((sum, entry) => sum + encodeEntry(entry).byteLength, 0);
 }
 
-/** Without the deleted text that an `UndoManager` keeps. */
+/** Returns the encoded size of the document's state, without the deleted text that an `UndoManager` keeps. */
 function stateBytesOf(doc: Doc): number {
   let byteLength = encodeStateAsUpdate(doc).byteLength;
   for (const structs of doc.store.clients.values()) {
@@ -150,7 +170,7 @@ function isUpdate(bytes: Uint8Array): boolean {
     decodeUpdate(bytes);
     return true;
   } catch {
-    // The provider has reported it.
+    // The error is dropped, because the provider has already reported this malformed update.
     return false;
   }
 }

@@ -1,4 +1,7 @@
-/** The edits of a session until they are durable: DM2 and DM11 of SPEC.md. */
+/**
+ * Queues the local edits of a Yjs document until they are durable. Edits that cannot be stored stay queued and are
+ * retried (DM2 of SPEC.md), and edits that are too large for one update are split (DM11).
+ */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
 import { applyUpdate, compareIDs, getState, mergeUpdates, type Doc } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
@@ -10,25 +13,27 @@ import { deletionOf, splitUpdate, type OversizedValue } from "./split-update.ts"
 
 export interface EditQueueDeps {
   readonly document: SharedDocument;
-  /** Its updates must reach `add`. */
+  /** The Yjs document. The caller must pass each of its local updates to `add`. */
   readonly doc: Doc;
   readonly log: SessionLog;
   readonly clock: Pick<Clock, "setTimer">;
   readonly onError: (error: unknown) => void;
-  /** All edits are durable. */
+  /** Is called whenever all queued edits have become durable. */
   readonly onSaved: () => void;
 }
 
-/** Failures that may pass while the document stays open. */
+/** The error codes of temporary failures, which are retried without reopening the document. */
 const PASSING: ReadonlySet<string> = new Set(["disk_full", "resource_exhausted", "unavailable", "timeout"]);
 
 const REMOVED = "It was deleted from the Yjs document, so that the other edits can be stored";
 
 export class EditQueue {
   readonly #deps: EditQueueDeps;
-  /** The program has made the insertions of its client from this clock on while the queue existed. */
+  /**
+   * The Yjs clock of the local client when the queue was created. Insertions from this clock on were made since then.
+   */
   readonly #firstClock: number;
-  /** With those that are being written. */
+  /** The updates that are not durable yet, including those that are being written. */
   #edits: Uint8Array[] = [];
   #saving: Promise<void> | undefined;
   #cancelRetry: CancelTimer | undefined;
@@ -59,7 +64,7 @@ export class EditQueue {
     while (!this.isEmpty) await (this.#saving ??= this.#saveAll());
   }
 
-  /** Ends the retries. */
+  /** Stops retrying, and stops reporting unsaved edits to the document. */
   close(): void {
     this.#note({ kind: "saved" });
     this.#isClosed = true;
@@ -79,7 +84,7 @@ export class EditQueue {
     const { author } = this.#deps.document;
     const removed: OversizedValue[] = [];
     try {
-      // The edits of one turn share a write.
+      // Wait for a microtask, so that edits that are made in the same synchronous run share one write.
       await Promise.resolve();
       while (!this.isEmpty) await this.#save(removed);
       this.#failureCount = 0;
@@ -97,16 +102,20 @@ export class EditQueue {
     if (removed.length > 0) throw oversizedError(removed, REMOVED);
   }
 
-  /** @param removed takes the values that are deleted from the Yjs document because they can never be stored */
+  /**
+   * Merges the queued edits and stores them.
+   * @param removed collects the values that are deleted from the Yjs document because they are too large to store
+   */
   async #save(removed: OversizedValue[]): Promise<void> {
     const { doc, log } = this.#deps;
     const merged = mergeUpdates(this.#edits);
     this.#edits = [merged];
-    // A user who finds the storage full deletes the photo that did not fit, and types on.
+    // A retry leaves out content that the queued edits have deleted since. So a user who finds the storage full can
+    // delete the photo that did not fit, and keep typing.
     const dropsDeleted = doc.gc && this.#failureCount > 0;
     const split = splitUpdate(merged, { bytesMax: UPDATE_BYTES_MAX, dropsDeleted });
     if (split.kind === "oversized") {
-      // A deletion does not help if the key of the value is what is too large.
+      // A value that is still too large after its deletion has an oversized map key, and nothing can fix that.
       if (split.values.some(({ id }) => removed.some((each) => compareIDs(each.id, id)))) {
         throw oversizedError(split.values, "No further edit of this Y.Doc can be stored");
       }
@@ -119,8 +128,9 @@ export class EditQueue {
   }
 
   /**
-   * Other copies can apply no later edit of a client while an earlier one is missing, so such a value has to go. One that
-   * the Yjs document has from elsewhere is left to the program, because a deletion would also reach that source.
+   * Deletes values that are too large to store from the Yjs document, because other replicas can apply no later edit of
+   * a client while an earlier one is missing. For a value that came from another source it throws instead, because the
+   * deletion would also reach that source.
    */
   #remove(values: readonly OversizedValue[]): void {
     const { doc } = this.#deps;
@@ -130,12 +140,12 @@ export class EditQueue {
       doc.clientID,
       values.map(({ id }) => ({ clock: id.clock, len: 1 })),
     );
-    // Yjs reports no update if another copy has deleted the value already.
+    // The deletion is queued directly, because Yjs emits no update if another replica has deleted the value already.
     this.#edits.push(deletion);
     applyUpdate(doc, deletion, this);
   }
 
-  /** A new ticket has a new author, and may allow what the last one did not. */
+  /** Retries when the document gets a new ticket, which shows as a new author and may allow the refused write. */
   async #retryWithNextTicket(author: string): Promise<void> {
     const { document } = this.#deps;
     const { news } = document.replica;
@@ -154,7 +164,7 @@ export class EditQueue {
       this.#deps.document.replica.assertUsable();
       return true;
     } catch {
-      // The document has to be opened again.
+      // The document has failed or is closed, so a retry cannot succeed.
       return false;
     }
   }

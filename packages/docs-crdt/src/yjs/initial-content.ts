@@ -6,8 +6,9 @@ import { Doc, encodeStateAsUpdate } from "yjs";
 import { sessionOf } from "../snapshots/spans.ts";
 
 /**
- * The same bytes in every copy, so that Yjs applies them once. The client id follows from the content, because different
- * edits with one id would corrupt the document (DM9 of SPEC.md).
+ * Builds the update for a document's initial content. It has the same bytes in every replica, so that Yjs applies it
+ * only once. Its client id is derived from the content, because different edits with one id would corrupt the document
+ * (DM9 of SPEC.md).
  */
 export function initialUpdate(fill: (doc: Doc) => unknown): Uint8Array {
   if (fill.length === 0) throw refused("must write to the Y.Doc that it is given");

@@ -1,21 +1,27 @@
-/** The edits of one session as entries of a shared document: DM1 of SPEC.md. */
+/**
+ * Stores the Yjs edits of one editing session as entries of a shared document. Each session writes under a random
+ * prefix of its own, so that no session overwrites the entries of another (DM1 of SPEC.md).
+ */
 import { PLATFORM_RANDOM } from "@aspenjs/api/internal";
 import { mergeUpdates } from "yjs";
 import type { DocumentWrite, SharedDocument } from "../document/shared-document.ts";
 import { SESSION_BYTES, sessionOf, spanLengthOf } from "../snapshots/spans.ts";
 import { encodeSegment, segmentKey, segmentsOf, type UpdateSegment } from "../snapshots/update-segment.ts";
 
-/** Each edit sends the newest entry again, so it grows only to less than what another entry would cost. */
+/**
+ * Small edits are merged into the newest entry until it has this size. Each merge sends that entry to peers again, so
+ * the limit is below the overhead of a new entry.
+ */
 const TAIL_BYTES_MAX = 192;
-/** Numbers have eight digits. */
+/** A new session begins after this entry number, because keys have only eight digits for it. */
 const NUMBER_MAX = 90_000_000;
 
 export class SessionLog {
   readonly #document: SharedDocument;
   readonly #prefix: string;
-  /** Only this log writes below it. */
+  /** The key prefix of this session's entries. No other session writes keys with this prefix. */
   sessionPrefix: string;
-  /** The update of the newest entry. */
+  /** The update in the newest entry, if it is small enough for further edits to be merged into it. */
   #tail: Uint8Array | undefined;
   #nextNumber = 0;
 
@@ -25,7 +31,7 @@ export class SessionLog {
     this.sessionPrefix = newSessionPrefix(document, prefix);
   }
 
-  /** Stores all updates or none. One call at a time. Resolves when they are durable. */
+  /** Stores all updates or none, and resolves when they are durable. Calls must not overlap. */
   async append(updates: readonly Uint8Array[]): Promise<void> {
     if (this.#nextNumber > NUMBER_MAX) this.#restart();
     const writes = updates.flatMap((edits) => {
@@ -39,7 +45,7 @@ export class SessionLog {
     try {
       await this.#document.write(writes);
     } catch (error) {
-      // The write may have been stored, and a span must never stand for two contents.
+      // Start a new session: the write may have been stored, and its numbers must never be reused for other content.
       this.#restart();
       throw error;
     }
@@ -49,10 +55,11 @@ export class SessionLog {
     const tail = this.#tail;
     if (tail === undefined) return undefined;
     const number = this.#nextNumber - tail.byteLength;
-    // What a snapshot has replaced must not come back: it may hold deleted text.
+    // An entry that a snapshot has replaced must not be written again, because it may hold deleted text.
     if (this.#document.get(segmentKey(this.sessionPrefix, number)) === undefined) return undefined;
     const merged = mergeUpdates([tail, edits]);
-    // Neighbouring deletions merge into the same length, but each version needs a longer span.
+    // The update is padded so that each version of the entry is longer than the last, which is how snapshots tell
+    // versions apart. Merging neighbouring deletions may otherwise leave the length unchanged.
     const update = new Uint8Array(Math.max(merged.byteLength, tail.byteLength + 1));
     update.set(merged);
     return update.byteLength <= TAIL_BYTES_MAX ? { number, update } : undefined;

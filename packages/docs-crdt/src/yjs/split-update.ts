@@ -27,7 +27,7 @@ export type Split =
 
 export interface SplitOptions {
   readonly bytesMax: number;
-  /** Leaves out all content that the update itself deletes. Otherwise that happens only to content that does not fit. */
+  /** Whether to leave out all content that the update itself deletes. If false, only oversized content is left out. */
   readonly dropsDeleted: boolean;
 }
 
@@ -43,7 +43,7 @@ interface Range {
 }
 
 const NUMBER_BYTES_MAX = 8;
-/** The five numbers that an update has besides its structs or ranges. */
+/** Room for the five numbers that frame the structs or the deleted ranges in an update. */
 const FRAME_BYTES = 5 * NUMBER_BYTES_MAX;
 
 export function splitUpdate(update: Uint8Array, { bytesMax, dropsDeleted }: SplitOptions): Split {
@@ -54,13 +54,13 @@ export function splitUpdate(update: Uint8Array, { bytesMax, dropsDeleted }: Spli
     const whole = encodeStruct(struct);
     const fits = whole.bytes.byteLength <= roomBytes;
     if (!(struct instanceof Item) || (fits && !dropsDeleted)) return [whole];
-    // Other structs name a nested type as their parent, so it has to stay.
+    // Deleted content is replaced by a tombstone, except for a nested type, which other structs name as their parent.
     if (!(struct.content instanceof ContentType) && covers(ds.clients.get(struct.id.client) ?? [], struct)) {
       return [encodeStruct(itemLike(struct, 0, new ContentDeleted(struct.length)))];
     }
     return fits || struct.length === 1 ? [whole] : halvesOf(struct).flatMap(encode);
   };
-  // The remaining kind of struct only marks a gap.
+  // The third kind of struct, `Skip`, only marks a gap and is dropped.
   const encoded = structs.filter((struct) => struct instanceof Item || struct instanceof GC).flatMap(encode);
   const oversized = encoded.filter(({ bytes }) => bytes.byteLength > roomBytes);
   if (oversized.length > 0) {
@@ -75,12 +75,12 @@ export function splitUpdate(update: Uint8Array, { bytesMax, dropsDeleted }: Spli
   return { kind: "split", updates: [...insertionsOf(encoded, roomBytes), ...deletions] };
 }
 
-/** An update that only deletes. */
+/** Encodes a Yjs update that only deletes these clock ranges of one client. */
 export function deletionOf(client: number, ranges: readonly Range[]): Uint8Array {
   return encodeNumbers([0, 1, client, ranges.length, ...ranges.flatMap(({ clock, len }) => [clock, len])]);
 }
 
-/** Each update has structs of one client that follow each other without a gap. */
+/** Packs the structs into updates of at most `roomBytes`. Each update has consecutive structs of one client. */
 function insertionsOf(structs: readonly EncodedStruct[], roomBytes: number): readonly Uint8Array[] {
   const runs: { readonly id: ID; readonly parts: Uint8Array[]; endClock: number; byteLength: number }[] = [];
   for (const { id, length, bytes } of structs) {
@@ -98,7 +98,10 @@ function insertionsOf(structs: readonly EncodedStruct[], roomBytes: number): rea
   );
 }
 
-/** @param ranges sorted, and joined where they touch */
+/**
+ * Whether one of the deleted ranges contains the whole item.
+ * @param ranges must be sorted, and merged where they touch
+ */
 function covers(ranges: readonly Range[], { id, length }: Item): boolean {
   let [from, to] = [0, ranges.length];
   while (from < to) {
@@ -113,14 +116,14 @@ function covers(ranges: readonly Range[], { id, length }: Item): boolean {
 function halvesOf(item: Item): readonly Item[] {
   const left = item.content.copy();
   const middle = item.length >> 1;
-  // Yjs would destroy a character whose two code units are separated.
+  // The split must not fall inside a surrogate pair, because Yjs would destroy that character.
   const isInPair = left instanceof ContentString && (left.str.codePointAt(middle - 1) ?? 0) > 0xff_ff;
   const offset = isInPair ? middle + 1 : middle;
   const right = left.splice(offset);
   return [itemLike(item, 0, left), itemLike(item, offset, right)];
 }
 
-/** The item that stands at this offset of another one, with the given content. */
+/** Creates the Yjs item for the part of `item` that begins at `offset`, with the given content. */
 function itemLike(item: Item, offset: number, content: Item["content"]): Item {
   const { client, clock } = item.id;
   const origin = offset === 0 ? item.origin : createID(client, clock + offset - 1);

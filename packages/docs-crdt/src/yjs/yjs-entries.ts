@@ -1,4 +1,7 @@
-/** Finds the entries of one Yjs document among those below its key: DM4 of SPEC.md. */
+/**
+ * Finds the entries of one Yjs document among those that start with its key. A nested document such as `pages/oak` is
+ * separate from `pages` (DM4 of SPEC.md).
+ */
 import { parseUpdateMeta } from "yjs";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry } from "../entries/entry.ts";
@@ -6,7 +9,7 @@ import type { KeyId } from "../keys/key-id.ts";
 import { placeOf } from "../snapshots/spans.ts";
 import { StoredUpdates, type StoredUpdate } from "../snapshots/stored-updates.ts";
 
-/** `NAME/SESSION/NUMBER`. The last two parts have no slash, so a key belongs to one name only. */
+/** Matches `NAME/SESSION/NUMBER`. The last two parts have no slash, so each key belongs to only one Yjs document. */
 const ENTRY_KEY = /^(.*)\/\d+\/\d+$/s;
 const DIGITS = "0123456789";
 
@@ -20,9 +23,12 @@ export class YjsEntries {
   /** The name of this document, and of the nested documents to which its edits refer. */
   readonly #included: Set<string>;
   readonly #stored = new StoredUpdates();
-  /** By author, the time of the newest entry that was read. */
+  /** For each author, the time of the newest entry that was read. */
   readonly #newestUs = new Map<KeyId, number>();
-  /** For each Yjs client, the documents below and the clock up to which they have its edits. Read when first needed. */
+  /**
+   * For each Yjs client, the nested documents that have edits of it, each with the clock at which those edits end. The
+   * map is built when it is first needed.
+   */
   #clocksBelow: Map<number, Map<string, number>> | undefined;
 
   constructor(document: SharedDocument, name: string) {
@@ -31,18 +37,18 @@ export class YjsEntries {
     this.#included = new Set([name]);
   }
 
-  /** All updates of the document that this copy has. */
+  /** Returns all updates of the Yjs document that this replica has. */
   load(): readonly Uint8Array[] {
     return [...this.#included].flatMap((name) => this.#updatesOf(name));
   }
 
-  /** The complete updates with their entries, without those of the documents below. */
+  /** Returns the complete updates with their entries, without those of nested documents. */
   loadOwn(): readonly StoredUpdate[] {
     const stored = new StoredUpdates();
     return [...this.#entriesOf(this.#name)].flatMap((entry) => (placeOf(entry.key) && stored.add(entry)) ?? []);
   }
 
-  /** @returns the update of the document that this entry completes */
+  /** Takes a new entry, and returns the update of this Yjs document that it completes, if any. */
   add(entry: Entry): Uint8Array | undefined {
     const name = nameOf(entry.key);
     if (name === undefined) return undefined;
@@ -52,10 +58,10 @@ export class YjsEntries {
   }
 
   /**
-   * Release 0.2.0 merged the documents below a key into the one at the key. Edits that were made there may refer to
-   * them, and Yjs holds such edits back until it has what they refer to. These documents stay included.
-   * @param missing for each Yjs client, a clock that edits wait for
-   * @returns the updates of the documents that are included from now on
+   * Includes a nested document that edits of this one depend on. Release 0.2.0 merged nested documents into the one at
+   * the parent key. Edits from that time may refer to them, and Yjs cannot apply such edits without them.
+   * @param missing for each Yjs client, a clock that pending edits wait for
+   * @returns the updates of the document that is included from now on, if one was found
    */
   includeReferenced(missing: ReadonlyMap<number, number>): readonly Uint8Array[] {
     this.#clocksBelow ??= this.#readClocksBelow();
@@ -69,7 +75,7 @@ export class YjsEntries {
     return [];
   }
 
-  /** Whether this entry is a revocation that removes one that was read. */
+  /** Whether this entry is a revocation that removes an entry that has already been read. */
   isUndoing({ key, content }: Entry): boolean {
     return content.kind === "revoke" && (this.#newestUs.get(key) ?? 0) > content.keepUntilUs;
   }
@@ -84,7 +90,7 @@ export class YjsEntries {
   }
 
   *#entriesOf(name: string): Generator<Entry, void> {
-    // A session begins with a digit, so most documents below are not even listed.
+    // Session ids begin with a digit, so listing by digit skips the entries of most nested documents.
     for (const digit of DIGITS) {
       for (const entry of this.#list(`${name}/${digit}`)) if (nameOf(entry.key) === name) yield entry;
     }
@@ -120,7 +126,7 @@ function endClocksOf(update: Uint8Array): ReadonlyMap<number, number> {
   try {
     return parseUpdateMeta(update).to;
   } catch {
-    // The update belongs to another Yjs document, whose provider reports it.
+    // A malformed update is ignored here. It belongs to a nested Yjs document, whose own provider reports it.
     return new Map();
   }
 }

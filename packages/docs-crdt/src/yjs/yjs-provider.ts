@@ -1,6 +1,11 @@
 /**
- * Keeps a Yjs document in a shared one. Each session adds its edits below a key of its own, so that no copy replaces what
- * another one has written. Keeps the invariants DM1 to DM6 of SPEC.md.
+ * Stores a Yjs document in a `SharedDocument`.
+ *
+ * In a shared document the last writer of a key wins, so storing the Yjs state under one key would lose concurrent
+ * edits. Instead, each editing session appends its updates under keys of its own (DM1), and the provider applies those
+ * of all sessions. It also reports edits that cannot be stored (DM2), stores what the Yjs document had before (DM3),
+ * keeps nested documents apart (DM4), rescues edits when a page closes (DM5), and detects edits that a revocation has
+ * removed (DM6). The ids refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import { BACKGROUND_CLOCK, warn, wrongCall } from "@aspenjs/api/internal";
@@ -23,11 +28,12 @@ import { YjsEntries } from "./yjs-entries.ts";
 
 /** The awareness that a provider shares, and how it reports what it cannot store or apply. */
 export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
-  /** An `Awareness` of y-protocols. Its states, such as cursors, reach the connected copies and are never stored. */
+  /** An `Awareness` of y-protocols. Its states, such as cursors, reach the connected replicas and are never stored. */
   readonly awareness?: Awareness;
   /**
-   * Writes the first content into the Yjs document that it is given, if this copy has no edits yet. The content appears once,
-   * however many copies do so. The function is called several times, and must always make the same edits.
+   * Writes the first content into the Yjs document that it is given, if this replica has no edits yet. The content
+   * appears once, however many replicas do so. The function is called several times, and must always make the same
+   * edits.
    */
   readonly initialContent?: (doc: Doc) => void;
   /**
@@ -41,18 +47,18 @@ export interface YjsProviderOptions<Awareness extends YjsAwareness | undefined =
 
 const EXAMPLE = 'new YjsProvider(document, "text", new Y.Doc(), { awareness, onError })';
 
-/** The providers that are storing their last edits. The next one for the same Yjs document waits for them. */
+/** For each Yjs document, the destroyed providers that are still storing their last edits. A new one waits for them. */
 const ENDING = new WeakMap<Doc, Promise<unknown>>();
 
-/** Stores a Yjs document in a shared document, so that its edits reach every copy. */
+/** Stores a Yjs document in a shared document, so that its edits reach every replica. */
 export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwareness | undefined> {
   static {
     keepUnproxied(this.prototype);
   }
 
-  /** Resolves when the Yjs document has everything that this copy has. */
+  /** Resolves when the Yjs document has everything that this replica has. */
   readonly whenSynced: Promise<void>;
-  /** The one of the options. The bindings of editors look for it here. */
+  /** The awareness from the options. Editor bindings look for it in this property. */
   readonly awareness: Awareness;
   readonly #document: SharedDocument;
   readonly #key: string;
@@ -69,7 +75,10 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   /** Whether a revocation may have removed edits that the Yjs document has. */
   #isInDoubt = false;
 
-  /** @param key the Yjs document takes the keys `KEY/SESSION/NUMBER`. Other ones may have keys below it */
+  /**
+   * @param key the Yjs document is stored under the keys `KEY/SESSION/NUMBER`. Other Yjs documents may use nested keys
+   * such as `KEY/child`
+   */
   constructor(document: SharedDocument, key: string, doc: Doc, options: YjsProviderOptions<Awareness> = {}) {
     assertDocument(document, EXAMPLE);
     assertText("the key", key, EXAMPLE);
@@ -91,13 +100,13 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.whenSynced.catch(this.#onError);
   }
 
-  /** Whether the Yjs document has edits that are not durable in this copy yet. */
+  /** Whether the Yjs document has edits that are not durable in this replica yet. */
   get hasUnsavedEdits(): boolean {
     return this.#edits?.isEmpty === false;
   }
 
   /**
-   * Resolves when all edits are durable in this copy.
+   * Resolves when all edits are durable in this replica.
    * @throws AspenError `conflict` while the Yjs document has edits that a revocation has removed
    */
   async flush(): Promise<void> {
@@ -108,8 +117,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   }
 
   /**
-   * Replaces the stored edits by their result, which has no deleted text. The provider does this by itself before they take
-   * twice the space of that result.
+   * Replaces the stored edits by one snapshot of their result, which has no deleted text. The provider does this by
+   * itself before the edits take twice the space of that result.
    * @throws AspenError `forbidden` if the ticket does not allow writing; `value_too_large` if the result exceeds 16 MB
    */
   async compact(): Promise<void> {
@@ -117,7 +126,10 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     await this.#compaction.run("now");
   }
 
-  /** Leaves the awareness of others at once, stores the last edits, and ends. It closes nothing that it was given. */
+  /**
+   * Removes this client from the awareness of others at once, stores the last edits, and stops the provider. The
+   * document, the Yjs document and the awareness stay open.
+   */
   async destroy(): Promise<void> {
     this.#leave?.();
     const ending = this.#end();
@@ -146,7 +158,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     try {
       if (this.#isWriter) await this.#compaction.run("ifDue");
     } catch (error) {
-      // The copy or its ticket has ended. No edit is lost, and the next writer compacts.
+      // A closed replica or an invalid ticket is not reported: no edit is lost, and the next writer compacts.
       const isOver = error instanceof AspenError && ["shutting_down", "not_found", "forbidden"].includes(error.code);
       if (!isOver) this.#onError(error);
     }
@@ -173,7 +185,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       const example = 'new YjsProvider(document, "text", doc, { awareness: new Awareness(doc) })';
       throw new AspenError("invalid_request", `awareness must be an Awareness of y-protocols, as in ${example}`);
     }
-    // Peers would refuse every message with such a key, and with it the states of other keys.
+    // The key is validated here, because peers would refuse every awareness message with an invalid key, and with it
+    // the states of other Yjs documents.
     assertKey("put", this.#prefix);
     const [document, onError] = [this.#document, this.#onError];
     const bridge = new AwarenessBridge({
@@ -193,7 +206,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   }
 
   async #load(initial: Uint8Array | undefined): Promise<void> {
-    // Errors are reported to the caller, who has the provider by then.
+    // Wait for earlier providers of this Yjs document. Awaiting also lets the constructor return before any error.
     await ENDING.get(this.#doc);
     const document = this.#document;
     const position = document.replica.durablePosition;
@@ -211,7 +224,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
       onSaved,
     });
     const isEmpty = this.#doc.store.clients.size === 0;
-    // Before the stored updates, because an observer of the program may answer them with edits.
+    // Listen before applying the stored updates, because an observer of the program may react to them with edits.
     this.#doc.on("update", this.#onUpdate);
     this.#doc.on("destroy", this.#onDestroy);
     const stored = this.#applyAll(this.#entries.load());
@@ -239,8 +252,9 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
   }
 
   /**
-   * Stores what the Yjs document had before it came here (DM3). A difference by state vectors has all deletions, old ones
-   * too, so a second document with the stored updates tells which of them are new.
+   * Stores the content that the Yjs document had before the provider was created, as far as it is not stored yet (DM3).
+   * A difference by state vectors contains all deletions, also stored ones, so it is applied to a second document with
+   * the stored updates, which emits only what is new.
    */
   #addFormerEdits(stored: readonly Uint8Array[]): void {
     const known = docOf(stored);
@@ -249,7 +263,10 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     known.destroy();
   }
 
-  /** Yjs cannot take edits back, and other copies cannot apply what is typed next to edits that they lack (DM6). */
+  /**
+   * Throws if the Yjs document has edits that a revocation has removed from the replica (DM6). Yjs cannot take edits
+   * back, and other replicas cannot apply what is typed next to edits that they lack.
+   */
   #assertStored(): void {
     const stored = this.#applyAll(this.#entries.load());
     const unsaved = this.#edits?.unsaved;
@@ -272,7 +289,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
         }
         if (!this.#isShown(entry)) continue;
         const update = this.#entries.add(entry);
-        // An entry of a document below may be what edits wait for.
+        // Even without an update, the entry may belong to a nested document that pending edits are waiting for.
         if (update !== undefined) this.#applyAll([update]);
         else if (this.#doc.store.pendingStructs !== null) this.#applyAll([]);
       }
@@ -282,14 +299,16 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     this.#leave?.();
   }
 
-  /** Excludes the edits of this session, and deleted entries. */
+  /**
+   * Whether to apply the entry: it has this document's prefix, is from another session, and is not deleted or replaced.
+   */
   #isShown({ key, author, timeUs }: Entry): boolean {
     if (!key.startsWith(this.#prefix) || key.startsWith(this.#log.sessionPrefix)) return false;
     const present = this.#document.get(key);
     return present?.author === author && present.timeUs === timeUs;
   }
 
-  /** Applies the updates, and those to which they refer. @returns the ones that Yjs has accepted */
+  /** Applies the updates, and those of nested documents that they depend on. Returns the ones that Yjs has accepted. */
   #applyAll(updates: readonly Uint8Array[]): readonly Uint8Array[] {
     const accepted: Uint8Array[] = [];
     const apply = (): void => {
@@ -303,7 +322,7 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     try {
       transact(this.#doc, apply, this, false);
     } catch (error) {
-      // Observers of the program run at the end of the transaction.
+      // The error comes from an observer of the program, which Yjs calls at the end of the transaction.
       this.#onError(error);
     }
     return accepted;
@@ -326,13 +345,13 @@ function docOf(updates: readonly Uint8Array[]): Doc {
   return doc;
 }
 
-/** A copy that the user has deleted must leave no text behind. */
+/** Whether the user has deleted the replica. Its edits must then not be rescued to `localStorage`. */
 function isDeleted({ replica }: SharedDocument, storageName: string): boolean {
   try {
     replica.assertUsable();
     return false;
   } catch (error) {
-    // A copy that was closed before does not learn of its deletion.
+    // A replica that was closed first does not learn of its deletion, so its mark in `localStorage` is checked too.
     return AspenError.isCode(error, "not_found") || !isMarked(storageName);
   }
 }

@@ -1,9 +1,9 @@
 import type { Block } from "./block.ts";
 
-/** The blocks that were used last, up to a size. */
+/** A least-recently-used cache of blocks, limited by their total size. */
 export class BlockCache {
   readonly #bytesMax: number;
-  /** The least recently used one first. */
+  /** The cached blocks by name. The least recently used block comes first. */
   readonly #blocks = new Map<string, Block>();
   #byteLength = 0;
 

@@ -1,19 +1,20 @@
 /**
- * Sorted rows with a checksum: the one encoding of records, of the blocks of segments and of their indexes. A row is found
- * without parsing the others. Keeps the invariant DI4 of SPEC.md, which also has the layout.
+ * A block is a list of sorted rows with a checksum. Log records, the blocks of segments and their indexes all use this
+ * encoding. A table of offsets lets a reader find a row without parsing the others. Every block is verified before it
+ * is used (DI4 of SPEC.md, which also gives the layout).
  */
 import { compareBytes, NO_BYTES } from "../../rows/byte-order.ts";
 import { numberBytes } from "../../rows/table.ts";
 import { damagedError } from "../storage-errors.ts";
 import { crc32 } from "./checksum.ts";
 
-/** A row, or without a value the deletion of one. */
+/** A new value for a key, or the deletion of the key if `value` is `undefined`. */
 export interface RowChange {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
 }
 
-/** A page reads blocks as text, so they must not start like a byte order mark. */
+/** The first byte of every block. A page reads blocks as text, so they must not start like a byte order mark. */
 const FIRST_BYTE = 1;
 const ENDS_BYTES = 8;
 const TRAILER_BYTES = 8;
@@ -23,7 +24,11 @@ export function encodedLength({ key, value }: RowChange): number {
   return key.byteLength + (value?.byteLength ?? 0) + ENDS_BYTES;
 }
 
-/** @param place numbers that say where the block belongs. The checksum covers them */
+/**
+ * Encodes sorted rows as a block.
+ * @param place numbers that say where the block is stored. The checksum covers them, so that a block in the wrong place
+ * counts as damaged
+ */
 export function encodeBlock(rows: readonly RowChange[], place: readonly number[]): Uint8Array {
   const bytes = new Uint8Array(rows.reduce((sum, row) => sum + encodedLength(row), 1 + TRAILER_BYTES));
   const view = new DataView(bytes.buffer);
@@ -61,7 +66,7 @@ function checksumOf(bytes: Uint8Array, place: readonly number[]): number {
   return crc32(bytes.subarray(0, -4), crc32(numberBytes(...place)));
 }
 
-/** Keys and values share the memory of the block. */
+/** A decoded block. The keys and values that it returns are views of its bytes, not copies. */
 export class Block {
   readonly count: number;
   readonly #bytes: Uint8Array;
@@ -90,7 +95,7 @@ export class Block {
     return Array.from({ length: this.count }, (_, index) => this.rowAt(index));
   }
 
-  /** The index of the first row whose key is not below this one, or the count. */
+  /** Returns the index of the first row whose key is at least `key`, or `count` if there is none. */
   indexOf(key: Uint8Array): number {
     let [low, high] = [0, this.count];
     while (low < high) {

@@ -1,4 +1,7 @@
-/** Turns the log into a segment. Keeps the invariant DI3 of SPEC.md. */
+/**
+ * Compacts the records of the log into a sorted segment, as an LSM tree does. Any tab may do so without the lock,
+ * because the content of a segment depends only on which records it covers (DI3 of SPEC.md).
+ */
 import { numberBytes } from "../../rows/table.ts";
 import { encodeBlock, encodedLength, type RowChange } from "./block.ts";
 import type { LogLimits } from "./log-limits.ts";
@@ -10,18 +13,21 @@ import type { Segment } from "./segment.ts";
 /** Each segment is more than this many times as large as the next newer one, so there are few of them. */
 const GROWTH = 3;
 
-/** What a tab knows to be stored. */
+/** The committed contents of the store, as far as this tab has read them. */
 export interface Committed {
   /** The sequence number of the last record. */
   readonly last: number;
-  /** The changes of the records after the chain, sorted. */
+  /** The changes in the records that no segment covers yet, sorted by key. */
   readonly changes: RowChange[];
   readonly chain: readonly Segment[];
-  /** The spans of all segments, also of those that the chain does not need. */
+  /** The record ranges of all stored segments, including the redundant segments that are not in `chain`. */
   readonly spans: readonly Span[];
 }
 
-/** Merges the log with the segments of about its size. @returns a function that stores the result */
+/**
+ * Builds a segment from the log's records and the newest segments of about their size.
+ * @returns a function that stores the new segment
+ */
 export async function prepareCheckpoint(
   storage: LogStorage,
   { last, changes, chain, spans }: Committed,
@@ -38,7 +44,7 @@ export async function prepareCheckpoint(
   const target = storage.newSegment();
   const writer = new SegmentWriter(target, span, limits.blockBytesTarget);
   for await (const rows of mergePieces([[changes].values(), ...merged.map((segment) => segment.blocks())])) {
-    // A deletion hides the row in older segments, and the first one has none.
+    // A deletion is kept to hide the row in older segments. A segment that starts at record 1 has none to hide.
     for (const row of rows) if (row.value !== undefined || span.first > 1) writer.add(row);
   }
   const index = writer.finish();
@@ -67,7 +73,7 @@ class SegmentWriter {
     if (this.#rowBytes >= this.#blockBytesTarget) this.#endBlock();
   }
 
-  /** @returns the index */
+  /** Writes the last block, and returns the encoded index of the segment. */
   finish(): Uint8Array {
     this.#endBlock();
     return encodeBlock(this.#index, this.#place);

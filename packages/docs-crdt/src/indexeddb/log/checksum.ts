@@ -1,6 +1,6 @@
 const POLYNOMIAL = 0xed_b8_83_20;
 
-/** Four tables, so that a step takes four bytes. */
+/** Four look-up tables in one array, so that each step of the CRC processes four bytes ("slicing by 4"). */
 let tables: Int32Array | undefined;
 
 /** CRC-32, as zlib computes it. Browsers have no checksum that can be called synchronously. */

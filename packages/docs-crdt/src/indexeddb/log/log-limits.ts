@@ -3,18 +3,18 @@ const MIB = 1_024 * KIB;
 
 /** The sizes of a `LogStore`. None of them is part of the format, and tests use tiny ones. */
 export interface LogLimits {
-  /** The log becomes a segment at this size. Every open reads the whole log. */
+  /** The log is compacted into a segment at this size. It is kept small because every open reads the whole log. */
   readonly logBytesTarget: number;
-  /** A synchronous read in a page has a fixed cost, which is about that of this many bytes. */
+  /** The size of a block. In a page, the fixed cost of a synchronous read is about that of reading this many bytes. */
   readonly blockBytesTarget: number;
-  /** Larger segments are read on demand. */
+  /** Segments up to this size are loaded whole. Larger ones are read block by block, on demand. */
   readonly loadedSegmentBytesMax: number;
   readonly cacheBytesMax: number;
   /** Scans and merges read up to this many blocks at a time. */
   readonly readBlocksMax: number;
-  /** Changes that share one turn and one commit. */
+  /** The maximum number of queued changes that a tab commits together while it holds the lock once. */
   readonly turnChangesMax: number;
-  /** How often a change is made again after another tab took the turn away. */
+  /** How often a change is attempted when other tabs keep stealing the lock and committing first. */
   readonly turnAttemptsMax: number;
 }
 

@@ -1,4 +1,7 @@
-/** The rows of a store as one tab sees them: segments, then the records after them, then its uncommitted changes. */
+/**
+ * The rows of a store as one tab sees them. They come from three layers, of which each overrides the one before it: the
+ * segments, the log records after them, and the tab's uncommitted changes.
+ */
 import type { RowRange, SortedRow } from "../../ports/sorted-store.ts";
 import type { ChangedRows } from "../../ports/store-sharing.ts";
 import { nameOfBytes } from "../../rows/byte-order.ts";
@@ -18,16 +21,16 @@ interface KnownRecord {
   readonly block: Block;
 }
 
-/** What the storage has, and this tab lacks. */
+/** The state of the storage, with the records that this tab has not read yet. */
 export interface Update {
   readonly last: number;
   readonly chain: readonly Segment[];
   readonly spans: readonly Span[];
-  /** They end at `last`. Earlier ones may be missing, if the chain covers them. */
+  /** The new records, which end at `last`. Records that a segment of `chain` covers are left out. */
   readonly records: readonly KnownRecord[];
 }
 
-/** A record of the first uncommitted changes. */
+/** A log record that is yet to be appended. It holds the first `changeCount` uncommitted changes. */
 export interface Proposal extends LogRecord {
   readonly changeCount: number;
 }
@@ -40,7 +43,7 @@ export class LogRows {
   #records: KnownRecord[] = [];
   #last = 0;
   #uncommitted: RowChange[] = [];
-  /** The records and the uncommitted changes. */
+  /** The changes of the log records and the uncommitted changes, sorted by key. */
   #memtable = new Memtable();
 
   constructor(limits: LogLimits) {
@@ -70,7 +73,7 @@ export class LogRows {
     return { last: this.#last, changes, chain: this.#chain, spans: this.#spans };
   }
 
-  /** Results are copies: a caller may keep them for long, or change them. */
+  /** Returns a copy of the key's value, so that the caller may keep it for long or change it. */
   get(key: Uint8Array): Uint8Array | undefined {
     let row = this.#memtable.get(key);
     for (const segment of this.#chain) row ??= segment.get(key);
@@ -99,7 +102,7 @@ export class LogRows {
     this.#memtable.apply(change);
   }
 
-  /** Drops the uncommitted changes after the first ones. @returns their keys */
+  /** Rolls back all uncommitted changes except the first `keptCount`, and returns the keys of the dropped ones. */
   undo(keptCount: number): readonly Uint8Array[] {
     const undone = this.#uncommitted.splice(keptCount);
     if (undone.length > 0) this.#rebuildMemtable();
@@ -118,9 +121,9 @@ export class LogRows {
     this.#uncommitted = this.#uncommitted.slice(proposal.changeCount);
   }
 
-  /** Reads what has changed in the storage. The result holds until the next commit or update. */
+  /** Reads what has changed in the storage. The result can be applied only before the next commit or update. */
   async fetchUpdate(storage: LogStorage): Promise<Update> {
-    // Indexes are large, and segments change seldom.
+    // First read only which segments exist, because their indexes are large and they seldom change.
     const brief = this.#last === 0 ? undefined : await storage.readSpans(this.#last);
     if (brief !== undefined && this.#hasChain(chainOf(brief.segments))) return this.#updateOf(brief, this.#chain);
     const contents = await storage.readSegments(this.#last);
@@ -132,7 +135,10 @@ export class LogRows {
     return this.#updateOf(contents, await Promise.all(opening));
   }
 
-  /** With new records, there must be no uncommitted changes. */
+  /**
+   * Applies the result of `fetchUpdate`, and returns the keys that have changed. If the update has new records, this
+   * tab must have no uncommitted changes.
+   */
   applyUpdate({ last, chain, spans, records }: Update): ChangedRows {
     const isComplete = records.length === last - this.#last;
     const changes = records.flatMap(({ block }) => block.rows());
@@ -146,7 +152,7 @@ export class LogRows {
     return isComplete ? changes.map(({ key }) => key) : "all";
   }
 
-  /** Frees the memory. */
+  /** Drops all rows and cached blocks, to free their memory. */
   clear(): void {
     this.#uncommitted = [];
     for (const segment of this.#chain) segment.release();
@@ -178,7 +184,7 @@ function knownRecord({ sequence, bytes }: LogRecord): KnownRecord {
   return { sequence, block: decodeBlock(bytes, [sequence]) };
 }
 
-/** The last change of each key, sorted. */
+/** Returns the last change of each key, sorted by key. */
 function lastChanges(changes: readonly RowChange[]): RowChange[] {
   const byName = new Map(changes.map((change) => [nameOfBytes(change.key), change]));
   return Array.from(byName)

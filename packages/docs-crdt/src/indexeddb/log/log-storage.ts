@@ -1,4 +1,7 @@
-/** What `LogStore` needs of a browser. A tab may stop for any time between two calls, and others continue. */
+/**
+ * The interfaces that `LogStore` needs from a browser. A tab may be frozen for any time between two calls, while other
+ * tabs continue.
+ */
 import type { AspenError } from "@aspenjs/api";
 
 /** The records of the log from `first` to `last`, both included. The log starts at 1. */
@@ -16,7 +19,7 @@ export interface LogRecord {
 export interface SegmentBody {
   readonly byteLength: number;
   read(start: number, end: number): Promise<Uint8Array>;
-  /** `undefined` where nothing can be read synchronously. */
+  /** Returns a function that reads a byte range synchronously, or `undefined` if the platform cannot do that. */
   synchronousReader(): ((start: number, end: number) => Uint8Array) | undefined;
 }
 
@@ -25,23 +28,23 @@ export interface StoredSegment extends Span {
   readonly body: SegmentBody;
 }
 
-/** The storage at one moment. */
+/** The segments and log records that the storage had at one moment. */
 export interface LogContents<Segment extends Span> {
   readonly segments: readonly Segment[];
-  /** In order. Those that a segment covers mean nothing. */
+  /** The records in the order of their sequence numbers. Readers must ignore those that a segment covers. */
   readonly records: readonly LogRecord[];
 }
 
 export interface NewSegment {
   append(block: Uint8Array): void;
   /**
-   * Atomically adds the segment, and removes the replaced ones and all records up to its last. That one is left empty, so
-   * that the loss of the segment is noticed.
+   * Atomically adds the segment, and removes the `replaced` segments and all records up to `span.last`. An empty record
+   * stays at `span.last`, so that the loss of the segment is noticed as a gap in the log.
    */
   commit(span: Span, index: Uint8Array, replaced: readonly Span[]): Promise<void>;
 }
 
-/** All calls fail with an `AspenError`. */
+/** The durable storage for a log and its segments. Its methods fail only with an `AspenError`. */
 export interface LogStorage {
   /** Returns the records after a sequence number, and only the spans of the segments. */
   readSpans(after: number): Promise<LogContents<Span>>;
@@ -54,14 +57,17 @@ export interface LogStorage {
   close(): void;
 }
 
-/** The other users of a storage. Only progress depends on them: a turn may be taken away, and a message may be lost. */
+/**
+ * The lock and the messages that tabs with the same storage share. Only progress depends on them, not safety: the lock
+ * may be stolen, and a message may be lost.
+ */
 export interface Tabs {
-  /** Resolves with a function that ends the turn. */
+  /** Waits for the lock, and resolves with a function that releases it. */
   takeTurn(): Promise<() => void>;
-  /** Tells the others about a write to the storage, also if this tab ends in the middle of it. */
+  /** Runs a write to the storage and tells the other tabs of it. They notice it even if this tab closes midway. */
   announce<Result>(write: () => Promise<Result>): Promise<Result>;
   onWrite(listener: () => void): void;
-  /** Calls that listener after a pause. */
+  /** Calls the listener of `onWrite` after a pause, so that this tab looks for new records again. */
   remind(): void;
   close(): void;
 }

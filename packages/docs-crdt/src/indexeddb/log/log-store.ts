@@ -1,7 +1,12 @@
 /**
- * A synchronous `SortedStore` on an asynchronous storage that several tabs share. Each commit is one record of a log. A tab
- * takes a turn, reads the records of the others, makes its changes and appends them. Keeps the invariants DS1, DS2, DI1,
- * DI2 and DI5 of SPEC.md.
+ * A synchronous `SortedStore` on an asynchronous storage that several browser tabs share.
+ *
+ * IndexedDB is asynchronous, and a frozen tab that keeps a transaction open blocks all others. So each tab reads from
+ * its own view of the rows, and each commit is one record of a log, which is later compacted into segments. To write, a
+ * tab takes a "turn": it gets the lock, reads the records of the others, makes its changes in memory and appends them
+ * as one record (DI1). The lock can be stolen from a frozen tab, so safety rests on the append, which fails if its
+ * sequence number is taken (DI2). The changes are then rolled back and made again (DI5). Reads see all earlier changes
+ * in key order (DS1), and a transaction is atomic (DS2). The ids refer to SPEC.md.
  */
 import { AspenError } from "@aspenjs/api";
 import type { RowRange, SortedRow, SortedStore } from "../../ports/sorted-store.ts";
@@ -13,7 +18,7 @@ import { LogRows } from "./log-rows.ts";
 import type { LogStorage, Tabs } from "./log-storage.ts";
 
 interface Waiting {
-  /** Runs the work. @returns a function that gives the caller its outcome */
+  /** Runs the work, and returns a function that settles the caller's promise once the changes are committed. */
   readonly run: () => () => void;
   readonly prepare?: (() => Promise<void>) | undefined;
   readonly reject: (error: unknown) => void;
@@ -28,7 +33,7 @@ export class LogStore implements SortedStore, StoreSharing {
   readonly #rows: LogRows;
   readonly #waiting: Waiting[] = [];
   #follower: StoreFollower | undefined;
-  /** Turns and updates follow each other in this one task. */
+  /** The one running task that commits this tab's changes and reads those of other tabs, one step at a time. */
   #working: Promise<void> | undefined;
   #checkpointing: Promise<void> | undefined;
   #isCheckpointDue = false;
@@ -45,7 +50,7 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#rows = new LogRows(limits);
   }
 
-  /** Takes over the storage and the tabs, and closes both if it fails. */
+  /** Opens the store, which then owns `storage` and `tabs`. It closes both if opening fails. */
   static async open(storage: LogStorage, tabs: Tabs, limits = LOG_LIMITS): Promise<LogStore> {
     const store = new LogStore(storage, tabs, limits);
     storage.onLoss((error) => store.#fail(error));
@@ -56,7 +61,7 @@ export class LogStore implements SortedStore, StoreSharing {
       throw error;
     }
     tabs.onWrite(() => store.#fallBehind());
-    // The tab that should have made a segment was closed too early.
+    // A log this long means that the tab that should have compacted it was closed too early.
     if (store.#rows.logBytes >= 2 * limits.logBytesTarget) store.#requestCheckpoint();
     return store;
   }
@@ -89,7 +94,10 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#rows.change(key, undefined);
   }
 
-  /** Outside of a turn, the store fails if the changes cannot be committed, since no caller can repeat them. */
+  /**
+   * Runs `run`, and rolls its changes back if it throws. If it is called outside of `inTurn` and its changes cannot be
+   * committed later, the whole store fails, because no caller is there to repeat them.
+   */
   transaction<Result>(run: () => Result): Result {
     if (this.#fault !== undefined) throw this.#fault;
     const { uncommittedCount } = this.#rows;
@@ -101,7 +109,7 @@ export class LogStore implements SortedStore, StoreSharing {
     }
   }
 
-  /** Afterwards, the store also has all that other tabs had committed before the call. */
+  /** Commits this tab's changes. Afterwards, the store also has all that other tabs had committed before the call. */
   flush(): Promise<void> {
     return this.inTurn(() => {});
   }
@@ -131,7 +139,7 @@ export class LogStore implements SortedStore, StoreSharing {
     return promise;
   }
 
-  /** Waits for the turns that were asked for, and for a segment that is being written. */
+  /** Closes the store, after waiting for the queued changes and for a segment that is being written. */
   close(): Promise<void> {
     return (this.#closing ??= this.#close());
   }
@@ -139,7 +147,7 @@ export class LogStore implements SortedStore, StoreSharing {
   async #close(): Promise<void> {
     try {
       await this.#idle();
-      // Only changes outside of a turn can be left.
+      // Changes that were made outside of `inTurn` may still be uncommitted, so commit them now.
       if (this.#rows.uncommittedCount > 0) await this.#update();
     } finally {
       await this.#idle();
@@ -197,7 +205,11 @@ export class LogStore implements SortedStore, StoreSharing {
     }
   }
 
-  /** @returns the outcomes of the works, or `undefined` if another tab has continued the log meanwhile */
+  /**
+   * Runs the queued work, and appends its changes to the log as one record.
+   * @returns the functions that settle the callers' promises, or `undefined` if another tab has appended first and the
+   * changes were rolled back
+   */
   async #commit(turn: readonly Waiting[]): Promise<readonly (() => void)[] | undefined> {
     const rows = this.#rows;
     const hadChanges = rows.uncommittedCount > 0;
@@ -226,7 +238,8 @@ export class LogStore implements SortedStore, StoreSharing {
     const rows = this.#rows;
     const proposal = rows.propose();
     if (!(await this.#tabs.announce(() => this.#storage.append(proposal)))) return false;
-    // One commit passes each multiple of the size, so tabs seldom do the same work, and another follows if this one ends.
+    // The tab whose commit takes the log past a multiple of the target size compacts it. So tabs seldom do the same
+    // work, and if this tab closes first, the next multiple brings another attempt.
     const multiple = (): number => Math.floor(rows.logBytes / this.#limits.logBytesTarget);
     const before = multiple();
     rows.noteCommitted(proposal);
@@ -248,7 +261,7 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#isBehind = false;
     const rows = this.#rows;
     const update = await rows.fetchUpdate(this.#storage).catch((error: unknown) => {
-      // No other message may follow, and the tab would show old rows until its next write.
+      // Try again later: no further message may come, and the tab would show old rows until its next write.
       this.#tabs.remind();
       throw error;
     });
@@ -271,7 +284,7 @@ export class LogStore implements SortedStore, StoreSharing {
         await this.#tabs.announce(await prepareCheckpoint(this.#storage, this.#rows.committed, this.#limits));
         await this.#update();
       } catch (error) {
-        // The log still has every row, and the next multiple of its size brings another attempt.
+        // A failed compaction loses nothing: the log still has every row, and it is compacted again when it has grown.
         const failure = storageError(error);
         if (failure.code === "corrupt") this.#damage ??= failure;
       }
@@ -279,7 +292,7 @@ export class LogStore implements SortedStore, StoreSharing {
     this.#checkpointing = undefined;
   }
 
-  /** As `flush`, but also while the store closes. */
+  /** Commits and catches up as `flush` does, but also works while the store is closing. */
   #update(): Promise<void> {
     if (this.#fault !== undefined) return Promise.resolve();
     return new Promise((resolve, reject) => {
@@ -288,7 +301,10 @@ export class LogStore implements SortedStore, StoreSharing {
     });
   }
 
-  /** A full or busy storage may recover. One that is damaged, gone or of a newer format does not. */
+  /**
+   * Converts an error, and fails the store for good unless the storage is only full or unavailable. A storage that is
+   * damaged, deleted or of a newer format does not recover.
+   */
   #noteFailure(error: unknown): AspenError {
     const failure = storageError(error);
     if (failure.code === "corrupt") this.#damage ??= failure;

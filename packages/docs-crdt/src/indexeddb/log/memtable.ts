@@ -4,9 +4,9 @@ import type { RowChange } from "./block.ts";
 
 const PAGE_ROWS = 64;
 
-/** The changes that no segment has yet, sorted. */
+/** The changes that are not in a segment yet, in memory and sorted by key. */
 export class Memtable {
-  /** A value has one more byte at its end, so that an empty one can stand for a deletion. */
+  /** Each value is stored with one extra byte at its end, so that an empty stored value can mark a deletion. */
   readonly #rows = new MemoryStore();
 
   apply({ key, value }: RowChange): void {

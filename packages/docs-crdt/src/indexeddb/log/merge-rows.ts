@@ -25,7 +25,7 @@ export function* mergeRows(
   }
 }
 
-/** As `mergeRows`, for sources that come in pieces. No piece is empty. */
+/** Merges sorted rows as `mergeRows` does, from sources that deliver them in batches. No batch may be empty. */
 export async function* mergePieces(
   sources: readonly (AsyncIterator<RowChange[], void> | Iterator<RowChange[], void>)[],
 ): AsyncGenerator<Iterable<RowChange>, void> {
@@ -40,7 +40,7 @@ export async function* mergePieces(
       if (last !== undefined && (until === undefined || compareBytes(last, until) < 0)) until = last;
     }
     if (until === undefined) return;
-    // Every source has delivered all of its rows up to this key.
+    // Every source has delivered all of its rows up to this key, so those rows can be merged now.
     const end = until;
     yield mergeRows(
       cursors.map((cursor) => {

@@ -1,6 +1,6 @@
 /**
- * Which segments make up a store. Tabs write segments without a lock, so spans may overlap. That is harmless, because the
- * content of a segment follows from its span alone. Keeps the invariant DI3 of SPEC.md.
+ * Selects the segments that make up a store. Tabs write segments without a lock, so the ranges of log records that they
+ * cover may overlap. That is harmless, because the content of a segment depends only on its range (DI3 of SPEC.md).
  */
 import { damagedError } from "../storage-errors.ts";
 import type { Span } from "./log-storage.ts";
@@ -13,7 +13,10 @@ export function isInside(inner: Span, outer: Span): boolean {
   return inner.first >= outer.first && inner.last <= outer.last && !isSameSpan(inner, outer);
 }
 
-/** The fewest segments that cover the log from its start, the newest first. @throws AspenError `corrupt` */
+/**
+ * Returns the fewest segments that cover the log from its start, the newest first.
+ * @throws AspenError `corrupt`
+ */
 export function chainOf<Segment extends Span>(segments: readonly Segment[]): readonly Segment[] {
   const widestFirst = segments.toSorted((left, right) => left.first - right.first || right.last - left.last);
   const chain: Segment[] = [];

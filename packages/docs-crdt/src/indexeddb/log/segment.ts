@@ -8,17 +8,20 @@ import type { SegmentBody, Span, StoredSegment } from "./log-storage.ts";
 
 type Read = (start: number, end: number) => Uint8Array;
 
-/** A block that is read by itself costs about this many times as much as one of a long asynchronous read. */
+/** Reading one block synchronously costs about this many times as much as a block within a long asynchronous read. */
 const SYNCHRONOUS_COST = 16;
-/** A few reads do not show that more will follow. */
+/** A whole segment is loaded only after at least this many reads, because a few do not show that more will follow. */
 const READS_BEFORE_LOADING_MIN = 8;
 
-/** The last change of every row that a span of the log has changed, in sorted blocks. It never changes. */
+/**
+ * An immutable sorted table, like an SSTable. It holds the last change of every row that the log records from `first`
+ * to `last` have changed.
+ */
 export class Segment implements Span {
   readonly first: number;
   readonly last: number;
   readonly #body: SegmentBody;
-  /** For each block its last key, and the offset of its end. */
+  /** The index has one row for each block: the block's last key, and the offset at which the block ends. */
   readonly #index: Block;
   /** The whole body, or the function that reads a part of it. */
   readonly #source: Uint8Array | Read;
@@ -39,7 +42,7 @@ export class Segment implements Span {
     this.#limits = limits;
   }
 
-  /** Loads a small segment, and a large one only if its blocks cannot be read on demand. */
+  /** Opens a segment. A small one is loaded whole, and so is a large one if it cannot be read synchronously. */
   static async open(stored: StoredSegment, cache: BlockCache, limits: LogLimits): Promise<Segment> {
     const { body } = stored;
     const read = body.byteLength > limits.loadedSegmentBytesMax ? body.synchronousReader() : undefined;
@@ -76,7 +79,9 @@ export class Segment implements Span {
     }
   }
 
-  /** All rows, a block at a time. It does not hold up the page, and leaves the cache alone. */
+  /**
+   * Yields all rows, a block at a time. It reads asynchronously and bypasses the cache, so it does not block the page.
+   */
   async *blocks(): AsyncGenerator<RowChange[], void> {
     const { readBlocksMax } = this.#limits;
     for (let low = 0; low < this.#index.count; low += readBlocksMax) {
@@ -86,7 +91,7 @@ export class Segment implements Span {
     }
   }
 
-  /** Brings the rows from one key to another into the cache, and the row before them. It never fails. */
+  /** Loads the rows from key `from` to key `to` into the cache, and also the row before them. It never rejects. */
   async preload(from: Uint8Array, to: Uint8Array): Promise<void> {
     const start = this.#index.indexOf(from);
     await this.#load(start, Math.min(this.#index.indexOf(to) + 1, this.#index.count));
@@ -94,7 +99,7 @@ export class Segment implements Span {
     if (isBefore && start > 0) await this.#load(start - 1, start);
   }
 
-  /** Frees its part of the cache. */
+  /** Removes the blocks of this segment from the shared cache, and stops loading further ones. */
   release(): void {
     this.#isReleased = true;
     for (let number = 0; number < this.#index.count; number += 1) this.#cache.delete(this.#nameOf(number));
@@ -105,7 +110,7 @@ export class Segment implements Span {
     if (cached !== undefined) return cached;
     const source = this.#source;
     if (source instanceof Uint8Array) return this.#keep(number, this.#decode(number, source, 0, false));
-    // Once these reads have cost as much as loading everything would, that is the cheaper way.
+    // Once the synchronous reads have cost as much as loading the whole segment would, load it in the background.
     const { count } = this.#index;
     this.#readCount += 1;
     const isBusy = this.#readCount === Math.max(READS_BEFORE_LOADING_MIN, Math.ceil(count / SYNCHRONOUS_COST));
@@ -119,7 +124,10 @@ export class Segment implements Span {
     }
   }
 
-  /** A scan reads as many blocks ahead as it has behind it in the cache. */
+  /**
+   * Returns the furthest block to read together with block `number`. A scan in the direction `step` reads as many
+   * blocks ahead as the cache has directly behind it, so the read-ahead grows while the scan continues.
+   */
   #endOfRead(number: number, step: 1 | -1): number {
     let furthest = number;
     for (let distance = 1; distance < this.#limits.readBlocksMax; distance += 1) {
@@ -167,8 +175,9 @@ export class Segment implements Span {
   }
 
   /**
-   * @param low the block with which the bytes start
-   * @param isCopied so that the block does not keep the bytes of the others alive
+   * Decodes the block `number` from bytes that hold several consecutive blocks.
+   * @param low the number of the first block in `bytes`
+   * @param isCopied whether to copy the block's bytes, so that it does not keep the whole buffer alive
    */
   #decode(number: number, bytes: Uint8Array, low: number, isCopied: boolean): Block {
     const offset = this.#startOf(low);

@@ -1,5 +1,8 @@
 /// <reference lib="dom" />
-/** The large values of a document in a page, which all its tabs share. Keeps the invariants DV1 and DV2 of SPEC.md. */
+/**
+ * Stores the large values of a document in IndexedDB, for all tabs. Every read verifies the value's hash (DV1 of
+ * SPEC.md), and a lock keeps garbage collection from removing a value whose entry is still being written (DV2).
+ */
 import { AspenError } from "@aspenjs/api";
 import { Blake3, BlobHasher, limits } from "@aspenjs/blobs/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
@@ -24,7 +27,7 @@ export class IndexedDbValues implements ValueStore {
       const message = `a value in a page has at most ${max} bytes: divide it between several keys`;
       throw new AspenError("value_too_large", message, { details: { size: bytes.byteLength, max } });
     }
-    // The caller may change its bytes meanwhile, and IndexedDB would store the whole buffer behind a view.
+    // The bytes are copied because the caller may change them, and IndexedDB would store a view's whole buffer.
     const copy = new Uint8Array(bytes);
     const hash = hashOf(copy);
     await this.#database.transact("readwrite", (values) => {
@@ -35,18 +38,18 @@ export class IndexedDbValues implements ValueStore {
     return { hash };
   }
 
-  /** Damaged content is removed, so that it is fetched again (DV1). */
+  /** Reads a value and verifies its hash. Damaged content is removed, so that it is fetched again (DV1). */
   async read(hash: string): Promise<Uint8Array> {
     let stored: unknown;
     try {
       stored = await this.#database.transact("readonly", (values) => {
         const request = values.get(hash);
-        // Chromium delivers a large value after the transaction is complete.
+        // Chromium may deliver a large value only after the transaction is complete, so wait for a pending request.
         return (): unknown => (request.readyState === "pending" ? resultOf(() => request) : settledResult(request));
       });
     } catch (error) {
       if (!AspenError.isCode(error, "corrupt")) throw error;
-      // A failed read aborts its transaction, so this record cannot be read again before it is removed.
+      // The record is deleted without a second check, because a failed read would abort the deleting transaction.
       await this.#database.transact("readwrite", (values) => {
         values.delete(hash);
         return () => {};
@@ -71,12 +74,14 @@ export class IndexedDbValues implements ValueStore {
   }
 
   /**
-   * Removes all other values, unless a tab is between adding a value and storing its entry (DV2).
-   * @param findNeeded is called when no tab can add a value any more
-   * @returns whether it has run
+   * Removes all values that are not needed. It does nothing while a tab is between adding a value and storing its
+   * entry, because that value would look unused (DV2).
+   * @param findNeeded returns the hashes to keep. It is called under the lock, when no tab can add a value
+   * @returns false if the lock was not free
    */
   async keepOnly(findNeeded: () => Promise<ReadonlySet<string>>): Promise<boolean> {
-    // A request that waited would hold up all writes behind it, for as long as the slowest tab takes.
+    // This does not wait for the lock, because a queued exclusive request would hold up all writes behind it for as
+    // long as the slowest tab takes.
     return await navigator.locks.request(this.#name, { ifAvailable: true }, async (lock) => {
       if (lock === null) return false;
       const stored = await this.#database.transact("readonly", (values) => {
@@ -99,7 +104,7 @@ export class IndexedDbValues implements ValueStore {
     this.#database.close(reason);
   }
 
-  /** Looks again, because another tab may have stored the right content since. */
+  /** Removes a damaged value after checking it again, because another tab may have stored the right content since. */
   #removeDamaged(hash: string): Promise<void> {
     const remove = (values: IDBObjectStore): (() => void) => {
       const request = values.get(hash);

@@ -8,14 +8,14 @@ import { withValueLock } from "./value-lock.ts";
 const VERSION = 1;
 const VALUES = "values";
 
-/** Also the name of the lock that keeps the removal of values away from writes. */
+/** Returns the name of the database for large values. The Web Lock that guards their removal has the same name. */
 export function valueDatabaseName(documentDatabase: string): string {
   return `${documentDatabase}:values`;
 }
 
 /**
- * Removes a document and then its large values. Copies that have them open close their connections. The lock keeps a new
- * copy of the same name from adding a value in between.
+ * Removes a document and then its large values. Replicas that have them open close their connections. The lock keeps a
+ * new replica of the same name from adding a value in between.
  */
 export async function deleteWithValues(documentDatabase: string, deleteDocument: () => Promise<void>): Promise<void> {
   const name = valueDatabaseName(documentDatabase);
@@ -30,7 +30,7 @@ export class ValueDatabase {
   #opening: Promise<IDBDatabase> | undefined;
   #closed: { readonly reason: unknown } | undefined;
 
-  /** Opens nothing yet. */
+  /** The database is opened only by the first transaction. */
   constructor(name: string) {
     this.#name = name;
   }
@@ -50,11 +50,11 @@ export class ValueDatabase {
       const database = await (this.#opening ??= this.#open());
       const transaction = database.transaction(VALUES, mode, { durability: "strict" });
       const result = work(transaction.objectStore(VALUES));
-      // Otherwise the transaction of a frozen tab would stay open, and block those of all others (DI5).
+      // Without an explicit commit, a frozen tab would keep its transaction open, and block all other tabs (DI5).
       if (!hasLaterRequests) transaction.commit();
       await unlessClosed(database, (resolve, reject) => {
         transaction.oncomplete = resolve;
-        // Chromium gives the transaction a less exact error than the request that has failed.
+        // Prefer the error of the failed request, because Chromium gives the transaction a less exact one.
         let failure: DOMException | null = null;
         transaction.onerror = ({ target }) => {
           if (target instanceof IDBRequest && target.error?.name !== "AbortError") failure ??= target.error;
@@ -64,13 +64,13 @@ export class ValueDatabase {
       });
       return result();
     } catch (error) {
-      // The connection may be broken, as it is in Safari after the page was in the background.
+      // The next call reconnects, because the connection may be broken, as in Safari after a time in the background.
       this.#disconnect();
       throw valueError(error);
     }
   }
 
-  /** Transactions that have begun run to their end. Later ones reject with the reason. */
+  /** Closes the database. Running transactions finish, and later ones reject with `reason`. */
   close(reason: unknown): void {
     this.#closed = { reason };
     this.#disconnect();
@@ -89,7 +89,7 @@ export class ValueDatabase {
   }
 
   #disconnect(): void {
-    // A failure to open has gone to the callers of `transact`.
+    // A failure to open is ignored here, because the callers of `transact` have received it.
     this.#opening?.then((database) => database.close()).catch(() => {});
     this.#opening = undefined;
   }

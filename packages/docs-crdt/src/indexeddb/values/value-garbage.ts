@@ -1,10 +1,13 @@
-/** Removes the large values that no entry names, some time after the copy was opened or has changed (DV2 of SPEC.md). */
+/**
+ * Removes the large values that no entry refers to, some time after the replica was opened or has changed. It runs only
+ * while no tab is adding a value (DV2 of SPEC.md).
+ */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
 import type { SharedDocument } from "../../document/shared-document.ts";
 import { limits } from "../../limits.ts";
 import type { IndexedDbValues } from "./indexeddb-values.ts";
 
-/** Runs until the document is closed or has failed, and then closes `values`. */
+/** Collects unused large values until the document is closed or has failed, and then closes `values`. */
 export async function collectValueGarbage(
   values: IndexedDbValues,
   document: SharedDocument,
@@ -12,21 +15,21 @@ export async function collectValueGarbage(
 ): Promise<void> {
   const { replica } = document;
   let cancel: CancelTimer | undefined;
-  // A turn sees what all tabs have committed, and resolves only if all that it has seen is durable.
+  // `inTurn` sees what all tabs have committed, and resolves only if all that it has seen is durable.
   const findNeeded = () => replica.inTurn(() => new Set(Array.from(document.references(), ({ hash }) => hash)));
   const collect = async (): Promise<void> => {
     cancel = undefined;
     try {
       if (!(await values.keepOnly(findNeeded))) plan();
     } catch (error) {
-      // The calls of the application report a storage that has failed. The garbage stays until the next run.
+      // A storage failure is ignored, because the application's own calls report it. The next run tries again.
       if (!(error instanceof AspenError)) throw error;
     }
   };
   const plan = (): void => {
     cancel ??= clock.setTimer(limits.valueGarbageDelayMs, () => void collect());
   };
-  // The entry of an added value may be refused or replaced.
+  // An added value can become garbage, because its entry may be refused or replaced.
   values.onAdded = plan;
   try {
     for (let removedCount = -1; ; await replica.news.next) {
@@ -36,7 +39,7 @@ export async function collectValueGarbage(
     }
   } catch (reason) {
     cancel?.();
-    // A write to a deleted copy must not create the database again.
+    // Closing keeps a later write to a deleted replica from creating the database again.
     values.close(reason);
   }
 }

@@ -4,8 +4,8 @@ import { PLATFORM_CLOCK } from "@aspenjs/api/internal";
 import { limits } from "../../limits.ts";
 
 /**
- * Runs work with the lock of a copy's large values. The lock is never taken away from a frozen tab, because that tab would
- * later remove values by an outdated list (DV2 of SPEC.md).
+ * Runs work under the Web Lock that guards a replica's large values. The lock is never stolen from a frozen tab,
+ * because that tab could wake up and remove values according to an outdated list (DV2 of SPEC.md).
  * @throws AspenError `timeout`
  */
 export async function withValueLock<Result>(
