@@ -4,52 +4,54 @@ const MIB = 1_048_576;
 
 /** Every limit of this package. Beyond a limit the caller gets a typed error; no value is clamped. */
 export const limits = {
-  /** 16 TiB. Larger sizes that a peer claims are refused before anything is allocated. */
+  /** The size limit of a blob: 16 TiB. Larger sizes that a peer claims are refused before anything is allocated. */
   blobBytesMax: 2 ** 44,
-  /** Content up to this size is stored in the catalog. It is one group, so it has no outboard. */
+  /**
+   * Content up to this size is stored in the catalog itself. It is one leaf of a hash tree, so it needs no tree file.
+   */
   inlineBytesMax: GROUP_BYTES,
-  /** What `read` returns at once. Use `stream` or `open` for more. */
+  /** How many bytes `read` returns at once. Use `stream` or `open` for more. */
   readBytesMax: 256 * MIB,
-  /** Byte ranges of one read or fetch. */
+  /** How many byte ranges one read or fetch can ask for. */
   rangesMax: 1_024,
   tagBytesMax: 1_024,
   pageItemsMax: 1_000,
-  /** Children of one collection or hash sequence. */
+  /** How many children one collection or hash sequence can have. */
   childrenMax: 1_000_000,
   childNameBytesMax: 4_096,
-  /** Files of a directory that becomes a collection as one stream, and the length of its index. */
+  /** How many files a directory can have when it is added as one stream. The next limit is for the stream's index. */
   directoryFilesMax: 50_000,
   directoryIndexBytesMax: 8 * MIB,
-  /** The names of a collection together, in its first child. */
+  /** The size of all names of a collection together, which are stored in its first child. */
   collectionNamesBytesMax: 64 * MIB,
-  /** Bytes that a partial blob takes before a background sync starts. They are hashed again after a crash. */
+  /** How many bytes of a blob are received between two background syncs. After a crash they are verified again. */
   unsyncedBytesMax: 64 * MIB,
-  /** Records that a garbage collection removes in one transaction. */
+  /** How many records a garbage collection removes in one transaction. */
   removedRecordsMax: 256,
-  /** Hashes in one question to a peer. */
+  /** How many hashes one status request to a peer can ask about. */
   askedHashesMax: 1_000,
   requestBytesMax: 65_536,
-  /** Groups of one request to a provider: 256 KiB. */
+  /** How many groups of 16 KiB one request to a provider asks for, which makes 256 KiB. */
   windowGroups: 16,
   /**
-   * Requests to one provider that wait for their answers. Together with `writingBytesMax` they are what a killed process
-   * must fetch again: 1 MiB.
+   * How many requests to one provider can be outstanding. Together with `writingBytesMax`, this bounds what a killed
+   * process must fetch again to 1 MiB.
    */
   windowsPerProviderMax: 3,
-  /** Groups of one frame of an answer. With their pairs they fit one fragment of the transport. */
+  /** How many groups of 16 KiB one frame of an answer has. With their hashes they fit one fragment of the transport. */
   frameGroups: 3,
-  /** Received content that is not written to the disk yet. */
+  /** How much received content can wait to be written to the disk. */
   writingBytesMax: 262_144,
-  /** A write waits for this much content. */
+  /** Received content is collected until there is this much, and then written in one batch. */
   writeBytesMin: 131_072,
-  /** Streams on which peers fetch from this store: of one peer, and of all. */
+  /** How many streams one peer can use to fetch from this store. The next limit is for all peers together. */
   servedStreamsPerPeerMax: 8,
   servedStreamsMax: 64,
-  /** Blobs that are fetched at a time. Others wait by priority. */
+  /** How many blobs are fetched at a time. Others wait by priority. */
   fetchesMax: 8,
   waitingFetchesMax: 10_000,
   providersMax: 32,
-  /** Connections to one provider in one fetch. */
+  /** How often one fetch tries to use a provider before it gives that provider up. */
   attemptsMax: 3,
   retryDelayMs: 250,
   openTimeoutMs: 5_000,

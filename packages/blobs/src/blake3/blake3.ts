@@ -5,9 +5,9 @@ import { plainLanes } from "./plain-lanes.ts";
 export const HASH_BYTES = 32;
 export const PAIR_BYTES = 2 * HASH_BYTES;
 const CHUNK_BYTES = 1_024;
-/** The leaves of outboards: 16 chunks, as iroh has them. */
+/** The size of a group: 16 BLAKE3 chunks, or 16 KiB. Groups are the leaves of a blob's hash tree, as in iroh-blobs. */
 export const GROUP_BYTES = 16 * CHUNK_BYTES;
-/** What one call hashes, in less than a millisecond. */
+/** How much content is hashed in one synchronous step: 1 MiB, which takes less than a millisecond. */
 export const PIECE_BYTES = 64 * GROUP_BYTES;
 
 const BLOCK_BYTES = 64;
@@ -18,7 +18,7 @@ const INPUT = 0;
 const OUTPUT = PIECE_BYTES;
 const MEMORY_PAGES = PIECE_BYTES / PAGE_BYTES + 1;
 
-/** The types of Node.js do not know this global. */
+/** `WebAssembly` is declared here because the type definitions of Node.js lack this global. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array<ArrayBuffer>) => object;
   readonly Instance: new (module: object) => { readonly exports: Exports };
@@ -34,7 +34,7 @@ interface Engine {
   readonly run: FourLanes;
 }
 
-/** One for the whole thread, created with the first hash: an instance takes milliseconds and 1 MiB. */
+/** The hashing engine that the whole thread shares. It is created at first use, which takes milliseconds and 1 MiB. */
 let engine: Engine | undefined;
 
 function createEngine(): Engine {
@@ -43,16 +43,17 @@ function createEngine(): Engine {
     const { exports } = new WebAssembly.Instance(new WebAssembly.Module(code));
     return { memory: new Uint8Array(exports.memory.buffer), run: exports.run };
   } catch {
-    // A Content-Security-Policy without 'wasm-unsafe-eval', a limit on synchronous compilation, or no WebAssembly with
-    // vectors at all. Each browser throws something else.
+    // Fall back to JavaScript. The cause may be a Content-Security-Policy without 'wasm-unsafe-eval', a limit on
+    // synchronous compilation, or missing SIMD support. Each browser throws a different error, so all are caught.
     const memory = new ArrayBuffer(MEMORY_PAGES * PAGE_BYTES);
     return { memory: new Uint8Array(memory), run: plainLanes(memory) };
   }
 }
 
 /**
- * The chaining values of BLAKE3, which no other package gives: those of groups of 16 chunks, and of their parents (W1).
- * Synchronous: each call begins and ends in one turn, so that all objects of a thread can share their memory.
+ * Computes the chaining values (inner hashes) of BLAKE3's tree, which no other package exposes: those of groups of 16
+ * chunks, and of their parents. The root is the ordinary BLAKE3 hash of the content (W1). All methods are synchronous,
+ * so that all instances on a thread can share one working memory.
  */
 export class Blake3 {
   get #memory(): Uint8Array {
@@ -63,14 +64,16 @@ export class Blake3 {
     return (engine ??= createEngine()).run;
   }
 
-  /** The hash of content that fits one group. */
+  /** Returns the BLAKE3 hash of content of at most one group (16 KiB). */
   rootOfGroup(bytes: Uint8Array): Uint8Array {
     assert(bytes.byteLength <= GROUP_BYTES, "larger content has several groups");
     this.#partialGroup(bytes, 0, ROOT);
     return this.#outputs(1);
   }
 
-  /** The hash of a pair of chaining values, which is the root if the pair is the topmost one. */
+  /**
+   * Returns the chaining value of the parent of two tree nodes. With `isRoot`, that is the hash of the whole content.
+   */
   parentValue(pair: Uint8Array, isRoot: boolean): Uint8Array {
     this.#mergePair(pair, isRoot);
     return this.#outputs(1);
@@ -82,7 +85,10 @@ export class Blake3 {
     return this.#isOutput(expected, offset);
   }
 
-  /** The same for the value of one group, which is the hash of the content if it is the only group. */
+  /**
+   * Whether the chaining value of the group with this index equals the hash that `expected` has at `offset`. Pass
+   * `isRoot` if it is the only group of the content.
+   */
   isGroupValue(bytes: Uint8Array, group: number, isRoot: boolean, expected: Uint8Array, offset: number): boolean {
     assert(bytes.byteLength <= GROUP_BYTES, "larger content has several groups");
     if (bytes.byteLength === GROUP_BYTES && !isRoot) this.#wholeGroups(bytes, group);
@@ -90,13 +96,13 @@ export class Blake3 {
     return this.#isOutput(expected, offset);
   }
 
-  /** One chaining value for each group of content with several groups. Only the last group may be incomplete. */
+  /** Returns the chaining value of each group in `bytes`, for content of several groups. Only the last may be short. */
   groupValues(bytes: Uint8Array, firstGroup: number): Uint8Array {
     const values = new Uint8Array(Math.ceil(bytes.byteLength / GROUP_BYTES) * HASH_BYTES);
     let offset = 0;
     while (offset < bytes.byteLength) {
       const group = firstGroup + offset / GROUP_BYTES;
-      // A piece ends at a multiple of its size, so that the counters of its chunks have the same high half.
+      // A piece ends at a multiple of its size, so that the 64-bit counters of its chunks share their upper 32 bits.
       const pieceEnd = Math.min(bytes.byteLength, offset + PIECE_BYTES - ((group * GROUP_BYTES) % PIECE_BYTES));
       const wholeEnd = pieceEnd - (pieceEnd % GROUP_BYTES);
       const isWhole = wholeEnd > offset;
@@ -120,7 +126,9 @@ export class Blake3 {
     }
   }
 
-  /** Any group. The last merge, or the last block of a single chunk, gets the flag of the root. */
+  /**
+   * Hashes one group of any length. `rootFlag` is applied in the last merge, or in the last block of a single chunk.
+   */
   #partialGroup(bytes: Uint8Array, group: number, rootFlag: number): void {
     const lastBytes = bytes.byteLength === 0 ? 0 : ((bytes.byteLength - 1) % CHUNK_BYTES) + 1;
     const wholeChunks = (bytes.byteLength - lastBytes) / CHUNK_BYTES;
@@ -131,7 +139,7 @@ export class Blake3 {
     this.#hashChunk(wholeChunks, lastBytes, firstChunk + wholeChunks, wholeChunks === 0 ? rootFlag : 0);
     let count = wholeChunks + 1;
     while (count > 1) {
-      // An odd last value moves up unchanged, which gives the tree that BLAKE3 prescribes.
+      // With an odd count, the last value moves up a level unchanged, which gives the tree that BLAKE3 prescribes.
       const odd = count % 2 === 1 ? this.#value(count - 1).slice() : undefined;
       const pairs = (count - (count % 2)) / 2;
       this.#mergePairs(pairs, count === 2 ? rootFlag : 0);
@@ -140,7 +148,7 @@ export class Blake3 {
     }
   }
 
-  /** Lanes beyond the last chunk hash what is in memory; their outputs are not used. */
+  /** Hashes whole chunks, four at a time. Spare lanes hash whatever is in memory, and their outputs are ignored. */
   #hashChunks(count: number, firstChunk: number): void {
     const [low, high] = [firstChunk % 2 ** 32, Math.floor(firstChunk / 2 ** 32)];
     const blocks = CHUNK_BYTES / BLOCK_BYTES;

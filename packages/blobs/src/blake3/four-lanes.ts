@@ -1,6 +1,7 @@
 /**
- * BLAKE3 on four inputs at a time, one in each lane of the vectors of WebAssembly. The code is generated before the first
- * hash, which takes a few milliseconds: the repository holds no binary, and a build needs no compiler.
+ * Computes BLAKE3 on four inputs at a time, one in each lane of WebAssembly's SIMD vectors. This file generates the
+ * WebAssembly code before the first hash, which takes a few milliseconds, so that the repository holds no binary and a
+ * build needs no compiler.
  *
  * Names follow the BLAKE3 paper, section 2.2.
  */
@@ -20,13 +21,16 @@ const BLOCK_BYTES = 64;
 const VALUE_BYTES = 32;
 const LANES = [0, 1, 2, 3] as const;
 
-/** The parameters of the function. */
+/** The indexes of the generated function's parameters among its WebAssembly locals. */
 const [INPUT, STRIDE, BLOCKS, LAST_BYTES, COUNTER_LOW, COUNTER_HIGH, COUNTER_STEP] = [0, 1, 2, 3, 4, 5, 6] as const;
 const [FIRST_FLAGS, LAST_FLAGS, OUTPUT, BATCHES] = [7, 8, 9, 10] as const;
 const PARAMETER_COUNT = 11;
 const [ADDRESS, BLOCKS_LEFT, FLAGS] = [11, 12, 13] as const;
 const I32_COUNT = 3;
-/** Vectors: the chaining value, the message, the state, and one group of four for steps in between. */
+/**
+ * The index of the first vector local of each kind: H for the chaining value (8 vectors), M for the message (16), V for
+ * the state (16), and T for temporaries (4).
+ */
 const H = 14;
 const M = H + 8;
 const V = M + 16;
@@ -83,7 +87,7 @@ function compressBlock(): Code {
   return join([loadMessage(), prepareState(), ...rounds, ...results, next]);
 }
 
-/** M[i] becomes word i of the block of each input. */
+/** Emits code that loads the next block of all four inputs, so that vector M[i] holds word i of each. */
 function loadMessage(): Code {
   return LANES.flatMap((quarter) => {
     const rows = LANES.flatMap((lane) => {
@@ -102,7 +106,7 @@ function prepareState(): Code {
   return [
     ...IV.flatMap((_, index) => [...get(H + index), ...set(V + index)]),
     ...IV.slice(0, 4).flatMap((word, index) => [...splat(word), ...set(V + 8 + index)]),
-    // Inputs of one call never cross a multiple of 2^32 chunks, so the high half is the same for all.
+    // The inputs of one call never cross a multiple of 2^32 chunks, so all lanes share the counter's upper half.
     ...[...laneCounters, ...get(COUNTER_LOW), ...vector.splat, ...vector.add, ...set(V + 12)],
     ...[...get(COUNTER_HIGH), ...vector.splat, ...set(V + 13)],
     ...[...blockBytes, ...vector.splat, ...set(V + 14)],
@@ -116,7 +120,7 @@ function writeRound(order: readonly number[]): Code {
   return join([mix(columns, order.slice(0, 8)), mix(diagonals, order.slice(8))]);
 }
 
-/** The function G on four parts of the state. They do not depend on each other, so each step is done for all four. */
+/** Emits BLAKE3's function G for four columns or diagonals. They are independent, so their steps are interleaved. */
 function mix(parts: readonly (readonly number[])[], order: readonly number[]): Code {
   const halves = [0, 1].map((half) => {
     const each = (step: (a: number, b: number, c: number, d: number, message: number) => readonly Code[]): Code =>
@@ -125,7 +129,7 @@ function mix(parts: readonly (readonly number[])[], order: readonly number[]): C
           join(step(V + a, V + b, V + c, V + d, M + (order[2 * index + half] ?? 0))),
         ),
       );
-    // For a shuffle of single bytes, V8 builds the mask again at each use, which is slower than two shifts.
+    // The rotation by 8 bits uses two shifts, because V8 would rebuild the mask of a byte shuffle at each use.
     const rotateD = half === 0 ? join([get(T), get(T), ROTATE_16]) : rotateRight(T, 8);
     const rotateB = rotateRight(T, half === 0 ? 12 : 7);
     return join([
@@ -144,7 +148,7 @@ function rotateRight(local: number, bits: number): Code {
   return [...low, ...high, ...vector.or];
 }
 
-/** The chaining values leave the lanes: 32 bytes in a row for each input. */
+/** Emits code that writes the chaining values from the lanes to memory, as 32 consecutive bytes for each input. */
 function storeValues(): Code {
   return [0, 4].flatMap((first) => {
     const rows = LANES.map((lane) => [
@@ -156,7 +160,7 @@ function storeValues(): Code {
   });
 }
 
-/** Turns four rows of four words into four columns. Uses the state, which no block needs at that moment. */
+/** Emits code that transposes four vectors of four words. It uses V as scratch space, which is free between blocks. */
 function transpose(from: number, to: number): Code {
   const pick = (left: number, right: number, picked: Code, target: number): Code => [
     ...get(left),
@@ -180,7 +184,7 @@ function advance(local: number, step: Code): Code {
   return [...get(local), ...step, ...i32.add, ...set(local)];
 }
 
-/** Leaves the new count on the stack, as the condition of a loop. */
+/** Emits code that decrements a local, and leaves the new count on the stack as the condition of a loop. */
 function countDown(local: number): Code {
   return [...get(local), ...i32.value(1), ...i32.subtract, ...tee(local)];
 }
@@ -189,7 +193,7 @@ function splat(word: number): Code {
   return [...i32.value(word | 0), ...vector.splat];
 }
 
-/** Which words of the message a round uses, in order. */
+/** Returns the indexes of the message words in the order in which this round of BLAKE3 uses them. */
 export function messageOrder(round: number): readonly number[] {
   const identity = PERMUTATION.map((_, index) => index);
   return Array.from({ length: round }).reduce<readonly number[]>(
@@ -198,12 +202,12 @@ export function messageOrder(round: number): readonly number[] {
   );
 }
 
-/** The same choice of bytes in each of the four words of one vector. */
+/** Returns a shuffle instruction that reorders the bytes of each of a vector's four words in the same way. */
 function perWord(bytes: readonly number[]): Code {
   return vector.shuffle(LANES.flatMap((word) => bytes.map((byte) => word * 4 + byte)));
 }
 
-/** Whole words: 0 to 3 are those of the first vector, 4 to 7 those of the second. */
+/** Returns a shuffle instruction that picks whole words: 0 to 3 from the first vector, 4 to 7 from the second. */
 function words(picked: readonly number[]): Code {
   return vector.shuffle(picked.flatMap((word) => LANES.map((byte) => word * 4 + byte)));
 }

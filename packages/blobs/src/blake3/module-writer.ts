@@ -1,6 +1,6 @@
-/** The part of the binary format of WebAssembly that `four-lanes.ts` needs. */
+/** Encodes the subset of WebAssembly's binary format that `four-lanes.ts` needs. */
 
-/** Instructions, as bytes. */
+/** A sequence of encoded WebAssembly instructions, as bytes. */
 export type Code = readonly number[];
 
 const VECTOR_PREFIX = 0xfd;
@@ -22,9 +22,9 @@ export const i32 = {
 
 /** Instructions on vectors of four 32-bit numbers. */
 export const vector = {
-  /** Four numbers below 256. */
+  /** Pushes a constant vector of four numbers, each of which must be below 256. */
   value: (numbers: readonly number[]): Code => [VECTOR_PREFIX, 12, ...numbers.flatMap((number) => [number, 0, 0, 0])],
-  /** The same number in each lane. */
+  /** Takes a number from the stack, and pushes a vector that has it in each lane. */
   splat: simd(17),
   or: simd(80),
   xor: simd(81),
@@ -34,9 +34,9 @@ export const vector = {
   multiply: simd(181),
   /** Picks 16 bytes of two vectors: 0 to 15 are those of the first, 16 to 31 those of the second. */
   shuffle: (picked: readonly number[]): Code => [VECTOR_PREFIX, 13, ...picked],
-  /** Takes an address from the stack. */
+  /** Loads a vector from memory, at `offset` plus an address that it takes from the stack. */
   load: (offset: number): Code => [VECTOR_PREFIX, 0, 0, ...unsigned(offset)],
-  /** Takes an address and a vector from the stack. */
+  /** Stores a vector in memory, at `offset` plus an address. It takes the address and the vector from the stack. */
   store: (offset: number): Code => [VECTOR_PREFIX, 11, 0, ...unsigned(offset)],
 } as const;
 
@@ -48,12 +48,12 @@ export const set = (local: number): Code => withOperand(0x21, local);
 /** Sets the local and keeps the value on the stack. */
 export const tee = (local: number): Code => withOperand(0x22, local);
 
-/** `flat` and spreading take ten times as long, which a command would notice at its start. */
+/** Concatenates code. `flat` and array spreading take ten times as long, which would slow the start of a command. */
 export function join(parts: readonly Code[]): Code {
   return NO_CODE.concat(...parts);
 }
 
-/** Runs the body, and repeats it as long as it leaves a number other than 0. */
+/** Emits a do-while loop, which repeats the body as long as the body leaves a non-zero number on the stack. */
 export function repeat(...body: readonly Code[]): Code {
   return join([[0x03, BLOCK_WITHOUT_RESULT], ...body, [0x0d, 0], END]);
 }
@@ -65,7 +65,7 @@ export interface ModuleShape {
   readonly memoryPages: number;
 }
 
-/** A module that exports its memory as `memory` and one function without a result as `run`. */
+/** Encodes a module that exports its memory as `memory`, and one function without a result as `run`. */
 export function moduleOf(code: Code, shape: ModuleShape): Uint8Array<ArrayBuffer> {
   const parameters = Array.from({ length: shape.parameterCount }, () => TYPE_I32);
   const locals = [2, ...unsigned(shape.i32Count), TYPE_I32, ...unsigned(shape.vectorCount), TYPE_V128];
@@ -96,7 +96,7 @@ function name(text: string): readonly number[] {
   return [text.length, ...new TextEncoder().encode(text)];
 }
 
-/** LEB128. */
+/** Encodes a number as unsigned LEB128, WebAssembly's variable-length integer. */
 function unsigned(value: number): readonly number[] {
   return value < 0x80 ? [value] : [(value & 0x7f) | 0x80, ...unsigned(value >>> 7)];
 }

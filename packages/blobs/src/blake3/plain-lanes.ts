@@ -1,6 +1,6 @@
 /**
- * The function of `four-lanes.ts` in JavaScript, for pages that may not compile WebAssembly. It is about ten times
- * slower. Names follow the BLAKE3 paper, section 2.2.
+ * A JavaScript version of the BLAKE3 function that `four-lanes.ts` generates, for pages that may not compile
+ * WebAssembly. It is about ten times slower. Names follow the BLAKE3 paper, section 2.2.
  */
 import { IV, messageOrder, ROUND_COUNT, type FourLanes } from "./four-lanes.ts";
 
@@ -16,10 +16,10 @@ export function plainLanes(memory: ArrayBuffer): FourLanes {
   );
   const initial = Int32Array.from(IV);
   const state = new Int32Array(2 * VALUE_WORDS);
-  /** Turns the first half of the state, a chaining value, into the next one. */
+  /** Compresses the block at `address`, which turns the chaining value in the state's first half into the next one. */
   const compress = (address: number): void => {
     for (let step = 0; step < offsets.length / 2; step += 1) {
-      // Four columns, then four diagonals.
+      // Each round of eight steps mixes the four columns of the state (slope 0), and then its four diagonals (slope 1).
       const [a, slope] = [step & 3, (step >> 2) & 1];
       const [b, c, d] = [4 + ((a + slope) & 3), 8 + ((a + 2 * slope) & 3), 12 + ((a + 3 * slope) & 3)];
       const x = view.getInt32(address + (offsets[2 * step] ?? 0), true);
@@ -61,7 +61,7 @@ export function plainLanes(memory: ArrayBuffer): FourLanes {
   };
 }
 
-/** The function G. */
+/** BLAKE3's mixing function G, which mixes the message words `x` and `y` into four words of the state. */
 function mix(state: Int32Array, a: number, b: number, c: number, d: number, x: number, y: number): void {
   let va = ((state[a] ?? 0) + (state[b] ?? 0) + x) | 0;
   let vd = rotateRight((state[d] ?? 0) ^ va, 16);

@@ -8,7 +8,7 @@ import { encodeFiles } from "./collection-names.ts";
 import { DirectorySplitter } from "./directory-stream.ts";
 import { encodeSequence } from "./hash-sequence.ts";
 
-/** Files outside the catalog that become durable at a time. Each holds up to 1 MiB of memory. */
+/** How many files that are too large for the catalog are synced concurrently. Each holds up to 1 MiB of memory. */
 const FILES_AT_A_TIME = 32;
 
 /** Adds a directory that arrives as one stream: each file as a blob, and a collection of them. @throws AspenError */

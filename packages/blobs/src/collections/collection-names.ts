@@ -1,9 +1,9 @@
 /**
- * The first child of a collection: the names of the others. The layout is that of iroh-blobs: 13 bytes of header, the
- * number of names, and each name in UTF-8 after its length. Numbers are LEB128.
+ * Encodes the first child of a collection, which lists the names of the other children. The layout is that of
+ * iroh-blobs: 13 bytes of header, the number of names, and each name in UTF-8 after its length. Numbers are LEB128.
  *
- * A collection of files has more after the names, which iroh-blobs does not read: a byte, and for each file a number with
- * its size and, in the lowest bit, whether it is executable.
+ * A collection of files has more after the names, which iroh-blobs does not read: a marker byte, and for each file a
+ * number with its size and, in the lowest bit, whether it is executable.
  */
 import { AspenError } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
@@ -18,7 +18,7 @@ const FILES = 1;
 
 export interface CollectionMeta {
   readonly names: readonly string[];
-  /** Only of collections that were made of files. */
+  /** The size and executable flag of each file, or `undefined` if the collection was not made from files. */
   readonly files: readonly IndexedFile[] | undefined;
 }
 
@@ -56,8 +56,8 @@ export function decodeMeta(bytes: Uint8Array): CollectionMeta {
 }
 
 /**
- * A name is a relative path with `/` between its parts. Parts that lead out of a directory are refused, and so is what
- * another operating system reads as such.
+ * Checks that a name is a relative path with `/` between its parts, and cannot lead out of a directory on any operating
+ * system.
  * @throws AspenError `invalid_request`
  */
 export function assertChildName(name: string): void {
@@ -107,7 +107,7 @@ class NameReader {
       if (byte === undefined) throw damaged("it ends inside a number");
       this.#offset += 1;
       value += (byte % 0x80) * 0x80 ** index;
-      // A last byte of zero would be a second encoding of the same number.
+      // A final zero byte after other bytes is refused, because it would be a second encoding of the same number.
       if (byte < 0x80 && (byte > 0 || index === 0)) return value;
       if (byte < 0x80) break;
     }

@@ -13,11 +13,11 @@ import type { IndexedFile } from "./indexed-file.ts";
 
 export interface DirectoryIndex {
   readonly files: readonly IndexedFile[];
-  /** The content of the first file begins here. */
+  /** The size of the index line, which is the offset at which the content of the first file begins. */
   readonly byteLength: number;
 }
 
-/** A directory of a million files has less. */
+/** The size limit of the index line. It is enough for a directory of a million files. */
 export const INDEX_BYTES_MAX = 256 * 1_048_576;
 const START = '{"aspenDirectory":1,"files":[';
 export const INDEX_START: Uint8Array = new TextEncoder().encode(START);
@@ -37,9 +37,10 @@ export function encodeDirectoryIndex(files: readonly IndexedFile[]): Uint8Array 
 }
 
 /**
- * @param line with its line feed
- * @param byteLength of the whole stream, if it is known
- * @returns `undefined` for content that only begins like an index
+ * Parses the line of JSON that lists the files at the start of a directory stream.
+ * @param line the first line of the stream, including its line feed
+ * @param byteLength the size of the whole stream, if it is known
+ * @returns `undefined` if the line is not an index, or if the sizes do not add up to `byteLength`
  * @throws AspenError `invalid_request` for a name that leads out of the directory (IS2)
  */
 export function decodeDirectoryIndex(line: Uint8Array, byteLength?: number): DirectoryIndex | undefined {

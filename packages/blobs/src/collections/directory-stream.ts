@@ -1,6 +1,6 @@
 /**
- * A directory as one stream: its index, then the content of the files in this order. A store makes a collection of it, whose
- * children are the files.
+ * Reads a directory that is sent as one stream: a line of JSON that lists the files, and then their content in that
+ * order. A store turns such a stream into a collection whose children are the files.
  */
 import { AspenError } from "@aspenjs/api";
 import { joinBytes } from "@aspenjs/runtime/internal";
@@ -23,7 +23,7 @@ export interface DirectoryPart {
 
 const LINE_FEED = 0x0a;
 
-/** Divides the stream into its files. */
+/** Splits a directory stream into the contents of its files. */
 export class DirectorySplitter {
   readonly #line: Uint8Array[] = [];
   #lineBytes = 0;
@@ -31,7 +31,10 @@ export class DirectorySplitter {
   #position = 0;
   #leftBytes = 0;
 
-  /** The parts are views of the piece. @throws AspenError `invalid_request`, `value_too_large` */
+  /**
+   * Takes the next piece of the stream, and yields the parts of files in it. The parts are views of the piece.
+   * @throws AspenError `invalid_request`, `value_too_large`
+   */
   *push(piece: Uint8Array): Generator<DirectoryPart, undefined> {
     let rest = this.#files === undefined ? this.#readIndex(piece) : piece;
     const { length } = this.#files ?? [];
@@ -48,7 +51,10 @@ export class DirectorySplitter {
     if (rest.byteLength > 0) throw malformed("it continues after its last file");
   }
 
-  /** The files, when all of them have arrived. @throws AspenError `invalid_request` */
+  /**
+   * Ends the stream, and returns the list of its files.
+   * @throws AspenError `invalid_request` if the stream is incomplete
+   */
   finish(): readonly IndexedFile[] {
     if (this.#files === undefined || this.#position < this.#files.length) throw malformed("it ends too early");
     return this.#files;
@@ -59,7 +65,7 @@ export class DirectorySplitter {
     this.#leftBytes = this.#files?.[position]?.byteLength ?? 0;
   }
 
-  /** @returns what follows the index */
+  /** Collects the bytes of the index line and parses it once it is complete. Returns the rest of the piece. */
   #readIndex(piece: Uint8Array): Uint8Array {
     const end = piece.indexOf(LINE_FEED) + 1 || piece.byteLength;
     this.#line.push(piece.slice(0, end));
@@ -75,7 +81,7 @@ export class DirectorySplitter {
   }
 }
 
-/** The hash of the collection that a store makes of a directory. */
+/** Computes the hash of the collection that a store would make of a directory stream, without storing anything. */
 export class DirectoryHasher {
   readonly #splitter = new DirectorySplitter();
   readonly #hashes: BlobHash[] = [];
@@ -93,7 +99,10 @@ export class DirectoryHasher {
     }
   }
 
-  /** Call it once, at the end. @throws AspenError `invalid_request` */
+  /**
+   * Returns the hash of the collection. Call it once, after the last piece.
+   * @throws AspenError `invalid_request`
+   */
   finish(): { readonly hash: Uint8Array } {
     const names = this.#hashOf(encodeFiles(this.#splitter.finish()));
     return { hash: hashBytes(this.#hashOf(encodeSequence([names, ...this.#hashes]))) };

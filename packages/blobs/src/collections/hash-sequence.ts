@@ -3,7 +3,7 @@ import { HASH_BYTES } from "../blake3/blake3.ts";
 import { hashBytes, hashText, type BlobHash } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 
-/** The content of a sequence: the hashes of its children, one after the other. */
+/** Encodes a hash sequence, which is a blob that consists of the hashes of its children, one after the other. */
 export function encodeSequence(hashes: readonly BlobHash[]): Uint8Array {
   if (hashes.length > limits.childrenMax) {
     throw new AspenError("value_too_large", `${hashes.length} children exceed the maximum of ${limits.childrenMax}`);

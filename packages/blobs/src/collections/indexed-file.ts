@@ -1,4 +1,4 @@
-/** A file of a directory that is stored. */
+/** The metadata of one file in a stored directory. */
 export interface IndexedFile {
   /** A relative path, with `/` between its parts. */
   readonly name: string;

@@ -14,9 +14,9 @@ interface SizedBlob {
   readonly byteLength: number;
 }
 
-/** How to read blobs, wherever they are. */
+/** The functions with which `openDirectory` reads blobs, from a local store or from elsewhere. */
 export interface BlobReads {
-  /** `undefined` if there is no such blob. */
+  /** Returns the size of a blob, or `undefined` if there is no such blob. */
   sizeOf(hash: BlobHash): Promise<number | undefined>;
   read(blob: SizedBlob, range: ByteRange): AsyncIterable<Uint8Array>;
 }
@@ -54,7 +54,8 @@ async function findFiles(reads: BlobReads, hash: BlobHash): Promise<readonly Col
   const byteLength = (await reads.sizeOf(hash)) ?? 0;
   const mayBeSequence = byteLength > 0 && byteLength % HASH_BYTES === 0;
   if (!mayBeSequence || byteLength > limits.childrenMax * HASH_BYTES) return undefined;
-  // Other content may have the size of a sequence. Then its first bytes are not the hash of names.
+  // Other content may happen to have the size of a hash sequence. In a collection, the first 32 bytes are the hash of a
+  // blob that lists the names, so check that first.
   const names = hashText(await collect(reads, { hash, byteLength }, HASH_BYTES));
   const namesBytes = await reads.sizeOf(names);
   if (namesBytes === undefined || namesBytes > limits.collectionNamesBytesMax) return undefined;
@@ -101,7 +102,7 @@ async function* piecesFrom(
     for (const [offset, next] of files.slice(position, position + AHEAD_FILES).entries()) {
       if (!isSmall(next) || ahead.has(position + offset)) continue;
       const reading = collect(reads, next, next.byteLength);
-      // It is awaited when its turn has come.
+      // This only prevents an unhandled rejection. The read is awaited when the loop reaches its file.
       reading.catch(() => {});
       ahead.set(position + offset, reading);
     }

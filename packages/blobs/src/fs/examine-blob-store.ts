@@ -14,7 +14,7 @@ import { StoreThreads } from "./workers/store-threads.ts";
 export interface ExamineBlobStoreOptions {
   /** The directory of the store. No process may have the store open, or open it during the examination. */
   readonly directory: string;
-  /** For a copy of the catalog, because SQLite changes files that it reads. */
+  /** The directory for a temporary copy of the catalog, which is needed because SQLite changes files that it reads. */
   readonly scratchDirectory: string;
   readonly onProgress?: (doneBytes: number, bytesTotal: number) => void;
 }
@@ -28,9 +28,9 @@ export type BlobStoreExamination =
       readonly byteLength: number;
       readonly damaged: readonly BlobHash[];
     }
-  /** The catalog is damaged, or of a later release. */
+  /** The catalog is damaged, or was written by a later release. */
   | { readonly kind: "unreadable"; readonly problem: string }
-  /** The copy does not fit into the scratch directory. */
+  /** The temporary copy of the catalog does not fit into the scratch directory. */
   | { readonly kind: "noRoom"; readonly neededBytes: number; readonly availableBytes: number };
 
 /** Compares all complete blobs with their hashes. Changes nothing in the directory. */
@@ -91,7 +91,7 @@ async function examineContent(
   return { kind: "examined", blobCount, byteLength: bytesTotal, damaged };
 }
 
-/** A partial blob is compared when its fetch continues. */
+/** Yields the complete blobs of the store. Partial blobs are skipped: they are verified when their fetch continues. */
 function* completeBlobs(store: BlobStore): Generator<ListedBlob, undefined> {
   for (let page = store.list(); page.length > 0;) {
     yield* page.filter(({ isComplete }) => isComplete);

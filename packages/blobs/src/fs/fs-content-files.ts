@@ -33,12 +33,14 @@ const NAME_BYTES = 16;
 export const DATA = ".data";
 export const OUTBOARD = ".outboard";
 
-/** Two files for each blob, in 256 folders. */
+/** Stores each blob as two files, its data and its hash tree (the outboard), spread over 256 folders. */
 export class FsContentFiles implements ContentFiles {
   readonly #directory: string;
   readonly #threads: StoreThreads;
   readonly #blake3 = new Blake3();
-  /** Names given by this process. They may belong to no record yet. */
+  /**
+   * The file names that this process has created. `removeOrphans` spares them, since their record may not exist yet.
+   */
   readonly #created = new Set<string>();
   readonly #folders = new Set<string>();
 
@@ -51,7 +53,7 @@ export class FsContentFiles implements ContentFiles {
     return new FileStage(this.#tools());
   }
 
-  /** Content of one group is read into memory: the catalog keeps it. */
+  /** Prepares a file of the user as a blob. Callers add small files with `stage`, so that the catalog can hold them. */
   stagePath(path: string, isReferenced: boolean): Promise<FinishedContent> {
     return stageFile(this.#tools(), resolve(path), isReferenced);
   }
@@ -71,7 +73,7 @@ export class FsContentFiles implements ContentFiles {
     const { dataPath, outboardPath } = this.#namesOf(file);
     const hashed = await onDisk(() => hashFile(this.#blake3, dataPath, signal));
     if (hashed === undefined || hashText(hashed.hash) !== hash) return false;
-    // In place and without truncating, so that callers who do this at the same time write the same bytes.
+    // The file is overwritten without truncating, which is safe for concurrent callers: they write the same bytes.
     const options = { flag: constants.O_WRONLY | constants.O_CREAT, mode: PRIVATE_FILE_MODE, flush: true };
     await onDisk(() => writeFile(outboardPath, hashed.outboard, options));
     return true;
@@ -140,7 +142,7 @@ export class FsContentFiles implements ContentFiles {
   }
 }
 
-/** @returns `undefined` if the file is missing, or the disk cannot read it */
+/** Hashes a file and builds its hash tree. Returns `undefined` if the file is missing or the disk cannot read it. */
 export async function hashFile(blake3: Blake3, path: string, signal?: AbortSignal): Promise<HashedContent | undefined> {
   const hasher = new BlobHasher(blake3);
   try {

@@ -14,7 +14,7 @@ export const CONTENT_FOLDER = "content";
 
 /** Where a blob store keeps its files, and what protects blobs from garbage collection. */
 export interface FsBlobStoreOptions extends Partial<BlobStoreOptions> {
-  /** Created if it is missing. One process at a time has it open. */
+  /** The directory of the store, which is created if it is missing. One process at a time can open it. */
   readonly directory: string;
 }
 

@@ -13,7 +13,10 @@ import { storageError } from "./storage-error.ts";
 
 /** Whether a file is copied into the store or referenced where it is. */
 export interface AddPathOptions extends AddOptions {
-  /** The store keeps the path instead of a copy. The file must not change as long as the store has the blob. */
+  /**
+   * Makes the store keep the file's path instead of a copy. The file must not change while the store has the blob. A
+   * file of up to 1 MiB is copied anyway.
+   */
   readonly isReferenced?: boolean;
 }
 
@@ -30,7 +33,7 @@ export interface AddDirectoryOptions extends AddPathOptions {
 export async function addFile(store: BlobStore, path: string, options: AddPathOptions = {}): Promise<AddedBlob> {
   const { size } = await statExisting(path);
   const { files } = store;
-  // A small file is read at once: a copy of it would cost more than its content.
+  // A small file is simply read and added, because cloning it and hashing it on a thread would cost more.
   if (size <= PIECE_BYTES || files.stagePath === undefined) {
     return await store.add(fileSource(path), options);
   }
@@ -65,7 +68,7 @@ export async function addDirectory(
   return await addCollection(store, children, options);
 }
 
-/** Writes a blob to a path, as `writeOutputFile` of `@aspenjs/runtime/internal/output` does: a file changes when the blob is complete. */
+/** Writes a blob to a path. A regular file at that path is replaced only when the whole blob has been written. */
 export async function exportFile(store: BlobStore, hash: BlobHash, path: string): Promise<void> {
   await using reader = await store.open(hash);
   const fill = async (file: OutputFile): Promise<void> => {
@@ -77,9 +80,9 @@ export async function exportFile(store: BlobStore, hash: BlobHash, path: string)
 }
 
 /**
- * Writes the children of a collection below a directory, and replaces files of the same names. They appear when all are
- * complete. Names that lead out of the directory, or that its file system takes for the same, are refused, and a symbolic
- * link in the directory is not followed.
+ * Writes the children of a collection as files below a directory, and replaces files of the same names. The files
+ * appear only when all are complete. Names that lead out of the directory, or that its file system does not tell apart,
+ * are refused. A symbolic link in the directory is not followed.
  */
 export async function exportCollection(store: BlobStore, hash: BlobHash, directory: string): Promise<void> {
   const children = await readCollection(store, hash);

@@ -7,9 +7,9 @@ import { DATA, hashFile, OUTBOARD } from "./fs-content-files.ts";
 import { CATALOG_FILE, CONTENT_FOLDER, openBlobStore } from "./open-blob-store.ts";
 
 /**
- * Derives the catalog and the hash trees of a store without tags from its content. Damaged content gets another hash, which
- * nothing names.
- * @param records those of the old catalog, which holds the small blobs
+ * Rebuilds the catalog and the hash trees of a store by hashing its content again. Tags are not restored. Damaged
+ * content gets a different hash, which nothing refers to.
+ * @param records the rows that could be read from the old catalog, which holds the content of small blobs
  * @returns the files in `target` that are to replace those in `directory`
  */
 export async function rebuildCatalog(

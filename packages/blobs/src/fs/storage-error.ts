@@ -12,7 +12,7 @@ export async function onDisk<Result>(work: () => Promise<Result>): Promise<Resul
   }
 }
 
-/** A failed disk operation as callers see it. Errors that have a code of their own already stay as they are. */
+/** Converts a failed disk operation into an `AspenError`. An error that is one already is returned unchanged. */
 export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (isShortage(error)) return shortageError(error);

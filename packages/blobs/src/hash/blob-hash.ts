@@ -5,24 +5,25 @@ import { HASH_BYTES } from "../blake3/blake3.ts";
 /** The BLAKE3 hash of content: 64 lower-case hexadecimal digits, as `b3sum` prints them. */
 export type BlobHash = string;
 
-/** `sequence`: the content is a list of hashes, which are protected and fetched with it. */
+/** The formats of a blob. A `sequence` is a list of hashes of other blobs, which are kept and fetched along with it. */
 export const BLOB_FORMATS = ["raw", "sequence"] as const;
 /** Whether a blob is plain content, or a collection that keeps other blobs from being collected. */
 export type BlobFormat = (typeof BLOB_FORMATS)[number];
 
-/** What tags, tickets and protections name. */
+/** Identifies a blob by its hash, and says whether it is a sequence of other blobs. Tags, tickets and holds use it. */
 export interface BlobReference {
   readonly hash: BlobHash;
   readonly format: BlobFormat;
 }
 
 /**
- * What a CID has before the hash, as varints in hexadecimal: version 1, the format (0x55 or 0x80), BLAKE3 (0x1e) and the
- * length. A CID has only one binary form, so the class for all CIDs is not needed, which would add 3 kB to a page.
+ * The bytes that a CID has before the hash, as varints in hexadecimal: version 1, the format (0x55 or 0x80), BLAKE3
+ * (0x1e) and the length. These prefixes are fixed, so the CID class of `multiformats` is not needed, which would add 3
+ * kB to a browser bundle.
  */
 const CID_HEADS = { raw: "01551e20", sequence: "0180011e20" } as const;
 const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
-/** By the first letter of a CID. The codecs of `multiformats` would add another 2 kB to a page. */
+/** The alphabets of CIDs, by their first letter. The codecs of `multiformats` would add 2 kB to a browser bundle. */
 const CID_ALPHABETS: Readonly<Record<string, string>> = {
   b: BASE32,
   k: "0123456789abcdefghijklmnopqrstuvwxyz",
@@ -58,7 +59,7 @@ export function parseBlobHash(text: string): BlobHash {
 }
 
 /**
- * A CID of version 1, by which other content-addressed systems name the same content.
+ * Returns the version 1 content identifier (CID) of a blob, by which other content-addressed systems name it.
  * @throws AspenError `invalid_request`
  */
 export function blobCid({ hash, format }: BlobReference): string {
@@ -89,7 +90,10 @@ function decodeCid(text: string): BlobReference | undefined {
   return format === undefined ? undefined : { hash: digits.slice(-HEX_DIGITS), format };
 }
 
-/** Base32 fills its last digit with zero bits. The other bases write a CID, which begins with 0x01, as one number. */
+/**
+ * Converts text in this alphabet to hexadecimal, or returns `undefined` if it is not valid. Base32 pads its last digit
+ * with zero bits. The other bases encode a CID as one number, whose first byte is 0x01.
+ */
 function toHex(text: string, alphabet: string): string | undefined {
   let number = 0n;
   for (const character of alphabet.includes("A") ? text : text.toLowerCase()) {

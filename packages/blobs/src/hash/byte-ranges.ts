@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
-/** Bytes from `start` up to, and without, `end`. */
+/** The bytes from `start` up to, but not including, `end`. */
 export interface ByteRange {
   readonly start: number;
   readonly end: number;
@@ -30,7 +30,7 @@ export function resolveRange({ start = 0, end }: RequestedRange, byteLength: num
 }
 
 /**
- * Several ranges of one blob, in increasing order without overlaps.
+ * Checks that the byte ranges are valid, in increasing order, and do not overlap.
  * @throws AspenError `invalid_request`
  */
 export function assertRanges(ranges: readonly RequestedRange[]): void {

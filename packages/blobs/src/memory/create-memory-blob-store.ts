@@ -5,11 +5,11 @@ import { MemoryContentFiles } from "./memory-content-files.ts";
 
 /** The clock of an in-memory store, and what protects blobs from garbage collection. */
 export interface MemoryBlobStoreOptions extends Partial<BlobStoreOptions> {
-  /** For the grace period. Without a clock, time stands still and there is no grace period. */
+  /** The clock that times the grace period of new content. Without a clock, time stands still. */
   readonly clock?: Clock;
 }
 
-/** A store in memory, for tests and simulations. */
+/** Creates a blob store in memory, for tests and simulations. */
 export function createMemoryBlobStore({ clock, ...options }: MemoryBlobStoreOptions = {}): BlobStore {
   return new BlobStore({
     catalog: new MemoryCatalog(),

@@ -26,7 +26,7 @@ export class MemoryContentFiles implements ContentFiles {
     return {
       append: (bytes) => {
         hasher.update(bytes);
-        // The source may use its memory again, which `slice` of a `Buffer` would share.
+        // The bytes are copied because the source may reuse its memory. `slice` would not copy a `Buffer`.
         pieces.push(new Uint8Array(bytes));
         return Promise.resolve();
       },

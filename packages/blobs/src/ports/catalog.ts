@@ -1,27 +1,27 @@
 import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import type { GroupRanges } from "../tree/group-ranges.ts";
 
-/** Where the content of a blob lies. `file` is a name that `ContentFiles` gave. */
+/** Where the content of a blob is stored. `inline` means in the catalog. `file` is a name from `ContentFiles`. */
 export type BlobPlace =
   | { readonly kind: "inline" }
   | { readonly kind: "file"; readonly file: string }
-  /** The content stays in a file of the user, which must not change. Its outboard is in `file`. */
+  /** The content stays in a file of the user, which must not change. Only its hash tree is stored under `file`. */
   | { readonly kind: "external"; readonly file: string; readonly path: string; readonly modifiedMs: number }
   | {
       readonly kind: "partial";
       readonly file: string;
-      /** Groups that are durable, with their pairs. */
+      /** The groups (16 KiB blocks) that are durable, together with the hashes that prove them. */
       readonly synced: GroupRanges;
       /** Further groups that may have been written. After a crash they are verified again. */
       readonly touched: GroupRanges;
     };
 
-/** What the catalog keeps about a complete blob. */
+/** What the catalog keeps about a complete or partial blob. */
 export interface BlobRecord {
   readonly hash: BlobHash;
   readonly byteLength: number;
   readonly place: BlobPlace;
-  /** Wall clock of the last time that the content was added. A garbage collection spares what is new. */
+  /** When the content was last added, in milliseconds since 1970. Garbage collection spares recent content. */
   readonly addedMs: number;
 }
 
@@ -44,19 +44,19 @@ export interface CatalogPage {
 }
 
 /**
- * What a store knows of its blobs, and its tags. Reads and writes are synchronous, so that a decision and its change
- * happen in one turn of the event loop.
+ * The database of a store, with a record for each blob and the tags. Reads and writes are synchronous, so that nothing
+ * can come between a check and the change that depends on it.
  */
 export interface BlobCatalog {
   find(hash: BlobHash): BlobRecord | undefined;
-  /** In the order of hashes. */
+  /** Returns one page of records, sorted by hash. */
   list(page: CatalogPage): readonly BlobRecord[];
   inlineContent(hash: BlobHash): Uint8Array;
   hasFile(file: string): boolean;
   findTag(name: string): BlobTag | undefined;
-  /** In the order of names in UTF-8. */
+  /** Returns one page of the tags that start with the prefix, sorted by the UTF-8 bytes of their names. */
   listTags(prefix: string, page: CatalogPage): readonly BlobTag[];
-  /** All changes or none. They survive a kill of the process at once, and a power cut after `flush`. */
+  /** Applies all changes or none. They survive a kill of the process at once, and a power cut after `flush`. */
   write(changes: readonly CatalogChange[]): void;
   flush(): Promise<void>;
   close(): Promise<void>;

@@ -6,36 +6,39 @@ export interface OpenContent extends BlobContent {
   close(): Promise<void>;
 }
 
-/** Content that is complete and durable, and belongs to no record yet. */
+/** Content that is complete and durable, but has no record in the catalog yet. */
 export interface FinishedContent {
   readonly hash: Uint8Array;
   readonly byteLength: number;
   readonly place: Exclude<BlobPlace, { kind: "partial" }>;
-  /** Only for `inline`. */
+  /** The content itself, if it is small enough to be stored in the catalog (`place.kind` is `inline`). */
   readonly content?: Uint8Array;
 }
 
-/** Content that is being added. Calls do not overlap. */
+/** Receives the content of a blob that is being added. Calls of its methods must not overlap. */
 export interface StagedContent {
   append(bytes: Uint8Array): Promise<void>;
   finish(): Promise<FinishedContent>;
-  /** Removes it. Does nothing after `finish`. */
+  /** Removes the content after a failure. It may also remove the files that `finish` has returned. */
   discard(): Promise<void>;
 }
 
-/** Content that a peer sends, in any order. */
+/** The content of a blob that is being fetched from peers, and is written in any order. */
 export interface PartialContent extends OpenContent {
   write(frame: VerifiedFrame): Promise<void>;
   sync(): Promise<void>;
 }
 
-/** The content that is not in the catalog. Names of files are never used twice, so that no two uses can collide. */
+/** Stores the content that is too large for the catalog. A file name is never reused, so two users cannot collide. */
 export interface ContentFiles {
   stage(): StagedContent;
   /** Adds a file of this machine without reading it through this process, where the store can do that. */
   stagePath?(path: string, isReferenced: boolean): Promise<FinishedContent>;
   open(record: BlobRecord): Promise<OpenContent>;
-  /** Computes the hash tree from the content again. @returns whether the content is intact, and has its tree now */
+  /**
+   * Computes the hash tree from the content again.
+   * @returns true if the content matches the hash, and its tree has been rewritten
+   */
   rebuildTree?(file: string, hash: string, signal?: AbortSignal): Promise<boolean>;
   createPartial(byteLength: number): Promise<{ readonly file: string; readonly content: PartialContent }>;
   openPartial(file: string, byteLength: number): Promise<PartialContent>;

@@ -58,7 +58,7 @@ function createTables(database: Database): void {
 }
 
 function upgrade(database: Database): void {
-  // Compares each row with the indexes, which hold its hash and its file a second time.
+  // The integrity check compares each row with the indexes, which hold its hash and file name a second time.
   const integrity = String(database.pragma("integrity_check(1)", { simple: true }));
   if (integrity !== "ok") throw damagedCatalogError(integrity);
   createTables(database);

@@ -17,7 +17,7 @@ import { decodeRanges, encodeRanges } from "./range-row.ts";
 
 export const CONTENT_SCHEMA = "CREATE TABLE contents (hash BLOB PRIMARY KEY, content BLOB NOT NULL) STRICT";
 
-/** Sorts after every key, and after all text in UTF-8. */
+/** An upper bound that sorts after every key, because no key starts with 0xff and UTF-8 has no such byte. */
 const LAST = Uint8Array.of(0xff);
 const NO_BYTES = new Uint8Array(0);
 
@@ -39,7 +39,10 @@ export class CatalogRows {
     this.#removeContent = database.prepare("DELETE FROM contents WHERE hash = ?");
   }
 
-  /** Reads every row. @throws AspenError `corrupt` */
+  /**
+   * Reads every row to verify its checksum.
+   * @throws AspenError `corrupt`
+   */
   verify(): void {
     const pages = this.#table.pages(LAST);
     while (pages.next().done !== true);
@@ -58,7 +61,7 @@ export class CatalogRows {
 
   inlineContent(hash: BlobHash): Uint8Array {
     const content = this.#content.get(hashBytes(hash))?.content;
-    // A read of no bytes is not compared with the hash, so the length is checked here.
+    // The length is checked here, because content that damage has emptied would never be compared with its hash.
     if (content instanceof Uint8Array && content.byteLength === this.find(hash)?.byteLength) return content;
     throw new AspenError("corrupt", `blob ${hash} has no content`);
   }
@@ -79,7 +82,7 @@ export class CatalogRows {
     return rows.map(({ key, value }) => decodeTag(textOf(key.subarray(1)), value));
   }
 
-  /** Only in a transaction. */
+  /** Applies one change to the rows. Call it only within a transaction. */
   apply(change: CatalogChange): void {
     if (change.kind === "put") {
       const { record, content } = change;
@@ -98,7 +101,7 @@ export class CatalogRows {
     }
   }
 
-  /** Removes what belongs to the current record of a blob. */
+  /** Removes the inline content or the file row that belongs to the blob's current record. */
   #release(hash: BlobHash): void {
     const place = this.find(hash)?.place;
     if (place?.kind === "inline") this.#removeContent.run(hashBytes(hash));
@@ -121,7 +124,7 @@ function encodeRecord({ byteLength, addedMs, place }: BlobRecord): Uint8Array {
   return Buffer.from(JSON.stringify([byteLength, addedMs, stored] satisfies StoredRecord));
 }
 
-/** The table has verified the bytes, so they are what `encodeRecord` wrote. */
+/** Decodes a record without validating it, because the table's checksum shows that `encodeRecord` wrote these bytes. */
 function decodeRecord(hash: BlobHash, value: Uint8Array): BlobRecord {
   const [byteLength, addedMs, stored] = JSON.parse(textOf(value)) as StoredRecord;
   const ranges = (text: string): GroupRanges => decodeRanges(Buffer.from(text, "base64"));

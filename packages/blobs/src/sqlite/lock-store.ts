@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/api";
 import { lockFile } from "@aspenjs/runtime/internal/locks";
 import BetterSqlite3 from "better-sqlite3";
 
-/** One owner of a directory at a time, in this process or another. @returns a function that releases the lock */
+/** Locks the store against a second opener, in this process or another. Returns a function that releases the lock. */
 export async function lockStore(path: string): Promise<() => void> {
   assertSqliteCanRun();
   const release = await lockFile(path, () => new BetterSqlite3(path, { timeout: 0 }));

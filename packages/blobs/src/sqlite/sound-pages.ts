@@ -1,7 +1,10 @@
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import BetterSqlite3 from "better-sqlite3";
 
-/** Finds damage that only a write would meet. Give it a copy of a catalog that can be opened. */
+/**
+ * Runs SQLite's integrity check, which finds damage that otherwise only a write would run into. Pass a copy of a
+ * catalog that can be opened.
+ */
 export function hasSoundPages(path: string): boolean {
   const database = new BetterSqlite3(path, { fileMustExist: true });
   try {

@@ -1,9 +1,9 @@
 /**
  * The catalog in SQLite.
  *
- * A commit writes to the write-ahead log without a sync, which takes the event loop a fraction of a millisecond. `flush`
- * syncs the log on a thread of Node.js, once for all commits before it. Checkpoints would block too, so a thread of
- * this package runs them.
+ * A commit writes to the write-ahead log without an fsync, which blocks the event loop for a fraction of a millisecond.
+ * `flush` syncs the log on Node.js's thread pool, once for all commits before it. Checkpoints would block too, so a
+ * worker thread of this package runs them.
  */
 import { open, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -22,11 +22,11 @@ import { damagedCatalogError, openTable } from "./catalog-format.ts";
 import { CatalogRows } from "./catalog-rows.ts";
 
 const BUSY_TIMEOUT_MS = 5_000;
-/** The write-ahead log is copied into the database after about this much. */
+/** A checkpoint copies the write-ahead log into the database after about this many bytes were logged. */
 const CHECKPOINT_BYTES = 8 * 1_048_576;
-/** What a change writes besides content: the pages of its record, its file and the count of commits. */
+/** The bytes that a change logs besides content: one page each for its record, its file row and the commit counter. */
 const CHANGE_BYTES = 12_288;
-/** The statements are fixed and valid, so only a damaged file makes SQLite reject them. */
+/** The SQLite codes that mean damage. The statements are fixed and valid, so only a damaged file makes them fail. */
 const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|CONSTRAINT|TOOBIG|ERROR$)/;
 
 export class SqliteCatalog implements BlobCatalog {
@@ -55,7 +55,7 @@ export class SqliteCatalog implements BlobCatalog {
   }
 
   /**
-   * Verifies all records and tags.
+   * Opens or creates the catalog, and verifies all records and tags.
    * @param checkpoint runs `checkpointDatabase` on another thread
    */
   static async open(path: string, checkpoint: () => Promise<void>): Promise<SqliteCatalog> {
@@ -110,9 +110,12 @@ export class SqliteCatalog implements BlobCatalog {
     if (this.#loggedBytes > CHECKPOINT_BYTES && this.#checkpointing === undefined) this.#startCheckpoint();
   }
 
-  /** A failed sync is not repeated: the system may have dropped what it could not write. */
+  /**
+   * Makes all commits durable. A failed fsync fails the catalog for good instead of being retried, because the system
+   * may have dropped the data that it could not write.
+   */
   async flush(): Promise<void> {
-    // The sync under way may have begun before the newest commit.
+    // A sync that is under way may have begun before the newest commit, so wait for it and then check again.
     await this.#flushing;
     if (this.#fault !== undefined) throw this.#fault;
     if (!this.#isChanged) return this.#flushing;
@@ -136,7 +139,9 @@ export class SqliteCatalog implements BlobCatalog {
     this.#table.close();
   }
 
-  /** If it fails, the log only grows until the next one. */
+  /**
+   * Starts a checkpoint in the background. A failure is ignored, because the log then only grows until the next one.
+   */
   #startCheckpoint(): void {
     this.#loggedBytes = 0;
     this.#checkpointing = this.#checkpoint()

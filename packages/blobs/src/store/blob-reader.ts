@@ -14,7 +14,7 @@ export class BlobReader {
   readonly #content: OpenContent;
   readonly #present: GroupRanges | undefined;
 
-  /** @param present the groups of a partial blob that can be read @internal */
+  /** @param present for a partial blob, the groups (16 KiB blocks) that can be read @internal */
   constructor(blake3: Blake3, hash: BlobHash, content: OpenContent, present?: GroupRanges) {
     this.#present = present;
     this.#blake3 = blake3;
@@ -26,7 +26,7 @@ export class BlobReader {
     return this.#content.byteLength;
   }
 
-  /** The bytes of one range, at most `readBytesMax`. */
+  /** Reads and verifies one byte range of at most `limits.readBytesMax`, by default the whole blob. */
   async read(range: RequestedRange = {}): Promise<Uint8Array> {
     const resolved = this.#resolve(range);
     const byteLength = resolved.end - resolved.start;
@@ -44,7 +44,7 @@ export class BlobReader {
     return bytes;
   }
 
-  /** The bytes of one range, piece by piece. */
+  /** Yields the verified bytes of one range, piece by piece. */
   stream(range: RequestedRange = {}): AsyncGenerator<Uint8Array, undefined> {
     return readVerified(this.#blake3, this.hash, this.#content, this.#resolve(range));
   }

@@ -22,7 +22,7 @@ import { BlobTags } from "./tags.ts";
 export interface BlobStoreParts {
   readonly catalog: BlobCatalog;
   readonly files: ContentFiles;
-  /** Wall clock, for the grace period. */
+  /** Returns the time in milliseconds since 1970, by which the grace period of new content is measured. */
   readonly wallMs: () => number;
   readonly options: BlobStoreOptions;
   readonly onClose?: () => void;
@@ -32,7 +32,7 @@ export interface BlobStoreParts {
 export interface BlobStoreOptions {
   /** New content survives garbage collections for this long without any protection. */
   readonly graceMs: number;
-  /** Blobs that the program needs besides tags and holds. Asked once in each garbage collection. */
+  /** Lists the blobs that the program needs besides tags and holds. It is called once in each garbage collection. */
   readonly references?: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
 }
 
@@ -67,32 +67,32 @@ export interface ListedBlob {
   readonly isComplete: boolean;
 }
 
-/** A blob that peers read. It may be partial, and grow. */
+/** A blob that is open for peers to read. It may be partial, and grow while it is open. */
 export interface SharedContent {
   readonly content: OpenContent;
-  /** The groups that can be read at this moment, or `undefined` if the blob is complete. */
+  /** Returns the groups (16 KiB blocks) that can be read now, or `undefined` if the blob is complete. */
   readonly parts: () => GroupRanges | undefined;
-  /** Whether the blob lies in another file now, so that it must be opened again. */
+  /** Whether the blob has moved to another file, so that it must be opened again. */
   readonly isReplaced: () => boolean;
 }
 
 interface Reception {
   readonly opening: Promise<IncomingBlob>;
   readonly hold: BlobHold;
-  /** Set when it is open. */
+  /** The result of `opening`, once that has resolved. */
   incoming?: IncomingBlob;
 }
 
 interface Addition {
   readonly record: BlobRecord;
   readonly options: AddOptions;
-  /** Only for `inline`. */
+  /** The content itself, if it is small enough to be stored in the catalog. */
   readonly content?: Uint8Array | undefined;
 }
 
 type PartialPlace = Extract<BlobPlace, { kind: "partial" }>;
 
-/** Content under its hash. Everything that a call returned is durable (WS1). */
+/** Stores content under its BLAKE3 hash. Content is durable when the call that adds it resolves (WS1). */
 export class BlobStore {
   static {
     keepUnproxied(this.prototype);
@@ -140,14 +140,15 @@ export class BlobStore {
   }
 
   /**
-   * Takes over content that an adapter has staged. It replaces what the store has of the same blob, which repairs
-   * damaged content too. @internal
+   * Adds content that is already written and hashed to the catalog. It replaces what the store has of the same blob,
+   * which also repairs damaged content.
+   * @internal
    */
   async addFinished(finished: FinishedContent, options: AddOptions = {}): Promise<AddedBlob> {
     const { byteLength, place, content } = finished;
     const hash = hashText(finished.hash);
     const addition = { record: { hash, byteLength, place, addedMs: this.#parts.wallMs() }, options, content };
-    // A tag may be refused, which must not fail the additions of other callers.
+    // Small additions share a transaction, unless they set a tag: a refused tag must not fail other callers.
     const isGrouped = place.kind === "inline" && options.tag === undefined;
     await (isGrouped ? this.#inlineAdditions.add(addition) : this.#commit([addition]));
     return { hash, format: options.format ?? "raw", byteLength };
@@ -167,7 +168,7 @@ export class BlobStore {
     return new BlobReader(this.blake3, parsed, await this.files.openPartial(file, record.byteLength), synced);
   }
 
-  /** The content as it lies on the disk, unverified, for peers that verify it themselves. @internal */
+  /** Opens the stored content without verifying it, for peers that verify it themselves. @internal */
   async openContent(hash: BlobHash): Promise<OpenContent> {
     return await this.#openFound(hash, this.catalog.find(hash));
   }
@@ -181,7 +182,7 @@ export class BlobStore {
       try {
         return await this.#openRecord(record);
       } catch (error) {
-        // Another addition or a deletion may have replaced the file in the meantime.
+        // Retry if a concurrent addition or deletion has replaced the file. Otherwise the failure is real.
         if (fileOf(this.catalog.find(hash)) === fileOf(record)) throw error;
       }
     }
@@ -234,10 +235,10 @@ export class BlobStore {
   }
 
   /**
-   * Compares a complete blob, or some bytes of it, with its hash. What is damaged counts as missing from then on, and the
-   * next fetch brings it (WS6). A file that was added by reference belongs to the user, and keeps its record.
-   * @returns the damaged bytes; 0 if the content was removed or added again meanwhile, or if only its hash tree was
-   * damaged, which is rebuilt
+   * Compares a complete blob, or some bytes of it, with its hash. Damaged parts count as missing from then on, and the
+   * next fetch brings them (WS6). A file that was added by reference belongs to the user, and keeps its record.
+   * @returns the number of damaged bytes. It is 0 if the content was removed or added again meanwhile, or if only its
+   * hash tree was damaged, which is then rebuilt
    */
   async verify(hash: BlobHash, options: VerifyOptions = {}): Promise<number> {
     const record = this.catalog.find(parseBlobHash(hash));
@@ -263,14 +264,17 @@ export class BlobStore {
     return damagedBytes;
   }
 
-  /** In the order of hashes. The next page begins after the last hash of this one. */
+  /** Returns one page of blobs, sorted by hash. Pass the last hash as `after` to get the next page. */
   list(page: PageRequest = {}): readonly ListedBlob[] {
     return this.catalog
       .list(assertPage(page))
       .map(({ hash, byteLength, place }) => ({ hash, byteLength, isComplete: place.kind !== "partial" }));
   }
 
-  /** Protects what is added with it, or named to it, until it is released. */
+  /**
+   * Creates a hold, which keeps blobs from garbage collection until it is released. It protects the blobs that are
+   * added with it as `hold`, or passed to its `protect`.
+   */
   hold(): BlobHold {
     return this.#protections.hold();
   }
@@ -286,7 +290,7 @@ export class BlobStore {
     throw new AspenError("conflict", `blob ${target} is protected by a tag, a hold or a sequence. Remove that first`);
   }
 
-  /** Removes what nothing protects and what is older than the grace period. Runs take turns. */
+  /** Removes the unprotected blobs that are older than the grace period. Concurrent calls run one after another. */
   async collectGarbage({ isDryRun = false }: { readonly isDryRun?: boolean } = {}): Promise<GarbageReport> {
     const newestMs = this.#parts.wallMs() - this.#parts.options.graceMs;
     const report = await this.#sweep({ isDryRun, mayRemove: ({ addedMs }) => addedMs <= newestMs });
@@ -295,8 +299,10 @@ export class BlobStore {
   }
 
   /**
-   * Opens a blob that peers will send, and continues what an earlier call has begun. The size must be proved.
-   * @throws AspenError `conflict` if the blob is complete, or is being received already @internal
+   * Opens a blob to receive its content from peers, and continues a partial one. The caller must have verified
+   * `byteLength` against the hash.
+   * @throws AspenError `conflict` if the blob is complete, or is being received already
+   * @internal
    */
   async receive(hash: BlobHash, byteLength: number): Promise<IncomingBlob> {
     const record = this.catalog.find(hash);
@@ -318,7 +324,8 @@ export class BlobStore {
   }
 
   /**
-   * Ends a reception. If nothing is missing, the blob becomes readable. Otherwise it can be continued later. @internal
+   * Ends what `receive` began. If nothing is missing, the blob becomes complete. Otherwise a later fetch can continue.
+   * @internal
    */
   async endReceiving(incoming: IncomingBlob, options: AddOptions = {}): Promise<void> {
     const { hash, byteLength } = incoming;
@@ -338,7 +345,7 @@ export class BlobStore {
     await this.#collecting.settled;
     await this.#inlineAdditions.settled;
     await Promise.all([...this.#receptions.values()].map(async ({ opening }) => (await opening).close()));
-    // The catalog may still use the threads of the files.
+    // The catalog closes first, because its checkpoints run on the worker threads that `files.close` ends.
     await this.catalog.close();
     await this.files.close();
     this.#parts.onClose?.();
@@ -351,7 +358,7 @@ export class BlobStore {
     for (const file of replaced) await this.files.remove(file);
   }
 
-  /** A record, its tag and its hold begin in the same turn of the event loop. */
+  /** Writes the records and sets their tags and holds synchronously, so that no garbage collection comes in between. */
   #record(additions: readonly Addition[]): void {
     const changes: CatalogChange[] = [];
     for (const addition of additions) {
@@ -369,7 +376,10 @@ export class BlobStore {
     return Promise.resolve({ ...content, close: () => Promise.resolve() });
   }
 
-  /** Whether the store still has this damaged content. In the catalog it has no name, but is small enough to look again. */
+  /**
+   * Whether the store still has the same damaged content, and not a replacement. Files are compared by name. Content in
+   * the catalog has no name, but is small enough to hash again.
+   */
   #isStillDamaged({ hash, place }: BlobRecord): boolean {
     const current = this.catalog.find(hash);
     if (current?.place.kind !== place.kind || fileOf(current) !== fileOf({ place })) return false;
@@ -377,7 +387,7 @@ export class BlobStore {
     return hashText(this.blake3.rootOfGroup(this.catalog.inlineContent(hash))) !== hash;
   }
 
-  /** `undefined`: its files are missing. */
+  /** Returns the damaged groups (16 KiB blocks) of a blob, or `undefined` if its files cannot be opened at all. */
   async #damageOf(record: BlobRecord, options: VerifyOptions): Promise<GroupRanges | undefined> {
     let content: OpenContent;
     try {
@@ -432,7 +442,10 @@ export class BlobStore {
     });
   }
 
-  /** The blobs that a sequence names; none if it is not complete. @throws AspenError `corrupt` */
+  /**
+   * Returns the hashes that a sequence lists, or none if the store does not have all of the sequence.
+   * @throws AspenError `corrupt`
+   */
   async childrenOf(hash: BlobHash): Promise<readonly BlobHash[]> {
     const place = this.catalog.find(hash)?.place;
     return place === undefined || place.kind === "partial" ? [] : decodeSequence(await this.read(hash));
@@ -447,7 +460,7 @@ function fileOf(record: Pick<BlobRecord, "place"> | undefined): string | undefin
   return record === undefined || record.place.kind === "inline" ? undefined : record.place.file;
 }
 
-/** Large sources are taken in pieces, so that progress is reported and a signal is seen. */
+/** Splits a large array into pieces, so that `add` can report progress and notice an aborted signal in between. */
 function* piecesOfBytes(bytes: Uint8Array): Generator<Uint8Array, undefined> {
   for (let offset = 0; offset < bytes.byteLength; offset += PIECE_BYTES) {
     yield bytes.subarray(offset, offset + PIECE_BYTES);

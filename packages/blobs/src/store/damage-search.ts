@@ -10,17 +10,17 @@ import { SliceVerifier } from "../tree/slice-verifier.ts";
 
 /** Which part of a blob to compare with its hash, and how to pace or cancel that. */
 export interface VerifyOptions {
-  /** Only the groups that have these bytes. Default: all. */
+  /** Verifies only the 16 KiB blocks that overlap this byte range. Default: the whole blob. */
   readonly range?: RequestedRange;
   readonly signal?: AbortSignal;
-  /** Called after each piece. The search waits for the returned promise, so a caller can slow it down. */
+  /** Is called after each verified piece. Verification waits for the returned promise, so a caller can slow it down. */
   readonly onVerified?: (byteLength: number) => Promise<void> | void;
 }
 
-/** 256 KiB: hashing them takes less than a millisecond. */
+/** How many groups of 16 KiB are verified in one step. Hashing these 256 KiB takes less than a millisecond. */
 const STEP_GROUPS = 16;
 
-/** The groups whose content, or whose path to the root hash, is wrong or cannot be read. */
+/** Returns the groups (16 KiB blocks) whose content, or whose path in the hash tree, is wrong or cannot be read. */
 export async function findDamage(
   blake3: Blake3,
   hash: BlobHash,
@@ -55,7 +55,7 @@ async function damageIn(
     return damaged;
   } catch (error) {
     if (!(error instanceof AspenError) || error.code === "resource_exhausted") throw error;
-    // The file is too short, or the disk cannot read a sector.
+    // The file is too short, or a sector is unreadable. A single group counts as damaged; more are retried one by one.
     if (end - start === 1) return selected;
   }
   for (let group = start; group < end; group += 1) {

@@ -6,14 +6,14 @@ import type { GroupRanges } from "../tree/group-ranges.ts";
 import type { VerifiedFrame } from "../tree/slice-verifier.ts";
 
 export interface ReceivedFrame extends VerifiedFrame {
-  /** What the pairs and groups are views of, if nothing else uses it. It is freed when they are written. */
+  /** The buffer that `pairs` and `groups` point into, if nothing else uses it. It is freed after they are written. */
   readonly chunk?: Uint8Array;
 }
 
-/** Writes frames in batches, one after the other. Those that arrive during a write wait for the next one. */
+/** Writes received frames to a partial blob, one batch at a time. Frames that arrive during a write form the next. */
 export class FrameWriter {
   readonly #content: PartialContent;
-  /** The groups that are in the file, and can be read. */
+  /** The groups (16 KiB blocks) that have been written to the file, and can be read. */
   readonly written: GroupRanges;
   readonly #waiting: ReceivedFrame[] = [];
   #waitingBytes = 0;
@@ -28,7 +28,7 @@ export class FrameWriter {
     this.written = written;
   }
 
-  /** Resolves when there is room for the next frame. A write that fails rejects this call, a later one, or `finish`. */
+  /** Queues a frame, and resolves when there is room for the next. A failed write rejects this or a later call. */
   async add(frame: ReceivedFrame): Promise<void> {
     this.#waiting.push(frame);
     this.#addedFrames += 1;
@@ -40,7 +40,7 @@ export class FrameWriter {
     this.#checkFailure();
   }
 
-  /** Resolves when all frames are written that were added before. */
+  /** Resolves when all frames that were added before this call have been written. */
   async finish(): Promise<void> {
     const lastFrame = this.#addedFrames;
     while (this.#writtenFrames < lastFrame && this.#failure === undefined) {

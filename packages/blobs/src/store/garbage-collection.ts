@@ -1,4 +1,12 @@
-/** Removes the blobs that nothing protects. Keeps the invariants WG1, WG2 and WS2 of SPEC.md. */
+/**
+ * A mark-and-sweep collection of the blobs that nothing protects.
+ *
+ * The store stays in use meanwhile, so marking only at the start would miss new tags and holds. The store therefore
+ * marks each blob at the moment that it becomes protected, and the sweep checks and removes each page of records
+ * without yielding. A blob that is protected at any moment of the run stays (WG1), and an old one that nothing has
+ * protected is removed (WG2). Records go before their files, so that no record lacks its content (WS2). The ids refer
+ * to SPEC.md.
+ */
 import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobRecord } from "../ports/catalog.ts";
@@ -12,11 +20,11 @@ export interface GarbageReport {
 
 export interface GarbageSources {
   readonly catalog: BlobCatalog;
-  /** What holds name at this moment. */
+  /** The blobs that holds currently protect. */
   readonly holds: Iterable<BlobReference>;
-  /** What else the program needs, such as the blobs that keys name. */
+  /** Lists further blobs that the program needs, such as the large values of keys. */
   readonly references: () => AsyncIterable<BlobReference> | Iterable<BlobReference>;
-  /** Children of a sequence; none if it is not complete. */
+  /** Returns the hashes that a sequence lists, or none if the store does not have all of the sequence. */
   readonly childrenOf: (hash: BlobHash) => Promise<readonly BlobHash[]>;
   readonly removeFiles: (records: readonly BlobRecord[]) => Promise<void>;
 }
@@ -30,7 +38,7 @@ export interface SweepOptions {
 export class GarbageCollection {
   readonly #sources: GarbageSources;
   readonly #marked = new Set<BlobHash>();
-  /** Sequences whose children are not marked yet. */
+  /** The hash sequences that are marked, and whose children still have to be marked. */
   readonly #sequences: BlobHash[] = [];
   readonly #seenSequences = new Set<BlobHash>();
 
@@ -38,7 +46,7 @@ export class GarbageCollection {
     this.#sources = sources;
   }
 
-  /** May be called at any time of the run. */
+  /** Keeps a blob, and the children of a sequence, from being removed. It may be called at any time during the run. */
   mark({ hash, format }: BlobReference): void {
     this.#marked.add(hash);
     if (format !== "sequence" || this.#seenSequences.has(hash)) return;
@@ -65,7 +73,7 @@ export class GarbageCollection {
     const report = { removedBlobs: 0, removedBytes: 0, keptBlobs: 0 };
     for (let after: string | undefined; ;) {
       await this.#markChildren();
-      // From here to the end of `write` nothing else runs, so nothing can become protected in between.
+      // There is no `await` from here to `catalog.write`, so no blob can become protected between check and removal.
       const records = catalog.list({ after, count: limits.removedRecordsMax });
       after = records.at(-1)?.hash;
       if (after === undefined) return report;

@@ -1,4 +1,4 @@
-/** Bounds the time for which one transaction blocks the event loop. */
+/** The maximum number of additions in one transaction, which bounds how long it blocks the event loop. */
 const COMMITTED_MAX = 128;
 
 interface Batch<Addition> {
@@ -6,10 +6,10 @@ interface Batch<Addition> {
   readonly committed: Promise<void>;
 }
 
-/** The additions that arrive while the catalog is synced share the next transaction and the next sync. */
+/** Batches additions: those that arrive while the catalog is being synced share the next transaction and sync. */
 export class GroupCommit<Addition> {
   readonly #commit: (additions: readonly Addition[]) => Promise<void>;
-  /** The batch that has not begun. */
+  /** The batch that still accepts additions, because its commit has not begun. */
   #open: Batch<Addition> | undefined;
   #settled: Promise<void> = Promise.resolve();
 
@@ -22,7 +22,7 @@ export class GroupCommit<Addition> {
     return this.#settled;
   }
 
-  /** Resolves when the addition is durable (WS1). */
+  /** Adds to the next batch, and resolves when that batch is durable, as every addition must be on return (WS1). */
   add(addition: Addition): Promise<void> {
     if (this.#open === undefined || this.#open.additions.length === COMMITTED_MAX) this.#open = this.#nextBatch();
     this.#open.additions.push(addition);
@@ -35,7 +35,7 @@ export class GroupCommit<Addition> {
       if (this.#open?.additions === additions) this.#open = undefined;
       return this.#commit(additions);
     });
-    // The callers of `add` get the failure.
+    // A failure is ignored here so that later batches still run. The callers of `add` receive it.
     this.#settled = committed.catch(() => {});
     return { additions, committed };
   }

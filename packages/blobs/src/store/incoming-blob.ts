@@ -1,4 +1,11 @@
-/** A blob that peers send, group by group, in any order. Keeps the invariants WS4 and WS5 of SPEC.md. */
+/**
+ * A blob that is being received from peers, in groups of 16 KiB and in any order. Only verified groups are written, and
+ * the blob is complete only when all are durable (WS4 of SPEC.md).
+ *
+ * Syncing after every group would be slow, and verifying the whole file after a crash would be too. So the catalog
+ * records two sets: the groups that are synced, and the "touched" ones that may have been written since. After a crash,
+ * only the touched groups are verified again (WS5).
+ */
 import { assert } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { GROUP_BYTES } from "../blake3/blake3.ts";
@@ -13,7 +20,7 @@ import { readSlice } from "../tree/slice-encoder.ts";
 import { SliceVerifier, type VerifiedFrame } from "../tree/slice-verifier.ts";
 
 const CHECKED_FRAME_GROUPS = 64;
-/** One entry in the catalog covers this many groups, 8 MiB, so that there are few of them. */
+/** Groups are recorded as possibly written in steps of this many (8 MiB), so that the catalog is seldom updated. */
 const TOUCHED_GROUPS = 512;
 
 export interface IncomingRecord {
@@ -30,12 +37,12 @@ export class IncomingBlob {
   readonly #writer: FrameWriter;
   readonly #record: IncomingRecord;
   readonly #catalog: BlobCatalog;
-  /** Verified, and written or being written. */
+  /** The groups (16 KiB blocks) that have been verified, and are written or queued for writing. */
   readonly present: GroupRanges;
   #synced: GroupRanges;
   #touched: GroupRanges;
   #unsyncedBytes = 0;
-  /** After a failed sync, all later ones fail too. */
+  /** The latest sync. Each is chained to the previous one, so after a failed sync all later ones fail too. */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
   #isClosed = false;
@@ -56,13 +63,13 @@ export class IncomingBlob {
     return this.#record.file;
   }
 
-  /** Whether the catalog still names this file. The same content may have arrived in another way, or been deleted. */
+  /** Whether the blob's record still points to this partial file. The blob may have been added whole, or deleted. */
   get isCurrent(): boolean {
     const place = this.#catalog.find(this.hash)?.place;
     return place?.kind === "partial" && place.file === this.#record.file;
   }
 
-  /** Groups that can be read from the file. */
+  /** The groups (16 KiB blocks) that have been written to the file, and can be read. */
   get written(): GroupRanges {
     return this.#writer.written;
   }
@@ -78,7 +85,7 @@ export class IncomingBlob {
     return this.present.groupCount * GROUP_BYTES - fillBytes;
   }
 
-  /** Verifies what may have been written before a crash. */
+  /** Verifies the groups that may have been written, but not synced, before a crash, and keeps the intact ones. */
   async recover(blake3: Blake3, touched: GroupRanges): Promise<void> {
     this.#touched = touched;
     const doubtful = new GroupRanges();
@@ -92,7 +99,7 @@ export class IncomingBlob {
     this.written.addAll(this.present);
   }
 
-  /** Called before groups of this range are written. */
+  /** Records in the catalog that these groups may be written, so that `recover` checks them. Call it before writing. */
   expect(range: GroupRange): void {
     if (this.#touched.covers(range)) return;
     this.#touched.add({
@@ -102,7 +109,10 @@ export class IncomingBlob {
     this.#save();
   }
 
-  /** Does nothing after `close`: an answer may arrive after another provider has completed the blob. */
+  /**
+   * Writes a verified frame. It does nothing after `close`, because a slow answer may arrive after another provider has
+   * completed the blob.
+   */
   async write(frame: ReceivedFrame): Promise<void> {
     if (this.#isClosed) return;
     this.#addPresent(frame);
@@ -110,11 +120,11 @@ export class IncomingBlob {
     if (this.#unsyncedBytes < limits.unsyncedBytesMax) return;
     this.#unsyncedBytes = 0;
     await this.#syncing;
-    // The next sync, or the end, reports the failure.
+    // This sync runs in the background. If it fails, the next sync or the final one reports that.
     this.sync().catch(() => {});
   }
 
-  /** Makes everything durable that is present now. */
+  /** Makes all groups that have been received so far durable. */
   sync(): Promise<void> {
     // Syncs must not overlap: Linux reports a failed write to only one of them.
     this.#syncing = this.#syncing.then(() => this.#syncPresent());
@@ -154,7 +164,8 @@ export class IncomingBlob {
     const touched = new GroupRanges();
     for (const range of this.#touched) touched.addAll(this.#synced.missingIn(range));
     this.#touched = touched;
-    // Groups that the disk did not take may still be in the system's cache, where they would pass a verification.
+    // After a failed sync, no unsynced group is recorded as recoverable. It may still be in the page cache, where it
+    // would pass a verification although the disk does not have it.
     const recoverable = this.#hasSyncFailed ? new GroupRanges() : touched;
     const place = { kind: "partial", file, synced: this.#synced, touched: recoverable } as const;
     if (this.isCurrent) this.#catalog.write([{ kind: "put", record: { hash, byteLength, addedMs, place } }]);

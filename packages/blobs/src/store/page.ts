@@ -4,9 +4,9 @@ import type { CatalogPage } from "../ports/catalog.ts";
 
 /** Asks for one page of a sorted list. */
 export interface PageRequest {
-  /** The last item of the page before. */
+  /** Continues the listing after this hash or name, which is the last one of the previous page. */
   readonly after?: string;
-  /** At most and by default `pageItemsMax`. */
+  /** The maximum number of items in the page. The default and the upper bound is `limits.pageItemsMax`. */
   readonly limit?: number;
 }
 

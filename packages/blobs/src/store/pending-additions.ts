@@ -1,4 +1,4 @@
-/** Additions that become durable while their caller continues with the next ones. */
+/** Tracks a bounded number of additions that are becoming durable, so that the caller can continue with the next. */
 export class PendingAdditions {
   readonly #countMax: number;
   readonly #pending: Promise<void>[] = [];
@@ -8,7 +8,10 @@ export class PendingAdditions {
     this.#countMax = countMax;
   }
 
-  /** Resolves when there is room for the next one. @throws the error of any addition that has failed */
+  /**
+   * Tracks an addition, and resolves when there is room for another.
+   * @throws the error of any addition that has failed
+   */
   async add(adding: Promise<unknown>): Promise<void> {
     const settled = adding.then(
       () => {},
@@ -39,5 +42,5 @@ export class PendingAdditions {
   }
 }
 
-/** Additions of content in the catalog that wait at a time: two group commits, with at most 4 MiB. */
+/** How many small blobs may wait to be committed to the catalog: two batches, with at most 4 MiB of content. */
 export const PENDING_INLINE_MAX = 256;

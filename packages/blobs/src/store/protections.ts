@@ -1,13 +1,13 @@
 import type { BlobReference } from "../hash/blob-hash.ts";
 
-/** Protects blobs from garbage collection while a program works with them. It ends with the process. */
+/** Protects blobs from garbage collection until it is released. A hold is not stored, so it ends with the process. */
 export interface BlobHold {
   protect(reference: BlobReference): void;
   release(): void;
   [Symbol.dispose](): void;
 }
 
-/** All holds of one store. */
+/** Keeps the holds of one store, each of which protects some blobs from garbage collection. */
 export class Protections {
   readonly #holds = new Set<Hold>();
   readonly #onProtected: (reference: BlobReference) => void;

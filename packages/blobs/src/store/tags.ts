@@ -6,7 +6,9 @@ import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobTag, CatalogChange } from "../ports/catalog.ts";
 import { assertPage, type PageRequest } from "./page.ts";
 
-/** Named roots. A tag protects its blob, and the children of a sequence, from garbage collection. */
+/**
+ * The tags of a store. A tag is a name that protects a blob, and the children of a sequence, from garbage collection.
+ */
 export class BlobTags {
   readonly #catalog: BlobCatalog;
   readonly #onProtected: (reference: BlobReference) => void;
@@ -32,7 +34,7 @@ export class BlobTags {
     return this.#catalog.findTag(name)?.reference;
   }
 
-  /** In the order of names in UTF-8. */
+  /** Returns one page of the tags that start with `prefix`, sorted by the UTF-8 bytes of their names. */
   list({ prefix = "", ...page }: PageRequest & { readonly prefix?: string } = {}): readonly BlobTag[] {
     return this.#catalog.listTags(prefix, assertPage(page));
   }
@@ -52,7 +54,10 @@ export class BlobTags {
     await this.#catalog.flush();
   }
 
-  /** The change that sets a tag, for the same transaction as others. It protects the blob at once. */
+  /**
+   * Returns the catalog change that sets a tag, for the caller to write together with others. A running garbage
+   * collection is told of the blob at once.
+   */
   changeFor(name: string, reference: BlobReference): CatalogChange {
     if (name === "" || !name.isWellFormed() || utf8ByteLength(name) > limits.tagBytesMax) {
       throw new AspenError("invalid_request", `the name of a tag has 1 to ${limits.tagBytesMax} bytes of valid text`);

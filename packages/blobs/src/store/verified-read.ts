@@ -9,8 +9,8 @@ import { SliceVerifier } from "../tree/slice-verifier.ts";
 const FRAME_GROUPS = 16;
 
 /**
- * Reads a range in pieces of at most 256 KiB. Each is compared with the hash of the blob first, so that damage on the
- * disk is an error and never an answer (WS3).
+ * Reads a byte range in steps of at most 256 KiB. Each is verified against the hash of the blob before it is yielded,
+ * so that damage on the disk gives an error and never wrong content (WS3).
  */
 export async function* readVerified(
   blake3: Blake3,

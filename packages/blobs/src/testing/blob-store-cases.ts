@@ -5,7 +5,7 @@ import { contentCases } from "./content-cases.ts";
 import { protectionCases } from "./protection-cases.ts";
 import { receptionCases } from "./reception-cases.ts";
 
-/** Requirements for every `BlobStore`, with any catalog and files. Each case opens a store of its own. */
+/** The acceptance cases that a `BlobStore` must pass with any backend. Each case opens a store of its own. */
 export const blobStoreCases: readonly AcceptanceCase<BlobStoreSubject>[] = [
   ...contentCases,
   ...protectionCases,

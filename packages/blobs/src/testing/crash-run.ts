@@ -29,7 +29,7 @@ export interface BlobCrashRunOptions {
 export async function runBlobStoreCrashes(options: BlobCrashRunOptions): Promise<number> {
   const random = new SeededRandom(options.seed);
   const expected = new Set<string>();
-  /** What a killed writer had begun: it may have happened or not. */
+  /** The tags whose addition or deletion a killed writer had begun, so that either outcome is correct. */
   const uncertain = new Set<string>();
   let addedCount = 0;
   for (let number = 1; number <= options.killCount + 1; number += 1) {
@@ -73,7 +73,7 @@ async function messagesUntilKilled(
 ): Promise<readonly BlobWriterMessage[]> {
   assert(writer.stdout !== null, "the messages come on standard output");
   const messages: BlobWriterMessage[] = [];
-  // Without `node:readline` and `node:events`, so that a page can load this entry for the acceptance suite.
+  // Lines are split by hand, without `node:readline` and `node:events`, so that a browser can load this module.
   const read = async (output: AsyncIterable<string>): Promise<void> => {
     let rest = "";
     for await (const text of output) {

@@ -5,25 +5,27 @@ import { GROUP_BYTES, PIECE_BYTES } from "../blake3/blake3.ts";
 import type { BlobStore } from "../store/blob-store.ts";
 import { sampleContent } from "./sample-content.ts";
 
-/** What a writer process reports, in this order. The content of a blob follows from the name of its tag. */
+/** A message from the writer process to the crash suite. The content of a blob is derived from the name of its tag. */
 export type BlobWriterMessage =
-  /** The tags that the store had when it opened. The content of each was read and compared. */
+  /**
+   * The first message, with the tags that the store had when it opened. The writer has verified the content of each.
+   */
   | { readonly kind: "opened"; readonly tags: readonly string[] }
-  /** Before an addition or a deletion, and after it. */
+  /** `begun` is sent before a tagged blob is added or a tag is deleted, and `added` or `deleted` afterwards. */
   | { readonly kind: "begun" | "added" | "deleted"; readonly tag: string };
 
 const SIZES = [0, 100, GROUP_BYTES + 1, 9 * GROUP_BYTES, PIECE_BYTES + 40_000];
 
 /** How the process that the crash suite kills opens the store and reports its progress. */
 export interface BlobCrashWriterOptions {
-  /** Different for each writer on the same disk. */
+  /** The random seed, which must be different for each writer of the same store. */
   readonly seed: number;
   readonly open: () => Promise<BlobStore>;
-  /** Must write synchronously: a message in a buffer is lost when the writer is killed. */
+  /** Sends a message to the suite. It must write synchronously, because a kill loses buffered messages. */
   readonly say: (message: BlobWriterMessage) => void;
 }
 
-/** Opens the store, compares what it holds, and adds, deletes and collects garbage until the process is killed. */
+/** Opens the store and verifies its content. Then it adds, deletes and collects garbage until the process is killed. */
 export async function runBlobCrashWriter({ seed, open, say }: BlobCrashWriterOptions): Promise<void> {
   const store = await open();
   const tags = store.tags.list().map(({ name }) => name);

@@ -3,7 +3,7 @@ import { GROUP_BYTES } from "../blake3/blake3.ts";
 import type { BlobHash } from "../hash/blob-hash.ts";
 import type { BlobStore } from "../store/blob-store.ts";
 
-/** Overwrites one group of a complete blob, as a failing disk would. */
+/** Overwrites one group (16 KiB block) of a complete blob with wrong bytes, as a failing disk would. */
 export async function damageContent(store: BlobStore, hash: BlobHash, group: number): Promise<void> {
   const record = store.catalog.find(hash);
   if (record?.place.kind === "inline") {

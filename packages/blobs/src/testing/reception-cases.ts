@@ -20,7 +20,7 @@ interface RemoteBlob {
   readonly framesOf: (range: GroupRange) => Promise<readonly VerifiedFrame[]>;
 }
 
-/** Content of another store, from which verified frames come. */
+/** Simulates a blob that another store has: it returns the hash, and a function that gives verified frames of it. */
 export function remoteBlob(bytes: Uint8Array): RemoteBlob {
   const hasher = new BlobHasher(blake3);
   hasher.update(bytes);

@@ -1,6 +1,6 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
-/** The same bytes for the same seed. Different seeds give different content. */
+/** Returns pseudorandom bytes, which are the same for the same seed and differ between seeds. */
 export function sampleContent(byteLength: number, seed = 1): Uint8Array {
   const random = new SeededRandom(seed);
   const bytes = new Uint8Array(byteLength);

@@ -18,7 +18,7 @@ import { decodeQuestion, decodeStatuses, encodeQuestion, encodeStatuses } from "
 import { BLOBS_PROTOCOL } from "./wire.ts";
 
 const NO_BYTES = new Uint8Array(0);
-/** Children that each of the concurrent fetches looks up in one turn of the event loop. */
+/** Each concurrent fetch of a sequence's children yields to the event loop after this many children. */
 const CHECKED_CHILDREN = 32;
 const PUSH_DEADLINE_MS = 86_400_000;
 const SAMPLE_RUNS = 16;
@@ -30,7 +30,7 @@ export class BlobExchange {
   readonly #server: BlobServer;
   readonly #queue = new FetchQueue();
   readonly #running = new Map<BlobHash, Promise<void>>();
-  /** Blobs that a peer was asked to fetch from here: it may, even if `mayRead` refuses. */
+  /** The pairs of peer and hash with a `push` under way. That peer may read the blob even if `mayRead` refuses. */
   readonly #pushed = new Set<string>();
 
   constructor(given: BlobExchangeDeps) {
@@ -48,7 +48,7 @@ export class BlobExchange {
   }
 
   /**
-   * Fetches a blob, or what is missing of it, from several providers at once; a sequence with all its children.
+   * Fetches a blob, or what is missing of it, from several providers at once. A sequence is fetched with its children.
    * @throws AspenError `unavailable` if no provider has the rest. What has arrived stays, and the next call continues
    */
   async fetch(target: BlobReference | BlobHash, options: FetchOptions): Promise<FetchedBlob> {
@@ -70,7 +70,8 @@ export class BlobExchange {
         try {
           await this.#fetchOne(download, { hash: reference.hash, ranges: options.ranges });
           if (format === "sequence") await this.#fetchChildren(download, reference.hash, ownHold);
-          // Another call may have recorded content that it has not synced yet (WS1).
+          // The fetch is skipped for a blob that another call has just recorded, and that record may not be synced yet.
+          // Content must be durable before this call returns (WS1).
           await this.#deps.store.catalog.flush();
           if (tag !== undefined) await this.#deps.store.tags.set(tag, reference);
           hold?.protect(reference);
@@ -85,9 +86,9 @@ export class BlobExchange {
   }
 
   /**
-   * Resolves when a provider has shown that it has the blob, whatever this store holds: it has sent all of a blob of up to
-   * 4 MiB, or 4 MiB from random places of a larger one. Nothing is stored.
-   * @throws AspenError `unavailable` if none has
+   * Checks that a provider really has a blob, whether or not this store has it. The provider must send all of a blob of
+   * up to 4 MiB, or 4 MiB from random places of a larger one. Nothing is stored.
+   * @throws AspenError `unavailable` if no provider passes the check
    */
   async challenge(
     { hash, byteLength }: { readonly hash: BlobHash; readonly byteLength: number },
@@ -102,7 +103,7 @@ export class BlobExchange {
     }
   }
 
-  /** What a connected peer has of these blobs. */
+  /** Asks a connected peer whether it has each of these blobs completely, partly or not at all. */
   async ask(peerId: PeerId, hashes: readonly BlobHash[]): Promise<readonly BlobStatus[]> {
     const question = encodeQuestion({ kind: "status", hashes: hashes.map(parseBlobHash) });
     const answer = await this.#deps.transport.request(peerId, BLOBS_PROTOCOL, question, {
@@ -170,7 +171,7 @@ export class BlobExchange {
     await pending.finish();
   }
 
-  /** Two fetches of one blob take turns: the second one finds it complete. */
+  /** Fetches one blob unless it is complete. A second fetch of the same blob waits for the first to end. */
   async #fetchOne(download: Download, target: FetchTarget): Promise<void> {
     const { hash } = target;
     for (let running = this.#running.get(hash); running !== undefined; running = this.#running.get(hash)) {
@@ -192,7 +193,7 @@ export class BlobExchange {
   }
 }
 
-/** One run of groups from each of some equal parts of the blob. */
+/** Picks a random sample of a blob's 16 KiB groups: one consecutive run from each of up to 16 equal parts. */
 function sampleOfGroups(groupCount: number, random: Pick<Random, "below">): GroupRanges {
   const sample = new GroupRanges();
   const partGroups = Math.max(SAMPLE_RUN_GROUPS, Math.ceil(groupCount / SAMPLE_RUNS));

@@ -1,8 +1,10 @@
 /**
- * Fetches one blob from several providers at once. Keeps the invariants WX3 to WX5 of SPEC.md.
+ * Fetches one blob from several providers (peers that have it) at once.
  *
- * Each provider first proves the size with the last group. The first proof creates the partial blob; from then on the
- * providers share its missing groups.
+ * A provider could lie about the size, so nothing is allocated before the size is proved (WX4). Each provider therefore
+ * first sends the blob's last 16 KiB group, whose hash path proves the size. The first proof creates the partial blob,
+ * and `WindowPlan` then divides the missing groups among the providers. Every frame is verified before it is written
+ * (WX3), and a fetch that ends early leaves a valid partial blob (WX5). The ids refer to SPEC.md.
  */
 import { AspenError, type Clock } from "@aspenjs/api";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
@@ -19,7 +21,7 @@ import type { ProviderLink } from "./provider-link.ts";
 import type { Provider } from "./provider.ts";
 import { WindowPlan, type Window } from "./window-plan.ts";
 
-/** Another provider joins after this time if the first one has not delivered the blob. */
+/** One more provider is asked after each such interval, as long as the earlier ones have not delivered the blob. */
 const JOIN_DELAY_MS = 200;
 /** A provider that lacks the blob is asked again after this time, while others deliver it. */
 const ABSENCE_MS = 500;
@@ -28,11 +30,13 @@ export interface BlobFetchInit {
   readonly store: BlobStore;
   readonly clock: Clock;
   readonly hash: BlobHash;
-  /** Only these bytes, if the caller does not want all. */
+  /** The byte ranges to fetch, or `undefined` for the whole blob. */
   readonly ranges: readonly RequestedRange[] | undefined;
-  /** Where in the blob to begin, from 0 to 1. Each receiver begins elsewhere. */
+  /**
+   * Where to begin, as a fraction of the blob's size. It differs between receivers, so that they can serve each other.
+   */
   readonly firstShare: number;
-  /** Takes content of one group, which needs no partial blob. */
+  /** Stores a blob of at most 16 KiB, which arrives in one piece and needs no partial file. */
   readonly addSmall: (content: Uint8Array) => Promise<unknown>;
   readonly onSize: (byteLength: number, presentBytes: number) => void;
   readonly onReceived: (byteLength: number) => void;
@@ -46,11 +50,11 @@ interface Reception {
 export class BlobFetch {
   readonly #init: BlobFetchInit;
   #reception: Promise<Reception> | undefined;
-  /** Content of one group, which its proof contains. */
+  /** The whole content of a blob of at most 16 KiB. It arrives with the proof of the size, so no more is fetched. */
   #small: Uint8Array | undefined;
   /** Whether the content was added to the store in another way in the meantime. */
   #isAdded = false;
-  /** A failure of this side, such as a full disk, which no other provider can fix. */
+  /** A local failure, such as a full disk, which ends the fetch because no other provider can fix it. */
   #fault: { readonly error: unknown } | undefined;
   /** Resolves when one provider is not enough: the blob is large, or a provider has failed. */
   readonly #needsMore = Promise.withResolvers<void>();
@@ -58,9 +62,9 @@ export class BlobFetch {
   readonly #over = Promise.withResolvers<void>();
   /** Resolves when a provider has begun to deliver the blob, or none is left that could, or the fetch is over. */
   readonly #begun = Promise.withResolvers<void>();
-  /** Providers that may deliver the blob. The others have ended, or lack it. */
+  /** How many providers may still deliver the blob. The others have finished, failed, or said that they lack it. */
   #candidateCount = 0;
-  /** When a group arrived that was missing. */
+  /** When the fetch last made progress by receiving missing content. */
   #progressAtMs = 0;
 
   constructor(init: BlobFetchInit) {
@@ -68,7 +72,10 @@ export class BlobFetch {
     void this.#over.promise.then(() => this.#begun.resolve());
   }
 
-  /** Resolves when the content is durable, or `addSmall` has taken it. @throws AspenError `unavailable` if no provider has the rest */
+  /**
+   * Runs the fetch. Resolves when the content is durable, or has been passed to `addSmall`.
+   * @throws AspenError `unavailable` if no provider has the rest
+   */
   async run(providers: readonly Provider[]): Promise<void> {
     const { store, hash, addSmall } = this.#init;
     this.#candidateCount = providers.length;
@@ -81,7 +88,7 @@ export class BlobFetch {
     else if (!this.#isAdded && reception?.plan.isOver !== true) throw missingError(hash, providers);
   }
 
-  /** Ends with this error. What has arrived stays as a partial blob. */
+  /** Ends the fetch with this error. What has arrived stays as a partial blob. */
   cancel(error: AspenError): void {
     this.#fail(error);
     this.#reception?.then(({ plan }) => plan.end()).catch(() => {});
@@ -93,7 +100,7 @@ export class BlobFetch {
     this.#over.resolve();
   }
 
-  /** Small blobs come from one provider. */
+  /** Fetches from one provider. All but the first start after a delay, so that a small blob comes from only one. */
   async #join(provider: Provider, position: number): Promise<void> {
     if (position > 0) await waitAtMost(this.#init.clock, position * JOIN_DELAY_MS, this.#needsMore.promise);
     await this.#useUntilDone(provider);
@@ -106,7 +113,10 @@ export class BlobFetch {
     if (this.#candidateCount === 0) this.#begun.resolve();
   }
 
-  /** A peer that lacks the blob may be about to receive it too. Waits while other providers make progress. */
+  /**
+   * Decides whether to ask a provider again that lacks the blob, since it may be receiving the blob too. Returns true
+   * after a pause if other providers are making progress.
+   */
   async #mayAppear(): Promise<boolean> {
     this.#dropCandidate();
     await this.#begun.promise;
@@ -152,7 +162,7 @@ export class BlobFetch {
     });
     for (const frame of frames) provider.count(frame);
     if (frames.some(({ wrongGroups }) => wrongGroups.length > 0)) {
-      // Its size or its content is wrong. The content may be right the next time.
+      // The provider's size or content is wrong. The error is retryable, because the content may be right next time.
       throw new AspenError("corrupt", `it claims ${byteLength} bytes and does not prove them`, { retryable: true });
     }
     if (frames.length === 0) throw new AspenError("not_found", "it has only a part of the blob, without its end");
@@ -172,7 +182,9 @@ export class BlobFetch {
     plan.setParts(provider.peerId, parts);
   }
 
-  /** All proofs show the same size, because the hash covers it. */
+  /**
+   * Creates the partial blob at the first proof of its size. Later proofs show the same size, as the hash covers it.
+   */
   async #begin(byteLength: number, frames: readonly VerifiedFrame[]): Promise<Reception> {
     const { store, clock, hash, ranges, firstShare, onSize, onReceived } = this.#init;
     this.#reception ??= (async () => {
@@ -216,7 +228,7 @@ export class BlobFetch {
       }
     };
     const pulls = Promise.all(Array.from({ length: limits.windowsPerProviderMax }, pullWindows));
-    // This provider may still owe answers that others have delivered.
+    // Stop waiting when the blob is complete, even if this provider still owes answers that others have delivered.
     const over = plan.over.then(() => "over" as const);
     if ((await Promise.race([pulls, over])) !== "over") return;
     provider.isSlow ||= owedWindows > 0;

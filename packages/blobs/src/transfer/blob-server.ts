@@ -16,13 +16,17 @@ import {
   type SliceRequest,
 } from "./wire.ts";
 
-/** One window of content, with the pairs that prove it and the heads of the frames. */
+/** The buffer size for the answer to a usual request: its content, the hashes that prove it, and the frame headers. */
 const WINDOW_BYTES = limits.windowGroups * (GROUP_BYTES + 2 * PAIR_BYTES + SLICE_HEAD_BYTES);
 
-/** Whether a peer may read a blob. Asked for every request. */
+/** Decides whether a peer may read or push a blob. It is called for every request. */
 export type BlobGate = (peerId: PeerId, hash: BlobHash) => boolean | Promise<boolean>;
 
-/** Answers the requests of peers, those of one stream in order. Keeps the invariants WX1, WX2 and WX6 of SPEC.md. */
+/**
+ * Sends blobs to peers, and answers the requests of each stream in order. It sends only what the gate allows (WX1 of
+ * SPEC.md), refuses malformed requests and too many streams (WX2), and also serves the verified parts of a partial blob
+ * (WX6).
+ */
 export class BlobServer {
   readonly #store: Pick<BlobStore, "openShared">;
   readonly #mayRead: BlobGate;
@@ -94,7 +98,7 @@ type Answer =
   | {
       readonly kind: "slice";
       readonly byteLength: number;
-      /** Tells which parts there are, if the blob is not complete. */
+      /** For a partial blob, a first frame that tells the peer which parts this store has. */
       readonly head: Uint8Array | undefined;
       readonly first: IteratorResult<Uint8Array, undefined>;
       readonly frames: AsyncGenerator<Uint8Array, undefined>;
@@ -114,12 +118,12 @@ async function sendAnswer(stream: TransportStream, answer: Answer): Promise<void
   }
 }
 
-/** Keeps only the last parts if there are too many, because the last group proves the size. */
+/** Limits the ranges to announce to `rangesMax`. The last ones are kept, because the end of a blob proves its size. */
 function namedParts(parts: GroupRanges | undefined): GroupRanges | undefined {
   return parts && GroupRanges.of(...[...parts].slice(-limits.rangesMax));
 }
 
-/** Errors of this store may name files of this machine, so the peer learns only that there was one. */
+/** Converts an error for a peer. Local failures become a generic error, because they may name files of this machine. */
 function refusalFor(error: unknown): AspenError {
   if (!(error instanceof AspenError)) throw error;
   if (error.code === "not_found" || error.code === "invalid_request") return error;
@@ -130,7 +134,10 @@ function decodeRequest(bytes: Uint8Array): SliceRequest {
   return mustDecode(decodeSliceRequest, bytes, "invalid_request", (why) => `the request is malformed: ${why}`);
 }
 
-/** Two answers are under way at a time, so at most two blobs are open. Most requests name the same one. */
+/**
+ * Keeps the blobs of one stream's requests open. One answer is read while the previous one is sent, so at most two
+ * blobs are open. Most requests are for the same blob.
+ */
 class RequestedContents {
   readonly #store: Pick<BlobStore, "openShared">;
   readonly #buffers = [new Uint8Array(WINDOW_BYTES), new Uint8Array(WINDOW_BYTES)];
@@ -144,7 +151,7 @@ class RequestedContents {
   async open(hash: BlobHash): Promise<SharedContent> {
     const last = this.#open.at(-1);
     if (last?.hash === hash && !last.shared.isReplaced()) {
-      // The answer before this one names the same blob, so no earlier one is in use.
+      // The previous answer is for the same blob, so any blob that was opened before it is no longer in use.
       await this.#closeAllBut(1);
       return last.shared;
     }
@@ -154,14 +161,14 @@ class RequestedContents {
     return shared;
   }
 
-  /** The two answers use different memory. */
+  /** Alternates between two buffers, so that reading an answer does not overwrite the one that is being sent. */
   nextFrameOptions(): FrameOptions {
     const [buffer = new Uint8Array(0), other = buffer] = this.#buffers.splice(0);
     this.#buffers.push(other, buffer);
     return { frameGroups: limits.frameGroups, headBytes: SLICE_HEAD_BYTES, readGroups: limits.windowGroups, buffer };
   }
 
-  /** The next answer may still be read: what it opens later is closed at once. */
+  /** Closes all open blobs. If a read that is still under way opens another, that one is closed at once. */
   close(): Promise<void> {
     this.#isClosed = true;
     return this.#closeAllBut(0);

@@ -47,7 +47,7 @@ export function decodeBlobTicket(text: string): BlobTicket {
     });
     row.end();
     const ticket = { hash, format, providers };
-    // Base32 ignores spare bits, but a ticket has exactly one text.
+    // Base32 decoding ignores spare bits, so encode the ticket again to accept only its one canonical text.
     if (encodeBlobTicket(ticket) !== text) throw refused("some of its characters were changed");
     return ticket;
   } catch (error) {

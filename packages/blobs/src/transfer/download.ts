@@ -19,13 +19,17 @@ const NO_BYTES = new Uint8Array(0);
 export interface FetchTarget {
   readonly hash: BlobHash;
   readonly ranges?: readonly RequestedRange[] | undefined;
-  /** Spreads the blobs of a sequence over the providers. */
+  /** The blob's index in its sequence. It selects the first provider, which spreads the children over the providers. */
   readonly position?: number;
-  /** With it, the fetch of a blob of one group ends before the blob is durable. The caller waits for that here. */
+  /**
+   * If set, the fetch of a blob of at most 16 KiB returns before it is durable, and the caller waits on this object.
+   */
   readonly pending?: PendingAdditions;
 }
 
-/** One call of `fetch`: its providers with their links, its progress, and its end by a signal. */
+/**
+ * The state of one call of `BlobExchange.fetch`: its providers with their streams, its progress and its cancellation.
+ */
 export class Download {
   readonly #deps: BlobExchangeDeps;
   readonly #options: FetchOptions;
@@ -55,13 +59,16 @@ export class Download {
       try {
         return await this.#fetchFrom(providers, target);
       } catch (error) {
-        // What the known providers lack, one that is found may have.
+        // If the known providers lack the blob, ask `findProviders` for another one and try again.
         if (!AspenError.isCode(error, "unavailable") || !(await this.#findProvider())) throw error;
       }
     }
   }
 
-  /** Resolves when one provider has sent all of these groups with the right content. @throws AspenError `unavailable` */
+  /**
+   * Resolves when one provider has sent all of these 16 KiB groups with the right content. Nothing is stored.
+   * @throws AspenError `unavailable`
+   */
   async challenge(hash: BlobHash, ranges: GroupRanges): Promise<void> {
     for (const provider of this.#providers) {
       const sent = new GroupRanges();
@@ -118,14 +125,16 @@ export class Download {
     }
   }
 
-  /** The provider may have a damaged disk, and not know it. */
+  /** Tells a provider that it has sent wrong content, because its disk may be damaged without its knowing. */
   #tellDoubt(peerId: PeerId, hash: BlobHash): void {
     const question = encodeQuestion({ kind: "doubt", hash });
     const options = { deadlineMs: limits.openTimeoutMs };
     this.#deps.transport.request(peerId, BLOBS_PROTOCOL, question, options).catch(() => {});
   }
 
-  /** The same for all blobs of this peer, and another for other peers. */
+  /**
+   * Derives from the local peer id where in each blob to start, as a fraction, so that peers start at different places.
+   */
   #chooseFirstShare(): number {
     const digest = this.#deps.store.blake3.rootOfGroup(new TextEncoder().encode(this.#deps.transport.localPeerId));
     return new DataView(digest.buffer, digest.byteOffset).getUint32(0) / 2 ** 32;

@@ -26,10 +26,10 @@ export class FetchQueue {
       throw new AspenError("resource_exhausted", `${limits.waitingFetchesMax} fetches wait already`);
     }
     await new Promise<void>((resolve) => {
-      // A cancelled fetch begins at once, to end at once.
+      // A cancelled fetch is started at once, so that it notices its signal and fails without waiting in the queue.
       const onAbort = (): void => this.#startNow(fetch);
       const start = (): void => {
-        // Node.js never frees a signal of `AbortSignal.any` that has a listener.
+        // The listener must be removed, because Node.js never frees a signal of `AbortSignal.any` that has one.
         signal?.removeEventListener("abort", onAbort);
         resolve();
       };

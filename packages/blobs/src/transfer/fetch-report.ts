@@ -2,8 +2,9 @@ import type { PeerId } from "@aspenjs/api";
 import type { AddedBlob } from "../store/blob-store.ts";
 
 /**
- * `slow`: others delivered what it owed. `lying`: it sent wrong content, or claimed a wrong size. `failed`: it refused,
- * or could not be reached. `unused`: the others were enough.
+ * How a provider did in a fetch. `used`: it delivered content. `unused`: the others were enough. `slow`: others
+ * delivered what it was asked for. `lying`: it sent wrong content, or claimed a wrong size. `failed`: it refused, or
+ * could not be reached.
  */
 export type ProviderOutcome = "used" | "unused" | "slow" | "lying" | "failed";
 
@@ -11,10 +12,10 @@ export type ProviderOutcome = "used" | "unused" | "slow" | "lying" | "failed";
 export interface ProviderReport {
   readonly peerId: PeerId;
   readonly outcome: ProviderOutcome;
-  /** Verified content. */
+  /** How many bytes of content from this provider passed verification. */
   readonly receivedBytes: number;
   readonly wrongGroups: number;
-  /** Why it was given up. */
+  /** Why the provider was given up or counts as lying, if it does. */
   readonly reason: string | undefined;
 }
 
@@ -27,7 +28,7 @@ export interface FetchProgress {
 
 /** A blob that a fetch has completed, with what each provider contributed. */
 export interface FetchedBlob extends AddedBlob {
-  /** Content that came from peers in this call. */
+  /** How many bytes of content came from peers during this call. */
   readonly receivedBytes: number;
   readonly providers: readonly ProviderReport[];
 }

@@ -1,4 +1,4 @@
-/** Requests of `/aspen/blobs/1` with a short answer. */
+/** Encodes the requests of `/aspen/blobs/1` that have a single short answer instead of a stream of content. */
 import { DecodeError, decodeRow, encodeRow, type Row, type RowReader } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { HASH_BYTES } from "../blake3/blake3.ts";
@@ -9,7 +9,7 @@ import type { BlobStatus } from "../store/blob-store.ts";
 export type PeerQuestion =
   | { readonly kind: "status"; readonly hashes: readonly BlobHash[] }
   | { readonly kind: "push"; readonly reference: BlobReference }
-  /** The caller has received wrong content of this blob. */
+  /** Tells a provider that the sender of this request has received wrong content of the blob from it. */
   | { readonly kind: "doubt"; readonly hash: BlobHash };
 
 const KINDS = ["status", "push", "doubt"] as const;
@@ -69,7 +69,7 @@ function decoded<Value>(bytes: Uint8Array, read: (row: RowReader) => Value): Val
   return mustDecode(decode, bytes, "invalid_request", (reason) => `a malformed message about blobs: ${reason}`);
 }
 
-/** Reads all cells of a row: others at its end belong to another version. */
+/** Reads a row with `read`, and refuses it if cells are left over, which would belong to another version. */
 function readWhole<Value>(row: RowReader, read: (row: RowReader) => Value): Value {
   const value = read(row);
   row.end();

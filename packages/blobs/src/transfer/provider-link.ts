@@ -8,21 +8,21 @@ import type { GroupRanges } from "../tree/group-ranges.ts";
 import { SliceVerifier } from "../tree/slice-verifier.ts";
 import { decodeAnswer, encodeSliceRequest, selectedGroups, type SliceRequest } from "./wire.ts";
 
-/** Takes the frames of one answer, in order. The next one is not read before the promise has settled. */
+/** Receives the frames of one answer, in order. The next frame is not read before the returned promise has settled. */
 export type FrameTaker = (frame: ReceivedFrame, byteLength: number) => Promise<void>;
 
 interface WaitingRequest {
   readonly request: SliceRequest;
   readonly take: FrameTaker;
   readonly settled: PromiseWithResolvers<GroupRanges | undefined>;
-  /** Known from the first frame on. */
+  /** The state of the answer, or `undefined` until its first frame arrives. */
   answer: ExpectedAnswer | undefined;
 }
 
 interface ExpectedAnswer {
   readonly byteLength: number;
   readonly verifier: SliceVerifier;
-  /** What the provider has of the blob, if not all. */
+  /** The groups (16 KiB blocks) that the provider has, or `undefined` if it has the whole blob. */
   readonly parts: GroupRanges | undefined;
 }
 
@@ -34,7 +34,7 @@ export class ProviderLink {
   readonly #waiting: WaitingRequest[] = [];
   #failure: Error | undefined;
   #cancelTimer: CancelTimer | undefined;
-  /** When the provider began to owe an answer, or last sent something. */
+  /** When the provider last sent something, or when a request was sent while none was outstanding. */
   #heardAtMs = 0;
 
   constructor(stream: TransportStream, blake3: Blake3, clock: Clock) {
@@ -45,7 +45,8 @@ export class ProviderLink {
   }
 
   /**
-   * Rejects with the refusal of the provider, which leaves the link usable, or with the failure of the link.
+   * Requests parts of a blob, and passes each verified frame to `take`. Rejects if the provider refuses, which leaves
+   * the link usable, or if the link fails.
    * @returns the groups that the provider has, or `undefined` if it has the whole blob
    */
   request(request: SliceRequest, take: FrameTaker): Promise<GroupRanges | undefined> {
@@ -68,7 +69,7 @@ export class ProviderLink {
     for (const { settled } of this.#waiting.splice(0)) settled.reject(failure);
   }
 
-  /** Ends the link when its user needs it no longer. */
+  /** Ends the link when the fetch no longer needs it: gracefully, or at once if requests are still outstanding. */
   release(): void {
     if (this.#failure !== undefined) return;
     const reason = new AspenError("unavailable", "the fetch is over");
@@ -128,7 +129,7 @@ export class ProviderLink {
     return { byteLength, verifier, parts };
   }
 
-  /** A provider that owes an answer must send something within `silenceMaxMs`. */
+  /** Sets a timer that closes the link if the provider owes an answer and sends nothing for `silenceMaxMs`. */
   #expectBytes(delayMs: number): void {
     this.#cancelTimer = this.#clock.setTimer(delayMs, () => {
       this.#cancelTimer = undefined;

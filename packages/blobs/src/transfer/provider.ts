@@ -9,12 +9,12 @@ export interface ProviderDeps {
   readonly pause: (delayMs: number) => Promise<void>;
 }
 
-/** Wrong groups that a provider may send before their share counts. */
+/** How many groups (16 KiB blocks) with wrong content a provider may send before `WRONG_SHARE_MAX` applies. */
 const WRONG_GROUPS_FREE = 8;
-/** Above this share of wrong groups a provider costs more than it brings. */
+/** A provider is given up when this share of its content is wrong, because it then costs more than it brings. */
 const WRONG_SHARE_MAX = 0.25;
 
-/** One provider during one fetch: its link, and what it has done. */
+/** The state of one peer that a fetch downloads from: its connection, its failures and what it has delivered. */
 export class Provider {
   readonly address: PeerAddress;
   readonly #deps: ProviderDeps;
@@ -40,7 +40,10 @@ export class Provider {
     return this.#givenUp !== undefined;
   }
 
-  /** The open link, or a new one. @throws AspenError if the provider was given up, or cannot be reached */
+  /**
+   * Returns the open link, or connects.
+   * @throws AspenError if the provider was given up, or cannot be reached
+   */
   link(): Promise<ProviderLink> {
     if (this.#givenUp !== undefined) return Promise.reject(this.#givenUp.error);
     this.#link ??= this.#deps.connect(this.address);
@@ -57,14 +60,14 @@ export class Provider {
     this.giveUp("lying", new AspenError("corrupt", `${this.#wrongGroups} of ${sentGroups} groups had wrong content`));
   }
 
-  /** Whether it has sent wrong groups since the last call. */
+  /** Whether the provider has sent wrong content since the last call of this method. */
   takeWrongGroups(): boolean {
     const hadNew = this.#hasNewWrongGroups;
     this.#hasNewWrongGroups = false;
     return hadNew;
   }
 
-  /** After a failure of the link: waits before the next attempt, or gives the provider up. */
+  /** Handles a failure of the link: waits before the next attempt, or gives the provider up. */
   async onFailure(error: unknown): Promise<void> {
     if (this.#givenUp !== undefined) return;
     const failure = error instanceof AspenError ? error : new AspenError("internal", String(error));
@@ -86,7 +89,7 @@ export class Provider {
     link?.then((open) => open.close(reason)).catch(() => {});
   }
 
-  /** Ends the link, but does not hold anything against the provider. */
+  /** Ends the link without counting that as a failure of the provider. */
   release(): void {
     this.#link?.then((open) => open.release()).catch(() => {});
     this.#link = undefined;

@@ -1,6 +1,10 @@
 /**
- * Divides the missing groups of a blob among its providers. Each takes the next window when it has room for one, so that
- * a fast provider takes more. When nothing is left, it takes over windows that others are slow to deliver.
+ * Divides the missing content of a blob among its providers, the peers that have it.
+ *
+ * Giving each provider a fixed share would make the fetch as slow as the slowest one. Instead, the content is handed
+ * out in "windows", short ranges of 16 KiB groups that are one request each. A provider takes the next window whenever
+ * it has room for one, so a fast provider takes more. When none is left, it also requests the windows that others are
+ * slow to deliver.
  */
 import type { Clock } from "@aspenjs/api";
 import { GroupRanges, type GroupRange } from "../tree/group-ranges.ts";
@@ -14,7 +18,7 @@ interface ActiveWindow {
   readonly providers: Set<string>;
 }
 
-/** What a provider has of the blob, if not all. */
+/** The groups (16 KiB blocks) that a provider with a partial blob has, and when it was last asked. */
 interface KnownParts {
   readonly groups: GroupRanges;
   askedAtMs: number;
@@ -22,26 +26,26 @@ interface KnownParts {
 
 export interface WindowPlanInit {
   readonly clock: Clock;
-  /** Grows while groups arrive. */
+  /** The groups (16 KiB blocks) that the receiver has. The caller adds to this set as content arrives. */
   readonly present: GroupRanges;
   readonly wanted: Iterable<GroupRange>;
   readonly windowGroups: number;
-  /** Where to begin. Receivers that begin at different groups soon have something for each other. */
+  /** The group at which to begin. Receivers that begin at different groups soon have something for each other. */
   readonly firstGroup: number;
 }
 
-/** A window is slow when it takes this many times as long as those of the provider that could take it over. */
+/** A provider also requests another's window once that has been outstanding this many times as long as its own take. */
 const SLOW_FACTOR = 2;
 const SLOW_MS_MIN = 30;
 const TAKERS_MAX = 3;
-/** A provider that has nothing more that is needed is asked again after this time. */
+/** A provider with a partial blob that has nothing useful is asked again after this time, as it may have more then. */
 const PARTS_AGE_MS = 500;
 
 export class WindowPlan {
   readonly #clock: Clock;
   readonly #present: GroupRanges;
   readonly #windowGroups: number;
-  /** Not given to a provider. */
+  /** The missing groups (16 KiB blocks) that are not assigned to any provider. */
   readonly #waiting = new GroupRanges();
   #nextGroup: number;
   readonly #active = new Set<ActiveWindow>();
@@ -65,18 +69,18 @@ export class WindowPlan {
     return this.#isOver;
   }
 
-  /** Resolves when the plan is over. */
+  /** Resolves when all wanted groups are present, or `end` was called. */
   get over(): Promise<void> {
     return this.#settled.promise;
   }
 
-  /** @param groups what the provider has at this moment, or `undefined` if it has the whole blob */
+  /** Records which groups a provider has now. `undefined` means that it has the whole blob. */
   setParts(provider: string, groups: GroupRanges | undefined): void {
     if (groups === undefined) this.#parts.delete(provider);
     else this.#parts.set(provider, { groups, askedAtMs: this.#clock.nowMs() });
   }
 
-  /** Waits for a window that this provider can take. Returns `undefined` when all groups are present, or after `end`. */
+  /** Waits for a range of groups that this provider should fetch. Returns `undefined` when none is needed any more. */
   async take(provider: string): Promise<Window | undefined> {
     for (;;) {
       if (this.#isOver) return undefined;
@@ -86,7 +90,9 @@ export class WindowPlan {
     }
   }
 
-  /** The answer to a window is over. What it did not bring is given to another provider. */
+  /**
+   * Records that a provider's request for a window has ended. The groups that are still missing are handed out again.
+   */
   finish(provider: string, window: Window): void {
     const missing = this.#present.missingIn(window);
     if (missing.length === 0) this.#addDuration(provider, this.#clock.nowMs() - window.takenAtMs);
@@ -94,7 +100,7 @@ export class WindowPlan {
       (other) => other.window.start === window.start && other.providers.delete(provider),
     );
     if (active === undefined) return;
-    // Another provider may still bring the rest.
+    // Another provider has requested the same window, and may still deliver the rest.
     if (missing.length > 0 && active.providers.size > 0) return;
     this.#active.delete(active);
     this.#waiting.addAll(missing);
@@ -121,7 +127,7 @@ export class WindowPlan {
     const parts = this.#parts.get(provider);
     const next = parts === undefined ? this.#nextWaiting() : this.#nextWaitingIn(parts);
     if (next === undefined) return undefined;
-    // Windows begin at multiples of their size, which keeps the paths to them short.
+    // Windows are aligned to multiples of their size, which keeps their proofs in the hash tree short.
     const end = Math.min(next.end, next.start + this.#windowGroups - (next.start % this.#windowGroups));
     const window = { start: next.start, end, takenAtMs: this.#clock.nowMs() };
     this.#waiting.remove(window);
@@ -157,7 +163,10 @@ export class WindowPlan {
     return undefined;
   }
 
-  /** Whether the provider may have more by now. Its answer says what it has. */
+  /**
+   * Whether it is time to ask a provider with a partial blob again, and if so restarts the interval. Its answer says
+   * which groups it has by now.
+   */
   #mayAskAgain(parts: KnownParts): boolean {
     const nowMs = this.#clock.nowMs();
     if (nowMs < parts.askedAtMs + PARTS_AGE_MS) return false;
@@ -169,7 +178,10 @@ export class WindowPlan {
     return window.takenAtMs + Math.max(SLOW_MS_MIN, SLOW_FACTOR * (this.#averageMs.get(provider) ?? SLOW_MS_MIN));
   }
 
-  /** Resolves when a window has ended, or has become slow for this provider, or the provider may have more. */
+  /**
+   * Resolves when the provider may have new work: a request has ended, another provider's window has become slow enough
+   * to take over, or it is time to ask again which groups it has.
+   */
   #change(provider: string): Promise<void> {
     const nowMs = this.#clock.nowMs();
     const parts = this.#parts.get(provider);

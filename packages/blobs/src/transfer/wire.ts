@@ -1,5 +1,6 @@
 /**
- * The frames of `/aspen/blobs/1`, one for each chunk of a transport stream. Section 4 of SPEC.md describes them.
+ * Encodes the frames of `/aspen/blobs/1`, each of which is one chunk of a transport stream. Section 4 of SPEC.md
+ * describes them.
  */
 import { AspenError, ERROR_CODES } from "@aspenjs/api";
 import { decodeRow, DecodeError, encodeRow } from "@aspenjs/codec";
@@ -13,7 +14,7 @@ import { rangesToCells, readRanges } from "../tree/range-row.ts";
 
 /** The protocol of a `BlobExchange`. The gate of its transport must let peers use it. */
 export const BLOBS_PROTOCOL = "/aspen/blobs/1";
-/** A slice frame begins with its kind and the size of the blob. */
+/** The size of the header of a content frame: one byte for its kind, and eight for the size of the blob. */
 export const SLICE_HEAD_BYTES = 9;
 const REFUSAL = 0;
 const SLICE = 1;
@@ -23,13 +24,13 @@ const MESSAGE_BYTES_MAX = 4_096;
 export interface SliceRequest {
   readonly hash: BlobHash;
   readonly ranges: GroupRanges;
-  /** Asks for the last group too, which proves the size. */
+  /** Whether to also send the last 16 KiB group of the blob, whose hash path proves the blob's size. */
   readonly withLast: boolean;
 }
 
 export type AnswerFrame =
   | { readonly kind: "refusal"; readonly error: AspenError }
-  /** The provider has these groups only. The slice that follows has those of them that were requested. */
+  /** Says that the provider has only these groups of the blob. The content that follows is limited to them. */
   | { readonly kind: "parts"; readonly byteLength: number; readonly parts: GroupRanges }
   | { readonly kind: "slice"; readonly byteLength: number; readonly slice: Uint8Array };
 
@@ -46,7 +47,7 @@ export function decodeSliceRequest(bytes: Uint8Array): SliceRequest {
   return { hash, withLast, ranges: readRanges(row) };
 }
 
-/** The groups that a request names in a blob of this size. Both sides compute them. */
+/** Returns the groups that a request selects in a blob of this size. Sender and receiver both compute this. */
 export function selectedGroups(byteLength: number, { ranges, withLast }: Omit<SliceRequest, "hash">): GroupRanges {
   const count = groupCountOf(byteLength);
   const selected = new GroupRanges();

@@ -6,7 +6,7 @@ import { hashSpan, joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from ".
 export interface HashedContent {
   readonly hash: Uint8Array;
   readonly byteLength: number;
-  /** Empty for content of one group. */
+  /** The hash tree of the content. It is empty for content of at most 16 KiB, which is a single leaf. */
   readonly outboard: Uint8Array;
 }
 
@@ -16,7 +16,7 @@ export class BlobHasher {
   readonly #spans: HashedSpan[] = [];
   readonly #values = new Uint8Array(SPAN_GROUPS * HASH_BYTES);
   #valueCount = 0;
-  /** The end of the content, which does not fill a group yet. */
+  /** Buffers the last bytes of the content, up to one group (16 KiB), which have not been hashed yet. */
   readonly #rest = new Uint8Array(GROUP_BYTES);
   #restBytes = 0;
   #byteLength = 0;
@@ -28,7 +28,7 @@ export class BlobHasher {
   update(bytes: Uint8Array): void {
     let offset = 0;
     while (offset < bytes.byteLength) {
-      // A full group waits for the next byte: the last group may be the only one, which is hashed as the root.
+      // A full group is hashed only once more bytes follow, because an only group must be hashed as the root instead.
       if (this.#restBytes === GROUP_BYTES) this.#takeGroups(this.#rest);
       const waiting = bytes.byteLength - offset;
       if (this.#restBytes === 0 && waiting > GROUP_BYTES) {
@@ -46,7 +46,7 @@ export class BlobHasher {
     this.#byteLength += bytes.byteLength;
   }
 
-  /** Ends the content. The hasher is then empty, and can take the next one. */
+  /** Returns the hash and the hash tree of the content, and resets the hasher for the next content. */
   finish(): HashedContent {
     const hashed = this.#hashRest();
     this.#spans.length = 0;
@@ -71,7 +71,7 @@ export class BlobHasher {
     return { hash, byteLength, outboard };
   }
 
-  /** The bytes must be whole groups, unless they are the end of the content. */
+  /** Hashes the next groups (16 KiB blocks). The bytes must be whole groups, unless they are the end of the content. */
   #takeGroups(bytes: Uint8Array): void {
     const firstGroup = this.#spans.length * SPAN_GROUPS + this.#valueCount;
     const values = this.#blake3.groupValues(bytes, firstGroup);

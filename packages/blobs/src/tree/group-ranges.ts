@@ -1,12 +1,12 @@
 import { firstWhere } from "@aspenjs/runtime/internal";
 
-/** Groups from `start` up to, and without, `end`. */
+/** The groups (16 KiB blocks of a blob) from `start` up to, but not including, `end`. */
 export interface GroupRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** A set of groups, kept as ranges in order that neither touch nor overlap. */
+/** A set of groups (16 KiB blocks of a blob), kept as sorted ranges that neither touch nor overlap. */
 export class GroupRanges implements Iterable<GroupRange> {
   #ranges: GroupRange[] = [];
 
@@ -69,7 +69,7 @@ export class GroupRanges implements Iterable<GroupRange> {
     return start >= end || (range !== undefined && range.start <= start && range.end >= end);
   }
 
-  /** The groups of `range` that the set does not hold. */
+  /** Returns the parts of the given range that the set does not hold. */
   missingIn({ start, end }: GroupRange): GroupRange[] {
     const missing: GroupRange[] = [];
     let next = start;
@@ -82,14 +82,14 @@ export class GroupRanges implements Iterable<GroupRange> {
     return missing;
   }
 
-  /** The groups that both sets hold. */
+  /** Returns the intersection of the two sets. */
   common(other: GroupRanges): GroupRanges {
     const shared = new GroupRanges();
     for (const { start, end } of this.#ranges) shared.addAll(other.heldIn({ start, end }));
     return shared;
   }
 
-  /** The groups of `range` that the set holds, in order. */
+  /** Yields the parts of the given range that the set holds, in order. */
   *heldIn({ start, end }: GroupRange): Generator<GroupRange, undefined> {
     if (start >= end) return;
     for (let index = this.#firstEndingAt(start + 1); ; index += 1) {
@@ -99,7 +99,7 @@ export class GroupRanges implements Iterable<GroupRange> {
     }
   }
 
-  /** The position of the first range that ends at `group` or later. */
+  /** Returns the index of the first range whose `end` is at least `group`. */
   #firstEndingAt(group: number): number {
     return firstWhere(this.#ranges, ({ end }) => end >= group);
   }

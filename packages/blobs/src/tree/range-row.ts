@@ -5,7 +5,7 @@ import { GroupRanges } from "./group-ranges.ts";
 
 const GROUPS_MAX = limits.blobBytesMax / GROUP_BYTES;
 
-/** The gap before each range and its length, in groups. */
+/** Encodes ranges of groups as numbers: for each range, the gap since the previous one and then its length. */
 export function rangesToCells(ranges: GroupRanges): readonly number[] {
   const cells: number[] = [];
   let position = 0;
@@ -16,12 +16,15 @@ export function rangesToCells(ranges: GroupRanges): readonly number[] {
   return cells;
 }
 
-/** Reads the rest of the row. @throws DecodeError */
+/**
+ * Reads ranges from all remaining cells of the row, as pairs of a gap and a length.
+ * @throws DecodeError
+ */
 export function readRanges(row: RowReader): GroupRanges {
   const ranges = new GroupRanges();
   let position = 0;
   while (row.remaining > 0) {
-    // Ranges that touch would be a second encoding of one range.
+    // A gap of 0 after the first range is refused, because ranges that touch would be a second encoding of one.
     const start = position + row.integer("gap", ranges.rangeCount === 0 ? 0 : 1, GROUPS_MAX - position);
     position = start + row.integer("length", 1, GROUPS_MAX - start);
     ranges.add({ start, end: position });

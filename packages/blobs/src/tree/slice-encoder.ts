@@ -1,21 +1,23 @@
 /**
- * A slice holds everything that proves some groups of a blob: the pairs on the paths to them, and their content, in
- * pre-order. Each selection has exactly one slice. The bytes are those of iroh-blobs, without the size in front.
+ * Encodes slices. A slice lets a receiver verify some 16 KiB groups of a blob against the blob's hash without having
+ * the rest. It holds the content of those groups and the pairs of hashes on the paths from the root to them, in
+ * pre-order, so each part can be checked on arrival. Each selection of groups has exactly one slice. The bytes are
+ * those of iroh-blobs, without the size in front.
  */
 import { GROUP_BYTES, PAIR_BYTES } from "../blake3/blake3.ts";
 import { childrenOf, groupBytesOf, rootNode, type TreeNode } from "./geometry.ts";
 import type { GroupRanges } from "./group-ranges.ts";
 
-/** Content and outboard of one blob. A partial blob returns any bytes where it lacks content. */
+/** Reads the content and the hash tree of one blob. A partial blob returns arbitrary bytes where it lacks content. */
 export interface BlobContent {
   readonly byteLength: number;
   /** Fills the targets, one after the other, with the content from `offset` on. */
   readData(offset: number, targets: readonly Uint8Array[]): Promise<void>;
-  /** Fills each target with one pair. Their indexes increase, with gaps. */
+  /** Fills each target with the pair of hashes at that index of the tree. The indexes increase, and may have gaps. */
   readPairs(pairIndexes: readonly number[], targets: readonly Uint8Array[]): Promise<void>;
 }
 
-/** The nodes on the paths to the selected groups, in pre-order. */
+/** Yields the nodes of the hash tree on the paths to the selected groups, in pre-order. */
 function* sliceNodes(byteLength: number, selected: GroupRanges): Generator<TreeNode, undefined> {
   const waiting = [rootNode(byteLength)];
   for (let node = waiting.pop(); node !== undefined; node = waiting.pop()) {
@@ -30,17 +32,19 @@ export function isLeaf(node: TreeNode): boolean {
 }
 
 export interface FrameOptions {
-  /** Groups of one frame at most. */
+  /** The maximum number of 16 KiB groups in one frame. */
   readonly frameGroups: number;
-  /** Bytes that each frame leaves to the caller, in front. */
+  /** How many bytes are left free at the start of each frame, for the caller's header. */
   readonly headBytes?: number;
-  /** Groups that are read from the disk at once, for several frames. Default: those of one frame. */
+  /** How many groups are read from the disk at once, for several frames. Default: `frameGroups`. */
   readonly readGroups?: number;
-  /** Memory for the frames, if it is large enough. They are valid until the next ones are read then. */
+  /**
+   * A buffer that is reused for the frames if it is large enough. They are then valid only until the next disk read.
+   */
   readonly buffer?: Uint8Array;
 }
 
-/** Reads the slice in frames, each of which has whole pairs and groups. */
+/** Reads the selected groups with the hashes that prove them, in frames that never split a group or a hash pair. */
 export async function* readSlice(
   content: BlobContent,
   selected: GroupRanges,
@@ -69,7 +73,7 @@ interface ContentRun {
   readonly targets: Uint8Array[];
 }
 
-/** The nodes of some frames that are read together, and where their bytes go. */
+/** Collects the tree nodes of several frames, and then reads their bytes from the disk directly into the frames. */
 class ReadPlan {
   readonly #byteLength: number;
   readonly #options: FrameOptions;

@@ -13,31 +13,38 @@ export interface VerifiedGroup {
   readonly bytes: Uint8Array;
 }
 
-/** What one frame proved. Pairs and groups are views of the frame, in increasing order. */
+/** The hash pairs and content groups of one frame that passed verification, in order. They are views of the frame. */
 export interface VerifiedFrame {
   readonly pairs: readonly VerifiedPair[];
   readonly groups: readonly VerifiedGroup[];
-  /** Groups whose own content, or a pair on the path to them, was wrong. */
+  /** The groups whose content, or a hash on the path from the root to them, was wrong. */
   readonly wrongGroups: readonly number[];
 }
 
 interface ExpectedNode {
   readonly node: TreeNode;
-  /** The pair of its parent, or the hash of the blob. `undefined` below a wrong pair: nothing can be proved there. */
+  /**
+   * The bytes that contain this node's expected hash: its parent's pair of hashes, or the blob's hash for the root. It
+   * is `undefined` below a wrong pair, where nothing can be proved.
+   */
   readonly values: Uint8Array | undefined;
-  /** Where its own value is in `values`. */
+  /** The offset of this node's expected hash in `values`. */
   readonly offset: number;
   readonly isRoot: boolean;
 }
 
-/** The root is compared with the hash of the blob, every other node with what its parent's pair says (W2, W3). */
+/**
+ * Verifies parts of a blob as they arrive. The root of the hash tree is compared with the hash of the blob, and every
+ * other node with the hash that its verified parent gives for it. So a group is accepted only if its whole path is
+ * right (W2), and the last group also proves the size (W3).
+ */
 export class SliceVerifier {
   readonly #blake3: Blake3;
   readonly #byteLength: number;
   readonly #selected: GroupRanges;
   readonly #waiting: ExpectedNode[] = [];
 
-  /** @param byteLength the claimed size. It is proved when the last group is. */
+  /** @param byteLength the size that the sender claims. It is proved once the last group has been verified */
   constructor(blake3: Blake3, hash: Uint8Array, byteLength: number, selected: GroupRanges) {
     this.#blake3 = blake3;
     this.#byteLength = byteLength;
@@ -49,11 +56,14 @@ export class SliceVerifier {
     return this.#waiting.length === 0;
   }
 
-  /** @returns `undefined` if the frame does not end with a whole pair or group, or continues after the slice */
+  /**
+   * Verifies the next frame, and returns its right and wrong parts.
+   * @returns `undefined` if the frame ends inside a hash pair or a group, or continues after the end of the slice
+   */
   accept(frame: Uint8Array): VerifiedFrame | undefined {
     const verified = { pairs: [] as VerifiedPair[], groups: [] as VerifiedGroup[], wrongGroups: [] as number[] };
     let offset = 0;
-    // The one group of empty content has no bytes.
+    // Empty content has one group of no bytes, which must be verified although the frame is empty.
     while (offset < frame.byteLength || (this.#byteLength === 0 && !this.isComplete)) {
       const expected = this.#waiting.pop();
       if (expected === undefined) return undefined;
@@ -80,7 +90,7 @@ export class SliceVerifier {
 
   #expectChildren(node: TreeNode, pair: Uint8Array | undefined): void {
     const [left, right] = childrenOf(node);
-    // A copy, because the caller may change or free the frame. `slice` of a `Buffer` would share its memory.
+    // The pair is copied, because the caller may change or free the frame. `slice` would not copy a `Buffer`.
     const values = pair && new Uint8Array(pair);
     this.#expect({ node: right, values, offset: HASH_BYTES, isRoot: false });
     this.#expect({ node: left, values, offset: 0, isRoot: false });

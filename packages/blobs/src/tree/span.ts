@@ -1,6 +1,6 @@
 /**
- * Builds outboards from spans, subtrees of 16 MiB of content. Spans are hashed independently, in any order and on any
- * thread, and then placed below the few nodes above them.
+ * Builds the hash tree of a blob from "spans", which are subtrees of 16 MiB of content. Spans are hashed independently,
+ * in any order and on any thread, and then joined by the few nodes above them.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import { GROUP_BYTES, HASH_BYTES, PAIR_BYTES, type Blake3 } from "../blake3/blake3.ts";
@@ -12,11 +12,11 @@ export const SPAN_BYTES = SPAN_GROUPS * GROUP_BYTES;
 export interface HashedSpan {
   /** The chaining value of the span as a part of a larger tree. */
   readonly value: Uint8Array;
-  /** The pairs of its nodes, in pre-order. */
+  /** The hash pairs of the inner nodes of the span's subtree, in pre-order. */
   readonly pairs: Uint8Array;
 }
 
-/** `values` are the chaining values of the groups of one span. */
+/** Builds the subtree of one span (up to 16 MiB of content) from `values`, the chaining values of its groups. */
 export function hashSpan(blake3: Blake3, values: Uint8Array): HashedSpan {
   const count = values.byteLength / HASH_BYTES;
   assert(count >= 1 && count <= SPAN_GROUPS, "a span has groups, and not more than its size");
@@ -33,15 +33,15 @@ export function hashSpan(blake3: Blake3, values: Uint8Array): HashedSpan {
 }
 
 export interface OutboardPlaces {
-  /** A pair above the spans. */
+  /** Receives the hash pair of a node above the spans, and its index in the stored tree. */
   onPair(pairIndex: number, pair: Uint8Array): void;
-  /** Where the pairs of a span begin. */
+  /** Receives the index in the stored tree at which the hash pairs of a span begin. */
   onSpan(span: number, pairIndex: number): void;
 }
 
 /**
- * Joins the spans of content with more than one group.
- * @param spans for each span its value, and the topmost pair if it is the only one
+ * Computes the upper levels of the hash tree from its spans, for content of more than one group.
+ * @param spans the chaining value of each span. If there is only one, its topmost pair is needed too
  * @returns the hash of the content
  */
 export function joinSpans(

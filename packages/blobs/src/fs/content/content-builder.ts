@@ -1,5 +1,7 @@
 /**
- * Builds the two files of a blob. Threads hash each span of the data as soon as it is written.
+ * Builds the two files of a blob: the data file, and the "outboard" file with its hash tree. Worker threads hash each
+ * span (16 MiB) of the data as soon as it is written. The layout of the tree depends on the total size, which is not
+ * known yet, so the subtrees of the spans are first stored back to back, and moved to their places at the end.
  */
 import { constants, copyFile, open, type FileHandle } from "node:fs/promises";
 import { assert } from "@aspenjs/runtime/internal";
@@ -11,9 +13,12 @@ import { joinSpans, SPAN_BYTES, SPAN_GROUPS, type HashedSpan } from "../../tree/
 import type { StoreThreads } from "../workers/store-threads.ts";
 import { readFully, writeFully } from "./file-access.ts";
 
-/** Until the size is known, the pairs of the spans are stored without gaps for the tree nodes above them. */
+/**
+ * The size of the hash subtree of one span (16 MiB of content). Until the total size is known, these subtrees are
+ * stored back to back, without room for the tree nodes above them.
+ */
 const SPAN_PAIRS_BYTES = (SPAN_GROUPS - 1) * PAIR_BYTES;
-/** Spans that wait for a thread, for each thread. Beyond that, the writer waits. */
+/** How many spans may be queued for each hashing thread before the writer has to wait. */
 const WAITING_PER_THREAD = 2;
 
 export interface BuilderTools {
@@ -43,7 +48,7 @@ export class ContentBuilder {
     return ContentBuilder.over(tools, await open(dataPath, "wx+", PRIVATE_FILE_MODE), outboardPath);
   }
 
-  /** Takes over the open data file, even when it fails. */
+  /** Creates a builder that owns the open data file. It closes that file if it cannot create the outboard file. */
   static async over(tools: BuilderTools, data: FileHandle, outboardPath: string): Promise<ContentBuilder> {
     try {
       return new ContentBuilder(tools, data, await open(outboardPath, "wx+", PRIVATE_FILE_MODE));
@@ -59,13 +64,13 @@ export class ContentBuilder {
     await this.extendTo(this.#byteLength + bytes.byteLength);
   }
 
-  /** Reports that the data file has grown to this length. */
+  /** Tells the builder that the data file has grown to this length, and starts hashing the spans that are complete. */
   async extendTo(byteLength: number): Promise<void> {
     this.#byteLength = byteLength;
     while ((this.#startedSpans + 1) * SPAN_BYTES <= byteLength) await this.#startSpan(SPAN_BYTES);
   }
 
-  /** Hashes the rest, and makes both files durable. @returns the hash */
+  /** Hashes the rest of the data, makes both files durable, and returns the hash of the content. */
   async finish(): Promise<Uint8Array> {
     const restBytes = this.#byteLength - this.#startedSpans * SPAN_BYTES;
     if (restBytes > 0) await this.#startSpan(restBytes);
@@ -110,11 +115,14 @@ export class ContentBuilder {
     const offset = span * SPAN_BYTES;
     const { value, pairs } = await this.#tools.threads.hash({ descriptor: this.#data.fd, offset, byteLength });
     await writeFully(this.#outboard, span * SPAN_PAIRS_BYTES, [pairs]);
-    // Only the topmost pair is needed again: the outboard of a large blob would fill the memory.
+    // Only the topmost pair of hashes is needed again. Keeping the whole tree of a large blob would fill the memory.
     this.#spans[span] = { value, pairs: pairs.slice(0, PAIR_BYTES) };
   }
 
-  /** Makes room for the tree nodes above the spans: every span moves towards the end, the last one first. */
+  /**
+   * Moves the hash subtree of each span to its final place in the outboard file, which leaves room for the nodes above
+   * the spans. All move towards the end, so the last goes first and none is overwritten.
+   */
   async #placeSpans(places: readonly number[]): Promise<void> {
     const outboardBytes = outboardBytesOf(this.#byteLength);
     for (let span = places.length - 1; span >= 0; span -= 1) {
@@ -129,12 +137,15 @@ export class ContentBuilder {
   }
 }
 
-/** Shares the blocks of the file where the file system can do that. */
+/** Copies a file, as a copy-on-write clone where the file system supports that. */
 export async function copyContent(source: string, target: string): Promise<void> {
   await copyFile(source, target, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
 }
 
-/** Windows refuses to sync a file that is open only for reading, as a referenced one is. Its content is the user's. */
+/**
+ * Syncs a file. Windows refuses that for a file that is open only for reading, as one that is added by reference is.
+ * That error is ignored, because such a file belongs to the user.
+ */
 async function syncUnlessReadOnly(file: FileHandle): Promise<void> {
   try {
     await file.datasync();

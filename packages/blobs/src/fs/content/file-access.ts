@@ -23,7 +23,7 @@ export async function writeFully(handle: FileHandle, position: number, sources: 
   }
 }
 
-/** What is left of the buffers after their first bytes. */
+/** Returns what remains of the buffers after skipping their first `byteLength` bytes. */
 function without(buffers: readonly Uint8Array[], byteLength: number): Uint8Array[] {
   let done = byteLength;
   for (const [index, buffer] of buffers.entries()) {

@@ -9,10 +9,13 @@ import { readFully } from "./file-access.ts";
 
 const PAGE_BYTES = 65_536;
 const PAIRS_PER_PAGE = PAGE_BYTES / PAIR_BYTES;
-/** Enough for every level of the largest tree. */
+/** How many pages of the hash tree are cached, which is enough for one on every level of the largest tree. */
 const PAGES_MAX = 40;
 
-/** Complete content. Its outboard is read in pages, because every slice begins with the same pairs near the root. */
+/**
+ * Reads a complete blob from its files. The file with its hash tree (the outboard) is read in cached pages, because
+ * every proof begins with the same hashes near the root.
+ */
 export class FileContent implements OpenContent {
   readonly byteLength: number;
   readonly #data: FileHandle;

@@ -19,15 +19,18 @@ export interface FileNames {
 }
 
 export interface StageTools extends BuilderTools {
-  /** Names that no other content has. Their directory exists and its new names are synced by `syncNames`. */
+  /** Returns unused file names, and creates their directory. `syncNames` makes the new directory entries durable. */
   newNames(): Promise<FileNames>;
   syncNames(names: FileNames): Promise<void>;
 }
 
-/** Content up to one piece stays in memory, and is hashed here when it ends. Threads hash what is larger. */
+/**
+ * Collects the content of a blob that is being added. Up to 1 MiB stays in memory, and is hashed on this thread at the
+ * end. Larger content is written to a file, and hashed by worker threads.
+ */
 export class FileStage implements StagedContent {
   readonly #tools: StageTools;
-  /** Grows with the content, because most files of a directory are small. */
+  /** The buffer grows with the content instead of starting at full size, because most files are small. */
   #buffer = NO_BYTES;
   #bufferedBytes = 0;
   #byteLength = 0;
@@ -109,7 +112,7 @@ export class FileStage implements StagedContent {
   }
 }
 
-/** Adds a file of the user: a copy of it, or a reference to it. */
+/** Prepares a file of the user as a blob, either by copying it into the store or by referring to it where it is. */
 export async function stageFile(tools: StageTools, path: string, isReferenced: boolean): Promise<FinishedContent> {
   const before = await stat(path, { bigint: true });
   if (!before.isFile()) throw new AspenError("invalid_request", `${path} is not a regular file`);
@@ -125,7 +128,7 @@ export async function stageFile(tools: StageTools, path: string, isReferenced: b
     }
     const dataPath = isReferenced ? path : names.dataPath;
     const data = await open(dataPath, isReferenced ? "r" : "r+");
-    // The copy has the permissions of its source.
+    // The copied file has inherited the permissions of its source, so make it private.
     if (!isReferenced) await data.chmod(PRIVATE_FILE_MODE);
     builder = await ContentBuilder.over(tools, data, names.outboardPath);
     const byteLength = isReferenced ? Number(before.size) : (await data.stat()).size;

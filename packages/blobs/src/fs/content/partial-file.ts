@@ -7,17 +7,22 @@ import type { VerifiedFrame } from "../../tree/slice-verifier.ts";
 import { onDisk } from "../storage-error.ts";
 import { readFully, writeFully } from "./file-access.ts";
 
-/** Enough for the pairs near the root, which come with every slice. */
+/** How many written hash pairs are remembered. It is enough for those near the root, which arrive with every answer. */
 const KNOWN_PAIRS_MAX = 4_096;
 
-/** Content that arrives in any order. Both files have their final length from the start; what is missing reads as zeros. */
+/**
+ * The files of a blob whose content arrives in any order. The data file and the hash tree file have their final length
+ * from the start, and missing parts read as zeros.
+ */
 export class PartialFile implements PartialContent {
   readonly byteLength: number;
   readonly #data: FileHandle;
   readonly #outboard: FileHandle;
-  /** Pairs that need not be written again. */
+  /** The indexes of the hash pairs that are in the file already, and need not be written again. */
   readonly #knownPairs = new Set<number>();
-  /** The pairs of the last read. The next slice mostly begins with the same ones, each of which lies somewhere else. */
+  /**
+   * Caches the hash pairs of the last read. The next read mostly needs the same ones, which are scattered in the file.
+   */
   #readPairs = new Map<number, Uint8Array>();
 
   private constructor(byteLength: number, data: FileHandle, outboard: FileHandle) {
@@ -90,7 +95,7 @@ interface Run {
   readonly buffers: Uint8Array[];
 }
 
-/** Buffers whose positions follow each other take one system call. */
+/** Groups buffers with consecutive positions into runs, so that each run takes one system call. */
 function runsOf(positions: readonly number[], buffers: readonly Uint8Array[]): readonly Run[] {
   const runs: Run[] = [];
   buffers.forEach((buffer, index) => {

@@ -16,15 +16,18 @@ interface StoreThread {
   readonly waiting: PromiseWithResolvers<HashedSpan | undefined>[];
 }
 
-/** Threads that hash files and run checkpoints. They start with the first task, and do not keep the process alive when they are idle. */
+/**
+ * A pool of worker threads that hash files and run SQLite checkpoints. The threads start on demand, and do not keep the
+ * process alive when they are idle.
+ */
 export class StoreThreads {
   readonly #threads: StoreThread[] = [];
   #blake3: Blake3 | undefined;
-  /** One core is left for the event loop. */
+  /** The maximum number of threads. It leaves one core for the event loop. */
   readonly threadCount = Math.max(1, Math.min(THREADS_MAX, availableParallelism() - 1));
 
   async hash(task: Omit<HashTask, "kind">): Promise<HashedSpan> {
-    // The threads of Deno do not share file descriptors.
+    // Deno hashes on this thread, because its workers do not share file descriptors.
     if ("deno" in process.versions) return this.#hashHere({ kind: "hash", ...task });
     const span = await this.#run({ kind: "hash", ...task });
     assert(span !== undefined, "a hashed span has an outcome");
@@ -80,7 +83,8 @@ export class StoreThreads {
     const end = (cause?: unknown): void => {
       const position = this.#threads.indexOf(thread);
       if (position !== -1) this.#threads.splice(position, 1);
-      // The script catches the errors of its tasks, so a thread that fails could not start or had no memory.
+      // The worker catches the errors of its tasks, so an error here means that it could not start or ran out of
+      // memory.
       const error =
         cause instanceof Error
           ? shortageError(cause)

@@ -1,4 +1,4 @@
-/** The script of the threads of a store. It answers each task with one outcome, in order. */
+/** The entry point of a blob store's worker threads. It answers each task with one outcome, in order. */
 import { parentPort } from "node:worker_threads";
 import { assert } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";

@@ -2,7 +2,7 @@ import { readSync } from "node:fs";
 import { type Blake3, GROUP_BYTES, HASH_BYTES, PIECE_BYTES } from "../../blake3/blake3.ts";
 import { hashSpan, type HashedSpan } from "../../tree/span.ts";
 
-/** Hashes one span of an open file. Threads of a process share its file descriptors. */
+/** Asks a worker thread to hash a range of an open file. Threads of a process share its file descriptors. */
 export interface HashTask {
   readonly kind: "hash";
   readonly descriptor: number;
