@@ -10,7 +10,7 @@ export { synchronize } from "./reconciliation/reconciliation.ts";
 export { connectToPeer } from "./sync/connect-to-peer.ts";
 export { DocumentSync } from "./sync/document-sync.ts";
 export { OnDemandSync } from "./sync/on-demand-sync.ts";
-export { DOCUMENTS_PROTOCOL } from "./sync/peer-copy.ts";
+export { DOCUMENTS_PROTOCOL } from "./sync/peer-replica.ts";
 export { decodeDocumentTicket } from "./tickets/document-ticket.ts";
 export { viewKey, viewPrefix } from "./views/document-views.ts";
 
@@ -32,7 +32,7 @@ export type { ValueStore } from "./ports/value-store.ts";
 export type { EntryGossip } from "./ports/entry-gossip.ts";
 export type { ValueExchange, ValueFetchOptions } from "./ports/value-exchange.ts";
 export type { ReconciliationReport, SynchronizationReport } from "./reconciliation/reconciliation.ts";
-export type { PeerStatus } from "./sync/copy-queue.ts";
+export type { PeerStatus } from "./sync/replica-queue.ts";
 export type { DocumentSyncDeps, SharingOptions } from "./sync/document-sync.ts";
 export type { DocumentTicket } from "./tickets/document-ticket.ts";
 export type { OnDemandSyncDeps } from "./sync/on-demand-sync.ts";

@@ -11,7 +11,7 @@ import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { PRESENCE_PROTOCOL } from "../src/presence/peer-link.ts";
 import { encodePresenceMessage, type Report } from "../src/presence/presence-message.ts";
 import { DocumentSync } from "../src/sync/document-sync.ts";
-import { DOCUMENTS_PROTOCOL } from "../src/sync/peer-copy.ts";
+import { DOCUMENTS_PROTOCOL } from "../src/sync/peer-replica.ts";
 import { provePeer } from "../src/sync/peer-proof.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 

@@ -6,7 +6,7 @@ import { findInconsistency } from "../src/document/consistency.ts";
 import { SharedDocument } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
-import { OtherCopy } from "../src/reconciliation/other-copy.ts";
+import { RemoteProgress } from "../src/reconciliation/remote-progress.ts";
 import { Reconciler } from "../src/reconciliation/reconciler.ts";
 import { reconcile, synchronize } from "../src/reconciliation/reconciliation.ts";
 import { encodeSnapshot, isSnapshotKey, spanOf } from "../src/snapshots/spans.ts";
@@ -244,9 +244,9 @@ test.each([1, 2, 3])(
     const old = copyOf(owner);
     ignoreSnapshots(old);
     await Promise.all([append(owner, "All"), append(old, "trees")]);
-    const reconciler = new Reconciler(owner.replica, [""], new OtherCopy(owner.replica, "old"));
+    const reconciler = new Reconciler(owner.replica, [""], new RemoteProgress(owner.replica, "old"));
     let count = 0;
-    const report = await reconcile(new OtherCopy(old.replica, "owner"), [""], async (message) => {
+    const report = await reconcile(new RemoteProgress(old.replica, "owner"), [""], async (message) => {
       count += 1;
       if (count === number) await compact(owner);
       return (await owner.replica.commit(() => reconciler.answer(message))).reply;

@@ -6,7 +6,7 @@ import type { SignedEntry } from "../src/entries/entry.ts";
 import { SignatureChecker } from "../src/keys/signature-checker.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import type { SyncMessage } from "../src/reconciliation/message.ts";
-import { OtherCopy } from "../src/reconciliation/other-copy.ts";
+import { RemoteProgress } from "../src/reconciliation/remote-progress.ts";
 import { Reconciler } from "../src/reconciliation/reconciler.ts";
 import { reconcile, synchronize } from "../src/reconciliation/reconciliation.ts";
 
@@ -86,7 +86,7 @@ async function meetOverBadNetwork(
   right: SharedDocument,
   seen: SyncMessage[],
 ): Promise<void> {
-  const other = new Reconciler(right.replica, [""], new OtherCopy(right.replica, left.author));
+  const other = new Reconciler(right.replica, [""], new RemoteProgress(right.replica, left.author));
   const exchange = async (message: SyncMessage): Promise<SyncMessage> => {
     if (random.chance(FAULT)) throw new LostMessage();
     seen.push(message);
@@ -96,7 +96,7 @@ async function meetOverBadNetwork(
     if (random.chance(FAULT)) throw new LostMessage();
     return reply;
   };
-  await reconcile(new OtherCopy(left.replica, right.author), [""], exchange).catch((error: unknown) => {
+  await reconcile(new RemoteProgress(left.replica, right.author), [""], exchange).catch((error: unknown) => {
     if (!(error instanceof LostMessage)) throw error;
   });
 }

@@ -5,7 +5,7 @@ import { ALL_IDS } from "../src/entries/entry-id.ts";
 import { limits } from "../src/limits.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
-import { OtherCopy } from "../src/reconciliation/other-copy.ts";
+import { RemoteProgress } from "../src/reconciliation/remote-progress.ts";
 import { Reconciler } from "../src/reconciliation/reconciler.ts";
 import { synchronize } from "../src/reconciliation/reconciliation.ts";
 import { addUnsigned } from "./sample-documents.ts";
@@ -108,7 +108,7 @@ test("DX4: a copy of a part has the keys below its prefixes, and what deletes th
   expect(part.list().map(({ key }) => key)).toEqual(["b/1", "b/2"]);
   expect(full.list().map(({ key }) => key)).toEqual(["b/1", "b/2", "c"]);
   const outside = { kind: "wanted", range: ALL_IDS, hashes: new Uint8Array(SHORT_HASH_BYTES) } as const;
-  const reconciler = new Reconciler(full.replica, ["a/"], new OtherCopy(full.replica, part.author));
+  const reconciler = new Reconciler(full.replica, ["a/"], new RemoteProgress(full.replica, part.author));
   expect(() => reconciler.answer({ entries: [], parts: [outside] })).toThrow("may not read");
 });
 

@@ -7,7 +7,7 @@ import { limits } from "../src/limits.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
 import { MemoryStore } from "../src/memory/memory-store.ts";
 import { DocumentSync, type DocumentSyncDeps } from "../src/sync/document-sync.ts";
-import { DOCUMENTS_PROTOCOL } from "../src/sync/peer-copy.ts";
+import { DOCUMENTS_PROTOCOL } from "../src/sync/peer-replica.ts";
 import { encodePeerMessage } from "../src/sync/peer-message.ts";
 import { provePeer } from "../src/sync/peer-proof.ts";
 

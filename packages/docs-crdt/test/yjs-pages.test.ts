@@ -4,7 +4,7 @@ import { Awareness } from "y-protocols/awareness";
 import { Doc } from "yjs";
 import type { DocumentOptions } from "../src/document/shared-document.ts";
 import { createMemoryDocument } from "../src/memory/create-memory-document.ts";
-import { setMarked } from "../src/pages/copy-marks.ts";
+import { setMarked } from "../src/pages/replica-marks.ts";
 import { STORAGE_NAMES } from "../src/pages/storage-names.ts";
 import { YjsProvider } from "../src/yjs/yjs-provider.ts";
 

@@ -150,17 +150,20 @@ export class Blake3 {
 
   /** Hashes whole chunks, four at a time. Spare lanes hash whatever is in memory, and their outputs are ignored. */
   #hashChunks(count: number, firstChunk: number): void {
-    const [low, high] = [firstChunk % 2 ** 32, Math.floor(firstChunk / 2 ** 32)];
+    const low = firstChunk % 2 ** 32;
+    const high = Math.floor(firstChunk / 2 ** 32);
     const blocks = CHUNK_BYTES / BLOCK_BYTES;
     const batches = Math.ceil(count / LANE_COUNT);
     this.#run(INPUT, CHUNK_BYTES, blocks, BLOCK_BYTES, low, high, 1, CHUNK_START, CHUNK_END, OUTPUT, batches);
   }
 
   #hashChunk(index: number, byteLength: number, chunk: number, rootFlag: number): void {
-    const [low, high] = [chunk % 2 ** 32, Math.floor(chunk / 2 ** 32)];
+    const low = chunk % 2 ** 32;
+    const high = Math.floor(chunk / 2 ** 32);
     const blocks = Math.max(1, Math.ceil(byteLength / BLOCK_BYTES));
     const lastBytes = byteLength - (blocks - 1) * BLOCK_BYTES;
-    const [input, output] = [INPUT + index * CHUNK_BYTES, OUTPUT + index * HASH_BYTES];
+    const input = INPUT + index * CHUNK_BYTES;
+    const output = OUTPUT + index * HASH_BYTES;
     this.#run(input, 0, blocks, lastBytes, low, high, 0, CHUNK_START, CHUNK_END | rootFlag, output, 1);
   }
 

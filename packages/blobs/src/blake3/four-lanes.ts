@@ -22,10 +22,22 @@ const VALUE_BYTES = 32;
 const LANES = [0, 1, 2, 3] as const;
 
 /** The indexes of the generated function's parameters among its WebAssembly locals. */
-const [INPUT, STRIDE, BLOCKS, LAST_BYTES, COUNTER_LOW, COUNTER_HIGH, COUNTER_STEP] = [0, 1, 2, 3, 4, 5, 6] as const;
-const [FIRST_FLAGS, LAST_FLAGS, OUTPUT, BATCHES] = [7, 8, 9, 10] as const;
+const INPUT = 0;
+const STRIDE = 1;
+const BLOCKS = 2;
+const LAST_BYTES = 3;
+const COUNTER_LOW = 4;
+const COUNTER_HIGH = 5;
+const COUNTER_STEP = 6;
+const FIRST_FLAGS = 7;
+const LAST_FLAGS = 8;
+const OUTPUT = 9;
+const BATCHES = 10;
 const PARAMETER_COUNT = 11;
-const [ADDRESS, BLOCKS_LEFT, FLAGS] = [11, 12, 13] as const;
+/** The indexes of the 32-bit locals that follow the parameters. */
+const ADDRESS = 11;
+const BLOCKS_LEFT = 12;
+const FLAGS = 13;
 const I32_COUNT = 3;
 /**
  * The index of the first vector local of each kind: H for the chaining value (8 vectors), M for the message (16), V for

@@ -20,8 +20,11 @@ export function plainLanes(memory: ArrayBuffer): FourLanes {
   const compress = (address: number): void => {
     for (let step = 0; step < offsets.length / 2; step += 1) {
       // Each round of eight steps mixes the four columns of the state (slope 0), and then its four diagonals (slope 1).
-      const [a, slope] = [step & 3, (step >> 2) & 1];
-      const [b, c, d] = [4 + ((a + slope) & 3), 8 + ((a + 2 * slope) & 3), 12 + ((a + 3 * slope) & 3)];
+      const a = step & 3;
+      const slope = (step >> 2) & 1;
+      const b = 4 + ((a + slope) & 3);
+      const c = 8 + ((a + 2 * slope) & 3);
+      const d = 12 + ((a + 3 * slope) & 3);
       const x = view.getInt32(address + (offsets[2 * step] ?? 0), true);
       const y = view.getInt32(address + (offsets[2 * step + 1] ?? 0), true);
       mix(state, a, b, c, d, x, y);

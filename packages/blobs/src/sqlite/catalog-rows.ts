@@ -76,7 +76,8 @@ export class CatalogRows {
   }
 
   listTags(prefix: string, { after, count }: CatalogPage): readonly BlobTag[] {
-    const [first, next] = [keyOf("t", prefix), keyOf("t", after ?? "", "\0")];
+    const first = keyOf("t", prefix);
+    const next = keyOf("t", after ?? "", "\0");
     const from = Buffer.compare(first, next) > 0 ? first : next;
     const rows = this.#table.range({ from, before: keyOf("t", prefix, LAST), limit: count });
     return rows.map(({ key, value }) => decodeTag(textOf(key.subarray(1)), value));

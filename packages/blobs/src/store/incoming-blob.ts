@@ -152,7 +152,8 @@ export class IncomingBlob {
   }
 
   #addPresent({ groups }: VerifiedFrame): void {
-    const [first, last] = [groups[0], groups.at(-1)];
+    const first = groups[0];
+    const last = groups.at(-1);
     if (first === undefined || last === undefined) return;
     this.#unsyncedBytes += groups.length * GROUP_BYTES;
     if (last.group - first.group === groups.length - 1) this.present.add({ start: first.group, end: last.group + 1 });

@@ -36,13 +36,11 @@ export const protectionCases = [
     const add = async (seed: number, options = {}): Promise<string> =>
       (await store.add(sampleContent(2 * GROUP_BYTES, seed), options)).hash;
     const hold = store.hold();
-    const [tagged, held, named, child, lost] = [
-      await add(1, { tag: "kept" }),
-      await add(2, { hold }),
-      await add(3),
-      await add(4),
-      await add(5),
-    ];
+    const tagged = await add(1, { tag: "kept" });
+    const held = await add(2, { hold });
+    const named = await add(3);
+    const child = await add(4);
+    const lost = await add(5);
     referenced.add(named);
     const collection = await addCollection(store, [{ name: "child", hash: child }], { tag: "collection" });
     const planned = await store.collectGarbage({ isDryRun: true });

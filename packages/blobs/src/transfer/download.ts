@@ -107,8 +107,13 @@ export class Download {
       this.#presentBytes += presentBytes;
       onProgress?.({ byteLength: this.#byteLength, presentBytes: this.#presentBytes });
     };
+    this.#firstShare ??= this.#chooseFirstShare();
     const fetch = new BlobFetch({
-      ...{ store, clock, hash, ranges, firstShare: (this.#firstShare ??= this.#chooseFirstShare()) },
+      store,
+      clock,
+      hash,
+      ranges,
+      firstShare: this.#firstShare,
       addSmall: (content) => (pending === undefined ? store.add(content) : pending.add(store.add(content))),
       onSize: progress,
       onReceived: (receivedBytes) => {

@@ -12,8 +12,12 @@ export interface DatedCount {
 }
 
 export function datedCount(timesUs: Iterable<number>): DatedCount {
-  let [count, newestUs] = [0, 0];
-  for (const timeUs of timesUs) [count, newestUs] = [count + 1, Math.max(newestUs, timeUs)];
+  let count = 0;
+  let newestUs = 0;
+  for (const timeUs of timesUs) {
+    count += 1;
+    newestUs = Math.max(newestUs, timeUs);
+  }
   return { count, newestUs };
 }
 

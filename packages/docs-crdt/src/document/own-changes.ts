@@ -24,7 +24,7 @@ import type { PeerPositions } from "./peer-positions.ts";
 import { isInScope } from "./scope.ts";
 
 /** The members of `Replica` that `OwnChanges` uses. */
-interface Copy {
+interface ReplicaState {
   readonly membership: Membership;
   readonly prefixes: readonly string[];
   readonly set: EntrySet;
@@ -34,7 +34,7 @@ interface Copy {
 export class OwnChanges {
   /** Messages for the user that say why some changes of this replica cannot be sent to its peers. */
   heldBack: readonly string[] = [];
-  readonly #copy: Copy;
+  readonly #replica: ReplicaState;
   /** The author ids of all tickets that this replica has used. The table stays empty until it gets a second ticket. */
   readonly #authors: Table;
   /**
@@ -53,12 +53,12 @@ export class OwnChanges {
   /**
    * @param hasEquals whether other replicas write with the same keys, so that their changes count as this replica's own
    */
-  constructor(copy: Copy, store: SortedStore, hasEquals: boolean) {
-    this.#copy = copy;
+  constructor(replica: ReplicaState, store: SortedStore, hasEquals: boolean) {
+    this.#replica = replica;
     this.#authors = new Table(store, "o");
     this.#aside = new Table(store, "n");
-    this.#foreign = hasEquals || copy.membership.owner !== undefined ? undefined : new Table(store, "r");
-    this.#known = new Set([copy.membership.author.id]);
+    this.#foreign = hasEquals || replica.membership.owner !== undefined ? undefined : new Table(store, "r");
+    this.#known = new Set([replica.membership.author.id]);
     this.reload("all");
   }
 
@@ -77,7 +77,7 @@ export class OwnChanges {
    * the new ticket does not cover. Call it within a transaction, like every method here that writes.
    */
   noteReplaced(former: KeyId): void {
-    const { set, membership, prefixes, peerPositions } = this.#copy;
+    const { set, membership, prefixes, peerPositions } = this.#replica;
     this.#known.add(former);
     for (const author of [former, membership.author.id]) this.#authors.put(keyBytes(author));
     if (prefixes.includes("")) return;
@@ -95,7 +95,7 @@ export class OwnChanges {
    * cannot be assumed to have seen it. An entry that the owner may have seen was revoked on purpose.
    */
   noteRevoked(head: EntryHead, revocation: Entry): void {
-    const { set, peerPositions } = this.#copy;
+    const { set, peerPositions } = this.#replica;
     if (!this.#known.has(revocation.key)) return;
     const isUnseen = head.timeUs > revocation.timeUs || head.position > peerPositions.highest;
     if (isUnseen) this.#setAside(set.read(head), head.position);
@@ -106,7 +106,7 @@ export class OwnChanges {
    * the snapshot may be all that is left of the edits of other authors.
    */
   noteRevokedSnapshot(head: EntryHead): void {
-    const { set, membership } = this.#copy;
+    const { set, membership } = this.#replica;
     const { entry, bytes } = set.read(head);
     const prefix = placeOf(entry.key)?.prefix ?? "";
     // A snapshot that its author was not allowed to make must not gain the rights of this replica.
@@ -123,7 +123,7 @@ export class OwnChanges {
   settle(): void {
     if (!this.#isDue) return;
     this.#isDue = false;
-    const { set, membership } = this.#copy;
+    const { set, membership } = this.#replica;
     const { author, document } = membership;
     const grants = set.isRevoked(author.id) ? [] : membership.grants;
     for (const { key: id, value } of this.#aside.rows()) {
@@ -155,7 +155,7 @@ export class OwnChanges {
   #setAside({ entry, hash, bytes }: SignedEntry, position: number): void {
     const id = entryId(entry);
     if (equalBytes(this.#foreign?.get(id) ?? NO_BYTES, hash)) return;
-    this.#aside.put(id, joinBytes([Uint8Array.of(this.#copy.set.blobs.isMissing(position) ? 0 : 1), bytes]));
+    this.#aside.put(id, joinBytes([Uint8Array.of(this.#replica.set.blobs.isMissing(position) ? 0 : 1), bytes]));
     this.#isDue = true;
   }
 

@@ -135,7 +135,8 @@ export class FingerprintIndex {
   /** Adds up the entries of a range. The result uses a shared buffer, so it is valid only until the next call. */
   #sumOf({ from, before }: IdRange): Sum {
     if (from.byteLength === 0 && compareBytes(before, LAST) >= 0) return this.#total;
-    const [first, last] = [this.#positionOf(from), this.#positionOf(before)];
+    const first = this.#positionOf(from);
+    const last = this.#positionOf(before);
     const sum = this.#summed;
     sum.clear();
     let count = 0;
@@ -143,7 +144,8 @@ export class FingerprintIndex {
       sum.add(this.#block(position).sum);
       count += this.#block(position).count;
     }
-    const [below, end] = [this.#partBelow(first, from), this.#partBelow(last, before)];
+    const below = this.#partBelow(first, from);
+    const end = this.#partBelow(last, before);
     sum.add(end.sum);
     sum.subtract(below.sum);
     count += end.count - below.count;

@@ -41,12 +41,14 @@ export class SetHash {
 
   /** Adds another sum to this one, lane by lane. Each lane wraps at 2^16, without a carry into the next. */
   add(other: SetHash): void {
-    const [target, lanes] = [this.#lanes, other.#lanes];
+    const target = this.#lanes;
+    const lanes = other.#lanes;
     for (let lane = 0; lane < LANES; lane += 1) target[lane] = (target[lane] ?? 0) + (lanes[lane] ?? 0);
   }
 
   subtract(other: SetHash): void {
-    const [target, lanes] = [this.#lanes, other.#lanes];
+    const target = this.#lanes;
+    const lanes = other.#lanes;
     for (let lane = 0; lane < LANES; lane += 1) target[lane] = (target[lane] ?? 0) - (lanes[lane] ?? 0);
   }
 }

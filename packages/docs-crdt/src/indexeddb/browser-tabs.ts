@@ -33,7 +33,8 @@ export class BrowserTabs implements Tabs {
   }
 
   async takeTurn(): Promise<() => void> {
-    const [granted, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const granted = Promise.withResolvers<void>();
+    const ended = Promise.withResolvers<void>();
     const hold = (): Promise<void> => {
       granted.resolve();
       return ended.promise;

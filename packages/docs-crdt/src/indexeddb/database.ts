@@ -15,12 +15,12 @@ export const SEGMENTS = "segments";
  * Each database has an empty object store whose name is this prefix and a random id. It distinguishes the database from
  * one that is created later under the same name.
  */
-const COPY_PREFIX = "copy ";
+const REPLICA_ID_PREFIX = "copy ";
 const BLOCKED_MS_MAX = 10_000;
 
 export class Database {
   readonly #name: string;
-  readonly #copy: string;
+  readonly #replicaId: string;
   #connection: IDBDatabase;
   #reconnecting: Promise<void> | undefined;
   #end: AspenError | undefined;
@@ -28,7 +28,7 @@ export class Database {
 
   private constructor(connection: IDBDatabase) {
     this.#name = connection.name;
-    this.#copy = copyOf(connection);
+    this.#replicaId = replicaIdOf(connection);
     this.#connection = this.#watched(connection);
   }
 
@@ -97,7 +97,7 @@ export class Database {
   async #connectAgain(): Promise<void> {
     try {
       this.#connection = this.#watched(await connect(this.#name, false));
-      if (copyOf(this.#connection) !== this.#copy) throw removedError();
+      if (replicaIdOf(this.#connection) !== this.#replicaId) throw removedError();
     } catch (error) {
       const failure = storageError(error);
       if (failure.code === "unavailable") throw failure;
@@ -183,7 +183,7 @@ function connect(name: string, mayCreate: boolean): Promise<IDBDatabase> {
     const request = indexedDB.open(name, FORMAT);
     request.addEventListener("upgradeneeded", () => {
       if (mayCreate) {
-        for (const store of [RECORDS, SEGMENTS, COPY_PREFIX + crypto.randomUUID()]) {
+        for (const store of [RECORDS, SEGMENTS, REPLICA_ID_PREFIX + crypto.randomUUID()]) {
           request.result.createObjectStore(store);
         }
         return;
@@ -200,6 +200,6 @@ function connect(name: string, mayCreate: boolean): Promise<IDBDatabase> {
   }).catch((error: unknown) => Promise.reject(storageError(error)));
 }
 
-function copyOf({ objectStoreNames }: IDBDatabase): string {
-  return Array.from(objectStoreNames).find((name) => name.startsWith(COPY_PREFIX)) ?? "";
+function replicaIdOf({ objectStoreNames }: IDBDatabase): string {
+  return Array.from(objectStoreNames).find((name) => name.startsWith(REPLICA_ID_PREFIX)) ?? "";
 }

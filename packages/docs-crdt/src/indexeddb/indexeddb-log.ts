@@ -85,7 +85,8 @@ export class IndexedDbLog implements LogStorage {
 
   #putSegment({ first, last }: Span, value: object, replaced: readonly Span[]): Promise<void> {
     return this.#database.transact("readwrite", (transaction) => {
-      const [records, segments] = [transaction.objectStore(RECORDS), transaction.objectStore(SEGMENTS)];
+      const records = transaction.objectStore(RECORDS);
+      const segments = transaction.objectStore(SEGMENTS);
       segments.put(value, [first, last]);
       for (const span of replaced) segments.delete([span.first, span.last]);
       records.delete(IDBKeyRange.upperBound(last));

@@ -3,7 +3,7 @@ import { createSystemClock } from "@aspenjs/runtime/system";
 import { preloadOpening } from "../document/preloading.ts";
 import { firstTicket } from "../document/replica.ts";
 import type { DocumentOptions, SharedDocument } from "../document/shared-document.ts";
-import { setMarked } from "../pages/copy-marks.ts";
+import { setMarked } from "../pages/replica-marks.ts";
 import { removeRescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { decodeDocumentTicket } from "../tickets/document-ticket.ts";

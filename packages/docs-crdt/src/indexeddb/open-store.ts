@@ -1,6 +1,6 @@
 /// <reference lib="dom" />
 import { AspenError } from "@aspenjs/api";
-import { isMarked, setMarked } from "../pages/copy-marks.ts";
+import { isMarked, setMarked } from "../pages/replica-marks.ts";
 import { BrowserTabs } from "./browser-tabs.ts";
 import { Database } from "./database.ts";
 import { IndexedDbLog } from "./indexeddb-log.ts";

@@ -30,7 +30,8 @@ export class MemoryStore implements SortedStore {
 
   range({ from, before, limit, isDescending = false }: RowRange): readonly SortedRow[] {
     const rows: SortedRow[] = [];
-    const [lower, upper] = [nameOfBytes(from), nameOfBytes(before)];
+    const lower = nameOfBytes(from);
+    const upper = nameOfBytes(before);
     let place: Place | undefined = this.#placeOf(isDescending ? upper : lower);
     if (isDescending) place = this.#before(place);
     while (place !== undefined && rows.length < limit) {

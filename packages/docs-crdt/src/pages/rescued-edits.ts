@@ -96,7 +96,8 @@ export class RescuedEdits {
     const update = this.#deps.unsaved();
     if (update === undefined) return;
     // Each write uses a new item, because another tab may be removing the old one, and localStorage has no lock.
-    const [name, value] = [`${this.#prefix}${bytesToBase64Url(PLATFORM_RANDOM.bytes(16))}`, bytesToBase64Url(update)];
+    const name = `${this.#prefix}${bytesToBase64Url(PLATFORM_RANDOM.bytes(16))}`;
+    const value = bytesToBase64Url(update);
     if (value === this.#own?.value) return;
     try {
       this.#storage.setItem(name, value);

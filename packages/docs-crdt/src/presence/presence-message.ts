@@ -67,7 +67,8 @@ function readBatch(row: RowReader): ReportBatch {
   const reports = row.list("reports", limits.presenceReportsMax, (items): Report => {
     const cells = items.row("report");
     const key = cells.text("key", limits.keyBytesMax);
-    const [client, clock] = [cells.integer("client"), cells.integer("clock")];
+    const client = cells.integer("client");
+    const clock = cells.integer("clock");
     const state = cells.optional((cell) => cell.text("state", limits.presenceStateBytesMax));
     cells.end();
     return { key, client, clock, state };

@@ -52,7 +52,8 @@ export class Differences {
 
   /** Records why this replica lacks an entry that the other one has. `name` is the entry's shortened hash. */
   noteNamed({ incoming }: Replica, name: string): void {
-    const [timeUs, refusal] = [incoming.waitingTimeOf(name), incoming.refusalOf(name)];
+    const timeUs = incoming.waitingTimeOf(name);
+    const refusal = incoming.refusalOf(name);
     if (timeUs !== undefined) this.#waiting.set(name, timeUs);
     else if (refusal !== undefined) this.#refused.set(name, refusal);
   }

@@ -24,7 +24,7 @@ import { compareBytes, nameOfBytes } from "../rows/byte-order.ts";
 import { placeOf } from "../snapshots/spans.ts";
 import type { Differences } from "./differences.ts";
 import type { RangePart, SyncMessage } from "./message.ts";
-import type { OtherCopy } from "./other-copy.ts";
+import type { RemoteProgress } from "./remote-progress.ts";
 
 const PARTS_OF_RANGE = 64;
 /** A range with at most this many entries is not divided, because listing their hashes is about as cheap. */
@@ -46,7 +46,7 @@ export interface Answer {
 export class Reconciler {
   readonly #replica: Replica;
   readonly #prefixes: readonly string[];
-  readonly #other: OtherCopy;
+  readonly #other: RemoteProgress;
   readonly #scope: readonly IdRange[];
   readonly #differences: Differences | undefined;
   readonly #isSendOnly: boolean;
@@ -60,7 +60,7 @@ export class Reconciler {
   constructor(
     replica: Replica,
     prefixes: readonly string[],
-    other: OtherCopy,
+    other: RemoteProgress,
     differences?: Differences,
     isSendOnly = false,
   ) {
@@ -205,7 +205,8 @@ export class Reconciler {
   }
 
   #divide(range: IdRange, count: number): readonly IdRange[] {
-    const [own, leftovers] = [this.#replica.set.fingerprints, this.#other.leftovers?.fingerprints];
+    const own = this.#replica.set.fingerprints;
+    const leftovers = this.#other.leftovers?.fingerprints;
     const larger = leftovers !== undefined && 2 * leftovers.summary(range).count > count ? leftovers : own;
     return larger.divide(range, PARTS_OF_RANGE);
   }
@@ -237,7 +238,8 @@ export class Reconciler {
   #coveringRanges(parts: readonly RangePart[]): readonly IdRange[] {
     return this.#scope.flatMap((scope) => {
       const inside = parts.filter(({ range }) => isWithin(range, scope));
-      const [first, last] = [inside[0]?.range, inside.at(-1)?.range];
+      const first = inside[0]?.range;
+      const last = inside.at(-1)?.range;
       return first === undefined || last === undefined ? [] : [{ from: first.from, before: last.before }];
     });
   }

@@ -7,7 +7,7 @@ import { ALL_IDS } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
 import { Differences } from "./differences.ts";
 import { decodeMessage, encodeMessage, type SyncMessage } from "./message.ts";
-import { OtherCopy } from "./other-copy.ts";
+import { RemoteProgress } from "./remote-progress.ts";
 import { Reconciler } from "./reconciler.ts";
 
 /** What two replicas have exchanged to become equal. */
@@ -39,7 +39,7 @@ interface ReconcileOptions {
 
 /** Makes two replicas equal, or finds out in a second comparison which entries one side holds back (DX7). */
 export async function reconcile(
-  other: OtherCopy,
+  other: RemoteProgress,
   prefixes: readonly string[],
   exchange: Exchange,
   { hasNewsFirst = true, borrow = (work) => work(), isEqual }: ReconcileOptions = {},
@@ -69,7 +69,7 @@ export async function reconcile(
 }
 
 interface Comparison {
-  readonly other: OtherCopy;
+  readonly other: RemoteProgress;
   readonly prefixes: readonly string[];
   readonly exchange: Exchange;
   readonly borrow: Borrow;
@@ -108,7 +108,9 @@ async function compare(
     return { position: lastPosition, first: { entries, parts: reconciler().opening } };
   };
   const { position, first } = await borrow(() => other.replica.inTurn(begin, { needsFingerprints: true }));
-  let [sentEntries, idleRoundTrips, isConfirmed] = [0, 0, false];
+  let sentEntries = 0;
+  let idleRoundTrips = 0;
+  let isConfirmed = false;
   for (let message: SyncMessage = first; !isEmpty(message);) {
     const answer = await exchange(message);
     const isFirst = message === first;
@@ -162,7 +164,7 @@ export async function synchronizeAs(
 ): Promise<SynchronizationReport> {
   if (left.id !== right.id) throw new AspenError("invalid_request", "these are copies of different documents");
   const prefixes = sharedPrefixes(left.replica.prefixes, right.replica.prefixes);
-  const seenByRight = new OtherCopy(right.replica, names.left, right.room);
+  const seenByRight = new RemoteProgress(right.replica, names.left, right.room);
   const reconciler = new Reconciler(right.replica, prefixes, seenByRight);
   let byteLength = 0;
   const sent = (message: SyncMessage): SyncMessage => {
@@ -177,7 +179,7 @@ export async function synchronizeAs(
     const { reply } = await right.replica.commit(() => reconciler.answer(request));
     return sent(reply);
   };
-  const report = await reconcile(new OtherCopy(left.replica, names.right, left.room), prefixes, exchange, {
+  const report = await reconcile(new RemoteProgress(left.replica, names.right, left.room), prefixes, exchange, {
     isEqual: () => left.fingerprint === right.fingerprint,
   });
   if (report.heldBack === undefined) seenByRight.noteEqual(lastPosition);

@@ -106,7 +106,8 @@ export function decodeSpans(snapshot: Uint8Array): readonly Span[] {
   if (length * SPAN_BYTES > end) throw new DecodeError("snapshot: more spans than bytes");
   return Array.from({ length }, (_, index) => {
     const offset = end - (length - index) * SPAN_BYTES;
-    const [from, before] = [view.getUint32(offset + SESSION_BYTES), view.getUint32(offset + SESSION_BYTES + 4)];
+    const from = view.getUint32(offset + SESSION_BYTES);
+    const before = view.getUint32(offset + SESSION_BYTES + 4);
     return { session: sessionOf(snapshot.subarray(offset)), from, before };
   });
 }

@@ -41,14 +41,14 @@ export async function repairDocument({ path, fetch, ...options }: RepairDocument
   const staged = `${path}-repair`;
   try {
     await removeFiles(staged);
-    const copy = await openDocument({ ...options, path: staged });
+    const rebuilt = await openDocument({ ...options, path: staged });
     try {
-      const lost = await salvage(path, copy);
-      if (lost.length > 0) await fetch(copy);
-      assertRestored(copy, lost);
-      await copy.replica.flush();
+      const lost = await salvage(path, rebuilt);
+      if (lost.length > 0) await fetch(rebuilt);
+      assertRestored(rebuilt, lost);
+      await rebuilt.replica.flush();
     } finally {
-      await copy.close();
+      await rebuilt.close();
     }
     if (existsSync(`${staged}-wal`)) {
       throw new AspenError("internal", "the repaired copy cannot be written to its file");
@@ -79,20 +79,20 @@ export async function salvageDocument(
   rows.sort((left, right) => compareBytes(left.key, right.key));
   const rowsOf = (table: string) => rows.filter(({ key }) => key[0] === table.charCodeAt(0));
   const heads = rowsOf("e").map(({ key, value }) => ({ id: key.subarray(1), head: headOf(value) }));
-  const copy = await openDocument(options);
+  const rebuilt = await openDocument(options);
   try {
-    copy.replica.set.skipTo(heads.reduce((last, { head }) => Math.max(last, head.position), 0));
-    copy.replica.accept(rowsOf("c").map(({ value }) => value));
-    await copy.replica.flush();
-    const lost = heads.filter((found) => !hasEntry(copy, found));
+    rebuilt.replica.set.skipTo(heads.reduce((last, { head }) => Math.max(last, head.position), 0));
+    rebuilt.replica.accept(rowsOf("c").map(({ value }) => value));
+    await rebuilt.replica.flush();
+    const lost = heads.filter((found) => !hasEntry(rebuilt, found));
     const counted = rowsOf("b").reduce((sum, { value }) => sum + numberAt(value, 0), 0);
-    const unnamedCount = counted - copy.entryCount - lost.length;
+    const unnamedCount = counted - rebuilt.entryCount - lost.length;
     return {
       lostKeys: lost.map(({ id }) => (isRevocationId(id) ? "(a revocation)" : keyOfId(id))),
       unnamedCount: counted === 0 || unnamedCount < 0 ? undefined : unnamedCount,
     };
   } finally {
-    await copy.close();
+    await rebuilt.close();
   }
 }
 
@@ -107,24 +107,24 @@ export function salvageKeys(records: Iterable<{ readonly cells: readonly unknown
 }
 
 /** Copies the intact entries of the damaged file into the new replica, and returns the heads of the lost ones. */
-async function salvage(path: string, copy: SharedDocument): Promise<readonly FoundHead[]> {
+async function salvage(path: string, rebuilt: SharedDocument): Promise<readonly FoundHead[]> {
   const store = await SqliteStore.open(path);
   try {
     const entries = new Table(store, "c");
     const { heads, lastPosition } = await readHeads(entries, new Table(store, "e"));
     // Subscribers remember positions of the old file. The new one continues above them, so that they miss no change.
-    copy.replica.set.skipTo(lastPosition);
+    rebuilt.replica.set.skipTo(lastPosition);
     const lost: FoundHead[] = [];
     for (let from = 0; from < heads.length; from += ENTRIES_PER_TURN) {
       const intact = heads.slice(from, from + ENTRIES_PER_TURN).flatMap((found) => {
         const bytes = unlessDamaged(() => entries.get(numberBytes(found.head.position)));
         return bytes === undefined ? [] : [bytes];
       });
-      copy.replica.accept(intact);
-      lost.push(...heads.slice(from, from + ENTRIES_PER_TURN).filter((found) => !hasEntry(copy, found)));
+      rebuilt.replica.accept(intact);
+      lost.push(...heads.slice(from, from + ENTRIES_PER_TURN).filter((found) => !hasEntry(rebuilt, found)));
       await turn();
     }
-    copy.replica.change(() => copy.replica.own.copyFrom(store));
+    rebuilt.replica.change(() => rebuilt.replica.own.copyFrom(store));
     return lost;
   } finally {
     await store.close();
@@ -151,8 +151,8 @@ async function readHeads(entries: Table, stored: Table): Promise<{ heads: FoundH
   return { heads, lastPosition: heads.at(-1)?.head.position ?? 0 };
 }
 
-function assertRestored(copy: SharedDocument, lost: readonly FoundHead[]): void {
-  const missing = lost.find((found) => !hasEntry(copy, found));
+function assertRestored(rebuilt: SharedDocument, lost: readonly FoundHead[]): void {
+  const missing = lost.find((found) => !hasEntry(rebuilt, found));
   if (missing === undefined) return;
   const what = isRevocationId(missing.id) ? "a revocation" : `the entry for ${JSON.stringify(keyOfId(missing.id))}`;
   throw damagedError(`${what} cannot be read, and no peer has sent it`);

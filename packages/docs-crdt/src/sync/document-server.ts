@@ -8,7 +8,7 @@ import { sharedPrefixes } from "../document/scope.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { KeyId } from "../keys/key-id.ts";
 import { limits } from "../limits.ts";
-import type { OtherCopy } from "../reconciliation/other-copy.ts";
+import type { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import { Reconciler } from "../reconciliation/reconciler.ts";
 import { checkAhead } from "./check-ahead.ts";
 import { decodePeerMessage, encodePeerMessage, type PeerMessage } from "./peer-message.ts";
@@ -33,7 +33,7 @@ export interface ServerDeps {
   /** Is called when a peer has proved that it may read the document. */
   readonly onProof: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
   /** Returns the record of which local entries the peer is believed to have. */
-  readonly otherCopy: (peerId: PeerId, document: SharedDocument) => OtherCopy;
+  readonly remoteProgress: (peerId: PeerId, document: SharedDocument) => RemoteProgress;
   /** Is called when a message shows that the peer has exactly the same entries as this replica. */
   readonly onEqual: (peerId: PeerId, document: SharedDocument) => void;
   /**
@@ -79,7 +79,7 @@ export class DocumentServer {
   }
 
   async #answer(peerId: PeerId, request: PeerMessage): Promise<Uint8Array> {
-    const { localPeerId, documentFor, clock, onProof, otherCopy, onEqual, onUnfinished } = this.#deps;
+    const { localPeerId, documentFor, clock, onProof, remoteProgress, onEqual, onUnfinished } = this.#deps;
     const document = documentFor(peerId, request.document);
     if (document === undefined) throw documentNotFound();
     const { replica } = document;
@@ -90,7 +90,7 @@ export class DocumentServer {
     const envelope = { document: document.id, proof: provePeer(replica, localPeerId, peerId), prefixes };
     const isAgreed = prefixes.join("\0") === request.prefixes.join("\0");
     if (!isAgreed) return encodePeerMessage({ ...envelope, message: NOTHING });
-    const reconciler = new Reconciler(replica, prefixes, otherCopy(peerId, document));
+    const reconciler = new Reconciler(replica, prefixes, remoteProgress(peerId, document));
     await checkAhead(replica, request.message.entries, clock);
     const { reply, isEqual } = await replica.commit(() => reconciler.answer(request.message));
     if (isEqual) onEqual(peerId, document);

@@ -21,13 +21,13 @@ import { limits } from "../limits.ts";
 import type { EntryGossip } from "../ports/entry-gossip.ts";
 import type { ValueExchange } from "../ports/value-exchange.ts";
 import { PeerPresence } from "../presence/peer-presence.ts";
-import { OtherCopy } from "../reconciliation/other-copy.ts";
+import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { ContentFetches } from "./content-fetches.ts";
-import { CopyQueue, type PeerStatus } from "./copy-queue.ts";
+import { ReplicaQueue, type PeerStatus } from "./replica-queue.ts";
 import { DocumentServer, type WithDocument } from "./document-server.ts";
 import { GossipedChanges } from "./gossiped-changes.ts";
-import { DOCUMENTS_PROTOCOL, type PeerCopy, type PeerCopyDeps } from "./peer-copy.ts";
+import { DOCUMENTS_PROTOCOL, type PeerReplica, type PeerReplicaDeps } from "./peer-replica.ts";
 import type { PeerProof } from "./peer-proof.ts";
 
 /** The transport, clock and blob exchange that a {@link DocumentSync} runs on. */
@@ -70,7 +70,7 @@ export class DocumentSync {
   readonly #logger: Logger;
   readonly #mayAsk: (peerId: PeerId, document: KeyId) => boolean;
   readonly #documents = new Map<KeyId, SharedDocument>();
-  readonly #queue: CopyQueue;
+  readonly #queue: ReplicaQueue;
   readonly #fetches = new Map<SharedDocument, ContentFetches>();
   readonly #gossips = new Map<SharedDocument, GossipedChanges>();
   readonly #followed = new WeakSet<SharedDocument>();
@@ -92,18 +92,22 @@ export class DocumentSync {
     this.#mayAsk = deps.mayAsk ?? mayShare;
     this.#logger = logger;
     this.#presence = new PeerPresence({ transport, clock, logger, mayShare, documents: this.#documents });
-    const copyDeps: PeerCopyDeps = { transport, clock, onAnswer: (...answer) => this.#presence.noteProof(...answer) };
-    this.#queue = new CopyQueue({ ...deps, ...copyDeps, logger, onMet: (document) => this.#onMet(document) });
+    const replicaDeps: PeerReplicaDeps = {
+      transport,
+      clock,
+      onAnswer: (...answer) => this.#presence.noteProof(...answer),
+    };
+    this.#queue = new ReplicaQueue({ ...deps, ...replicaDeps, logger, onMet: (document) => this.#onMet(document) });
     this.#server = new DocumentServer({
       localPeerId: transport.localPeerId,
       withDocument: deps.withDocument,
       documentFor: (peerId, id) => (mayShare(peerId, id) ? this.#documents.get(id) : undefined),
       clock,
       onProof: (peerId, document, proof) => this.#onProof(peerId, document, proof),
-      otherCopy: (peerId, document) =>
-        this.#connectedCopy(peerId, document)?.other ?? new OtherCopy(document.replica, peerId, document.room),
+      remoteProgress: (peerId, document) =>
+        this.#connectedReplica(peerId, document)?.other ?? new RemoteProgress(document.replica, peerId, document.room),
       onEqual: (peerId, document) => {
-        this.#connectedCopy(peerId, document)?.noteEqual();
+        this.#connectedReplica(peerId, document)?.noteEqual();
         this.#meetings.announce();
       },
       // Wait long before starting a comparison from this side, which would send a slow peer the same entries again.
@@ -152,7 +156,7 @@ export class DocumentSync {
     if (this.#documents.get(document.id) !== document) return;
     this.#documents.delete(document.id);
     this.#changed.delete(document);
-    this.#queue.forget((copy) => copy.document === document);
+    this.#queue.forget((peerReplica) => peerReplica.document === document);
     this.#presence.removeDocument(document);
     this.#fetches.get(document)?.close();
     this.#fetches.delete(document);
@@ -182,7 +186,7 @@ export class DocumentSync {
     if (!this.#deps.transport.connectedPeers.includes(peerId)) {
       throw new AspenError("unavailable", "the peer is not connected");
     }
-    return await this.#queue.run(this.#queue.copyOf(peerId, document));
+    return await this.#queue.run(this.#queue.replicaOf(peerId, document));
   }
 
   /** Resolves once the document has been found equal to the replica of at least one connected peer. */
@@ -206,8 +210,8 @@ export class DocumentSync {
    */
   mayRead(peerId: PeerId, hash: string): boolean {
     return this.documents.some((document) => {
-      const copy = this.#queue.copiesOf(document).find((each) => each.peerId === peerId);
-      return copy?.mayRead(hash) === true;
+      const peerReplica = this.#queue.replicasOf(document).find((each) => each.peerId === peerId);
+      return peerReplica?.mayRead(hash) === true;
     });
   }
 
@@ -228,10 +232,10 @@ export class DocumentSync {
   }
 
   #onProof(peerId: PeerId, document: SharedDocument, proof: PeerProof): void {
-    const copy = this.#connectedCopy(peerId, document);
-    if (copy === undefined) return;
-    const isNew = !copy.isMember;
-    copy.noteProof(proof);
+    const peerReplica = this.#connectedReplica(peerId, document);
+    if (peerReplica === undefined) return;
+    const isNew = !peerReplica.isMember;
+    peerReplica.noteProof(proof);
     this.#presence.noteProof(peerId, document, proof);
     this.#deps.onReader?.(peerId, document.id, proof);
     if (isNew) this.#fetches.get(document)?.retry();
@@ -240,18 +244,20 @@ export class DocumentSync {
   }
 
   #askAfterQuiet(peerId: PeerId, document: SharedDocument, quietMs: number): void {
-    const copy = this.#connectedCopy(peerId, document);
-    if (copy?.hasMet === false && this.#mayAsk(peerId, document.id)) this.#queue.requestAfterQuiet(copy, quietMs);
+    const peerReplica = this.#connectedReplica(peerId, document);
+    if (peerReplica?.hasMet === false && this.#mayAsk(peerId, document.id)) {
+      this.#queue.requestAfterQuiet(peerReplica, quietMs);
+    }
   }
 
   /**
    * Returns the state for this peer and document, or `undefined` if the peer has disconnected or the document was
    * removed. A message may be answered after that, and must not leave state behind.
    */
-  #connectedCopy(peerId: PeerId, document: SharedDocument): PeerCopy | undefined {
+  #connectedReplica(peerId: PeerId, document: SharedDocument): PeerReplica | undefined {
     const isConnected = this.#deps.transport.connectedPeers.includes(peerId);
     const isShared = this.#documents.get(document.id) === document;
-    return isConnected && isShared ? this.#queue.copyOf(peerId, document) : undefined;
+    return isConnected && isShared ? this.#queue.replicaOf(peerId, document) : undefined;
   }
 
   /** Both sides learn of a new connection, so only the one with the lower peer id starts the comparison. */
@@ -260,7 +266,7 @@ export class DocumentSync {
   }
 
   #onDisconnected(peerId: PeerId): void {
-    this.#queue.forget((copy) => copy.peerId === peerId);
+    this.#queue.forget((peerReplica) => peerReplica.peerId === peerId);
     this.#presence.removePeer(peerId);
   }
 
@@ -292,7 +298,7 @@ export class DocumentSync {
       this.#requestAll(
         [document],
         transport.connectedPeers,
-        (copy) => copy.isBehind && told?.has(copy.peerId) !== true,
+        (peerReplica) => peerReplica.isBehind && told?.has(peerReplica.peerId) !== true,
       );
       if (told !== undefined) this.#repairSoon();
     }
@@ -307,9 +313,9 @@ export class DocumentSync {
     this.#cancelRepair ??= clock.setTimer(limits.gossipRepairMs + random.below(limits.gossipRepairMs), () => {
       this.#cancelRepair = undefined;
       for (const document of this.#gossips.keys()) {
-        const copies = this.#queue.copiesOf(document).filter(({ isBehind }) => isBehind);
-        const copy = copies[random.below(Math.max(1, copies.length))];
-        if (copy !== undefined) this.#queue.request(copy);
+        const peerReplicas = this.#queue.replicasOf(document).filter(({ isBehind }) => isBehind);
+        const peerReplica = peerReplicas[random.below(Math.max(1, peerReplicas.length))];
+        if (peerReplica !== undefined) this.#queue.request(peerReplica);
       }
     });
   }
@@ -341,13 +347,13 @@ export class DocumentSync {
   #requestAll(
     documents: readonly SharedDocument[],
     peerIds: readonly PeerId[],
-    isDue?: (copy: PeerCopy) => boolean,
+    isDue?: (peerReplica: PeerReplica) => boolean,
   ): void {
     for (const document of documents) {
       for (const peerId of peerIds) {
         if (!this.#mayAsk(peerId, document.id)) continue;
-        const copy = this.#queue.copyOf(peerId, document);
-        if (isDue?.(copy) !== false) this.#queue.request(copy);
+        const peerReplica = this.#queue.replicaOf(peerId, document);
+        if (isDue?.(peerReplica) !== false) this.#queue.request(peerReplica);
       }
     }
   }
@@ -356,7 +362,7 @@ export class DocumentSync {
    * Returns the peers to ask for a large value, from a random starting point, so that no peer is always asked first.
    */
   #providersOf(document: SharedDocument): readonly PeerAddress[] {
-    const peers = this.#queue.copiesOf(document).filter(({ isMember }) => isMember);
+    const peers = this.#queue.replicasOf(document).filter(({ isMember }) => isMember);
     const first = peers.length === 0 ? 0 : this.#deps.random.below(peers.length);
     const providers = [...peers.slice(first), ...peers.slice(0, first)].slice(0, limits.contentProvidersMax);
     return providers.map(({ peerId }) => ({ peerId, addresses: [] }));

@@ -4,10 +4,10 @@
  */
 import { AspenError, type Clock, type IncomingRequest, type PeerId, type Transport } from "@aspenjs/api";
 import type { SharedDocument } from "../document/shared-document.ts";
-import { OtherCopy } from "../reconciliation/other-copy.ts";
+import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { DocumentServer, refusalFor } from "./document-server.ts";
-import { DOCUMENTS_PROTOCOL, PeerCopy } from "./peer-copy.ts";
+import { DOCUMENTS_PROTOCOL, PeerReplica } from "./peer-replica.ts";
 
 /** The transport that an {@link OnDemandSync} runs on, and how it opens its document. */
 export interface OnDemandSyncDeps {
@@ -25,7 +25,7 @@ export interface OnDemandSyncDeps {
 export class OnDemandSync {
   readonly #deps: OnDemandSyncDeps;
   /** What is known of the replica of each connected peer. */
-  readonly #copies = new Map<PeerId, PeerCopy>();
+  readonly #peerReplicas = new Map<PeerId, PeerReplica>();
   readonly #server: DocumentServer;
   /** The document that was opened last. It is open only while a call of `#withDocument` works with it. */
   #document: SharedDocument | undefined;
@@ -37,36 +37,36 @@ export class OnDemandSync {
       localPeerId: transport.localPeerId,
       documentFor: (_peerId, id) => (this.#document?.id === id ? this.#document : undefined),
       clock,
-      onProof: (peerId, document, proof) => this.#copyOf(peerId, document)?.noteProof(proof),
-      otherCopy: (peerId, document) =>
-        this.#copyOf(peerId, document)?.other ?? new OtherCopy(document.replica, peerId, document.room),
-      onEqual: (peerId) => this.#copies.get(peerId)?.noteEqual(),
+      onProof: (peerId, document, proof) => this.#replicaOf(peerId, document)?.noteProof(proof),
+      remoteProgress: (peerId, document) =>
+        this.#replicaOf(peerId, document)?.other ?? new RemoteProgress(document.replica, peerId, document.room),
+      onEqual: (peerId) => this.#peerReplicas.get(peerId)?.noteEqual(),
     });
     transport.handle(DOCUMENTS_PROTOCOL, { onRequest: (request) => this.#answer(request) });
     transport.onPeerEvent(({ kind, peerId }) => {
-      if (kind !== "connected") this.#copies.delete(peerId);
+      if (kind !== "connected") this.#peerReplicas.delete(peerId);
     });
   }
 
   /** The connected peers that have proved that they may read the document. */
   get readers(): readonly PeerId[] {
-    return [...this.#copies.values()].filter(({ isMember }) => isMember).map(({ peerId }) => peerId);
+    return [...this.#peerReplicas.values()].filter(({ isMember }) => isMember).map(({ peerId }) => peerId);
   }
 
   /** Exchanges entries with a connected peer. Calls for the same peer must not overlap. */
   async synchronize(peerId: PeerId): Promise<ReconciliationReport> {
-    const copy = await this.#withDocument((document) => Promise.resolve(this.#copyOf(peerId, document)));
-    if (copy === undefined) throw new AspenError("unavailable", "the peer is not connected");
+    const peerReplica = await this.#withDocument((document) => Promise.resolve(this.#replicaOf(peerId, document)));
+    if (peerReplica === undefined) throw new AspenError("unavailable", "the peer is not connected");
     const borrow = <Result>(work: () => Promise<Result>): Promise<Result> =>
       this.#withDocument(async (document) => {
-        if (copy.document === document) return await work();
+        if (peerReplica.document === document) return await work();
         throw new AspenError("unavailable", "the connection or the ticket has changed during the synchronization");
       });
     try {
-      return await copy.reconcile(borrow);
+      return await peerReplica.reconcile(borrow);
     } catch (error) {
       // Forget the peer's proof, because it may have other grants at the next attempt.
-      copy.noteProof(undefined);
+      peerReplica.noteProof(undefined);
       throw error;
     }
   }
@@ -75,8 +75,8 @@ export class OnDemandSync {
    * Whether a connected peer may read the blob with this hash, because an entry that it may read refers to that blob.
    */
   async mayRead(peerId: PeerId, hash: string): Promise<boolean> {
-    if (this.#copies.get(peerId)?.isMember !== true) return false;
-    return await this.#withDocument(() => Promise.resolve(this.#copies.get(peerId)?.mayRead(hash) === true));
+    if (this.#peerReplicas.get(peerId)?.isMember !== true) return false;
+    return await this.#withDocument(() => Promise.resolve(this.#peerReplicas.get(peerId)?.mayRead(hash) === true));
   }
 
   async #answer(request: IncomingRequest): Promise<Uint8Array> {
@@ -89,17 +89,17 @@ export class OnDemandSync {
 
   #withDocument<Result>(work: (document: SharedDocument) => Promise<Result>): Promise<Result> {
     return this.#deps.withDocument((document) => {
-      if (this.#document?.author !== document.author) this.#copies.clear();
+      if (this.#document?.author !== document.author) this.#peerReplicas.clear();
       this.#document = document;
-      for (const copy of this.#copies.values()) copy.continueWith(document);
+      for (const peerReplica of this.#peerReplicas.values()) peerReplica.continueWith(document);
       return work(document);
     });
   }
 
-  #copyOf(peerId: PeerId, document: SharedDocument): PeerCopy | undefined {
+  #replicaOf(peerId: PeerId, document: SharedDocument): PeerReplica | undefined {
     if (!this.#deps.transport.connectedPeers.includes(peerId)) return undefined;
-    const copy = this.#copies.get(peerId) ?? new PeerCopy(this.#deps, peerId, document);
-    this.#copies.set(peerId, copy);
-    return copy;
+    const peerReplica = this.#peerReplicas.get(peerId) ?? new PeerReplica(this.#deps, peerId, document);
+    this.#peerReplicas.set(peerId, peerReplica);
+    return peerReplica;
   }
 }

@@ -12,7 +12,7 @@ export type TicketSource = () => string | Promise<string>;
 export type RenewalClock = Pick<Clock, "setTimer" | "wallMs">;
 
 /** The members of `Replica` that `TicketRenewal` uses. */
-interface Copy {
+interface RenewedReplica {
   readonly membership: Membership;
   readonly ticketSinceMs: number;
   replaceTicket(ticket: string, nowMs: number): Promise<void>;
@@ -45,15 +45,15 @@ export class TicketRenewal {
    * The renewal under way, once a write waits for it. Later writes then wait for it too, so that they keep their order.
    */
   #blocking: Promise<void> | undefined;
-  readonly #copy: Copy;
+  readonly #replica: RenewedReplica;
   readonly #source: TicketSource;
   readonly #clock: RenewalClock;
   #isDoubted = false;
   #askedAtMs = 0;
   #pauseMs = 0;
 
-  constructor(copy: Copy, source: TicketSource, clock: RenewalClock) {
-    this.#copy = copy;
+  constructor(replica: RenewedReplica, source: TicketSource, clock: RenewalClock) {
+    this.#replica = replica;
     this.#source = source;
     this.#clock = clock;
   }
@@ -74,7 +74,7 @@ export class TicketRenewal {
    */
   renewIfDue(): Promise<void> | undefined {
     const nowMs = this.#clock.wallMs();
-    const isDue = this.#isDoubted || nowMs >= Math.min(this.#endMs, (this.#copy.ticketSinceMs + this.#endMs) / 2);
+    const isDue = this.#isDoubted || nowMs >= Math.min(this.#endMs, (this.#replica.ticketSinceMs + this.#endMs) / 2);
     if (isDue && Math.abs(nowMs - this.#askedAtMs) >= this.#pauseMs) {
       this.#running ??= this.#renew().finally(() => (this.#running = undefined));
     }
@@ -97,7 +97,7 @@ export class TicketRenewal {
    * Turns the `forbidden` error of an expired ticket into `unavailable`, because the write may succeed after a renewal.
    */
   explained(error: unknown): unknown {
-    const grants = this.#copy.membership.grants.filter(({ access }) => access === "write");
+    const grants = this.#replica.membership.grants.filter(({ access }) => access === "write");
     const expiry = expiryText(grants, this.#clock.wallMs());
     if (expiry === undefined || !AspenError.isCode(error, "forbidden")) return error;
     const why = this.failure ? `renewing it failed: ${String(this.failure.cause)}` : "check the clock of this device";
@@ -105,12 +105,12 @@ export class TicketRenewal {
   }
 
   get #endMs(): number {
-    return Math.min(...this.#copy.membership.grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
+    return Math.min(...this.#replica.membership.grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
   }
 
   async #renew(): Promise<void> {
     try {
-      await this.#copy.replaceTicket(await fetchTicket(this.#source, this.#clock), this.#clock.wallMs());
+      await this.#replica.replaceTicket(await fetchTicket(this.#source, this.#clock), this.#clock.wallMs());
       this.failure = undefined;
       this.#isDoubted = false;
     } catch (cause) {

@@ -87,7 +87,8 @@ export class Compaction {
 
   async #run(when: "now" | "ifDue"): Promise<void> {
     const stored = this.#read();
-    const [storedBytes, stateBytes] = [bytesOf(stored), stateBytesOf(this.#doc)];
+    const storedBytes = bytesOf(stored);
+    const stateBytes = stateBytesOf(this.#doc);
     const slackBytes = Math.max(GROWTH_MAX * stateBytes, stateBytes + SAVED_BYTES_MIN) - storedBytes;
     // The minimum interval depends on the client id, so that replicas with the same edits seldom compact at once.
     this.#slackBytes = Math.max(slackBytes, Math.max(stateBytes, SAVED_BYTES_MIN) / (8 + (this.#doc.clientID % 16)));

@@ -103,7 +103,8 @@ function insertionsOf(structs: readonly EncodedStruct[], roomBytes: number): rea
  * @param ranges must be sorted, and merged where they touch
  */
 function covers(ranges: readonly Range[], { id, length }: Item): boolean {
-  let [from, to] = [0, ranges.length];
+  let from = 0;
+  let to = ranges.length;
   while (from < to) {
     const middle = (from + to) >> 1;
     if ((ranges[middle]?.clock ?? 0) <= id.clock) from = middle + 1;

@@ -14,7 +14,7 @@ import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector, getState, tra
 import { assertDocument, assertOptions, assertText } from "../document/arguments.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import { assertKey, type Entry } from "../entries/entry.ts";
-import { isMarked } from "../pages/copy-marks.ts";
+import { isMarked } from "../pages/replica-marks.ts";
 import { rescueEdits, type RescuedEdits } from "../pages/rescued-edits.ts";
 import { STORAGE_NAMES } from "../pages/storage-names.ts";
 import { shareWithTabs } from "../pages/tab-presence.ts";
@@ -188,7 +188,8 @@ export class YjsProvider<Awareness extends YjsAwareness | undefined = YjsAwarene
     // The key is validated here, because peers would refuse every awareness message with an invalid key, and with it
     // the states of other Yjs documents.
     assertKey("put", this.#prefix);
-    const [document, onError] = [this.#document, this.#onError];
+    const document = this.#document;
+    const onError = this.#onError;
     const bridge = new AwarenessBridge({
       table: presenceOf(document),
       key: this.#key,

@@ -7,7 +7,7 @@ import { removedError } from "../../src/indexeddb/storage-errors.ts";
 import type { LogStore } from "../../src/indexeddb/log/log-store.ts";
 import { startDocument } from "../../src/indexeddb/start-document.ts";
 import { createMemoryDocument } from "../../src/memory/create-memory-document.ts";
-import { OtherCopy } from "../../src/reconciliation/other-copy.ts";
+import { RemoteProgress } from "../../src/reconciliation/remote-progress.ts";
 import { synchronize } from "../../src/reconciliation/reconciliation.ts";
 import { documentStoreCases } from "../../src/testing/document-store-cases.ts";
 import { SimulatedBrowser, TINY_LIMITS } from "./simulated-browser.ts";
@@ -126,7 +126,7 @@ test("a peer is not taken to have the entries that got the positions of its undo
   const { replica } = document;
   const peer = createMemoryDocument({ ticket: document.createTicket() });
   await peer.put("theirs", "1");
-  const other = new OtherCopy(replica, "peer");
+  const other = new RemoteProgress(replica, "peer");
   browser.isFull = true;
   const receiving = replica.commit(() => {
     other.accept(Array.from(peer.replica.set.entriesAfter(0), ({ signed }) => signed.bytes));

@@ -97,7 +97,8 @@ export class Block {
 
   /** Returns the index of the first row whose key is at least `key`, or `count` if there is none. */
   indexOf(key: Uint8Array): number {
-    let [low, high] = [0, this.count];
+    let low = 0;
+    let high = this.count;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (compareBytes(this.#keyAt(middle), key) >= 0) high = middle;

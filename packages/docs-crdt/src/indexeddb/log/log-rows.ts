@@ -146,7 +146,9 @@ export class LogRows {
     const isSameChain = this.#hasChain(chain);
     for (const segment of this.#chain) if (!chain.includes(segment)) segment.release();
     this.#records = [...this.#records, ...records].filter(({ sequence }) => sequence > covered);
-    [this.#last, this.#chain, this.#spans] = [last, chain, spans];
+    this.#last = last;
+    this.#chain = chain;
+    this.#spans = spans;
     if (isSameChain) for (const change of changes) this.#memtable.apply(change);
     else this.#rebuildMemtable();
     return isComplete ? changes.map(({ key }) => key) : "all";
@@ -156,7 +158,9 @@ export class LogRows {
   clear(): void {
     this.#uncommitted = [];
     for (const segment of this.#chain) segment.release();
-    [this.#chain, this.#records, this.#memtable] = [[], [], new Memtable()];
+    this.#chain = [];
+    this.#records = [];
+    this.#memtable = new Memtable();
   }
 
   #hasChain(chain: readonly Span[]): boolean {

@@ -34,7 +34,8 @@ export async function* mergePieces(
     let until: Uint8Array | undefined;
     for (const cursor of cursors) {
       if (cursor.start === cursor.rows.length) {
-        [cursor.rows, cursor.start] = [(await cursor.source.next()).value ?? [], 0];
+        cursor.rows = (await cursor.source.next()).value ?? [];
+        cursor.start = 0;
       }
       const last = cursor.rows.at(-1)?.key;
       if (last !== undefined && (until === undefined || compareBytes(last, until) < 0)) until = last;

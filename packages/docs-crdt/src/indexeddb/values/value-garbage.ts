@@ -35,7 +35,7 @@ export async function collectValueGarbage(
     for (let removedCount = -1; ; await replica.news.next) {
       replica.assertUsable();
       if (replica.set.blobs.removedCount !== removedCount) plan();
-      ({ removedCount } = replica.set.blobs);
+      removedCount = replica.set.blobs.removedCount;
     }
   } catch (reason) {
     cancel?.();

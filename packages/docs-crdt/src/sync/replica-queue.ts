@@ -10,7 +10,7 @@ import {
 import type { SharedDocument } from "../document/shared-document.ts";
 import { limits } from "../limits.ts";
 import type { ReconciliationReport } from "../reconciliation/reconciliation.ts";
-import { PeerCopy } from "./peer-copy.ts";
+import { PeerReplica } from "./peer-replica.ts";
 
 /** The state of the synchronization of one document with one connected peer. */
 export interface PeerStatus {
@@ -25,7 +25,7 @@ export interface PeerStatus {
   readonly heldBack?: readonly string[];
 }
 
-export interface CopyQueueDeps {
+export interface ReplicaQueueDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
@@ -35,7 +35,7 @@ export interface CopyQueueDeps {
 }
 
 interface Place {
-  readonly copy: PeerCopy;
+  readonly peerReplica: PeerReplica;
   running: Promise<ReconciliationReport> | undefined;
   problem: unknown;
   failureCount: number;
@@ -46,8 +46,8 @@ interface Place {
  * Schedules the reconciliations with the replicas of connected peers. It limits how many run at a time, and retries
  * those that fail.
  */
-export class CopyQueue {
-  readonly #deps: CopyQueueDeps;
+export class ReplicaQueue {
+  readonly #deps: ReplicaQueueDeps;
   /**
    * The state for each document id and peer. It is indexed by document, so that the cost of a write does not grow with
    * the number of open documents.
@@ -56,21 +56,21 @@ export class CopyQueue {
   readonly #waiting = new Set<Place>();
   readonly #running = new Set<Place>();
 
-  constructor(deps: CopyQueueDeps) {
+  constructor(deps: ReplicaQueueDeps) {
     this.#deps = deps;
   }
 
-  copyOf(peerId: PeerId, document: SharedDocument): PeerCopy {
-    return this.#placeOf(peerId, document).copy;
+  replicaOf(peerId: PeerId, document: SharedDocument): PeerReplica {
+    return this.#placeOf(peerId, document).peerReplica;
   }
 
-  copiesOf(document: SharedDocument): readonly PeerCopy[] {
-    return this.#placesOf(document).map(({ copy }) => copy);
+  replicasOf(document: SharedDocument): readonly PeerReplica[] {
+    return this.#placesOf(document).map(({ peerReplica }) => peerReplica);
   }
 
   statusesOf(document: SharedDocument): readonly PeerStatus[] {
-    return this.#placesOf(document).map(({ copy, problem }) => {
-      const { peerId, equalAtMs, isBehind, heldBack } = copy;
+    return this.#placesOf(document).map(({ peerReplica, problem }) => {
+      const { peerId, equalAtMs, isBehind, heldBack } = peerReplica;
       const difference = heldBack && new AspenError("conflict", heldBack.join("; "));
       const isEqual = equalAtMs !== undefined && !isBehind && difference === undefined;
       return { peerId, isEqual, equalAtMs, problem: problem ?? difference, ...(heldBack && { heldBack }) };
@@ -78,7 +78,7 @@ export class CopyQueue {
   }
 
   /** Queues a reconciliation with the peer's replica. It starts as soon as the limits on concurrency allow. */
-  request({ peerId, document }: PeerCopy): void {
+  request({ peerId, document }: PeerReplica): void {
     this.#waiting.add(this.#placeOf(peerId, document));
     this.#startWaiting();
   }
@@ -87,16 +87,16 @@ export class CopyQueue {
    * Queues a reconciliation after `quietMs`, unless one has finished by then. It is for a peer that has started a
    * reconciliation itself, and each call restarts the timer.
    */
-  requestAfterQuiet({ peerId, document }: PeerCopy, quietMs: number): void {
+  requestAfterQuiet({ peerId, document }: PeerReplica, quietMs: number): void {
     const place = this.#placeOf(peerId, document);
     this.#setRetry(place, quietMs, () => {
-      if (!place.copy.hasMet) this.request(place.copy);
+      if (!place.peerReplica.hasMet) this.request(place.peerReplica);
     });
   }
 
   /** Reconciles with the peer's replica now, regardless of the queue, or joins the reconciliation that is running. */
-  async run(copy: PeerCopy): Promise<ReconciliationReport> {
-    const place = this.#placeOf(copy.peerId, copy.document);
+  async run(peerReplica: PeerReplica): Promise<ReconciliationReport> {
+    const place = this.#placeOf(peerReplica.peerId, peerReplica.document);
     place.running ??= this.#compare(place).finally(() => {
       place.running = undefined;
       this.#running.delete(place);
@@ -105,14 +105,14 @@ export class CopyQueue {
     return await place.running;
   }
 
-  forget(isGone: (copy: PeerCopy) => boolean): void {
+  forget(isGone: (peerReplica: PeerReplica) => boolean): void {
     for (const [id, places] of this.#places) {
       for (const place of places.values()) {
-        if (!isGone(place.copy)) continue;
+        if (!isGone(place.peerReplica)) continue;
         place.cancelRetry?.();
         this.#waiting.delete(place);
         this.#running.delete(place);
-        places.delete(place.copy.peerId);
+        places.delete(place.peerReplica.peerId);
       }
       if (places.size === 0) this.#places.delete(id);
     }
@@ -123,22 +123,23 @@ export class CopyQueue {
     for (const place of this.#waiting) {
       if (running.length >= limits.sessionsMax) return;
       if (place.running !== undefined) continue;
-      if (running.filter(({ copy }) => copy.peerId === place.copy.peerId).length >= limits.sessionsPerPeerMax) continue;
+      const withPeer = running.filter(({ peerReplica }) => peerReplica.peerId === place.peerReplica.peerId);
+      if (withPeer.length >= limits.sessionsPerPeerMax) continue;
       running.push(place);
       // The error can be dropped, because `#compare` records it and schedules a retry.
-      this.run(place.copy).catch(() => {});
+      this.run(place.peerReplica).catch(() => {});
     }
   }
 
   async #compare(place: Place): Promise<ReconciliationReport> {
-    const { copy } = place;
-    const { document, peerId } = copy;
+    const { peerReplica } = place;
+    const { document, peerId } = peerReplica;
     this.#waiting.delete(place);
     this.#running.add(place);
     place.cancelRetry?.();
     try {
-      const isFirst = copy.equalAtMs === undefined;
-      const report = await copy.reconcile();
+      const isFirst = peerReplica.equalAtMs === undefined;
+      const report = await peerReplica.reconcile();
       place.problem = undefined;
       place.failureCount = 0;
       if (isFirst) this.#deps.onMet(document);
@@ -146,7 +147,7 @@ export class CopyQueue {
     } catch (error) {
       this.#deps.logger.log("debug", "a document was not synchronized", { peerId, document: document.id, error });
       // Forget the peer's proof, because it may have other grants at the next attempt.
-      copy.noteProof(undefined);
+      peerReplica.noteProof(undefined);
       place.problem = error;
       // A refusal is not retried, because a peer that gets the document or a new ticket starts a comparison itself.
       const isRefused = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "forbidden");
@@ -156,10 +157,10 @@ export class CopyQueue {
   }
 
   #retryLater(place: Place): void {
-    if (this.#places.get(place.copy.document.id)?.get(place.copy.peerId) !== place) return;
+    if (this.#places.get(place.peerReplica.document.id)?.get(place.peerReplica.peerId) !== place) return;
     const delayMs = Math.min(limits.retryMsMin * 2 ** place.failureCount, limits.roundMs);
     place.failureCount += 1;
-    this.#setRetry(place, delayMs + this.#deps.random.below(delayMs), () => this.request(place.copy));
+    this.#setRetry(place, delayMs + this.#deps.random.below(delayMs), () => this.request(place.peerReplica));
   }
 
   /** Sets the one retry timer of this document and peer, in place of an earlier one. `forget` cancels it. */
@@ -169,17 +170,19 @@ export class CopyQueue {
   }
 
   #placesOf(document: SharedDocument): readonly Place[] {
-    return [...(this.#places.get(document.id)?.values() ?? [])].filter(({ copy }) => copy.document === document);
+    return [...(this.#places.get(document.id)?.values() ?? [])].filter(
+      ({ peerReplica }) => peerReplica.document === document,
+    );
   }
 
   #placeOf(peerId: PeerId, document: SharedDocument): Place {
     const places = this.#places.get(document.id) ?? new Map<PeerId, Place>();
     const known = places.get(peerId);
-    if (known?.copy.document === document) return known;
+    if (known?.peerReplica.document === document) return known;
     if (known !== undefined) this.#waiting.delete(known);
-    const copy = new PeerCopy(this.#deps, peerId, document);
+    const peerReplica = new PeerReplica(this.#deps, peerId, document);
     const place: Place = {
-      copy,
+      peerReplica,
       running: undefined,
       problem: undefined,
       failureCount: 0,

@@ -7,7 +7,7 @@ import type { SharedDocument } from "../document/shared-document.ts";
 import { keyOfId } from "../entries/entry-id.ts";
 import { limits } from "../limits.ts";
 import type { SyncMessage } from "../reconciliation/message.ts";
-import { OtherCopy } from "../reconciliation/other-copy.ts";
+import { RemoteProgress } from "../reconciliation/remote-progress.ts";
 import { reconcile, type Borrow, type ReconciliationReport } from "../reconciliation/reconciliation.ts";
 import { checkAhead } from "./check-ahead.ts";
 import { decodePeerMessage, encodePeerMessage } from "./peer-message.ts";
@@ -16,28 +16,28 @@ import { provePeer, readablePrefixes, type PeerProof } from "./peer-proof.ts";
 /** The protocol of `DocumentSync`. The gate of its transport must let peers use it. */
 export const DOCUMENTS_PROTOCOL = "/aspen/documents/1";
 
-export interface PeerCopyDeps {
+export interface PeerReplicaDeps {
   readonly transport: Transport;
   readonly clock: Clock;
   /** Is called with the proof of grants in each answer of the peer, before that proof is verified. */
   readonly onAnswer?: (peerId: PeerId, document: SharedDocument, proof: PeerProof) => void;
 }
 
-export class PeerCopy {
+export class PeerReplica {
   readonly peerId: PeerId;
   #document: SharedDocument;
-  readonly #deps: PeerCopyDeps;
+  readonly #deps: PeerReplicaDeps;
   /** Tracks which local entries the peer is believed to have. */
-  readonly other: OtherCopy;
+  readonly other: RemoteProgress;
   #proof: PeerProof | undefined;
   #equalAtMs: number | undefined;
   #heldBack: readonly string[] | undefined;
 
-  constructor(deps: PeerCopyDeps, peerId: PeerId, document: SharedDocument) {
+  constructor(deps: PeerReplicaDeps, peerId: PeerId, document: SharedDocument) {
     this.#deps = deps;
     this.peerId = peerId;
     this.#document = document;
-    this.other = new OtherCopy(document.replica, peerId, document.room);
+    this.other = new RemoteProgress(document.replica, peerId, document.room);
   }
 
   get document(): SharedDocument {

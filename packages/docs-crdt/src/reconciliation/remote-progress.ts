@@ -28,7 +28,7 @@ const SPANS_MAX = 64;
  * since they were last equal (the "news") are sent first. That is only a guess, since the remote replica may have lost
  * something, so the two are compared again afterwards.
  */
-export class OtherCopy {
+export class RemoteProgress {
   /** The local replica. The caller sets a new one when the file was closed and opened again. */
   replica: Replica;
   readonly #name: string;
