@@ -6,9 +6,9 @@ const MINUTE_MS = 60 * SECOND_MS;
 const HOUR_MS = 60 * MINUTE_MS;
 
 const current = {
-  /** Addresses in one hint, in one announcement, and of one peer in the book. */
+  /** How many addresses of one peer a discovery result, an announcement or the peer book can have. */
   addressesMax: apiLimits.nodeAddressesMax,
-  /** One address. With `dnsaddr=` and its peer id it fits one string of a DNS record. */
+  /** The length of one address. With `dnsaddr=` and its peer id, it fits one string of a DNS text record. */
   addressBytesMax: 190,
   peerIdBytesMax: apiLimits.peerIdBytesMax,
   announcementBytesMax: 4_096,
@@ -19,21 +19,23 @@ const current = {
   announcementValidMsMax: 24 * HOUR_MS,
   /** How much the wall clocks of two nodes may differ. */
   clockSkewMsMax: 5 * MINUTE_MS,
-  /** Announcements of all authors that are decoded: this many at once, and one more in every period. */
+  /**
+   * The rate limit for decoding announcements of all authors: a burst of this many, then one per `receivedPeriodMs`.
+   */
   receivedBurstMax: 256,
   receivedPeriodMs: 30,
-  /** The same for the announcements of one author. */
+  /** The rate limit for the announcements of one author: a burst of this many, then one per `authorPeriodMs`. */
   authorBurstMax: 8,
   authorPeriodMs: 10 * SECOND_MS,
-  /** Peers in the book, and how many of them may be desired ones, which are never replaced by others. */
+  /** How many peers the book holds. Up to `desiredPeersMax` of them, usually the members, are never evicted. */
   peersMax: 256,
   desiredPeersMax: apiLimits.peersMax,
-  /** Addresses of one peer at which the transport has met it. */
+  /** How many addresses at which a connection has succeeded are kept for one peer. */
   provenAddressesMax: 4,
   bookBytesMax: 2 * 1_048_576,
   /**
-   * Time from a change of the book to its next write. The disk also syncs the log, and members often send new
-   * addresses.
+   * The delay between a change of the peer book and its next write. It is long because members often send new
+   * addresses, and the same disk has to sync the Raft log.
    */
   bookSaveDelayMs: 30 * SECOND_MS,
   /** How long an advertisement on the local network is valid. */
@@ -44,7 +46,7 @@ const current = {
   /** The longest random delay of an answer to a query, and the shortest time between two answers. */
   answerDelayMsMax: 120,
   answerPeriodMs: SECOND_MS,
-  /** Messages on the local network that are decoded: this many at once, and one more in every period. */
+  /** The rate limit for decoding multicast messages: a burst of this many, then one per `multicastPeriodMs`. */
   multicastBurstMax: 512,
   multicastPeriodMs: 5,
   /** DNS names that are queried in one round, including those that other names point to. */
@@ -52,39 +54,39 @@ const current = {
   dnsPeriodMsMin: SECOND_MS,
   dnsPeriodMsDefault: 15 * SECOND_MS,
   dnsPeriodMsMax: HOUR_MS,
-  /** Rounds for which an answer is valid, because a resolver may be unavailable for a while. */
+  /** For how many query periods a DNS answer stays valid, because a resolver may be unavailable for a while. */
   dnsRoundsValid: 4,
   dnsTimeoutMs: 2 * SECOND_MS,
   dnsTries: 2,
-  /** For how long a node remembers the peer at an address without a peer id, if the two stay connected. */
+  /** How long a node remembers which peer answered at an address from DNS, as long as the two stay connected. */
   dnsIdentityMs: 10 * MINUTE_MS,
-  /** Time between two searches of the DHT: at first, while there is no other node, and later. */
+  /** The time between two searches of the DHT: the minimum at first, then the maximum while alone, and otherwise. */
   dhtPeriodMsMin: SECOND_MS,
   dhtLonelyPeriodMs: 4 * SECOND_MS,
   dhtPeriodMs: 15 * SECOND_MS,
-  /** One step of a search: a connection, a query, or a record. */
+  /** The timeout of one step of a DHT search: connecting, a query, or reading or storing a record. */
   dhtLookupMs: 5 * SECOND_MS,
-  /** How many peers store a record. In a larger cluster, a step does not take more time. */
+  /** How many peers store each DHT record. It is fixed, so that a step takes no longer in a larger cluster. */
   dhtReplicas: 8,
-  /** Peers that one query contacts at a time. */
+  /** How many peers one DHT query contacts at a time. */
   dhtQueriesMax: 3,
   dhtConnectionsMax: 128,
-  /** Connections of the DHT that have not yet proven to have the network key. */
+  /** How many incoming DHT connections can be open that have not yet proved that they have the network key. */
   dhtHandshakesMax: 32,
-  /** Announcements that wait for a slow node of the DHT. Further ones are dropped. */
+  /** How many bytes of announcements can be queued for a slow node of the DHT. Further ones are dropped. */
   gossipBufferBytesMax: 262_144,
   /** How often `@libp2p/mdns` asks for other peers. */
   libp2pMdnsPeriodMs: 10 * SECOND_MS,
-  /** Stored records of other nodes and known addresses of DHT nodes, together. */
+  /** How many entries a DHT node stores, counting both the records of other nodes and their known addresses. */
   dhtEntriesMax: 16_384,
-  /** Peers that a search for some content returns. */
+  /** How many peers a search for the providers of some content returns. */
   contentProvidersMax: 16,
 } as const;
 
 /** The limits of this package. A message beyond one of them is refused with a reason. */
 export const limits = {
   ...current,
-  // The names of the DHT's limits up to release 0.2.0.
+  // These aliases are the names that the DHT's limits had up to release 0.2.0.
   tablePeriodMsMin: current.dhtPeriodMsMin,
   tableLonelyPeriodMs: current.dhtLonelyPeriodMs,
   tablePeriodMs: current.dhtPeriodMs,
@@ -96,9 +98,9 @@ export const limits = {
   tableEntriesMax: current.dhtEntriesMax,
 } as const;
 
-/** Version, key, sequence, expiry and signature with their CBOR heads. */
+/** The bytes of an announcement besides its addresses: version, key, sequence, expiry, signature and CBOR headers. */
 const ANNOUNCEMENT_OVERHEAD_BYTES_MAX = 128;
-/** CBOR head of a text of up to 255 bytes. */
+/** The size of the CBOR header of a text of up to 255 bytes. */
 const TEXT_HEAD_BYTES = 2;
 const DNS_STRING_BYTES_MAX = 255;
 const ED25519_PEER_ID_BYTES = 52;

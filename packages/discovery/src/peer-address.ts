@@ -40,7 +40,7 @@ export function formatPeerAddress(address: string, peerId: PeerId): string {
   return `${address}${PEER_PART}${peerId}`;
 }
 
-/** `undefined` for text records of other kinds, which the same name may have. */
+/** Parses a `dnsaddr=` text record. Returns `undefined` for other text records, which the same DNS name may have. */
 export function parseDnsaddr(text: string): NamedAddress | undefined {
   return text.startsWith(DNSADDR_PREFIX) ? parsePeerAddress(text.slice(DNSADDR_PREFIX.length)) : undefined;
 }

@@ -8,7 +8,7 @@ import { limits } from "./limits.ts";
  * (DB2).
  */
 export class PeerTable<Value> {
-  /** The peer that was set longest ago comes first. */
+  /** The values by peer. The peer that was set longest ago comes first. */
   readonly #values = new Map<PeerId, Value>();
   #desired: ReadonlySet<PeerId> = new Set();
 

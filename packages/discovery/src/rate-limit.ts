@@ -5,7 +5,7 @@ export class RateLimit {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #burstMax: number;
   readonly #periodMs: number;
-  /** When all uses so far are available again. */
+  /** The time at which the full burst is available again. Each use moves it one period further. */
   #restoredAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(clock: Pick<Clock, "nowMs">, burstMax: number, periodMs: number) {
@@ -18,7 +18,7 @@ export class RateLimit {
     return this.#restoredAtMs - this.#clock.nowMs() > (this.#burstMax - 1) * this.#periodMs;
   }
 
-  /** `false` if the limit is exhausted. Then the call does not count. */
+  /** Counts one use and returns true, or returns false without counting if the limit is exhausted. */
   tryTake(): boolean {
     if (this.isExhausted) return false;
     this.#restoredAtMs = Math.max(this.#restoredAtMs, this.#clock.nowMs()) + this.#periodMs;

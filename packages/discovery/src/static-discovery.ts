@@ -2,7 +2,7 @@ import { AspenError, type FoundPeer, type PeerDiscovery, type PeerId } from "@as
 import { limits } from "./limits.ts";
 import { ownAddresses, parsePeerAddress } from "./peer-address.ts";
 
-/** Peers from a list, such as a configuration file. They do not expire. */
+/** Reports peers from a fixed list, such as a configuration file. Their addresses do not expire. */
 export class StaticDiscovery implements PeerDiscovery {
   #peers: readonly FoundPeer[];
   #onFound: ((peer: FoundPeer) => void) | undefined;

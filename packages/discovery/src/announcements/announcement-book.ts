@@ -1,10 +1,13 @@
 /**
- * The newest announcement of every peer. It decides, without any I/O, which announcements are valid, kept and
- * forwarded.
+ * Keeps the newest announcement (signed list of addresses) of every peer. It decides, without any I/O, which
+ * announcements are valid, kept and forwarded.
  *
- * Cheap checks come first: length, equality and rates before decoding, freshness before the signature. Only
- * announcements that an author has really signed count against its rate, or a forger could use the rate up (SPEC.md,
- * DF1 to DF4, DR1 to DR3).
+ * A higher sequence number wins (DF1), also over a restart (DF4). An announcement is refused if it has expired (DF2) or
+ * expires too far ahead (DF3), and only a new and valid one is forwarded (DR3).
+ *
+ * Cheap checks come first: length, equality and rate limits before decoding, and freshness before the signature. One
+ * rate limit covers all authors together (DR1). Only announcements that an author has really signed count against that
+ * author's own limit, or a forger could use it up (DR2). The ids refer to SPEC.md.
  */
 import type { Clock, PeerId } from "@aspenjs/api";
 import { tryDecode } from "@aspenjs/codec/internal";
@@ -18,20 +21,20 @@ export const REFUSAL_REASONS = [
   "oversized",
   "malformed",
   "forged",
-  /** Beyond the rate of all authors together, or of this one. */
+  /** The announcement exceeds the rate limit for all authors together, or the one for its author. */
   "flooded",
-  /** The author has already sent a newer one. */
+  /** The book already has an announcement of this author with the same or a higher sequence number. */
   "outdated",
   "expired",
-  /** It expires later than any announcement may. Perhaps the author's clock is wrong. */
+  /** The announcement expires further in the future than is allowed. Perhaps the author's clock is wrong. */
   "premature",
 ] as const;
 /** Why a book has refused an announcement. */
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
 
-/** What a book has made of a received announcement. */
+/** The result of checking a received announcement. */
 export type Reception =
-  /** New to this node, which should use and forward it. */
+  /** The announcement is valid and new to this node, which should use and forward it. */
   | { readonly kind: "news"; readonly announcement: Announcement }
   | { readonly kind: "known" }
   | { readonly kind: "refused"; readonly reason: RefusalReason };
@@ -46,13 +49,13 @@ export interface AnnouncementBookOptions {
 
 /** An announcement together with its signed bytes, which can be forwarded as they are. */
 export interface KeptAnnouncement {
-  /** As it was signed. */
+  /** The encoded announcement, exactly as its author sent it. */
   readonly bytes: Uint8Array;
   readonly announcement: Announcement;
 }
 
 interface Entry extends KeptAnnouncement {
-  /** Limits the announcements of this author. */
+  /** The rate limit for announcements of this author. */
   readonly rate: RateLimit;
 }
 
@@ -61,7 +64,7 @@ export class AnnouncementBook {
   #clusterId: string;
   readonly #clock: AnnouncementBookOptions["clock"];
   #entries = new PeerTable<Entry>();
-  /** Limits the announcements of all authors together. */
+  /** The rate limit for the announcements of all authors together. */
   readonly #rate: RateLimit;
   readonly #onChange: () => void;
 
@@ -72,7 +75,10 @@ export class AnnouncementBook {
     this.#onChange = onChange;
   }
 
-  /** For a node that belongs to no cluster yet. Forgets all announcements, which were signed for the other id. */
+  /**
+   * Switches a node that is not a member yet to another cluster id. It forgets all announcements, because they were
+   * signed for the old id.
+   */
   changeCluster(clusterId: string): void {
     this.#clusterId = clusterId;
     this.#entries = new PeerTable<Entry>();
@@ -83,7 +89,7 @@ export class AnnouncementBook {
     this.#entries.setDesired(peerIds);
   }
 
-  /** Checks an announcement from another node. Keeps the bytes themselves if it returns `news`. */
+  /** Checks an announcement from another node. If it returns `news`, it has kept `bytes` without copying them. */
   receive(bytes: Uint8Array): Reception {
     if (bytes.byteLength > limits.announcementBytesMax) return refused("oversized");
     const author = claimedAuthor(bytes);
@@ -106,8 +112,8 @@ export class AnnouncementBook {
   }
 
   /**
-   * Adds an announcement that this book has saved before. It may have expired: its sequence still excludes older ones,
-   * and its addresses are better than none.
+   * Adds an announcement that this book has saved before, even if it has expired: its sequence number still excludes
+   * older ones, and its addresses are better than none.
    */
   restore(bytes: Uint8Array): boolean {
     const announcement =
@@ -127,7 +133,7 @@ export class AnnouncementBook {
     return announcement.expiresAtWallMs + limits.clockSkewMsMax > this.#clock.wallMs();
   }
 
-  /** All announcements that have not expired. A peer that has just connected should receive them. */
+  /** Returns all announcements that have not expired. A peer that has just connected should receive them. */
   current(): readonly KeptAnnouncement[] {
     return this.all().filter(({ announcement }) => this.isCurrent(announcement));
   }
@@ -145,7 +151,7 @@ export class AnnouncementBook {
     return expiresAtWallMs > latestMs ? "premature" : undefined;
   }
 
-  /** `false` if the author has not signed it for this cluster. */
+  /** Verifies the signature and stores the announcement. Returns false if it is not signed for this cluster. */
   #keep(bytes: Uint8Array, announcement: Announcement, known: Entry | undefined): boolean {
     if (!isAuthentic(announcement, this.#clusterId)) return false;
     const rate = known?.rate ?? new RateLimit(this.#clock, limits.authorBurstMax, limits.authorPeriodMs);

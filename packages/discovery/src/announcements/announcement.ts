@@ -1,9 +1,11 @@
 /**
- * The signed addresses of a peer, which other peers can forward. Row, canonical (`@aspenjs/codec`):
+ * An announcement is the signed list of a peer's addresses, which other peers can forward. It is encoded as this
+ * canonical row of `@aspenjs/codec`:
  *
- *     [version, publicKey, sequence, expiresAtWallMs, addresses, signature]
+ * `[version, publicKey, sequence, expiresAtWallMs, addresses, signature]`
  *
- * The signature covers everything before it, the name of this format and the cluster id (SPEC.md, DA1 to DA3).
+ * The signature covers everything before it, the name of this format and the cluster id (DA1 of SPEC.md). The author's
+ * peer id is derived from the public key (DA2), and the addresses are bounded and printable (DA3).
  */
 import type { PeerId } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
@@ -15,21 +17,21 @@ import { isAddress } from "../peer-address.ts";
 
 const VERSION = 1;
 const PURPOSE = "aspen/announcement";
-/** Every announcement begins with these bytes: a list of six cells, the version, and the head of 32 bytes. */
+/** The CBOR bytes that begin every announcement: a list of six cells, the version, and the header of the public key. */
 const HEAD = [0x86, VERSION, 0x58, PUBLIC_KEY_BYTES] as const;
 
 /** What a node signs: its addresses, and until when they are valid. */
 export interface AnnouncementStatement {
-  /** Greater than in every earlier announcement of the same author. */
+  /** A number that is greater than in every earlier announcement of the same author. */
   readonly sequence: number;
-  /** Milliseconds since 1970, by the author's wall clock. */
+  /** When the announcement expires, in milliseconds since 1970 by the author's wall clock. */
   readonly expiresAtWallMs: number;
   readonly addresses: readonly string[];
 }
 
 /** The addresses of a peer, signed by that peer. */
 export interface Announcement extends AnnouncementStatement {
-  /** Computed from the key (DA2). */
+  /** The author's id. It is derived from `publicKey`, so that no node can announce another peer (DA2). */
   readonly peerId: PeerId;
   readonly publicKey: Uint8Array;
   readonly signature: Uint8Array;
@@ -46,7 +48,11 @@ export function encodeAnnouncement(announcement: Announcement): Uint8Array {
   return encodeRow([VERSION, publicKey, sequence, expiresAtWallMs, addresses, signature]);
 }
 
-/** Does not check the signature, which takes a hundred times longer: `isAuthentic` does. @throws DecodeError */
+/**
+ * Decodes an announcement without checking its signature, which takes a hundred times longer. Call `isAuthentic` for
+ * that.
+ * @throws DecodeError
+ */
 export function decodeAnnouncement(bytes: Uint8Array): Announcement {
   const row = decodeRow(bytes, limits.announcementBytesMax);
   row.integer("version", VERSION, VERSION);
@@ -67,7 +73,7 @@ export function decodeAnnouncement(bytes: Uint8Array): Announcement {
   return announcement;
 }
 
-/** Whether the author has signed exactly this, for this cluster (DA1). */
+/** Whether the author has signed exactly this announcement, for this cluster (DA1). */
 export function isAuthentic(announcement: Announcement, clusterId: string): boolean {
   const { publicKey, signature } = announcement;
   return verifierOf(publicKey)(signedBytes(announcement, publicKey, clusterId), signature);

@@ -31,7 +31,7 @@ const RANDOM_BOUND = 2 ** 16;
 
 /** The transport that carries announcements, the book that keeps them, and the key that signs them. */
 export interface GossipDiscoveryOptions {
-  /** Must not be started yet. Its gate decides which peers may send announcements. */
+  /** The transport, which must not be started yet. Its gate decides which peers may send announcements. */
   readonly transport: Pick<Transport, "connectedPeers" | "handle" | "onPeerEvent" | "send">;
   readonly book: AnnouncementBook;
   readonly key: SigningKey;
@@ -43,7 +43,10 @@ export interface GossipDiscoveryOptions {
   readonly logger: Logger;
 }
 
-/** An honest peer does not send these. The other reasons occur when clocks differ or peers were disconnected. */
+/**
+ * The refusals that are logged as warnings, because an honest peer does not cause them. The other reasons occur when
+ * clocks differ or peers were disconnected.
+ */
 const SUSPICIOUS: ReadonlySet<RefusalReason> = new Set(["oversized", "malformed", "forged", "flooded"]);
 
 type State =
@@ -131,7 +134,8 @@ export class GossipDiscovery implements PeerDiscovery {
     }
     if (reception.kind !== "news" || this.#state.kind === "idle") return;
     const { announcement } = reception;
-    // This node has sent it before its last start and forgotten it. The next announcement gets a higher sequence (DF5).
+    // This node signed that announcement before its last start, and has lost it since. It announces itself again with a
+    // higher sequence number, so that peers accept its current addresses (DF5).
     if (announcement.peerId === key.peerId) return this.#announce();
     this.#state.onFound(this.#found(announcement));
     this.#broadcast(body, from);
@@ -149,7 +153,10 @@ export class GossipDiscovery implements PeerDiscovery {
     }
   }
 
-  /** An announcement that cannot be queued is dropped. It is repeated, and other peers forward it too. */
+  /**
+   * Sends an announcement if the peer may have it. One that cannot be queued is dropped, because announcements are
+   * repeated and other peers forward them too.
+   */
   #send(peerId: PeerId, announcement: Uint8Array): void {
     const { mayHear, transport } = this.#options;
     if (mayHear(peerId)) transport.send(peerId, ANNOUNCEMENT_PROTOCOL, announcement);

@@ -11,7 +11,7 @@ export interface OwnAnnouncementContext {
   readonly clock: Pick<Clock, "wallMs">;
 }
 
-/** Signs a new announcement of this node, with a higher sequence than every one of its own that the book has (DF5). */
+/** Signs a new announcement of this node, with a higher sequence number than its last one in the book (DF5). */
 export function announceSelf(addresses: readonly string[], context: OwnAnnouncementContext): Uint8Array {
   const { book, clock, clusterId, key } = context;
   const wallMs = clock.wallMs();
@@ -22,7 +22,7 @@ export function announceSelf(addresses: readonly string[], context: OwnAnnouncem
   return bytes;
 }
 
-/** The last announcement of this node if its addresses are unchanged and it is valid for long enough, or a new one. */
+/** Returns this node's last announcement if it has these addresses and is valid for long enough, or else a new one. */
 export function ownAnnouncement(addresses: readonly string[], context: OwnAnnouncementContext): Uint8Array {
   const last = context.book.get(context.key.peerId);
   const isUnchanged = last?.addresses.join("\n") === addresses.join("\n");

@@ -1,6 +1,6 @@
 /**
- * Peers that have records in DNS. It queries the records again and again, because they change. The first queries follow
- * each other quickly: machines that start together appear in DNS, and begin to answer, one after the other.
+ * Finds peers that have records in DNS. It queries the records periodically, because they change. The first queries
+ * follow each other quickly, because machines that start together appear in DNS, and begin to answer, one by one.
  */
 import { Resolver } from "node:dns/promises";
 import { invalid } from "@aspenjs/api/internal";
@@ -19,7 +19,7 @@ import { lookUpAddresses, lookUpServices, type FailedLookup } from "./name-looku
 
 /** Which DNS names to query, and how often. */
 export interface DnsDiscoveryOptions {
-  /** For `cluster.example.org` it reads the text records of `_dnsaddr.cluster.example.org`. */
+  /** The domains to query. For `cluster.example.org`, the text records of `_dnsaddr.cluster.example.org` are read. */
   readonly names?: readonly string[];
   /** Names of SRV records, such as `_aspen._tcp.cluster.example.org`. They need `peerAt`. */
   readonly services?: readonly string[];
@@ -46,7 +46,7 @@ export class DnsDiscovery implements PeerDiscovery {
   readonly #options: DnsDiscoveryOptions;
   readonly #periodMs: number;
   readonly #resolver = new Resolver({ timeout: limits.dnsTimeoutMs, tries: limits.dnsTries });
-  /** Names without an answer in the last round of queries. */
+  /** The names whose queries failed in the last round, which are not logged again. */
   #failing: ReadonlySet<string> = new Set();
   #state: State = { kind: "idle" };
 
@@ -68,7 +68,7 @@ export class DnsDiscovery implements PeerDiscovery {
     if (servers !== undefined) setServers(this.#resolver, servers);
   }
 
-  /** Does not wait for an answer, because a node must start even when DNS does not answer. */
+  /** Starts querying without waiting for an answer, because a node must start even when DNS does not answer. */
   start(onFound: (peer: FoundPeer) => void): Promise<void> {
     this.#state = { kind: "running", onFound, cancelTimer: () => {} };
     void this.#round(this.#state, limits.dnsPeriodMsMin);
@@ -107,7 +107,7 @@ export class DnsDiscovery implements PeerDiscovery {
     running.cancelTimer = clock.setTimer(pauseMs, () => void this.#round(running, nextPauseMs));
   }
 
-  /** The found addresses by peer, within the limits. */
+  /** Groups the found addresses by peer, within the limits. It asks `peerAt` about addresses without a peer id. */
   async #identify(found: readonly NamedAddress[]): Promise<ReadonlyMap<PeerId, ReadonlySet<string>>> {
     const unnamed = new Set(found.filter(({ peerId }) => peerId === undefined).map(({ address }) => address));
     const asked = [...unnamed].slice(0, limits.peersMax);

@@ -75,7 +75,8 @@ export async function lookUpServices(resolver: RecordResolver, services: readonl
 }
 
 /**
- * A host that this resolver does not know stays a name, because the dialling machine may know it from its hosts file.
+ * Resolves the host of an SRV record to addresses. A host that this resolver does not know is returned by name, because
+ * the dialling machine may know it from its hosts file.
  */
 async function hostAddresses(
   resolver: RecordResolver,

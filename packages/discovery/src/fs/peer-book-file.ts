@@ -66,7 +66,7 @@ export class PeerBookFile {
     return this.#fault;
   }
 
-  /** Saves the last changes. Later changes of the book are not saved. */
+  /** Saves pending changes and stops saving. Later changes of the book are not written to the file. */
   async close(): Promise<StorageOutcome> {
     this.#isClosed = true;
     this.#cancelSave?.();

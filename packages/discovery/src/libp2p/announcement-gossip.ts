@@ -1,6 +1,6 @@
 /**
- * Announcements over gossipsub. Each reaches all nodes of the DHT, although every node passes it on to a few
- * others only (SPEC.md, DT4 and DT5).
+ * Spreads announcements over gossipsub. Each reaches all nodes of the DHT, although every node forwards it to only a
+ * few others (DT4 of SPEC.md). Oversized, malformed and forged ones are rejected (DT5).
  */
 import {
   gossipsub,
@@ -13,22 +13,25 @@ import { boundGossipFrames } from "@aspenjs/codec/internal";
 import type { Reception } from "../announcements/announcement-book.ts";
 import { limits } from "../limits.ts";
 
-/** An honest node does not pass these on. */
+/** The reasons for refusing an announcement that count against its sender, because honest nodes check first. */
 const WRONG: ReadonlySet<string> = new Set(["oversized", "malformed", "forged"]);
 
 /** Release 0.2.0 stops listening to a node that sends a larger frame. */
 const SENT_FRAME_BYTES_MAX = 4_096;
-/** Release 0.2.0 sends all announcements that a node asks for in one frame. The book checks the size of each. */
+/**
+ * The limit is high because release 0.2.0 sends all announcements that a node asks for in one frame. The size of each
+ * announcement is checked when it is received.
+ */
 const RECEIVED_FRAME_BYTES_MAX = limits.peersMax * limits.announcementBytesMax;
 
 const topicOf = (clusterId: string): string => `/aspen/${clusterId}/announcements/1`;
 
-/** The service of libp2p. */
+/** Returns the factory of the libp2p gossipsub service that carries this cluster's announcements. */
 export function announcementGossip(clusterId: string): (components: GossipSubComponents) => GossipSub {
   const create = gossipsub({
     allowedTopics: [topicOf(clusterId)],
     fallbackToFloodsub: false,
-    // The author has signed the announcement itself. So equal ones of two peers are one message.
+    // Messages need no signature, because announcements are signed. Equal messages of two peers then count as one.
     globalSignaturePolicy: StrictNoSign,
     maxInboundDataLength: RECEIVED_FRAME_BYTES_MAX,
     maxOutboundBufferSize: limits.gossipBufferBytesMax,
@@ -43,7 +46,7 @@ export function announcementGossip(clusterId: string): (components: GossipSubCom
 export class AnnouncementGossip {
   readonly #service: GossipSub;
   readonly #topic: string;
-  /** The last announcement that a peer has taken. */
+  /** The last announcement that was published successfully, which is not published again. */
   #published: Uint8Array = new Uint8Array(0);
 
   constructor(service: GossipSub, clusterId: string, receive: (announcement: Uint8Array) => Reception) {
@@ -58,7 +61,7 @@ export class AnnouncementGossip {
     service.subscribe(this.#topic);
   }
 
-  /** Rejects while no peer is there to take it. */
+  /** Publishes an announcement, unless it was the last one published. Rejects while no peer subscribes to the topic. */
   async publish(announcement: Uint8Array): Promise<void> {
     if (Buffer.compare(this.#published, announcement) === 0) return;
     await this.#service.publish(this.#topic, announcement);

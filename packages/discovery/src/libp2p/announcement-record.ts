@@ -22,7 +22,7 @@ export function assertRecord(key: Uint8Array, value: Uint8Array, clusterId: stri
   if (!isAuthentic(announcement, clusterId)) throw new DecodeError("an announcement is signed for this cluster");
 }
 
-/** The position of the newest of several valid records of one peer. */
+/** Returns the index of the record with the highest sequence number, among valid records of one peer. */
 export function newestRecord(values: readonly Uint8Array[]): number {
   const sequences = values.map((value) => decodeAnnouncement(value).sequence);
   return sequences.indexOf(Math.max(...sequences));

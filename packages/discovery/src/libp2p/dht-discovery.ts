@@ -1,7 +1,10 @@
 /**
- * Peers from a distributed hash table (Kademlia DHT) that only the nodes of the cluster join. Every node stores its
- * signed announcement there and searches for those of others, so one bootstrap address is enough to find all nodes. For
- * clusters whose nodes do not know each other yet, or are not all connected to each other (SPEC.md, DT1 to DT3).
+ * Finds peers in a distributed hash table (Kademlia DHT). Every node stores its signed announcement there and searches
+ * for those of others, so one bootstrap address is enough to find all nodes. It is for clusters whose nodes do not know
+ * each other yet, or are not all connected to each other.
+ *
+ * Only nodes with the cluster's network key can join (DT1 of SPEC.md), a record must be signed by the peer that it is
+ * about (DT2), and each node stores a bounded number of records (DT3).
  */
 import {
   AspenError,
@@ -39,7 +42,7 @@ export interface DhtDiscoveryOptions extends Omit<DhtNodeOptions, "onGossip"> {
   readonly isGossipUsed?: boolean;
   /** While it returns `true`, peers that have the network key and another cluster id are reported too (DT6). */
   readonly isWithoutCluster?: () => boolean;
-  /** Validates the announcements. Other sources may share it. */
+  /** The book that validates the announcements. Other discovery sources may use the same book. */
   readonly book: AnnouncementBook;
   readonly clock: Clock;
   readonly random: Random;
@@ -51,7 +54,7 @@ interface Running {
   readonly node: DhtNode;
   readonly onFound: (peer: FoundPeer) => void;
   readonly stopping: AbortController;
-  /** Another node has an announcement of this one. */
+  /** Whether another node of the DHT has stored an announcement of this node. */
   isAnnounced: boolean;
   cancelTimer: CancelTimer;
 }
@@ -127,7 +130,7 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   async provide(cid: string): Promise<boolean> {
     const state = this.#state;
     if (state.kind !== "running") return false;
-    // Others could find this node, but not connect to it.
+    // Until this node's addresses are published, others could find it as a provider but not connect to it.
     if (this.#addresses.length > 0 && !state.isAnnounced) return false;
     return (await this.#attempt(state, "provide", (signal) => state.node.provide(cid, signal))) === true;
   }
@@ -155,8 +158,9 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   }
 
   /**
-   * Many nodes start at the same time. As long as a round finds new ones, the next round follows quickly, and reads
-   * only the announcements of peers without a valid one.
+   * Runs one round: connects, publishes this node's announcement, and reads those of others. Many nodes start at the
+   * same time, so while rounds find new announcements, the next follows quickly and reads only those of peers without a
+   * valid one.
    */
   async #round(running: Running, pauseMs: number): Promise<void> {
     const { entrances, random } = this.#options;
@@ -167,7 +171,7 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
     // A node that has lost its book reads its own last announcement first, and then publishes a higher sequence (DF5).
     await this.#read(running, this.#key.peerId);
     await this.#publish(running);
-    // Each round searches another part of the key space. In a small network each part has all nodes.
+    // Each round searches near a random key. In a small network, any such search finds all nodes.
     const target = random.bytes(TARGET_BYTES);
     const near = await this.#attempt(running, "search", (signal) => running.node.peersNear(target, signal));
     const isQuickRound = pauseMs === limits.dhtPeriodMsMin;
@@ -201,7 +205,8 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
   }
 
   /**
-   * Publishes nothing without addresses, because an empty announcement would replace the last addresses of this node.
+   * Publishes this node's announcement. It does nothing without addresses, because an empty announcement would replace
+   * the last known ones.
    */
   async #publish(running: Running): Promise<void> {
     if (this.#addresses.length === 0) return;
@@ -241,7 +246,10 @@ export class DhtDiscovery implements PeerDiscovery, ContentProviders {
     return isNews;
   }
 
-  /** One step, limited in time. A step often fails because peers come and go, so that is logged for debugging only. */
+  /**
+   * Runs one DHT operation with a timeout, and returns `undefined` if it fails. Failures are common because peers come
+   * and go, so they are logged only at debug level.
+   */
   async #attempt<Result>(
     { stopping }: Running,
     what: string,

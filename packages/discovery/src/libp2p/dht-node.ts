@@ -36,7 +36,7 @@ export interface DhtNodeOptions {
   readonly logger?: Logger;
   /** Further services of libp2p, which use the connections of the DHT. */
   readonly services?: Readonly<Record<string, (components: never) => unknown>>;
-  /** Takes the announcements that other nodes gossip. Without it, this node takes no part in that. */
+  /** Receives the announcements that other nodes gossip. Without it, this node does not take part in the gossip. */
   readonly onGossip?: (announcement: Uint8Array) => Reception;
 }
 
@@ -75,13 +75,14 @@ export class DhtNode {
     });
   }
 
-  /** The latest ones first. They stay listed after they have disconnected. */
+  /** The last few peers seen that serve another cluster's DHT, newest first. They stay listed after disconnecting. */
   get otherPeers(): readonly OtherDhtPeer[] {
     return this.#otherPeers;
   }
 
   /**
-   * @param handshakeTimeoutMs for incoming connections
+   * Starts a DHT node.
+   * @param handshakeTimeoutMs how long an incoming connection may take for its handshake
    * @throws Error when it cannot listen
    */
   static async start(options: DhtNodeOptions, handshakeTimeoutMs: number = limits.dhtLookupMs): Promise<DhtNode> {
@@ -102,7 +103,7 @@ export class DhtNode {
     return [...(await nearbyPeers(this.#node.services.dht, target, signal))].slice(0, limits.peersMax);
   }
 
-  /** Stores the announcement at the closest peers. @returns whether one of them has it */
+  /** Stores the announcement at the peers closest to its key, and returns whether at least one has accepted it. */
   async publish(peerId: PeerId, announcement: Uint8Array, signal: AbortSignal): Promise<boolean> {
     let isStored = false;
     for await (const event of this.#node.services.dht.put(recordKeyOf(peerId), announcement, { signal })) {
@@ -111,7 +112,7 @@ export class DhtNode {
     return isStored;
   }
 
-  /** Sends the own announcement to all nodes that take part in the gossip. Rejects while there is none. */
+  /** Sends this node's announcement to all nodes that take part in the gossip. Rejects while there are none. */
   async gossip(announcement: Uint8Array): Promise<void> {
     await this.#gossip?.publish(announcement);
   }
@@ -121,7 +122,7 @@ export class DhtNode {
     return firstRecord(this.#node.services.dht, recordKeyOf(peerId), signal);
   }
 
-  /** Stores at the closest peers that this node has some content. @returns whether one of them has it */
+  /** Tells the peers closest to the content's key that this node has it. Returns whether at least one was reached. */
   async provide(cid: string, signal: AbortSignal): Promise<boolean> {
     let isNoted = false;
     for await (const event of this.#node.services.dht.provide(contentKeyOf(cid), { signal })) {
@@ -157,7 +158,7 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
     connectionManager: {
       maxConnections: limits.dhtConnectionsMax,
       maxIncomingPendingConnections: limits.dhtHandshakesMax,
-      // All nodes of a cluster may have one IP address, as in a test or behind a router.
+      // The limit on connections from one host is raised, because all nodes of a cluster may have one IP address.
       inboundConnectionThreshold: limits.dhtHandshakesMax,
       inboundUpgradeTimeout: handshakeTimeoutMs,
       dialTimeout: limits.dhtLookupMs,
@@ -165,7 +166,8 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
     connectionMonitor: CONNECTION_MONITOR,
     datastore: new BoundedDatastore(limits.dhtEntriesMax),
     services: {
-      // The option avoids this type, because libp2p's declarations do not compile for users without `skipLibCheck`.
+      // The public option is typed loosely and cast here, because libp2p's declarations do not compile for users
+      // without `skipLibCheck`.
       ...(options.services as ServiceFactoryMap | undefined),
       ownAddresses: confirmOwnAddresses(logger),
       identify: identify(),
@@ -173,8 +175,8 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
       ...(onGossip === undefined ? {} : { gossip: announcementGossip(clusterId) }),
       dht: kadDHT({
         protocol: `/aspen/${clusterId}/kad/1.0.0`,
-        // The defaults are for the public internet: such a node stores nothing, and ignores peers with private
-        // addresses.
+        // The defaults are for the public internet. With them, a node on a private network would store nothing, and
+        // would ignore peers with private addresses.
         clientMode: false,
         peerInfoMapper: passthroughMapper,
         allowQueryWithZeroPeers: true,
@@ -187,7 +189,7 @@ function createNode(options: DhtNodeOptions, handshakeTimeoutMs: number): Promis
   });
 }
 
-/** libp2p's text format for the key of a private network. */
+/** Encodes the network key in libp2p's text format for the key of a private network. */
 function swarmKeyOf(networkKey: Uint8Array): Uint8Array {
   return new TextEncoder().encode(`/key/swarm/psk/1.0.0/\n/base16/\n${Buffer.from(networkKey).toString("hex")}`);
 }

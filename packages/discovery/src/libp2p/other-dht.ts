@@ -5,16 +5,16 @@ import { generateKeyPair, privateKeyToProtobuf } from "@libp2p/crypto/keys";
 import { decodeAnnouncement, type Announcement } from "../announcements/announcement.ts";
 import { DhtNode, type OtherDhtPeer } from "./dht-node.ts";
 
-/** A new connection takes a moment to enter the routing table. */
+/** The pause before reading again, because a new connection takes a moment to enter the routing table. */
 const RETRY_MS = 100;
 
-/** Rejects if the peer has not sent its announcement when the signal aborts. */
+/** Joins the peer's DHT briefly and reads its announcement. Rejects if the signal aborts before that succeeds. */
 export async function readOtherDht(
   { clusterId, peerId, address }: OtherDhtPeer,
   { networkKey, clock }: { readonly networkKey: Uint8Array; readonly clock: Clock },
   signal: AbortSignal,
 ): Promise<Announcement> {
-  // The peer is already connected to this node's own key.
+  // The visit uses a temporary identity, because the peer already has a connection with this node's own.
   const privateKey = privateKeyToProtobuf(await generateKeyPair("Ed25519"));
   const visitor = await DhtNode.start({ privateKey, clusterId, networkKey, listen: [] });
   try {

@@ -34,7 +34,7 @@ export interface MdnsDiscoveryOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** 5353 by default. Nodes with different ports do not find each other. */
+  /** The UDP port of multicast DNS, 5353 by default. Nodes with different ports do not find each other. */
   readonly port?: number;
   /** Uses the loopback interface as well, to find peers on the same machine. */
   readonly isLoopbackUsed?: boolean;
@@ -93,7 +93,7 @@ export class MdnsDiscovery implements PeerDiscovery {
     const next = ownAddresses(addresses);
     if (next.join("\n") === this.#addresses.join("\n")) return;
     this.#addresses = next;
-    // New addresses often come with a new interface.
+    // The sockets are refreshed before advertising, because new addresses often come with a new interface.
     if (this.#state.kind === "running") void this.#refreshSockets(this.#state, true);
   }
 
@@ -107,7 +107,7 @@ export class MdnsDiscovery implements PeerDiscovery {
     return Promise.resolve();
   }
 
-  /** Checks the interfaces periodically, and advertises at every few of these checks. */
+  /** Checks the network interfaces periodically, and advertises at one in every `looksPerAdvertisement` checks. */
   #tick(running: Running, checks: number): void {
     const { clock, random } = this.#options;
     const jitterMs = random.below(limits.interfacePeriodMs / 5);
@@ -138,8 +138,8 @@ export class MdnsDiscovery implements PeerDiscovery {
   }
 
   /**
-   * Waits for a short random time, because a query reaches all nodes at once, and answers all queries of that time
-   * together. A query right after an answer may come from a node that has missed it, so it is answered too,
+   * Answers a query after a short random delay, because a query reaches all nodes at once. One answer covers all
+   * queries of that time. A query right after an answer may come from a node that has missed it, so it is answered too,
    * `answerPeriodMs` later (RFC 6762, section 6).
    */
   #answerSoon(running: Running): void {

@@ -51,7 +51,7 @@ export function encodeAdvertisement(service: string, { peerId, addresses, validM
   });
 }
 
-/** `undefined` for malformed messages and those of other services, which most messages on a network are. */
+/** Decodes a query or an advertisement of this service. Returns `undefined` for any other or malformed message. */
 export function decodeMdnsMessage(bytes: Uint8Array, service: string): MdnsMessage | undefined {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (!isWorthDecoding(buffer, service)) return undefined;
@@ -65,7 +65,7 @@ export function decodeMdnsMessage(bytes: Uint8Array, service: string): MdnsMessa
   return advertisement === undefined ? undefined : { kind: "advertisement", advertisement };
 }
 
-/** Cheap checks before decoding. The library allocates memory for as many records as the header announces. */
+/** Filters messages cheaply before decoding, because the library allocates as many records as the header claims. */
 function isWorthDecoding(buffer: Buffer, service: string): boolean {
   if (buffer.byteLength < HEADER_BYTES || buffer.byteLength > MESSAGE_BYTES_MAX) return false;
   const records = COUNT_OFFSETS.reduce((sum, offset) => sum + buffer.readUInt16BE(offset), 0);

@@ -14,11 +14,11 @@ const GROUP = "224.0.0.251";
 const TTL = 255;
 
 interface NetworkInterface {
-  /** Its first IPv4 address. */
+  /** The first IPv4 address of the interface. */
   readonly address: string;
   /** Whether it is a loopback interface. */
   readonly isInternal: boolean;
-  /** Its IPv4 networks, such as `10.0.0.7/24`. */
+  /** The IPv4 networks of the interface, such as `10.0.0.7/24`. */
   readonly networks: readonly string[];
 }
 
@@ -31,7 +31,7 @@ interface MulticastSocketsOptions {
 }
 
 interface RefreshOutcome {
-  /** Addresses of the interfaces that are used from now on. */
+  /** The addresses of the interfaces for which this refresh has opened a socket. */
   readonly added: readonly string[];
   /** The last error, if an interface could not be used. */
   readonly error: unknown;
@@ -39,9 +39,9 @@ interface RefreshOutcome {
 
 export class MulticastSockets {
   readonly #options: MulticastSocketsOptions;
-  /** By interface address. */
+  /** The open sockets, by the address of their interface. */
   readonly #sockets = new Map<string, Socket>();
-  /** The networks of these interfaces. */
+  /** The networks of the interfaces in use. Despite the type's name it is an allow list for the senders of messages. */
   #localLinks = new BlockList();
   #isHidden = false;
   #isClosed = false;
@@ -107,8 +107,8 @@ export class MulticastSockets {
   }
 
   /**
-   * `undefined` while the interfaces cannot be listed: without a free file descriptor, or in a systemd service without
-   * `AF_NETLINK`. The open sockets then stay, and the next refresh tries again.
+   * Lists the network interfaces. It returns `undefined` while that fails, as it does without a free file descriptor or
+   * in a systemd service without `AF_NETLINK`. The open sockets then stay, and the next refresh tries again.
    */
   #listInterfaces(): readonly NetworkInterface[] | undefined {
     const { interfaces, logger } = this.#options;

@@ -19,7 +19,10 @@ export function encodePeerBook(contents: PeerBookContents, key: SigningKey): Uin
   return encodeRow([VERSION, ...cells, key.sign(encodeRow([PURPOSE, VERSION, ...cells]))]);
 }
 
-/** Does not decode the announcements: `PeerBook.restore` checks each of them. @throws DecodeError */
+/**
+ * Decodes a saved book and verifies its signature. Its announcements stay encoded: `PeerBook.restore` checks them.
+ * @throws DecodeError
+ */
 export function decodePeerBook(bytes: Uint8Array, key: Pick<SigningKey, "publicKey">): PeerBookContents {
   const row = decodeRow(bytes, limits.bookBytesMax);
   row.integer("version", VERSION, VERSION);

@@ -1,6 +1,7 @@
 /**
- * The known addresses of peers, from all sources together, in the order in which to dial them. It does not decide which
- * peers are members of the cluster (SPEC.md, DB1 to DB4).
+ * Keeps the known addresses of peers, from all discovery sources together. It does not decide which peers are members
+ * of the cluster. Its size is bounded (DB1 of SPEC.md), desired peers are never evicted (DB2), the sources take turns
+ * in the order of dialling (DB3), and its contents can be saved to a file (DB4).
  */
 import type { Clock, FoundPeer, PeerAddress, PeerId } from "@aspenjs/api";
 import { AnnouncementBook } from "../announcements/announcement-book.ts";
@@ -18,16 +19,16 @@ export interface PeerBookOptions {
 
 /** The part of a book that is saved to disk. */
 export interface PeerBookContents {
-  /** The signed bytes. */
+  /** The announcements of peers, encoded and signed as they were received. */
   readonly announcements: readonly Uint8Array[];
-  /** Addresses at which a peer has proven itself, the newest first. */
+  /** For each peer, the addresses at which a connection to it has succeeded, the newest first. */
   readonly proven: readonly PeerAddress[];
 }
 
 interface KnownAddresses {
-  /** The last hint of each source. */
+  /** The addresses that each discovery source last reported for the peer, by the name of the source. */
   readonly hints: ReadonlyMap<string, Pick<FoundPeer, "addresses" | "expiresAtMs">>;
-  /** Addresses at which the transport has met the peer, the newest first. */
+  /** The addresses at which a connection to the peer has succeeded, the newest first. */
   readonly proven: readonly string[];
 }
 
@@ -54,7 +55,7 @@ export class PeerBook {
     this.#peers.setDesired(desired);
   }
 
-  /** Adds a hint of a source. */
+  /** Records the addresses that a discovery source has found for a peer, in place of its earlier ones. */
   note(found: FoundPeer): void {
     if (!isPeerId(found.peerId)) return;
     const known = this.#peers.get(found.peerId) ?? NO_ADDRESSES;
@@ -64,7 +65,7 @@ export class PeerBook {
     this.#peers.set(found.peerId, { ...known, hints });
   }
 
-  /** The peers for which a source has a valid hint. */
+  /** The peers for which a discovery source has reported addresses that have not expired. */
   get peers(): readonly PeerId[] {
     const nowMs = this.#clock.nowMs();
     const hasHint = ({ hints }: KnownAddresses) => [...hints.values()].some(({ expiresAtMs }) => expiresAtMs > nowMs);
@@ -82,8 +83,8 @@ export class PeerBook {
   }
 
   /**
-   * The addresses at which to dial the peer, in this order. The sources take turns, so that one with wrong addresses
-   * cannot push back the addresses of the others. Expired announcements come last (DB3).
+   * Returns the addresses of the peer in the order in which to dial them. The sources take turns, so that one with
+   * wrong addresses cannot push back the addresses of the others. Those of an expired announcement come last (DB3).
    */
   addressesOf(peerId: PeerId): readonly string[] {
     const { hints, proven } = this.#peers.get(peerId) ?? NO_ADDRESSES;

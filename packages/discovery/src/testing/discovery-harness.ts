@@ -8,7 +8,7 @@ export interface PeerTrio {
   readonly second: PeerId;
 }
 
-/** Has the length and alphabet of a libp2p peer id. */
+/** Makes up an id with the length and alphabet of a libp2p peer id. */
 const sampleOf = (digit: string): PeerId => `12D3KooW${digit.repeat(44)}`;
 /** Three made-up peers, for the harness of a discovery that needs no real keys. */
 export const SAMPLE_PEERS: PeerTrio = { seeker: sampleOf("A"), first: sampleOf("B"), second: sampleOf("C") };
@@ -18,7 +18,7 @@ export interface DiscoveryHarness {
   /** The clock of the cases and of the sources. */
   readonly clock: Clock;
   readonly peers: PeerTrio;
-  /** A source of this peer that is not started. The peer has no addresses yet. */
+  /** Creates a discovery source for this peer, without starting it. The peer has no addresses yet. */
   create(peerId: PeerId): Promise<PeerDiscovery>;
   /**
    * Replaces the addresses of the peer: by `setOwnAddresses` on its source if sources report them to others, or in the
@@ -30,10 +30,10 @@ export interface DiscoveryHarness {
 }
 
 const POLL_MS = 20;
-/** Long enough for a busy machine, even with a clock that runs ten times faster than real time. */
+/** How long `eventually` waits. It suffices on a busy machine, even with a clock ten times faster than real time. */
 const TIMEOUT_MS = 900_000;
 
-/** Waits for a condition that has no event. */
+/** Polls until a condition is true, and throws if that takes too long. */
 export async function eventually(clock: Clock, what: string, isTrue: () => boolean): Promise<void> {
   const untilMs = clock.nowMs() + TIMEOUT_MS;
   while (!isTrue()) {

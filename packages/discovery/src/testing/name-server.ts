@@ -25,7 +25,7 @@ const STRING_BYTES_MAX = 255;
 /** A DNS server for tests, which answers over UDP with the records that the test sets. */
 export class NameServer {
   readonly #socket: Socket = createSocket("udp4");
-  /** Data of the records, by type and name. */
+  /** The encoded data of the DNS records, by type and name. */
   readonly #records = new Map<string, readonly Buffer[]>();
   #questions = 0;
 
@@ -68,13 +68,13 @@ export class NameServer {
   setServices(name: string, services: readonly ServiceRecord[]): void {
     const records = services.map(({ host, port }) => {
       const labels = host.split(".").map((label) => Buffer.concat([Buffer.of(label.length), Buffer.from(label)]));
-      // Priority and weight are 0.
+      // An SRV record has priority and weight, both 0 here, and then the port and the host name.
       return Buffer.concat([uint16(0), uint16(0), uint16(port), ...labels, Buffer.of(0)]);
     });
     this.#records.set(`${TYPE_SRV} ${name}`, records);
   }
 
-  /** IPv4 addresses of a host. */
+  /** Sets the IPv4 addresses (A records) of a host. */
   setHosts(name: string, addresses: readonly string[]): void {
     const records = addresses.map((address) => Buffer.from(address.split(".").map(Number)));
     this.#records.set(`${TYPE_A} ${name}`, records);

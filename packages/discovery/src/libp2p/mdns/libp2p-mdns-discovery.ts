@@ -1,5 +1,6 @@
 /**
- * `@libp2p/mdns` as a source: finds programs of libp2p that use it, and is found by them. The manual has its limits.
+ * Uses `@libp2p/mdns` to find other libp2p programs on the local network, and to be found by them. The manual lists its
+ * limitations.
  */
 import { start, stop, type Logger as Libp2pLogger, type PeerDiscovery as Libp2pSource } from "@libp2p/interface";
 import { mdns, type MulticastDNSComponents } from "@libp2p/mdns";
@@ -17,9 +18,9 @@ export interface Libp2pMdnsOptions {
   readonly logger: Logger;
   /** The `serviceTag` of the other programs. Default: `_p2p._udp.local`, as in every program of libp2p. */
   readonly serviceName?: string;
-  /** 5353 by default. */
+  /** The UDP port of multicast DNS. Default: 5353. */
   readonly port?: number;
-  /** How often it asks for other peers. */
+  /** The interval between two queries for other peers. */
   readonly periodMs?: number;
 }
 
@@ -35,11 +36,11 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
     this.#options = options;
     const { clock, serviceName = "_p2p._udp.local", port = 5_353, periodMs = limits.libp2pMdnsPeriodMs } = options;
     this.#received = new RateLimit(clock, limits.multicastBurstMax, limits.multicastPeriodMs);
-    // It reports every malformed message on the network as an error.
+    // The log is rate-limited, because `@libp2p/mdns` reports every malformed message on the network as an error.
     const logger = limitedLogger({ ...options, linesPerSecondMax: 1 });
     const addressManager = { getAddresses: () => [...this.#addresses] };
     const components = { addressManager, logger: { forComponent: () => libp2pLogger(logger) } };
-    // It uses nothing else of the address manager.
+    // The cast is safe, because `@libp2p/mdns` uses only `getAddresses` of the address manager.
     this.#source = mdns({ interval: periodMs, serviceTag: serviceName, port })(
       components as unknown as MulticastDNSComponents,
     );
@@ -49,7 +50,8 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
   async start(onFound: (peer: FoundPeer) => void): Promise<void> {
     this.#onFound = onFound;
     await start(this.#source);
-    // `multicast-dns` lists the network interfaces in a timer, where a failure would end the process.
+    // `multicast-dns` lists the network interfaces in a timer, where an exception would end the process. Its `update`
+    // is therefore wrapped to emit a warning instead.
     const { mdns: socket } = this.#source as Libp2pSource & {
       mdns: { update(): void; emit(...event: unknown[]): void };
     };
@@ -63,7 +65,7 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
     };
   }
 
-  /** Other programs learn of new addresses when they ask the next time. */
+  /** Sets the addresses to advertise. Other programs learn of them at their next query. */
   setOwnAddresses(addresses: readonly string[]): void {
     const { peerId } = this.#options;
     this.#addresses = ownAddresses(addresses).map((address) => multiaddr(formatPeerAddress(address, peerId)));
@@ -83,10 +85,10 @@ export class Libp2pMdnsDiscovery implements PeerDiscovery {
   }
 }
 
-/** A peer may miss some questions. */
+/** For how many query periods a found address stays valid. It is more than one, because a peer may miss queries. */
 const PERIODS_VALID = 4;
 
-/** Only its errors, such as a port that is in use. */
+/** Adapts a logger for libp2p. Only errors are logged, such as a port that is in use. */
 function libp2pLogger(logger: Logger): Libp2pLogger {
   const error = (text: unknown, cause?: unknown): void => {
     logger.log("warn", "@libp2p/mdns has failed", { text: String(text), error: cause });

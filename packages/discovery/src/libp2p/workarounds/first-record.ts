@@ -5,7 +5,7 @@
  */
 import type { KadDHT } from "@libp2p/kad-dht";
 
-/** `undefined` when no peer has a record. */
+/** Returns the first value that any peer sends for the key, or `undefined` if no peer has one. */
 export async function firstRecord(dht: KadDHT, key: Uint8Array, signal: AbortSignal): Promise<Uint8Array | undefined> {
   for await (const event of dht.get(key, { signal })) {
     if (event.name === "VALUE") return event.value;

@@ -1,6 +1,6 @@
 /**
- * `KadDHT.getClosestPeers` does not contact peers that are farther from the target than the peer that named them, and
- * does not return them. In a small network it so misses most nodes. This returns every peer that is named in an answer.
+ * `KadDHT.getClosestPeers` neither contacts nor returns peers that are farther from the target than the peer that named
+ * them. In a small network it therefore misses most nodes. `nearbyPeers` returns every peer that is named in an answer.
  */
 import type { KadDHT } from "@libp2p/kad-dht";
 import type { PeerId } from "@aspenjs/api";

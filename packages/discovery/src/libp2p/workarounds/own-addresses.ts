@@ -1,8 +1,9 @@
 /**
- * libp2p does not tell others a public address that it listens on until other peers have confirmed it, which no peer of
- * the DHT does. The nodes then find only their bootstrap address. Its list of addresses also throws, in timers
- * too, while the network interfaces cannot be listed, and that ends the process. This confirms every address that the
- * node listens on, and keeps the last known ones. `OwnAddresses` of the transport does the same for its endpoint.
+ * Works around two problems with libp2p's list of its own addresses. First, libp2p does not advertise a public address
+ * until other peers have confirmed it, which no peer of the DHT does, so nodes would find only their bootstrap address.
+ * Second, the list throws while the network interfaces cannot be listed, also in timers, which ends the process. This
+ * module confirms every address that the node listens on, and falls back to the last known ones. `OwnAddresses` of the
+ * transport does the same for its endpoint.
  */
 import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Logger } from "@aspenjs/api";
@@ -17,7 +18,7 @@ interface AddressComponents<Address extends KnownAddress> {
   readonly addressManager: { getAddressesWithMetadata(): Address[] };
 }
 
-/** A service of libp2p. It changes the list from which libp2p derives all that it tells others. */
+/** Returns a libp2p service that patches the address manager, from which libp2p takes all addresses it advertises. */
 export function confirmOwnAddresses(logger: Logger) {
   return <Address extends KnownAddress>({ addressManager }: AddressComponents<Address>): object => {
     const list = addressManager.getAddressesWithMetadata.bind(addressManager);
