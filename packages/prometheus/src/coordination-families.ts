@@ -52,8 +52,10 @@ export function coordinationFamilies(reading: CoordinationReading): readonly Met
   );
   const up = PARTS.map((part) => ({ labels: { part }, value: reading[part] === undefined ? 0 : 1 }));
   const cut = PARTS.map((part) => ({ labels: { part }, value: omitted[part] }));
-  const [completed, failed] = [ofQueues((queue) => queue.completed), ofQueues((queue) => queue.failed)];
-  const [holders, waiters] = [ofLocks((lock) => lock.holderCount), ofLocks((lock) => lock.waiterCount)];
+  const completed = ofQueues((queue) => queue.completed);
+  const failed = ofQueues((queue) => queue.failed);
+  const holders = ofLocks((lock) => lock.holderCount);
+  const waiters = ofLocks((lock) => lock.waiterCount);
   const workers = ofQueues((queue) => queue.workerCount);
   const age = [{ labels: {}, value: ageMs / MS_PER_SECOND }];
   return [

@@ -186,7 +186,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
 
   async #assemble(): Promise<Parts> {
     const deps = this.#deps;
-    const [nodeId, session] = [this.#nodeId, this.#session];
+    const nodeId = this.#nodeId;
+    const session = this.#session;
     const onFailed = (error: unknown) => this.#fail(error);
     const confirm = (through?: number): Promise<boolean> => confirmer.confirm(through);
     const replica = new Replica(
@@ -236,7 +237,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
 
   /** Ends the session of the last run of this node. It also shows that this node is up to date and can write. */
   async #openSession({ replica, proposer }: Parts, hasEnded: () => boolean): Promise<void> {
-    const [nodeId, session] = [this.#nodeId, this.#session];
+    const nodeId = this.#nodeId;
+    const session = this.#session;
     while (!hasEnded()) {
       if (proposer.isReady && (await this.#catchUp())) {
         const previous = replica.state.sessionOf(nodeId)?.session;

@@ -3,7 +3,7 @@ import { MessageChannel } from "node:worker_threads";
 import { AspenError, SILENT_LOGGER, type ProtocolHandlers } from "@aspenjs/api";
 import { expect, onTestFinished, test } from "vitest";
 import { readLine } from "../src/system/local-streams.ts";
-import { connectLocal, serveLocal } from "../src/system/local-transport.ts";
+import { connectLocal, serveLocal } from "../src/system/same-machine-sessions.ts";
 import { PortStream, portStream } from "../src/system/port-stream.ts";
 import { echo, ECHO, MIB, patternedBytes, PROMPT } from "../src/testing/transport-harness.ts";
 

@@ -19,8 +19,12 @@ interface Field {
   readonly content: Uint8Array;
 }
 
-const [MESSAGES, CONTROL] = [2, 3];
-const [IHAVE, IWANT, IDONTWANT, IHAVE_TOPIC] = [1, 2, 5, 1];
+const MESSAGES = 2;
+const CONTROL = 3;
+const IHAVE = 1;
+const IWANT = 2;
+const IDONTWANT = 5;
+const IHAVE_TOPIC = 1;
 const RPC: Shape = {
   lists: { [CONTROL]: { lists: { [IHAVE]: { heading: IHAVE_TOPIC }, [IWANT]: {}, [IDONTWANT]: {} } } },
 };

@@ -7,7 +7,7 @@ import { BackendBase, type IrohBackendOptions } from "./backend-base.ts";
 import { endpointBuilder, type Binding } from "./binding.ts";
 import { acceptAll, narrowed } from "./incoming.ts";
 import { IrohLink } from "./iroh-link.ts";
-import { OutsideAddress } from "./mirror.ts";
+import { OutsideAddress } from "./address-reflector.ts";
 import { checkRelay, type CheckedRelay } from "./relay-check.ts";
 
 const SESSION_PROTOCOL = [...Buffer.from("aspen/session/1")];

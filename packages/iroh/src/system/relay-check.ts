@@ -9,7 +9,7 @@ import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
 /** In the answer of Aspen's relay: the key and UDP port of the endpoint that tells callers their outside address. */
-export const MIRROR_HEADER = "aspen-mirror";
+export const REFLECTOR_HEADER = "aspen-mirror";
 /** In a request: the key of an endpoint that is about to listen. */
 export const KEY_HEADER = "aspen-key";
 /** Where the official relay tells callers their outside address, if it has a certificate. */
@@ -18,7 +18,7 @@ const RELAY = /^\/(?:ip[46]|dns)\/([\w.:-]+)\/tcp\/(\d{1,5})(\/tls)?\/iroh(?:\/t
 
 export interface CheckedRelay {
   readonly config: RelayConfig;
-  readonly mirror: { readonly key: string; readonly address: string } | undefined;
+  readonly reflector: { readonly key: string; readonly address: string } | undefined;
 }
 
 /**
@@ -32,7 +32,7 @@ export async function checkRelay(relay: string, signal: AbortSignal, ownKey = ""
   if (!URL.canParse(url)) {
     throw new AspenError("invalid_request", "an address of iroh is /ip4/HOST/tcp/PORT[/tls]/iroh[/token/TOKEN]");
   }
-  const { status, ip, mirror } = await ask(
+  const { status, ip, reflector } = await ask(
     url,
     { authorization: `Bearer ${authToken ?? ""}`, [KEY_HEADER]: ownKey },
     signal,
@@ -50,7 +50,7 @@ export async function checkRelay(relay: string, signal: AbortSignal, ownKey = ""
   if (status !== 200) {
     throw new AspenError("unavailable", `${url} is no relay of iroh, or is down: HTTP status ${status}`);
   }
-  const [, key, udpPort] = /^([\da-f]{64}) (\d{1,5})$/.exec(mirror) ?? [];
+  const [, key, udpPort] = /^([\da-f]{64}) (\d{1,5})$/.exec(reflector) ?? [];
   return {
     // The resolver of iroh turns to public servers when those of the system fail. Only a certificate needs the name.
     config: {
@@ -58,13 +58,15 @@ export async function checkRelay(relay: string, signal: AbortSignal, ownKey = ""
       ...(authToken && { authToken }),
       ...(tls && !key && { quicPort: OFFICIAL_QUIC_PORT }),
     },
-    mirror: key !== undefined && isIPv4(ip) ? { key, address: `${ip}:${udpPort}` } : undefined,
+    reflector: key !== undefined && isIPv4(ip) ? { key, address: `${ip}:${udpPort}` } : undefined,
   };
 }
 
 async function ask(url: string, headers: Readonly<Record<string, string>>, signal: AbortSignal) {
   const request = (url.startsWith("https") ? getHttps : getHttp)(`${url}/ping`, {
-    ...{ headers, signal, agent: false },
+    headers,
+    signal,
+    agent: false,
     lookup: (name, options, done) => lookup(name, { ...options, order: "ipv4first" }, done),
   });
   const timer = setTimeout(() => request.destroy(new Error("no answer in time")), limits.relayAnswerMs);
@@ -73,7 +75,7 @@ async function ask(url: string, headers: Readonly<Record<string, string>>, signa
     return {
       status: response.statusCode,
       ip: response.socket.remoteAddress ?? "",
-      mirror: String(response.headers[MIRROR_HEADER]),
+      reflector: String(response.headers[REFLECTOR_HEADER]),
     };
   } catch (error) {
     // As a cause, a refused connection would be taken for a sign that the peer's process has ended.

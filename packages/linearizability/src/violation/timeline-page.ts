@@ -141,7 +141,8 @@ function barOf<State, Input, Output>(
   const fromX = time.xOf(operation.invokedAt);
   const toX = Math.max(fromX + BAR_WIDTH_MIN, endOf(operation) === Infinity ? WIDTH : time.xOf(endOf(operation)));
   const position = deadEnd.order.indexOf(operation);
-  const [isConflict, isStuck] = [conflict.includes(operation), deadEnd.stuck.includes(operation)];
+  const isConflict = conflict.includes(operation);
+  const isStuck = deadEnd.stuck.includes(operation);
   const number = position >= 0 ? String(position + 1) : "";
   const text = (prefix === "" ? description : description.replaceAll(prefix, "")).slice(0, LABEL_CHARACTERS_MAX);
   const arrowed = `${time.beginsBefore(operation) ? "◀ " : ""}${text}${time.endsLater(operation) ? " ▶" : ""}`;

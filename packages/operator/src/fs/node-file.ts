@@ -23,9 +23,11 @@ export function parseNodeFile(text: string): NodeFile | undefined {
   }
   if (typeof value !== "object" || value === null) return undefined;
   const fields = new Map<string, unknown>(Object.entries(value));
-  const [nodeId, peerId, clusterId, addresses, pid] = ["nodeId", "peerId", "clusterId", "addresses", "pid"].map(
-    (name) => fields.get(name),
-  );
+  const nodeId = fields.get("nodeId");
+  const peerId = fields.get("peerId");
+  const clusterId = fields.get("clusterId");
+  const addresses = fields.get("addresses");
+  const pid = fields.get("pid");
   if (typeof nodeId !== "string" || typeof peerId !== "string" || typeof clusterId !== "string") return undefined;
   if (!isStringArray(addresses) || typeof pid !== "number") return undefined;
   return { nodeId: Number(nodeId), peerId, clusterId, addresses, pid };

@@ -108,7 +108,8 @@ export class Submitter {
    */
   async #send(calls: readonly Call[]): Promise<boolean> {
     const { nodeId, session, proposer, catchUp, clock, stopped } = this.#deps;
-    const sequence = (this.#sequence += 1);
+    this.#sequence += 1;
+    const sequence = this.#sequence;
     const entry = encodeEntry({ kind: "batch", nodeId, session, sequence, submissions: calls });
     const applied = Promise.withResolvers<"applied">();
     this.#batch = { sequence, calls, onApplied: () => applied.resolve("applied") };

@@ -34,7 +34,8 @@ export async function replicate<State, Command, Result = undefined>(
   assertNoSurplus("replicate", 2, arguments);
   const initial = saveInitial(machine as AnyMachine);
   const network = await networkOf(options);
-  const [boundMachine, boundOptions] = [bindMachine(machine as AnyMachine), bindCallbacks(options)];
+  const boundMachine = bindMachine(machine as AnyMachine);
+  const boundOptions = bindCallbacks(options);
   const node = await outsideContext(() => start(boundMachine, initial, network, boundOptions));
   return node as Replicated<State, Command, Result>;
 }

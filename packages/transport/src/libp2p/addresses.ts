@@ -66,7 +66,8 @@ export function transportKindOf(address: Multiaddr): TransportKind | undefined {
 export function relayedAddressOf(address: Multiaddr): RelayedAddress | undefined {
   const parts = address.getComponents();
   const circuit = parts.findIndex(({ code }) => code === CODE_P2P_CIRCUIT);
-  const [before, after] = [parts.slice(0, Math.max(circuit, 0)), parts.slice(circuit + 1)];
+  const before = parts.slice(0, Math.max(circuit, 0));
+  const after = parts.slice(circuit + 1);
   const relay = before.at(-1);
   if (relay?.code !== CODE_P2P || relay.value === undefined) return undefined;
   if (directTransportKindOf(before) === undefined) return undefined;

@@ -123,7 +123,8 @@ export class PeerSessions {
 
   /** The position of the first peer id that is not less than this one. */
   #positionOf(peerId: PeerId): number {
-    let [from, to] = [0, this.#peerIds.length];
+    let from = 0;
+    let to = this.#peerIds.length;
     while (from < to) {
       const middle = (from + to) >> 1;
       if ((this.#peerIds[middle] ?? peerId) < peerId) from = middle + 1;

@@ -37,7 +37,8 @@ export async function listenForDirectory(
   onError: (error: unknown) => void,
   folders: readonly string[] = socketFoldersOf(directory),
 ): Promise<() => Promise<void>> {
-  const [callerToken, nodeToken] = [randomUUID(), randomUUID()];
+  const callerToken = randomUUID();
+  const nodeToken = randomUUID();
   const expected = await proofOf(directory, callerToken);
   const greet = async (socket: Socket): Promise<void> => {
     const shown = Buffer.from(String(await readLine(socket, AbortSignal.timeout(GREETING_MS))));

@@ -52,10 +52,11 @@ export class OwnerSilence {
     const owner = this.#owners.get(stream);
     if (owner === undefined) return () => {};
     const { socket, error } = owner;
-    let [bytesRead, silentTicks] = [socket.bytesRead, 0];
+    let bytesRead = socket.bytesRead;
+    let silentTicks = 0;
     const timer = setInterval(() => {
       silentTicks = socket.bytesRead === bytesRead ? silentTicks + 1 : 0;
-      ({ bytesRead } = socket);
+      bytesRead = socket.bytesRead;
       if (silentTicks === 0) this.noteOver();
       if (silentTicks < SILENT_TICKS_MIN) return;
       this.noteSilent(error);

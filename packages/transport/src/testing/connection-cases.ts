@@ -32,7 +32,8 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
   {
     name: "`probe` returns the id of the peer at an address and does not change open sessions",
     run: async (harness) => {
-      const [left, right] = [await startEcho(harness, "left"), await startEcho(harness, "right")];
+      const left = await startEcho(harness, "left");
+      const right = await startEcho(harness, "right");
       const address = addressOf(right);
       const events: string[] = [];
       try {
@@ -72,7 +73,8 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
   {
     name: "both sides get an event when the connection opens and when it ends",
     run: async (harness) => {
-      const [left, right] = [await startEcho(harness, "left"), await startEcho(harness, "right")];
+      const left = await startEcho(harness, "left");
+      const right = await startEcho(harness, "right");
       const events: string[] = [];
       left.onPeerEvent((event) => events.push(`left ${event.kind} ${event.peerId === right.localPeerId}`));
       right.onPeerEvent((event) => events.push(`right ${event.kind} ${event.peerId === left.localPeerId}`));

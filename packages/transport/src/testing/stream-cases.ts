@@ -24,7 +24,7 @@ async function readAll(stream: TransportStream): Promise<Uint8Array[]> {
 }
 
 /** Sends back every chunk, then ends. */
-const mirror = {
+const echoChunks = {
   onStream: async (stream: TransportStream) => {
     for await (const chunk of stream) await stream.write(chunk);
     await stream.end();
@@ -38,7 +38,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
       const headers: number[] = [];
       const onStream = (stream: TransportStream): Promise<void> => {
         headers.push(...stream.header);
-        return mirror.onStream(stream);
+        return echoChunks.onStream(stream);
       };
       return withPair(harness, { serverHandlers: { [ECHO]: { onStream } } }, async ({ client, server, ...ids }) => {
         const stream = await client.openStream(ids.serverId, ECHO, new Uint8Array([7, 8]), PROMPT);
@@ -174,7 +174,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
     run: (harness) =>
       withPair(
         harness,
-        { serverHandlers: { [ECHO]: mirror }, server: { limits: { streamsMax: 2 } } },
+        { serverHandlers: { [ECHO]: echoChunks }, server: { limits: { streamsMax: 2 } } },
         async ({ client, server, ...ids }) => {
           const open = () => client.openStream(ids.serverId, ECHO, new Uint8Array(0), PROMPT);
           const [first, second] = await Promise.all([open(), open()]);
@@ -193,7 +193,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
   {
     name: "twenty concurrent streams do not mix their chunks",
     run: (harness) =>
-      withPair(harness, { serverHandlers: { [ECHO]: mirror } }, async ({ client, serverId }) => {
+      withPair(harness, { serverHandlers: { [ECHO]: echoChunks } }, async ({ client, serverId }) => {
         await Promise.all(
           Array.from({ length: 20 }, async (_, seed) => {
             const stream = await client.openStream(serverId, ECHO, new Uint8Array(0), PROMPT);
@@ -212,7 +212,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
   {
     name: "the writer may reuse the bytes of a chunk as soon as `write` has resolved",
     run: (harness) =>
-      withPair(harness, { serverHandlers: { [ECHO]: mirror } }, async ({ client, serverId }) => {
+      withPair(harness, { serverHandlers: { [ECHO]: echoChunks } }, async ({ client, serverId }) => {
         const stream = await client.openStream(serverId, ECHO, new Uint8Array(0), PROMPT);
         const reading = readAll(stream);
         // A `Buffer`, whose `slice` copies nothing.
@@ -230,7 +230,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
   {
     name: "a chunk above the limit and a write after the end are refused (TS4)",
     run: (harness) =>
-      withPair(harness, { serverHandlers: { [ECHO]: mirror } }, async ({ client, serverId }) => {
+      withPair(harness, { serverHandlers: { [ECHO]: echoChunks } }, async ({ client, serverId }) => {
         const stream = await client.openStream(serverId, ECHO, new Uint8Array(0), PROMPT);
         await rejects(stream.write(new Uint8Array(MIB + 1)), failsWith("invalid_request"));
         await stream.end();

@@ -97,7 +97,9 @@ export class YamuxStream {
   }
 
   #onHeader(header: DataView): ProtocolViolation | undefined {
-    const [type, flags, length] = [header.getUint8(1), header.getUint16(2), header.getUint32(8)];
+    const type = header.getUint8(1);
+    const flags = header.getUint16(2);
+    const length = header.getUint32(8);
     if (header.getUint8(0) !== 0 || type > TYPES.goAway) return violation("a frame is not one of Yamux");
     const id = type === TYPES.data || type === TYPES.windowUpdate ? STREAM_ID : CONNECTION_ID;
     if (header.getUint32(4) !== id) return violation("a frame belongs to another stream");

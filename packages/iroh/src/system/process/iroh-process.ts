@@ -31,7 +31,10 @@ async function serve(call: ToProcess): Promise<void> {
   if (call.kind === "start") {
     const options = { ...call, clock: createSystemClock(), logger, isRefused: () => false };
     backend = new IrohBackend(await loadBinding(), options);
-    await backend.start((link) => offer((lastId -= 1), link));
+    await backend.start((link) => {
+      lastId -= 1;
+      offer(lastId, link);
+    });
     post({ kind: "started", id });
   } else if (call.kind === "stop") {
     await backend?.stop();

@@ -65,7 +65,8 @@ export class ProcessBackend extends BackendBase {
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const { peerId } = this.targetOf(address, expected, signal);
     if (!this.#isReady) throw new AspenError("unavailable", "the process of iroh is starting");
-    const id = (this.#lastId += 1);
+    this.#lastId += 1;
+    const id = this.#lastId;
     const dial = Promise.withResolvers<SessionLink>();
     const onAbort = (): void => dial.reject(signal.reason);
     signal.addEventListener("abort", onAbort);

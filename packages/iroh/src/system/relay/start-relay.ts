@@ -6,8 +6,8 @@ import type { Duplex } from "node:stream";
 import { WebSocketServer } from "ws";
 import { AspenError, SILENT_LOGGER, type Logger } from "@aspenjs/api";
 import { limits } from "../../limits.ts";
-import { startMirror } from "../mirror.ts";
-import { KEY_HEADER, MIRROR_HEADER } from "../relay-check.ts";
+import { startAddressReflector } from "../address-reflector.ts";
+import { KEY_HEADER, REFLECTOR_HEADER } from "../relay-check.ts";
 import { Forwarder } from "./forwarder.ts";
 
 /** Where a relay listens, and whom it serves. */
@@ -59,19 +59,19 @@ export async function startRelay(options: RelayOptions): Promise<RunningRelay> {
     headers,
     logger,
   });
-  let mirror: Awaited<ReturnType<typeof startMirror>> | undefined;
+  let reflector: Awaited<ReturnType<typeof startAddressReflector>> | undefined;
   const close = async (): Promise<void> => {
     server.close().closeAllConnections();
     for (const socket of sockets.clients) socket.terminate();
-    await mirror?.close();
+    await reflector?.close();
   };
   try {
     await once(server.listen(options.port, host), "listening");
     server.on("error", (error) => logger.log("warn", "the relay cannot accept a connection", { error }));
     const { address, port } = server.address() as AddressInfo;
     if (options.holePunching !== false) {
-      mirror = await startMirror(`${isIPv4(address) ? address : "0.0.0.0"}:${port}`, logger);
-      headers[MIRROR_HEADER] = `${mirror.key} ${port}`;
+      reflector = await startAddressReflector(`${isIPv4(address) ? address : "0.0.0.0"}:${port}`, logger);
+      headers[REFLECTOR_HEADER] = `${reflector.key} ${port}`;
     }
     return { port, close };
   } catch (cause) {
@@ -92,7 +92,10 @@ interface Admission {
 
 function createRelayServer(forwarder: Forwarder, { token, connectionsMax, headers, logger }: Admission) {
   const sockets = new WebSocketServer({
-    ...{ noServer: true, path: "/relay", maxPayload: limits.frameBytesMax, autoPong: false },
+    noServer: true,
+    path: "/relay",
+    maxPayload: limits.frameBytesMax,
+    autoPong: false,
     handleProtocols: (offered) => offered.has(PROTOCOL) && PROTOCOL,
   });
   const expected = hash("sha256", `Bearer ${token}`, "buffer");

@@ -93,7 +93,8 @@ export class OwnAddresses {
 }
 
 function matches(asked: Multiaddr, listening: Multiaddr): boolean {
-  const [askedParts, parts] = [partsOf(asked), partsOf(listening)];
+  const askedParts = partsOf(asked);
+  const parts = partsOf(listening);
   return (
     parts.length === askedParts.length &&
     askedParts.every(({ code, value }, index) => {

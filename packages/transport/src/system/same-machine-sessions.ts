@@ -20,7 +20,10 @@ const GATE = { mayConnect: () => true, mayUse: () => true };
 const DAY_MS = 86_400_000;
 const LIMITS = {
   // The system reports the end of a local stream, so silence only means that a program is busy or at a breakpoint.
-  ...{ sessionTickMs: 10_000, pingAfterMs: DAY_MS, silenceMaxMs: 2 * DAY_MS, frameTimeoutMs: DAY_MS },
+  sessionTickMs: 10_000,
+  pingAfterMs: DAY_MS,
+  silenceMaxMs: 2 * DAY_MS,
+  frameTimeoutMs: DAY_MS,
   // With one message for each turn, the two threads would never work at the same time.
   writeFramesMax: 16,
   // No small frame waits long behind a large one here, and fragments would have to be joined again.

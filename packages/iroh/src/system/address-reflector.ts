@@ -11,7 +11,10 @@ const ADDRESS_BYTES_MAX = 64;
 /** Only holders of the token learn the key, so others cannot complete a handshake. */
 const protocolOf = (key: string): number[] => [...Buffer.from(`aspen/mirror/1/${key}`)];
 
-export async function startMirror(address: string, logger: Logger): Promise<{ key: string; close(): Promise<void> }> {
+export async function startAddressReflector(
+  address: string,
+  logger: Logger,
+): Promise<{ key: string; close(): Promise<void> }> {
   // The binding aborts the process when a thread ends during one of its calls.
   if (!isMainThread) throw new AspenError("unsupported", "start the relay in the main thread, or without holePunching");
   const builder = endpointBuilder(await loadBinding());
@@ -33,14 +36,14 @@ export class OutsideAddress {
   #known: string | undefined;
   #isAsking = false;
 
-  async renew(iroh: Binding, endpoint: Endpoint, { mirror }: CheckedRelay): Promise<void> {
-    if (mirror === undefined || this.#isAsking) return;
+  async renew(iroh: Binding, endpoint: Endpoint, { reflector }: CheckedRelay): Promise<void> {
+    if (reflector === undefined || this.#isAsking) return;
     this.#isAsking = true;
     try {
-      const id = iroh.EndpointId.fromBytes([...Buffer.from(mirror.key, "hex")]);
+      const id = iroh.EndpointId.fromBytes([...Buffer.from(reflector.key, "hex")]);
       const connection = await endpoint.connect(
-        new iroh.EndpointAddr(id, null, [mirror.address]),
-        protocolOf(mirror.key),
+        new iroh.EndpointAddr(id, null, [reflector.address]),
+        protocolOf(reflector.key),
       );
       const reading = connection.acceptUni().then((stream) => stream.readToEnd(ADDRESS_BYTES_MAX));
       const address = Buffer.from(await reading.finally(() => connection.close(0n, []))).toString();
