@@ -38,16 +38,19 @@ export interface EndpointOptions {
   readonly random: Random;
   readonly logger?: Logger | undefined;
   readonly limits?: Partial<TransportLimits> | undefined;
-  /** Relays through which others reach this endpoint. It stays connected to them besides its desired peers. */
+  /**
+   * Relays through which other peers reach this endpoint. It stays connected to them, in addition to the peers that
+   * `setDesiredPeers` names.
+   */
   readonly relays?: readonly PeerAddress[] | undefined;
-  /** For a backend that can dial only some kinds of addresses. @internal */
+  /** Returns the error for an address of a kind that the backend cannot dial, or else `undefined`. @internal */
   readonly refusalOf?: (address: string) => AspenError | undefined;
 }
 
 /** Implements `Transport` over any {@link SessionBackend}, which only has to make links between peers. */
 export class Endpoint implements Transport {
   readonly localPeerId: PeerId;
-  /** Why this endpoint can never dial an address. @internal */
+  /** Returns the reason why this endpoint can never dial the address, or `undefined` if it can try. @internal */
   readonly refusalOf: (address: string) => AspenError | undefined;
   readonly #backend: SessionBackend;
   readonly #limits: TransportLimits;
@@ -149,7 +152,7 @@ export class Endpoint implements Transport {
     return this.#supervisor.isDesired(peerId);
   }
 
-  /** Where a desired peer is dialled. @internal */
+  /** Returns the addresses at which a peer from `setDesiredPeers` is dialled, or none for other peers. @internal */
   addressesOf(peerId: PeerId): readonly string[] {
     return this.#supervisor.addressesOf(peerId);
   }
@@ -192,7 +195,7 @@ export class Endpoint implements Transport {
     return session.traffic.openStream(protocol, header, options);
   }
 
-  /** Memory and calls of the session with a peer at this moment. `undefined` when there is no session. */
+  /** Returns the current buffered bytes and open calls of the session with a peer, or `undefined` without a session. */
   sessionLoad(peerId: PeerId): SessionLoad | undefined {
     return this.#sessions.open(peerId)?.traffic.load;
   }
@@ -218,7 +221,7 @@ export class Endpoint implements Transport {
     }
   }
 
-  /** The peer that the address names, if it names one. */
+  /** Returns the peer id in the address, if it has one. Throws if that is this endpoint's own id. */
   #expectedPeer(address: string): PeerId | undefined {
     this.#assertRunning();
     const expected = this.#backend.peerIdOf(address);
@@ -235,7 +238,10 @@ export class Endpoint implements Transport {
   }
 }
 
-/** Adds the relays to the desired peers. The addresses that this endpoint listens at come first. */
+/**
+ * Adds the relays to the peers to stay connected to. If a peer is in both lists, its addresses as a relay are dialled
+ * first.
+ */
 function withRelays(peers: readonly PeerAddress[], relays: readonly PeerAddress[]): readonly PeerAddress[] {
   const wanted = new Map(relays.map(({ peerId, addresses }) => [peerId, addresses]));
   for (const { peerId, addresses } of peers) {

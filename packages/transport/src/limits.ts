@@ -5,37 +5,49 @@ import { assert } from "@aspenjs/runtime/internal";
  * peer that exceeds a limit of the protocol loses its session. No value is silently reduced.
  */
 export interface TransportLimits {
-  /** One frame without its length prefix: a body of 1 MiB, and room for kind and id. */
+  /** The largest frame, without its length prefix: a body of 1 MiB, and room for kind and id. */
   readonly frameBytesMax: number;
-  /** The same until the peer's hello has arrived. */
+  /** The largest frame before the peer's hello has arrived. */
   readonly handshakeFrameBytesMax: number;
   /** Larger bodies are sent in fragments of this size, so that a small frame never waits for a whole body. */
   readonly fragmentBytesMax: number;
-  /** The whole body of a message, a request or a response. */
+  /** The largest body of a message, a request or a response. */
   readonly bodyBytesMax: number;
-  /** A larger request is handled in the next turn of the event loop, and a larger response has a lane of its own. */
+  /**
+   * A request above this size is handled in the next turn of the event loop. A response above it is interleaved with
+   * other responses, instead of being sent in order with them.
+   */
   readonly promptBodyBytesMax: number;
-  /** One write to the link takes fragments of large bodies until it has this size. */
+  /** Fragments of large bodies are added to one write to the link until the write has this size. */
   readonly writeBytesTarget: number;
-  /** This many small frames leave without waiting for the end of the turn. By default all of them wait. */
+  /**
+   * Once this many small frames are queued, they are written without waiting for the end of the event loop's turn. By
+   * default there is no such limit.
+   */
   readonly writeFramesMax?: number;
-  /** Fragments of large bodies and streams may delay a small frame on the link by this time. */
+  /** How long fragments of large bodies and streams may delay a small frame on the link. */
   readonly linkQueueMs: number;
-  /** Accepted for one peer and not yet written to its link. */
+  /** The most bytes that may be queued for one peer, and not yet written to its link. */
   readonly outgoingBytesMax: number;
-  /** A reserve beyond `outgoingBytesMax` for answers, credit and endings. When it is full, the session ends. */
+  /**
+   * A reserve beyond `outgoingBytesMax` for control frames, such as errors, credit and aborts. When it is full, the
+   * session ends.
+   */
   readonly controlBytesMax: number;
-  /** Requests to one peer that wait for their response. */
+  /** The most requests to one peer that may wait for their response. */
   readonly outgoingRequestsMax: number;
-  /** Requests of one peer that are being received or handled. */
+  /** The most requests from one peer that may be being received or handled at a time. */
   readonly incomingRequestsMax: number;
-  /** The bodies of those requests, and of messages that are being received, together. */
+  /** The most memory for one peer's bodies: its requests in progress, and its messages that are still arriving. */
   readonly incomingBytesMax: number;
-  /** The same of all peers together. Desired peers may use `incomingBytesMax` beyond it. */
+  /**
+   * The most memory for the received bodies of all peers together. Peers named by `setDesiredPeers` may use
+   * `incomingBytesMax` beyond it.
+   */
   readonly incomingBytesTotalMax: number;
-  /** Streams that one side has opened. The streams that the other side has opened have the same limit. */
+  /** The most open streams that one side of a session may have opened. Each side has this limit separately. */
   readonly streamsMax: number;
-  /** What a stream's sender may send before its reader has taken it. */
+  /** The flow-control window of a stream: how many bytes its sender may send that the reader has not taken yet. */
   readonly streamWindowBytes: number;
   readonly streamChunkBytesMax: number;
   readonly streamHeaderBytesMax: number;
@@ -46,23 +58,25 @@ export interface TransportLimits {
   readonly streamLingerMs: number;
   readonly protocolsMax: number;
   readonly protocolBytesMax: number;
-  /** For one address, from its dial to an open session. */
+  /** How long the dial of one address may take, until the session is open. */
   readonly connectTimeoutMs: number;
   /** The head start of each address of a peer over the next one. */
   readonly addressHeadStartMs: number;
-  /** Addresses of one peer that are dialled at a time. */
+  /** The most addresses of one peer that are dialled at a time. */
   readonly dialsPerPeerMax: number;
-  /** Dials at a time, to all peers and for probes together. */
+  /** The most dials at a time, to all peers together and including probes. */
   readonly dialsMax: number;
-  /** From an open link to an open session. */
+  /** How long a handshake may take, from an open link to an open session. */
   readonly handshakeTimeoutMs: number;
-  /** Links without an open session, of all peers together. */
+  /** The most links, of all peers together, that are still in their handshake. */
   readonly handshakesMax: number;
-  /** Links of one peer without an open session. */
+  /** The most links of one peer that are still in their handshake. */
   readonly handshakesPerPeerMax: number;
-  /** Sessions that peers have opened, and as many that this side has. Desired peers do not count. */
+  /**
+   * The most incoming sessions, and separately the most outgoing ones. Peers named by `setDesiredPeers` do not count.
+   */
   readonly connectionsMax: number;
-  /** From the first byte of a frame to its last one, and between two fragments of a message. */
+  /** The longest time from the first byte of a frame to its last one, and between two fragments of a message. */
   readonly frameTimeoutMs: number;
   /** How often a session checks its timeouts. */
   readonly sessionTickMs: number;
@@ -74,7 +88,7 @@ export interface TransportLimits {
   readonly addressPollMs: number;
   /** An address is gone after this many checks in a row without it, because an interface may be down for a moment. */
   readonly addressAbsencesMax: number;
-  /** Two peers that dial each other within this time keep the older session. */
+  /** If two peers dial each other within this time, the session that opened first is kept. */
   readonly crossingDialsMs: number;
   readonly redialMinMs: number;
   readonly redialMaxMs: number;
@@ -83,11 +97,11 @@ export interface TransportLimits {
   /** A session that lasts this long resets the back-off between dials. */
   readonly stableSessionMs: number;
   readonly desiredPeersMax: number;
-  /** Relays at which an endpoint listens. It stays connected to them besides its desired peers. */
+  /** The most relays through which an endpoint can be reached. It stays connected to each of them. */
   readonly relaysMax: number;
-  /** Links that a relay forwards at a time. Each may need memory for the windows of two streams. */
+  /** The most links that a relay forwards at a time. Each may need memory for the windows of two streams. */
   readonly relayedLinksMax: number;
-  /** Log lines per second about one kind of refusal. The others are only counted. */
+  /** The most log lines per second about one kind of refusal. Further refusals are only counted. */
   readonly refusalLinesPerSecondMax: number;
 }
 
@@ -153,7 +167,10 @@ export function resolveLimits(overrides: Partial<TransportLimits> = {}): Transpo
   return resolved;
 }
 
-/** The reasons are comments and not messages, because every page with a client downloads this function. */
+/**
+ * Asserts that the limits are consistent with each other. The reason for each relation is a comment and not a message,
+ * to keep the code small: every web page with a client downloads this function.
+ */
 function assertRelations(chosen: TransportLimits): void {
   const frameBodyBytesMax = chosen.frameBytesMax - 64;
   const broken = [
@@ -177,7 +194,7 @@ function assertRelations(chosen: TransportLimits): void {
     chosen.pingAfterMs < chosen.silenceMaxMs,
     // A connection without a local address ends before a silent one.
     chosen.addressPollMs * (chosen.addressAbsencesMax + 1) < chosen.silenceMaxMs,
-    // A peer may answer at all addresses that are dialled at once, and dial itself as well.
+    // One peer may have a handshake at each address that is dialled at once, plus one from its own dial to this side.
     chosen.dialsPerPeerMax < chosen.handshakesPerPeerMax,
     // All desired peers can be dialled at once.
     chosen.dialsPerPeerMax * (chosen.desiredPeersMax + chosen.relaysMax) <= chosen.dialsMax,

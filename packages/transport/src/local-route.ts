@@ -1,13 +1,19 @@
 import type { PeerId, ProtocolHandlers } from "@aspenjs/api";
 
-/** Where the stream of a client on the same machine leads: to the node, or through it to another member. */
+/**
+ * The target of a connection from a client on the same machine: the local node itself, or another member of the cluster
+ * to which the local node forwards.
+ */
 export interface LocalRoute {
   readonly peerId: PeerId;
-  /** The peer that the handlers see. */
+  /** The peer id under which the protocol handlers see the client. */
   readonly callerId: PeerId;
   readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
-  /** An administrator's ticket that the current secret has signed. */
+  /** Returns an administrator's ticket for the client, signed with the cluster's current secret. */
   ticket(): string;
-  /** @returns a function that removes the listener */
+  /**
+   * Calls the listener when the route's target is no longer reachable.
+   * @returns a function that removes the listener
+   */
   onLost(listener: () => void): () => void;
 }

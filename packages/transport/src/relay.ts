@@ -23,12 +23,15 @@ export class Relay {
   readonly #transport: Pick<Transport, "connectedPeers" | "openStream">;
   readonly #limits: TransportLimits;
   readonly #isDesired: (peerId: PeerId) => boolean;
-  /** Links by the kind of the peer that asked for them. */
+  /**
+   * The number of links being forwarded, counted separately for desired peers (such as cluster members) and all others.
+   */
   readonly #links = { desired: 0, others: 0 };
 
   /**
-   * Adds its handler, so it is created before the transport starts.
-   * @param isDesired for these peers, the relay has as many links again
+   * Adds the relay's handler to the transport, so the relay must be created before the transport starts.
+   * @param isDesired selects the peers that have a separate quota of `relayedLinksMax` links, so that others cannot
+   * keep them out
    */
   constructor(
     transport: Pick<Transport, "connectedPeers" | "handle" | "openStream">,
@@ -65,7 +68,10 @@ export class Relay {
     }
   }
 
-  /** A malformed header is the id of no connected peer, so it needs no check of its own. */
+  /**
+   * Opens the stream to the target peer that the header names. A malformed header needs no check of its own, because it
+   * matches no connected peer.
+   */
   #openFarStream({ header, peerId }: TransportStream): Promise<TransportStream> {
     const target = new TextDecoder().decode(header);
     if (target === peerId || !this.#transport.connectedPeers.includes(target)) {

@@ -6,7 +6,7 @@ import type { PeerId } from "@aspenjs/api";
  */
 export interface SessionBackend {
   readonly localPeerId: PeerId;
-  /** Addresses that other endpoints can dial. Known after `start`. */
+  /** The addresses that other endpoints can dial. They are known after `start`. */
   readonly addresses: readonly string[];
   /** `onLink` is called for every link that a peer opened. */
   start(onLink: (link: SessionLink) => void): Promise<void>;
@@ -30,8 +30,10 @@ export interface SessionLink {
   readonly isRelayed?: boolean;
   attach(receiver: LinkReceiver): void;
   /**
-   * Takes ownership of the bytes. `false`: they were accepted, but wait for `onWritable` before the next write.
-   * @param mayFree nothing but this and earlier writes uses their `ArrayBuffer`, so the link may free it after sending them
+   * Writes the bytes and takes ownership of them. Returns `false` if they were accepted, but the caller should wait for
+   * `onWritable` before the next write.
+   * @param mayFree only this and earlier writes use the bytes' `ArrayBuffer`, so the link may free it after sending
+   * them
    */
   write(bytes: Uint8Array, mayFree?: boolean): boolean;
   /** Sends what was written, as long as the peer reads, and closes. */
@@ -41,12 +43,14 @@ export interface SessionLink {
 /** What a backend calls when bytes arrive on a link, when the link has room again, and when it ends. */
 export interface LinkReceiver {
   /**
-   * @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call only
+   * Called with the next bytes from the peer.
+   * @param isLasting the link never changes the bytes, which saves a copy. By default they are valid during the call
+   * only
    * @param mayFree nothing else uses their `ArrayBuffer`, so the receiver may free it after the call
    */
   onData(bytes: Uint8Array, isLasting?: boolean, mayFree?: boolean): void;
-  /** After `write` has returned `false`: there is room again. */
+  /** Called when the link has room again, after `write` has returned `false`. */
   onWritable(): void;
-  /** The last call, made once, whichever side closed the link. */
+  /** Called once when the link has closed, whichever side closed it. No other call follows. */
   onClosed(): void;
 }

@@ -26,7 +26,8 @@ export function deadlinePassed(): AspenError {
 }
 
 /**
- * The signal's reason if it is an `AspenError`. Otherwise `timeout`, the closest code there is for a cancelled call.
+ * Returns the error for a call whose signal has aborted: the signal's reason if that is an `AspenError`, and otherwise
+ * `timeout`, the closest code there is for a cancelled call.
  */
 export function callerGaveUp(signal: AbortSignal): AspenError {
   if (signal.reason instanceof AspenError) return signal.reason;
@@ -50,29 +51,38 @@ export function tooLarge(what: string, size: number, max: number): AspenError {
   return new AspenError("invalid_request", `${what} is too large`, { details: { size, max }, retryable: false });
 }
 
-/** Carries the code alone, so that a peer without permission learns nothing else. */
+/** Returns the error for a peer without permission. It has no details, so that the peer learns nothing but the code. */
 export function forbidden(): AspenError {
   return new AspenError("forbidden", "forbidden");
 }
 
-/** For a peer that the gate allows fewer bytes than the transport's own limit, because it has not authenticated. */
+/**
+ * Returns the error for a peer that has not authenticated, and exceeds the smaller memory limit that the gate sets for
+ * it.
+ */
 export function bytesUnauthorized(): AspenError {
   return new AspenError("unauthorized", "too many bytes for a peer that has not authenticated");
 }
 
-/** What a handler threw, as it may be sent to the peer. An error that is no `AspenError` is logged and not sent. */
+/**
+ * Converts what a handler threw into an error that may be sent to the peer. Anything but an `AspenError` is logged, and
+ * replaced by `internal`.
+ */
 export function errorOfHandler(error: unknown, logger: Logger, protocol: string): AspenError {
   if (error instanceof AspenError) return error;
   logger.log("error", "a handler failed", { protocol, error });
   return new AspenError("internal", "internal error");
 }
 
-/** For libraries that take an `Error` where any value may have been thrown. */
+/** Converts any thrown value into an `Error`, for libraries that accept nothing else. */
 export function errorFrom(reason: unknown): Error {
   return reason instanceof Error ? reason : new Error(String(reason), { cause: reason });
 }
 
-/** The peer at an address has the key of this endpoint. It is this endpoint, or runs on a clone of its directory. */
+/**
+ * Returns the error for a dial that reached a peer with this endpoint's own key. That peer is either this endpoint
+ * itself, or a process that runs on a clone of its data directory.
+ */
 export function sameIdentityError(isOwnAddress: boolean): AspenError {
   const message = isOwnAddress
     ? "the address leads to this node itself"

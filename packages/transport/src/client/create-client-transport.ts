@@ -8,8 +8,9 @@ import { TlsConnections } from "../tls/tls-connections.ts";
 import type { ClientTransportOptions } from "../links/transport-options.ts";
 
 /**
- * An endpoint that listens nowhere. It dials over TLS, and loads libp2p for the first address or peer that needs it.
- * @throws AspenError `corrupt` for the private key
+ * Creates an endpoint that only dials and does not listen. It dials over TLS, and loads libp2p only when an address or
+ * a peer needs it.
+ * @throws AspenError `corrupt` if the private key is malformed
  */
 export async function createClientTransport(options: ClientTransportOptions): Promise<Endpoint> {
   const parts = createLinkParts(options);

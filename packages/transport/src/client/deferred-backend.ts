@@ -2,7 +2,7 @@ import { AspenError, type PeerId } from "@aspenjs/api";
 import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { lastPeerIn } from "../links/tcp-address.ts";
 
-/** The backend of an endpoint that listens nowhere. `load` is called for the first dial, and not before. */
+/** A backend that only dials, and loads the real backend lazily: `load` is called at the first dial, and not before. */
 export class DeferredBackend implements SessionBackend {
   readonly localPeerId: PeerId;
   readonly addresses = [];
@@ -25,7 +25,10 @@ export class DeferredBackend implements SessionBackend {
     await backend?.stop();
   }
 
-  /** An address that names a peer in another way gets `undefined`. The dial finds the peer, or that it is not an address. */
+  /**
+   * Returns the peer id in the address without loading libp2p, or `undefined` if the id is not in its usual form. In
+   * that case, the dial later finds out who the peer is, or that the text is not an address.
+   */
   peerIdOf(address: string): PeerId | undefined {
     return lastPeerIn(address);
   }

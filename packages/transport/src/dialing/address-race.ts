@@ -14,22 +14,22 @@ export interface AddressRaceInit {
   readonly dial: (address: string, signal: AbortSignal) => Promise<SessionLink>;
   /** Resolves when a session with the peer is open, on this link or on one that the peer has opened. */
   readonly openSession: (address: string, link: SessionLink, signal: AbortSignal) => Promise<PeerId>;
-  /** Called when no address is left. The next dial begins another race. */
+  /** Called when the race has no address left. A later dial of the same peer starts a new race. */
   readonly onOver: () => void;
 }
 
 interface Attempt {
   readonly address: string;
   readonly outcome: PromiseWithResolvers<PeerId>;
-  /** Callers that still wait for this address. */
+  /** The number of callers that still wait for this address. */
   callers: number;
-  /** Ends the dial. `undefined` while the address waits for its turn. */
+  /** Aborts the dial of this address. It is `undefined` while the address waits for its turn to be dialled. */
   controller: AbortController | undefined;
 }
 
 export class AddressRace {
   readonly #init: AddressRaceInit;
-  /** In the order of the first calls. */
+  /** The attempts by address, in the order in which the addresses were first requested. */
   readonly #attempts = new Map<string, Attempt>();
   #winner: Attempt | undefined;
   #headStartEndsMs = Number.NEGATIVE_INFINITY;
@@ -58,7 +58,7 @@ export class AddressRace {
     return attempt.outcome.promise;
   }
 
-  /** Called when the peer is connected, by one of these dials or by its own (TD6). */
+  /** Ends all dials and resolves their callers, because the peer is now connected, whichever side dialled (TD6). */
   onConnected(peerId: PeerId): void {
     const reason = new AspenError("conflict", "the peer is connected");
     this.#end(reason, ({ outcome }) => outcome.resolve(peerId));
@@ -123,7 +123,10 @@ export class AddressRace {
     }
   }
 
-  /** Ends the other dials. They wait for another turn in case no session opens on the winner's link (TD5). */
+  /**
+   * Aborts the dials of all other addresses once a link has opened. Those addresses go back to waiting, and are dialled
+   * again only if no session opens on the winner's link (TD5).
+   */
   #endOthers(winner: Attempt): void {
     this.#winner = winner;
     const reason = new AspenError("conflict", "another address of the peer has answered");

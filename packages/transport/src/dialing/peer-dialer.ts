@@ -7,7 +7,10 @@ import type { Session } from "../sessions/session.ts";
 import { callerGaveUp, deadlinePassed, queueFull } from "../transport-error.ts";
 import { AddressRace } from "./address-race.ts";
 
-/** A backend whose `dial` may answer with a link to a better address of the peer has `probe` for the exact one (TD7). */
+/**
+ * A backend's `dial` may return a link to a better address of the same peer, such as TCP instead of a WebSocket (TD7).
+ * Such a backend also has `probe`, which dials exactly the given address.
+ */
 type ProbingBackend = SessionBackend & { readonly probe?: SessionBackend["dial"] };
 
 /** A dial whose link is open. It waits until its session, or another one with the same peer, is open. */
@@ -26,11 +29,11 @@ export class PeerDialer {
   readonly #sessions: PeerSessions;
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
-  /** By peer id, or by address if the address names no peer. */
+  /** The running address races, keyed by peer id, or by address if the address names no peer. */
   readonly #races = new Map<string, AddressRace>();
   readonly #probes = new Set<AbortController>();
   readonly #waiting = new Set<WaitingDial>();
-  /** The connected peer at each address that names no peer. */
+  /** Remembers which connected peer answered at an address, for addresses that contain no peer id. */
   readonly #peersByAddress = new Map<string, PeerId>();
   #dials = 0;
 
@@ -111,7 +114,8 @@ export class PeerDialer {
       if (peerId === session.peerId) this.#peersByAddress.delete(address);
     }
     for (const dial of this.#waiting) {
-      // After `conflict`, the peer keeps another session, which opens here in a moment. If not, the dial times out.
+      // The error `conflict` means that the peer has kept another session, which will open on this side in a moment. So
+      // the dial keeps waiting, and times out if that session never opens.
       if (dial.session === session && error.code !== "conflict") dial.reject(error);
     }
   }

@@ -22,7 +22,10 @@ export interface PeerSupervisorInit {
   readonly logger: Logger;
   readonly limits: TransportLimits;
   readonly isConnected: (peerId: PeerId) => boolean;
-  /** Resolves when a session with this peer is open. Calls for several of its addresses race each other. */
+  /**
+   * Dials one address, and resolves when a session with the peer is open. Calls for several addresses of one peer race
+   * each other.
+   */
   readonly connect: (address: string, peerId: PeerId, signal: AbortSignal) => Promise<unknown>;
 }
 
@@ -36,7 +39,7 @@ type DialState =
 interface DesiredPeer {
   readonly peerId: PeerId;
   addresses: readonly string[];
-  /** Failed rounds in a row. */
+  /** The number of consecutive rounds of dials that have failed. It sets the back-off. */
   failures: number;
   dialState: DialState;
 }
@@ -130,7 +133,10 @@ export class PeerSupervisor {
     }
   }
 
-  /** One round dials every address. A dial of the round before that is still running continues. */
+  /**
+   * Runs one round of dials, which tries every address of the peer. The previous round is ended only after the new one
+   * has joined its dials, so a running dial of an address in both rounds continues.
+   */
   async #dial(peer: DesiredPeer): Promise<void> {
     const before = peer.dialState;
     const controller = new AbortController();
@@ -139,7 +145,8 @@ export class PeerSupervisor {
     const tries = peer.addresses.map((address) => this.#try(peer.peerId, address, signal));
     end(before);
     const isConnected = (await Promise.all(tries)).includes(true);
-    // Meanwhile the peer may have connected, have new addresses, or be no longer desired.
+    // The signal is aborted if the peer has meanwhile connected, has new addresses, or is no longer desired. No retry
+    // is needed then.
     if (isConnected || signal.aborted) return;
     peer.failures += 1;
     this.#scheduleDial(peer, this.#backOffMs(peer.failures - 1));

@@ -5,8 +5,9 @@ const BLOCK_BYTES_MAX = 1_048_576;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * Joins the fragments of a body with one copy, and frees them then. Short fragments share blocks, which are at most about twice
- * as large as their bytes: a buffer for each would take more memory than its bytes.
+ * Collects the fragments of a body, joins them in one copy at the end, and then frees them. Short fragments are packed
+ * into shared blocks, because the overhead of a buffer for each would exceed its bytes. The blocks take at most about
+ * twice the memory of the bytes in them.
  */
 export class BodyAssembly {
   readonly #parts: Uint8Array[] = [];
@@ -20,7 +21,10 @@ export class BodyAssembly {
     return this.#byteLength;
   }
 
-  /** @param keep gives a fragment memory of its own; it is used for long ones */
+  /**
+   * Adds the next fragment of the body.
+   * @param keep returns the fragment in memory that stays valid after this call; only long fragments are passed to it
+   */
   add(fragment: Uint8Array, keep: (fragment: Uint8Array) => Uint8Array): void {
     const { byteLength } = fragment;
     this.#byteLength += byteLength;
@@ -37,7 +41,7 @@ export class BodyAssembly {
     this.#append(fragment.subarray(fitting.byteLength));
   }
 
-  /** The whole body. Called once, at the end. */
+  /** Joins the fragments and returns the whole body. Call it only once, after the last fragment. */
   body(): Uint8Array {
     this.#endPart();
     const parts = this.#parts.splice(0);
@@ -52,7 +56,7 @@ export class BodyAssembly {
     this.#copiedBytes += bytes.byteLength;
   }
 
-  /** The rest of the block stays for later fragments. */
+  /** Moves the filled part of the current block to `#parts`. The rest of the block stays for later fragments. */
   #endPart(): void {
     if (this.#blockBytes > 0) this.#parts.push(this.#block.subarray(0, this.#blockBytes));
     this.#block = this.#block.subarray(this.#blockBytes);
@@ -60,7 +64,10 @@ export class BodyAssembly {
   }
 }
 
-/** A copy with memory of its own. `slice` does not do: that of a `Buffer`, which libp2p delivers, shares the memory. */
+/**
+ * Copies the bytes into new memory. `slice` is not enough, because libp2p delivers `Buffer`s, and `Buffer.slice` shares
+ * the memory.
+ */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }

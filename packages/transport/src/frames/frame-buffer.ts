@@ -3,33 +3,36 @@ import type { FrameKind } from "./frame-kind.ts";
 import { varintByteLength, writeVarint } from "./varint.ts";
 
 const SLAB_BYTES_MIN = 4 * 1_024;
-/** One write is a part of one slab, so frames beyond this size in one turn leave in a second write. */
+/**
+ * The largest slab (a buffer that frames are encoded into). One write to the link comes from one slab, so frames beyond
+ * this size in one turn of the event loop need a second write.
+ */
 const SLAB_BYTES_MAX = 256 * 1_024;
-/** A new slab has room for this many turns like the last one, if they fit. */
+/** A new slab is sized for this many turns of the event loop with as many bytes as the last turn, up to the maximum. */
 const TURNS_PER_SLAB = 4;
-/** The next turn may need a little more than the last one. */
+/** A new slab is larger by this fraction, because the next turn may need a little more than the last one. */
 const SPARE_SHARE = 1 / 16;
 
-/** Smaller slabs cost less when they are left to the garbage collector. */
+/** Slabs from this size on are freed explicitly. For smaller ones, the garbage collector is cheaper. */
 const FREED_BYTES_MIN = 32 * 1_024;
 
 const NO_BYTES = new Uint8Array(0);
 const NO_FIELD = -1;
 
 /**
- * Encodes frames one after the other. A frame never spans two slabs, so what `take` returns always starts and ends with
- * a whole frame. One slab serves several turns of the event loop: `take` returns its filled part, and later frames are
- * written after it.
+ * Encodes outgoing frames one after the other into large buffers, called slabs. A frame never spans two slabs, so what
+ * `take` returns always starts and ends with a whole frame. One slab serves several turns of the event loop: `take`
+ * returns its filled part, and later frames are written after that part.
  */
 export class FrameBuffer {
   readonly #full: Uint8Array[] = [];
   #slab: Uint8Array = NO_BYTES;
-  /** The bytes before this offset were taken. */
+  /** The offset in the slab of the first byte that `take` has not returned yet. */
   #firstByte = 0;
   #endByte = 0;
   #slabBytesNext = SLAB_BYTES_MIN;
   #byteLength = 0;
-  /** Whether the slab was made for one long write, which is its last one. */
+  /** Whether `expect` allocated the current slab for one long write. Such a slab is not used again after that write. */
   #isForOneWrite = false;
 
   get byteLength(): number {
@@ -59,7 +62,9 @@ export class FrameBuffer {
     return totalBytes;
   }
 
-  /** Makes room for a long write at once. Otherwise the slab would grow in steps, each with a copy. */
+  /**
+   * Allocates room for a long write in advance. Otherwise the buffer would grow in steps, and copy its bytes each time.
+   */
   expect(byteLength: number): void {
     const slabBytes = this.#endByte - this.#firstByte + byteLength;
     if (byteLength < FREED_BYTES_MIN || slabBytes > SLAB_BYTES_MAX) return;
@@ -68,14 +73,17 @@ export class FrameBuffer {
     this.#isForOneWrite = true;
   }
 
-  /** The oldest frames, as many as one write takes. The caller owns the bytes. */
+  /** Removes and returns the oldest frames, as many as go into one write to the link. The caller owns the bytes. */
   take(): Uint8Array | undefined {
     const head = this.#full.shift() ?? this.#takeFilledPart();
     if (head !== undefined) this.#byteLength -= head.byteLength;
     return head;
   }
 
-  /** Whether the bytes that `take` has just returned are the last ones of a large slab, which is worth freeing. */
+  /**
+   * Whether the bytes that `take` has just returned are large and their buffer is no longer in use here, so that the
+   * link should free the buffer after sending them.
+   */
   isLastOfSlab({ byteLength, buffer }: Uint8Array): boolean {
     return byteLength >= FREED_BYTES_MIN && buffer !== this.#slab.buffer;
   }
@@ -98,12 +106,12 @@ export class FrameBuffer {
     this.#moveTo(new Uint8Array(Math.max(neededBytes, open.byteLength * 2, this.#slabBytesNext)));
   }
 
-  /** Continues in another slab, with the frames that were not taken. */
+  /** Switches to a new slab, and copies into it the frames that `take` has not returned yet. */
   #moveTo(grown: Uint8Array): void {
     const open = this.#slab.subarray(this.#firstByte, this.#endByte);
     grown.set(open);
     const openBytes = open.byteLength;
-    // Nothing of the old slab was taken.
+    // The old slab can be freed if `take` never returned a part of it, because then nothing else refers to it.
     if (this.#firstByte === 0 && openBytes >= FREED_BYTES_MIN) freeBytes(this.#slab);
     this.#useSlab(grown);
     this.#endByte = openBytes;
@@ -132,7 +140,10 @@ export class FrameBuffer {
   }
 }
 
-/** Room that no whole turn fits in would be allocated and never used. */
+/**
+ * Returns the size of the next slab: a whole multiple of the bytes written in one turn of the event loop, plus a
+ * margin. Room for a fraction of a turn would be allocated and never used.
+ */
 function slabBytesFor(turnBytes: number): number {
   const turns = Math.min(TURNS_PER_SLAB, Math.max(1, Math.floor(SLAB_BYTES_MAX / turnBytes)));
   const slabBytes = Math.ceil(turns * turnBytes * (1 + SPARE_SHARE));

@@ -9,7 +9,10 @@ import { copyBytes } from "./body-assembly.ts";
 import { isFrameKind, type FrameKind } from "./frame-kind.ts";
 import { ByteCursor, VARINT_TRUNCATED } from "./varint.ts";
 
-/** The body is a view that is valid during the call only. `keepBody` makes it last. */
+/**
+ * Receives each decoded frame. The body is a view that is valid only during the call; to keep it longer, pass it to
+ * `FrameDecoder.keepBody`.
+ */
 type FrameReceiver = (kind: FrameKind, id: number, body: Uint8Array) => ProtocolViolation | undefined;
 
 type DecoderState =
@@ -21,9 +24,9 @@ type DecoderState =
 interface PartialFrame {
   readonly kind: "in_frame";
   readonly frameBytes: number;
-  /** What has arrived, before the bytes in `buffer`. */
+  /** The earlier pieces of the frame, in order. The bytes in `buffer` follow them. */
   readonly parts: Uint8Array[];
-  /** Chunks that ended inside this frame, and are freed when it is joined. */
+  /** Received chunks that ended inside this frame. Their memory is freed once the frame has been joined. */
   readonly spent: Uint8Array[];
   partBytes: number;
   buffer: Uint8Array;
@@ -36,17 +39,23 @@ const BETWEEN_FRAMES: DecoderState = { kind: "between_frames" };
 const LENGTH_BYTES_MAX = 4;
 const FRAME_BYTES_MIN = 2;
 const BUFFER_BYTES_MIN = 256;
-/** Parts of this length are not copied until the frame is complete. */
+/** A piece of an incomplete frame with at least this length is kept separately, and not appended to a shared buffer. */
 const PART_BYTES_MIN = 4_096;
 
-/** A buffer of its own takes four times as long as copying a short body. */
+/**
+ * Short bodies of requests and responses share memory from this allocator, because allocating a buffer for each takes
+ * four times as long as copying the body.
+ */
 const callBodies = new SlabAllocator(8_192);
 
 export class FrameDecoder {
   #frameBytesMax: number;
   #state: DecoderState = BETWEEN_FRAMES;
   #framesDecoded = 0;
-  /** Whether the frame that is being delivered arrived in parts, and was joined in a buffer that has nothing else. */
+  /**
+   * Whether the frame that is being delivered arrived in pieces, and was joined in a buffer of its own. Its body can
+   * then be kept without a copy.
+   */
   #isJoined = false;
   #isChunkLasting = false;
   readonly #cursor = new ByteCursor();
@@ -57,7 +66,7 @@ export class FrameDecoder {
     this.#receive = receive;
   }
 
-  /** Applies from the next frame on. The bound is raised after the peer's hello. */
+  /** Changes the largest allowed frame, from the next frame on. The session raises it after the peer's hello. */
   setFrameBytesMax(frameBytesMax: number): void {
     this.#frameBytesMax = frameBytesMax;
   }
@@ -75,7 +84,10 @@ export class FrameDecoder {
     return this.#state.kind === "in_frame" ? this.#state.partBytes + this.#state.buffer.byteLength : 0;
   }
 
-  /** The same for the body of a request or response, which is not kept for long. Short ones share memory. */
+  /**
+   * Like `keepBody`, returns the body in memory that stays valid after the frame's delivery. It is for requests and
+   * responses, which are short-lived, so short ones can share a buffer.
+   */
   keepCallBody(body: Uint8Array): Uint8Array {
     if (this.#isJoined) return body;
     const own = callBodies.take(body.byteLength);
@@ -83,14 +95,18 @@ export class FrameDecoder {
     return own;
   }
 
-  /** The body that is being delivered, for longer than the call. */
+  /**
+   * Returns the body of the frame that is being delivered in memory that stays valid afterwards, copying it if needed.
+   */
   keepBody(body: Uint8Array): Uint8Array {
     return this.#isJoined ? body : copyBytes(body);
   }
 
   /**
-   * @param isLasting the chunk stays as it is after the call
-   * @param mayFree nothing else uses the buffer of the chunk
+   * Decodes the next received bytes and delivers every frame that they complete. Returns the violation, if there is
+   * one.
+   * @param isLasting the caller never changes the chunk afterwards, so the decoder need not copy it
+   * @param mayFree nothing else uses the buffer of the chunk, so the decoder may free it
    */
   push(chunk: Uint8Array, isLasting = false, mayFree = false): ProtocolViolation | undefined {
     this.#isChunkLasting = isLasting;
@@ -177,7 +193,8 @@ export class FrameDecoder {
       frame.set(earlier, at);
       at += earlier.byteLength;
     }
-    // TLS delivers a buffer for each 16 KiB. As garbage, they would cause a full collection after every 64 MiB.
+    // The received chunks are freed explicitly. TLS delivers a new buffer for each 16 KiB, and left to the garbage
+    // collector, these would cause a full collection after every 64 MiB.
     for (const spent of state.spent) freeBytes(spent, PART_BYTES_MIN);
     return this.#deliver(frame, 0, state.frameBytes, true) ?? end;
   }
@@ -201,8 +218,9 @@ export class FrameDecoder {
 }
 
 /**
- * Long parts stay where they are, unless the link uses that memory again, or they would retain much more than their own. Short
- * ones share a buffer (TF2).
+ * Adds received bytes to an incomplete frame, using at most twice their memory (TF2). A long part is kept without a
+ * copy, unless the link reuses its memory or it is a view of a much larger buffer. Short parts are copied into one
+ * growing buffer.
  */
 function addPart(state: PartialFrame, part: Uint8Array, isLasting: boolean): void {
   if (part.byteLength >= PART_BYTES_MIN) {

@@ -4,7 +4,10 @@ import { copyBytes } from "./body-assembly.ts";
 
 /** Body of the first frame of each side. */
 export interface Hello {
-  /** Random bytes, new at every start of an endpoint. They tell a crossing dial from a restarted peer (TG4, TG5). */
+  /**
+   * Random bytes that are new at every start of an endpoint. When a peer opens a second session, they show whether both
+   * sides merely dialled at once (TG4), or the peer has restarted (TG5).
+   */
   readonly instance: Uint8Array;
 }
 
@@ -15,7 +18,7 @@ export function encodeHello(hello: Hello): Uint8Array {
   return encodeRow([hello.instance]);
 }
 
-/** `undefined` for malformed bytes. */
+/** Decodes the body of a hello frame. Returns `undefined` for malformed bytes. */
 export function decodeHello(body: Uint8Array): Hello | undefined {
   return tryDecodeRow(body, HELLO_BYTES_MAX, (row) => {
     const instance = copyBytes(row.fixedBytes("instance", INSTANCE_BYTES));

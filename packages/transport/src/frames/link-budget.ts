@@ -1,26 +1,30 @@
 /**
- * How many bytes of fragments may be on their way over one link at a time. Keeps the invariants TQ6 and TQ7 of SPEC.md.
+ * Congestion control for large bodies: decides how many bytes of fragments may be in flight on one link (the budget),
+ * so that small frames do not wait long behind them. Keeps the invariants TQ6 and TQ7 of SPEC.md.
  *
- * What a link cannot carry yet waits in buffers of the system and of routers, and every later frame waits behind it. So
- * pings between the fragments measure what arrives and how long it takes, as BBR does for TCP. The budget grows while
- * fragments do not wait. If they do, it is what the link carries within its own delay and `linkQueueMs`.
+ * Writing as fast as the socket accepts does not work: what the link cannot carry yet queues in the buffers of the
+ * system and of routers, and every later frame waits behind it. So the sender puts pings, called marks, between the
+ * fragments. Their pongs show how much has arrived and how long it took, as in TCP's BBR. The budget grows while
+ * fragments do not queue. Once they do, it is what the link carries within its own delay plus `linkQueueMs`.
  *
- * A pong also waits behind fragments that the peer sends. While there are such, a delay is no reason for a smaller
- * budget. Otherwise the side that began later would never get its share.
+ * A pong also waits behind fragments that the peer sends. While the peer sends fragments, a longer round trip therefore
+ * does not shrink the budget. Otherwise the side that began later would never get its share.
  */
 import type { TransportLimits } from "../limits.ts";
 
-/** A ping between the fragments. Its pong confirms everything before it. */
+/** A ping sent between fragments. Its pong confirms that all bytes before it have arrived. */
 interface Mark {
   readonly id: number;
   readonly sentAtMs: number;
-  /** Bytes of all fragments before it, since the session began. */
+  /** The total bytes of the fragments that the session had sent before this ping. */
   readonly endByte: number;
-  /** Whether it waits behind no fragments, so that it measures the delay of the link itself. */
+  /** Whether no fragments were queued ahead of this ping, so that its round trip is the delay of the link itself. */
   readonly isOnEmptyLink: boolean;
 }
 
-/** Deliveries that are measured together: at least one round trip. */
+/**
+ * An interval over which the delivery rate and the shortest round trip are measured. It lasts at least one round trip.
+ */
 interface Period {
   readonly startMs: number;
   readonly startByte: number;
@@ -28,22 +32,34 @@ interface Period {
   shortestRoundTripMs: number;
 }
 
-/** The pings with which a session checks that its peer is alive have lower ids. */
+/**
+ * The first id of the pings that measure the link (marks). The pings that check whether the peer is alive have lower
+ * ids.
+ */
 const MARK_ID_FIRST = 1_000;
 const BUDGET_BYTES_FIRST = 256 * 1_024;
 const BUDGET_BYTES_MIN = 16 * 1_024;
-/** Marks while the whole budget is on its way. */
+/** How many measuring pings (marks) are in flight when the whole budget of bytes is in flight. */
 const MARKS_PER_BUDGET = 4;
 const PERIOD_MS = 100;
-/** How much of a measured rate is left in the next period. */
+/** The estimate of the link's rate falls at most to this fraction from one measuring period to the next. */
 const RATE_MEMORY_SHARE = 3 / 4;
 /** If fragments wait for less than this part of `linkQueueMs`, the link has room for more. */
 const SHORT_QUEUE_SHARE = 1 / 4;
-/** If fragments wait for more than this many times `linkQueueMs` and the delay, the link itself may have changed. */
+/**
+ * If fragments queue for longer than this multiple of `linkQueueMs` plus the link's delay, the link itself may have
+ * changed, so the earlier estimate of its rate is dropped.
+ */
 const LONG_QUEUE_SHARE = 3;
-/** Over a long link, fragments arrive in bursts. This much beyond its delay keeps it busy, and is not a queue. */
+/**
+ * On a link with a long delay, fragments arrive in bursts. Waiting for this fraction of the delay only keeps the link
+ * busy, and does not count as queueing.
+ */
 const BURST_SHARE = 1 / 4;
-/** A link that is always busy is emptied this often to measure its delay, and less often if that takes long. */
+/**
+ * On a link that is always busy, sending pauses this often, so that the delay of the empty link can be measured again.
+ * The interval grows with the link's round trip.
+ */
 const EMPTY_LINK_AGE_MS = 2_000;
 const EMPTY_LINK_AGE_ROUND_TRIPS = 50;
 
@@ -55,14 +71,16 @@ export class LinkBudget {
   #sentBytes = 0;
   #confirmedBytes = 0;
   #markedBytes = 0;
-  /** The round trip of a mark that waits behind no fragments. */
+  /** The round-trip time of the link when no fragments are queued on it. */
   #emptyLinkMs = Number.POSITIVE_INFINITY;
   #emptyLinkAtMs = 0;
   #lastEmptyLinkMs = Number.POSITIVE_INFINITY;
-  /** Whether fragments wait until all earlier ones have arrived. */
+  /**
+   * Whether new fragments are held back until all earlier ones have arrived, to measure the delay of the empty link.
+   */
   #isEmptying = false;
   #period: Period;
-  /** What the link carries. Falls slowly, because a suspended process is not a slow link. */
+  /** The estimated rate of the link. It falls slowly, so that a paused process is not mistaken for a slow link. */
   #bytesPerMs = 0;
   #peerPingAtMs = Number.NEGATIVE_INFINITY;
 
@@ -71,23 +89,29 @@ export class LinkBudget {
     this.#period = this.#startPeriod(0);
   }
 
-  /** Whether fragments have to wait. If so, the pong of a mark will come (TQ7). */
+  /**
+   * Whether the budget is used up, so that further fragments must wait. This is true only while a ping is unanswered,
+   * so a pong will come and end the wait (TQ7).
+   */
   get isSpent(): boolean {
     if (this.#marks.length === 0) return false;
     return this.#isEmptying || this.#sentBytes - this.#confirmedBytes >= this.#budgetBytes;
   }
 
-  /** On a slow link, smaller fragments let small frames pass sooner. */
+  /**
+   * The largest fragment to send now. It shrinks with the budget, so that on a slow link small frames get their turn
+   * sooner.
+   */
   get fragmentBytesMax(): number {
     return Math.min(this.#limits.fragmentBytesMax, this.#markBytes);
   }
 
-  /** Whether a mark belongs before the next fragments, to measure the empty link. */
+  /** Whether to send a ping (a mark) ahead of the waiting fragments, to measure the link's delay while it is empty. */
   isFirstMarkDue(waitingBytes: number): boolean {
     return this.#marks.length === 0 && waitingBytes >= this.#markBytes;
   }
 
-  /** Whether a mark belongs after the last fragment. */
+  /** Whether enough fragments have been sent since the last measuring ping (mark) that the next one is due. */
   get isMarkDue(): boolean {
     return this.#sentBytes - this.#markedBytes >= this.#markBytes;
   }
@@ -96,7 +120,7 @@ export class LinkBudget {
     this.#sentBytes += byteLength;
   }
 
-  /** Returns the id of the ping to send now. */
+  /** Records a measuring ping at the current position in the sent bytes. Returns the id with which to send it now. */
   mark(nowMs: number): number {
     const id = this.#nextMarkId;
     this.#nextMarkId += 1;
@@ -107,12 +131,15 @@ export class LinkBudget {
     return id;
   }
 
-  /** The peer sends fragments too. */
+  /** Notes a ping from the peer, which is taken as a sign that the peer is sending fragments too. */
   onPing(nowMs: number): void {
     this.#peerPingAtMs = nowMs;
   }
 
-  /** Ignores the answers to other pings of the session. */
+  /**
+   * Counts the bytes before the answered ping as delivered, and adapts the budget at the end of a measuring period.
+   * Pongs that do not answer the oldest mark, such as those of liveness pings, are ignored.
+   */
   onPong(id: number, nowMs: number): void {
     const mark = this.#marks[0];
     if (mark?.id !== id) return;
@@ -135,7 +162,10 @@ export class LinkBudget {
     return Math.floor(this.#budgetBytes / MARKS_PER_BUDGET);
   }
 
-  /** One measurement may be too long, because a process was suspended. */
+  /**
+   * Takes the shorter of the last two measurements as the link's delay, because a single one may be too long if a
+   * process was paused.
+   */
   #onEmptyLink(roundTripMs: number, nowMs: number): void {
     this.#emptyLinkMs = Math.min(this.#lastEmptyLinkMs, roundTripMs);
     this.#lastEmptyLinkMs = roundTripMs;

@@ -20,9 +20,9 @@ export class OutgoingLane {
   readonly #onFilled: (lane: OutgoingLane, addedBytes: number) => void;
   #headOffset = 0;
   #byteLength = 0;
-  /** Whether the lane is in the round of its `OutgoingQueue`, which sets this. */
+  /** Whether the lane is in the round-robin list of its `OutgoingQueue`. Only that queue sets this. */
   isScheduled = false;
-  /** Called after each fragment. It may push the next item. */
+  /** Called after each fragment of this lane has been written. The callback may push the next item. */
   onSent: (() => void) | undefined;
 
   constructor(onFilled: (lane: OutgoingLane, addedBytes: number) => void) {
@@ -37,7 +37,7 @@ export class OutgoingLane {
     return this.#items.length === 0;
   }
 
-  /** The body must not change until it is sent. */
+  /** Queues a body without copying it, so the caller must not change it until it has been sent. */
   push(item: LaneItem): void {
     this.#items.push(item);
     this.#byteLength += item.body.byteLength;

@@ -11,9 +11,12 @@ import { FRAME_KINDS, type FrameKind } from "./frame-kind.ts";
 import { LinkBudget } from "./link-budget.ts";
 import { OutgoingLane } from "./outgoing-lane.ts";
 
-/** From this part of `outgoingBytesMax` on, streams keep their chunks back. */
+/**
+ * Once the queue holds this fraction of `outgoingBytesMax`, streams queue only their next few fragments, and their
+ * writers wait.
+ */
 const CROWDED_SHARE = 1 / 2;
-/** Room for the heads of the fragments in one write, and for the pings between them. */
+/** Room for the frame headers of the fragments in one write, and for the pings between them. */
 const HEADS_BYTES = 256;
 
 export class OutgoingQueue {
@@ -52,21 +55,25 @@ export class OutgoingQueue {
   write(kind: FrameKind, id: number, body?: Uint8Array, first?: number, second?: number): void {
     if (this.#isClosed) return;
     this.#buffer.writeFrame(kind, id, body, first, second);
-    // A stream grants credit for each chunk that its reader has waited for. All credit of one turn shares a write.
+    // Credit frames always wait for the end of the event loop's turn, so that they share one write. A stream may grant
+    // credit for each chunk that it reads.
     if (kind === FRAME_KINDS.credit) this.#planFlush();
     else if (this.#isWritable) this.#flushes.schedule();
     this.#frameCount += 1;
     if (this.#frameCount === this.#limits.writeFramesMax) this.flushEarly();
   }
 
-  /** Writes the queued frames before the end of the turn, unless a lane has fragments: it would call its owner from within this call. */
+  /**
+   * Writes the queued frames now instead of at the end of the event loop's turn. It does nothing while a lane has
+   * fragments, because sending those calls `onSent`, which could re-enter the caller.
+   */
   flushEarly(): void {
     if (this.#round.length === 0) this.#flush();
   }
 
   /**
-   * Queues an answer, credit or an ending, for which there is a reserve beyond `hasRoom`. A peer that makes this side
-   * fill the reserve does not read, so `onOverflow` ends the session.
+   * Queues a control frame (an error, pong, credit, cancel or abort), which may use a reserve beyond the limit of
+   * `hasRoom`. If even the reserve is full, the peer is not reading, and `onOverflow` ends the session.
    */
   writeControl(kind: FrameKind, id: number, body?: Uint8Array, first?: number): void {
     if (this.queuedBytes > this.#limits.outgoingBytesMax + this.#limits.controlBytesMax) {
@@ -77,8 +84,8 @@ export class OutgoingQueue {
   }
 
   /**
-   * Whether a lane may take more of its stream now. When much is queued, each stream keeps only what its next turns need,
-   * so that many streams on a slow link leave room for other traffic (TS5).
+   * Whether a stream may add another chunk to its lane now. When the queue is half full, each stream queues only about
+   * one write's worth, so that many streams on a slow link leave room for other traffic (TS5).
    */
   hasRoomInLane(lane: OutgoingLane): boolean {
     const { outgoingBytesMax, writeBytesTarget } = this.#limits;
@@ -108,7 +115,7 @@ export class OutgoingQueue {
     this.#flush();
   }
 
-  /** Sends the ping that measures the link before there are fragments. */
+  /** Sends a first ping, which measures the delay of the link before any fragments are on it. */
   measureLink(): void {
     this.#writeMark();
     this.#planFlush();
@@ -119,7 +126,7 @@ export class OutgoingQueue {
     this.writeControl(FRAME_KINDS.pong, id);
   }
 
-  /** Fragments may leave again when those before them have arrived (TQ6). */
+  /** A pong confirms that earlier fragments have arrived, so fragments that were held back may be sent now (TQ6). */
   onPong(id: number): void {
     this.#budget.onPong(id, this.#clock.nowMs());
     if (this.#hasSendableFragment) this.#planFlush();
@@ -175,7 +182,8 @@ export class OutgoingQueue {
     const bytes = this.#buffer.take();
     if (bytes === undefined) return;
     this.#isWritable = this.#link.write(bytes, this.#buffer.isLastOfSlab(bytes));
-    // The rest waits for the next turn, so that new small frames can leave before it.
+    // The remaining frames wait for the next turn of the event loop, so that new small frames can get ahead of
+    // fragments.
     if (this.#buffer.byteLength > 0 || this.#hasSendableFragment) this.#planFlush();
   }
 
@@ -183,7 +191,10 @@ export class OutgoingQueue {
     return this.#round.length > 0 && !this.#budget.isSpent;
   }
 
-  /** Adds at least one fragment, however many small frames there are (TQ3), if the link has room for it (TQ6). */
+  /**
+   * Moves fragments into the next write, one from each lane in turn. It adds at least one, however many small frames
+   * there are (TQ3), unless too many bytes are in flight on the link already (TQ6).
+   */
   #fillFromLanes(): void {
     if (this.#round.length === 0) return;
     const budget = this.#budget;

@@ -44,7 +44,7 @@ export class ByteCursor {
     return this.#offset;
   }
 
-  /** The next integer. Negative if there is none: `VARINT_TRUNCATED` or `VARINT_MALFORMED`. */
+  /** Reads the next integer. A negative result is an error: `VARINT_TRUNCATED` or `VARINT_MALFORMED`. */
   varint(): number {
     let value = 0;
     let scale = 1;

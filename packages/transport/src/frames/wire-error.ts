@@ -11,13 +11,16 @@ const CELLS_PER_DETAIL = 3;
 const DETAIL_TEXT = 0;
 const DETAIL_INTEGER = 1;
 const DETAIL_BOOLEAN = 2;
-/** Room for everything above and the row's own bytes. */
+/** The largest encoded error: room for the longest code, message and details, and for the overhead of the encoding. */
 const ERROR_BYTES_MAX = 16 * 1_024;
 
 const textEncoder = new TextEncoder();
 const textDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** The row `[code, retryable, message, [name, type, value, …]]`. Texts beyond their bounds are truncated. */
+/**
+ * Encodes an error as the row `[code, retryable, message, [name, type, value, …]]`. Texts that are too long are
+ * truncated.
+ */
 export function encodeWireError(error: AspenError): Uint8Array {
   const details = Object.entries(error.details).slice(0, DETAILS_MAX);
   return encodeRow([
@@ -28,7 +31,10 @@ export function encodeWireError(error: AspenError): Uint8Array {
   ]);
 }
 
-/** `undefined` for malformed bytes. A code that only a later release knows reads as `internal`. */
+/**
+ * Decodes an error from the peer, or returns `undefined` for malformed bytes. An unknown code, as a later release may
+ * send, becomes `internal`.
+ */
 export function decodeWireError(body: Uint8Array): AspenError | undefined {
   return tryDecodeRow(body, ERROR_BYTES_MAX, (row) => {
     const code = knownCode(row.text("code", CODE_BYTES_MAX));

@@ -2,8 +2,8 @@ import { Server } from "node:net";
 import type { Listener, Transport } from "@libp2p/interface";
 
 /**
- * The same libp2p transport, with `adapt` called for each listener that has a server of Node.js. libp2p does not promise a
- * server: a listener without one stays as it is.
+ * Wraps a libp2p transport so that `adapt` is called for each new listener with its Node.js `Server`. libp2p does not
+ * promise that a listener has such a server; a listener without one is left unchanged.
  */
 export function withAdaptedListeners<Components>(
   create: (components: Components) => Transport,

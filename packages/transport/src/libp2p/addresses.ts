@@ -7,7 +7,10 @@ import { limits } from "../limits.ts";
 /** How the bytes of a connection travel. */
 type TransportKind = "tcp" | "quic" | "websocket" | "secure-websocket" | "relay";
 
-/** The parts of an address with `/p2p-circuit`. Without a target it is an address to listen at. */
+/**
+ * The parts of an address that leads through a relay (`/p2p-circuit`). Without a target peer, it is an address to
+ * listen on, which makes this node reachable through that relay.
+ */
 interface RelayedAddress {
   readonly relay: { readonly peerId: PeerId; readonly address: string };
   readonly target: PeerId | undefined;
@@ -15,7 +18,7 @@ interface RelayedAddress {
 
 const HOSTS: ReadonlySet<string> = new Set(["ip4", "ip6", "dns", "dns4", "dns6"]);
 
-/** By the parts of the address after its host, without peer ids. */
+/** The kind of transport, keyed by the protocol names that follow the host in an address, leaving out peer ids. */
 const TRANSPORT_KINDS: ReadonlyMap<string, TransportKind> = new Map([
   ["tcp", "tcp"],
   ["udp/quic-v1", "quic"],
@@ -28,11 +31,15 @@ const ADVICE =
   "write /ip4/HOST/tcp/PORT or /ip6/HOST/tcp/PORT, with /ws at the end for WebSockets, or /ip4/HOST/udp/PORT/quic-v1; " +
   "to be reached through another node, write its address with /p2p/ID/p2p-circuit at the end";
 
-/** @throws AspenError `invalid_request`, naming the text that is not a multiaddr */
+/**
+ * Parses a multiaddr.
+ * @throws AspenError `invalid_request`, naming the text that is not a multiaddr
+ */
 export function parseAddress(address: string): Multiaddr {
   try {
     const parsed = multiaddr(address);
-    // The library accepts text with half a character, and then throws whenever the address is written.
+    // The library parses text with an unpaired surrogate, but throws whenever it formats that address. Formatting it
+    // once here turns that into a parse error.
     parsed.toString();
     return parsed;
   } catch (cause) {
@@ -45,7 +52,7 @@ export function peerIdOfAddress(address: string): PeerId | undefined {
   return isIrohAddress(address) ? lastPeerIn(address) : peerIdOf(parseAddress(address));
 }
 
-/** The address with the expected peer's id, which libp2p compares with the key of the peer that answers. */
+/** Returns the address with the expected peer's id in it, so that libp2p checks the key of the peer that answers. */
 export function addressOfPeer(address: string, expected: PeerId | undefined): Multiaddr {
   const parsed = parseAddress(address);
   if (expected === undefined) return parsed;
@@ -55,13 +62,14 @@ export function addressOfPeer(address: string, expected: PeerId | undefined): Mu
   return parsed;
 }
 
-/** `undefined` for an address that this package cannot use. */
+/** Returns the kind of transport that an address needs, or `undefined` if this package cannot use the address. */
 export function transportKindOf(address: Multiaddr): TransportKind | undefined {
   return relayedAddressOf(address) === undefined ? directTransportKindOf(address.getComponents()) : "relay";
 }
 
 /**
- * Takes apart an address through one relay that has a peer id and a direct address. `undefined` for any other address.
+ * Splits an address of the form `RELAY_ADDRESS/p2p/RELAY/p2p-circuit[/p2p/TARGET]`, where the relay's address is a
+ * direct one. Returns `undefined` for any other address.
  */
 export function relayedAddressOf(address: Multiaddr): RelayedAddress | undefined {
   const parts = address.getComponents();
@@ -76,7 +84,7 @@ export function relayedAddressOf(address: Multiaddr): RelayedAddress | undefined
 }
 
 /**
- * Each address to listen on names its transport.
+ * Checks that a node can listen on each of the addresses, and that they name at most `relaysMax` relays.
  * @throws AspenError `invalid_request`, naming the address that is malformed or cannot be listened on
  */
 export function assertListenAddresses(listen: readonly string[], relaysMax = limits.relaysMax): void {

@@ -16,7 +16,7 @@ import type { SelfDials } from "./workarounds/self-dials.ts";
 /** The only protocol that libp2p negotiates. All protocols of Aspen travel inside its stream. */
 const SESSION_PROTOCOL = "/aspen/session/1";
 
-/** Services of this package within the libp2p node. */
+/** The services that this package adds to its libp2p node. */
 export interface OwnServices extends Record<string, unknown> {
   readonly ownAddresses: OwnAddresses;
   readonly directDials: DirectDials;
@@ -30,7 +30,7 @@ export class Libp2pBackend implements SessionBackend {
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
   readonly #queue: HandshakeQueue;
-  /** Incoming connections whose stream is not open yet, the oldest first, with their timers. */
+  /** Incoming connections whose peer has not opened the session's stream yet, the oldest first, with their timeouts. */
   readonly #withoutStream = new Map<Connection, CancelTimer>();
 
   constructor(node: Libp2p<OwnServices>, clock: Clock, limits: TransportLimits, queue: HandshakeQueue) {
@@ -80,8 +80,8 @@ export class Libp2pBackend implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const target = addressOfPeer(address, expected);
-    // A socket still obeys its dial signal after the link is open, so it gets a signal of its own that nothing aborts
-    // later.
+    // libp2p closes a socket when its dial signal aborts, even after the link is open. So the dial gets a signal of its
+    // own, which follows the caller's only until the dial has ended.
     const dialling = new AbortController();
     const onAbort = (): void => dialling.abort(signal.reason);
     signal.addEventListener("abort", onAbort, { once: true });
@@ -97,7 +97,10 @@ export class Libp2pBackend implements SessionBackend {
     }
   }
 
-  /** (TO3) `undefined` unless the peer that has answered has the key of this endpoint. */
+  /**
+   * Returns the error for a dial that reached a peer with this endpoint's own key, which is either this endpoint or a
+   * clone of it (TO3). Returns `undefined` if the dial failed for another reason.
+   */
   #sameKeyError(cause: unknown, target: Multiaddr, dial: AbortSignal): AspenError | undefined {
     if (!(cause instanceof Error) || cause.name !== "InvalidPeerIdError") return undefined;
     const { selfDials, ownAddresses } = this.#node.services;
@@ -119,7 +122,10 @@ export class Libp2pBackend implements SessionBackend {
     }
   }
 
-  /** An honest peer opens its stream at once. Beyond `handshakesMax`, the oldest connection without one ends. */
+  /**
+   * Closes an incoming connection unless its peer opens the session's stream in time, as an honest peer does at once.
+   * If `handshakesMax` connections are waiting for their stream already, the oldest one is closed.
+   */
   #onConnection(connection: Connection): void {
     if (connection.direction !== "inbound") return;
     const [oldest] = this.#withoutStream.keys();
@@ -140,15 +146,18 @@ export class Libp2pBackend implements SessionBackend {
   }
 }
 
-/** Hooks of libp2p, which deny with `true`. They call `isRefused` as soon as the peer has authenticated. */
+/**
+ * Returns libp2p's hooks for refusing connections, in which `true` means "deny". They ask `isRefused` as soon as the
+ * peer has authenticated.
+ */
 export function connectionGater(isRefused: (peerId: PeerId) => boolean) {
   const deny = (peerId: Libp2pPeerId): boolean => isRefused(peerId.toString());
   return { denyOutboundConnection: deny, denyInboundEncryptedConnection: deny, denyOutboundEncryptedConnection: deny };
 }
 
 /**
- * libp2p's error has advice, addresses and stack traces in one message. Only its lines that begin with an address
- * matter.
+ * Shortens libp2p's error for a failure to listen, whose message mixes advice, addresses and stack traces. Only the
+ * lines that begin with an address are kept.
  */
 function listenError(error: unknown): unknown {
   if (!(error instanceof Error)) return error;

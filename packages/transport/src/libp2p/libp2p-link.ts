@@ -39,7 +39,7 @@ export class Libp2pLink implements SessionLink {
   }
 
   write(bytes: Uint8Array): boolean {
-    // A stream that has just ended reports that by an event, so the bytes can be dropped here.
+    // If the stream has just ended, an event will tell the session so. The bytes can therefore be dropped silently.
     if (this.#state.kind === "closed" || this.#stream.writeStatus !== "writable") return false;
     return this.#stream.send(bytes);
   }
@@ -81,7 +81,9 @@ export class Libp2pLink implements SessionLink {
     this.#connection.removeEventListener("close", this.#onEnd);
   }
 
-  /** Lets the peer read the goodbye, and closes by force after `CLOSE_TIMEOUT_MS`. */
+  /**
+   * Closes the connection gracefully, so that the peer can read the last frames. Aborts it after `CLOSE_TIMEOUT_MS`.
+   */
   async #close(): Promise<void> {
     try {
       const signal = AbortSignal.timeout(CLOSE_TIMEOUT_MS);

@@ -33,22 +33,29 @@ import { webSocketTransport, type WebSocketListener } from "./workarounds/web-so
 const KIB = 1_024;
 const YAMUX_WINDOW_BYTES_MIN = 256 * KIB;
 /**
- * Limits what is in the link ahead of a small frame. It must stay far below libp2p's read buffer of 4 MiB, because a
- * stream that exceeds that is reset. At a round trip of 50 ms it still allows 10 MiB/s.
+ * The largest Yamux window, which limits how many bytes can be queued ahead of a small frame. It must stay far below
+ * libp2p's read buffer of 4 MiB, because a stream that exceeds that is reset. At a round trip of 50 ms it still allows
+ * 10 MiB/s.
  */
 const YAMUX_WINDOW_BYTES_MAX = 512 * KIB;
-/** The system serves its queue in order. With a longer one, a busy node would get only peers that have given up. */
+/**
+ * The length of the operating system's queue of connections to accept. That queue is served oldest first, so with a
+ * longer one, a busy node would accept only peers that have already given up.
+ */
 const LISTEN_BACKLOG = 512;
 
 type NodeOptions = Pick<Libp2pTransportOptions, "listen" | "announce" | "allowedOrigins" | "isPortMapped" | "upgrades">;
 
 export interface Libp2pNode {
   readonly backend: SessionBackend;
-  /** Sets the endpoint whose sessions lead to relays. */
+  /** Gives the node its endpoint, which it needs to reach relays and to forward WebSockets to other nodes. */
   attach(endpoint: Endpoint): void;
 }
 
-/** @param connections gets the sockets of listening ports on which the peer begins with TLS */
+/**
+ * Creates the libp2p node of an endpoint, without starting it.
+ * @param connections takes over each incoming TCP socket on which the peer begins a TLS handshake
+ */
 export async function createLibp2pNode(
   options: NodeOptions,
   parts: LinkParts,
@@ -66,7 +73,7 @@ export async function createLibp2pNode(
   const node = await createNode(options, parts, relayTransport, webSockets, (socket, toLibp2p) => {
     const resume = (): void => {
       toLibp2p();
-      // The queue has paused the socket, so the listener of libp2p does not start it.
+      // The handshake queue has paused the socket, and libp2p's listener does not resume a paused socket.
       socket.resume();
     };
     queue.add(socket.remoteAddress ?? "", socket, () => connections.accept(socket, resume));
@@ -137,11 +144,14 @@ async function createNode(
 
 function connectionManagerSettings(limits: TransportLimits): NonNullable<Libp2pOptions["connectionManager"]> {
   return {
-    // libp2p would refuse any peer beyond this, members too. `PeerSessions` keeps to `connectionsMax`.
+    // This is set high, because libp2p would refuse any peer beyond it, even members of the cluster. `PeerSessions`
+    // enforces the real limit, `connectionsMax`.
     maxConnections: 2 * socketsMaxOf(limits),
-    // `IncomingHandshakes` keeps to `handshakesMax`. The connections that it closes still count here for a moment.
+    // `IncomingHandshakes` enforces `handshakesMax`. libp2p's limit is higher, because it still counts the connections
+    // closed there for a moment.
     maxIncomingPendingConnections: 2 * limits.handshakesMax,
-    // Per host and second. All pages may come through one proxy, and `HandshakeQueue` sets their pace.
+    // libp2p's limit of new connections per host and second is set high, because all browsers may come through one
+    // proxy. `HandshakeQueue` paces them instead.
     inboundConnectionThreshold: socketsMaxOf(limits),
     inboundUpgradeTimeout: limits.handshakeTimeoutMs,
     inboundStreamProtocolNegotiationTimeout: limits.handshakeTimeoutMs,
@@ -149,7 +159,10 @@ function connectionManagerSettings(limits: TransportLimits): NonNullable<Libp2pO
   };
 }
 
-/** Incoming sockets at a time: sessions of desired and other peers, handshakes, and refused connections that close. */
+/**
+ * Returns how many incoming sockets may be open at a time: the sessions of all kinds of peers, plus room for handshakes
+ * and for refused connections that are still closing.
+ */
 function socketsMaxOf({ connectionsMax, desiredPeersMax, handshakesMax, relaysMax }: TransportLimits): number {
   return connectionsMax + desiredPeersMax + relaysMax + 4 * handshakesMax;
 }
@@ -166,7 +179,10 @@ function createConnectionObserver({ incomingHandshakes, strandedSockets }: LinkP
   };
 }
 
-/** Uses the socket's form of the address, so that a host counts once across libp2p and TLS. */
+/**
+ * Returns the remote host of a connection. It prefers the address as the socket writes it, as the TLS code does, so
+ * that the limits per host count libp2p and TLS connections together.
+ */
 function hostOf(connection: MultiaddrConnection): string {
   if ("socket" in connection && connection.socket instanceof Socket) return connection.socket.remoteAddress ?? "";
   const { remoteAddr } = connection;
@@ -176,6 +192,7 @@ function hostOf(connection: MultiaddrConnection): string {
 /** Loads libp2p's UPnP service only when it is used. */
 async function portMapping(): Promise<ServiceFactoryMap> {
   const { uPnPNAT } = await import("@libp2p/upnp-nat");
-  // No other peer confirms the outside address. If the router does not forward it, others dial the next address.
+  // The external address is confirmed automatically, because no other peer would confirm it. If the router does not
+  // forward the port after all, peers dial the node's next address.
   return { portMapping: uPnPNAT({ autoConfirmAddress: true, portMappingDescription: "aspen" }) };
 }

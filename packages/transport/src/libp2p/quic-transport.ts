@@ -5,13 +5,14 @@ import { AspenError } from "@aspenjs/api";
 import type { TransportLimits } from "../limits.ts";
 
 /**
- * QUIC has no socket that breaks when the peer's process is killed. Silence has to tell, after three lost keep-alives.
+ * With QUIC, no socket breaks when the peer's process is killed. So a connection ends after a silence of three lost
+ * keep-alives.
  */
 const KEEP_ALIVE_MS = 750;
 const SILENCE_MS_MAX = 3_000;
 /** One stream for the session, and a few that libp2p may open at the start of a connection. */
 const STREAMS_MAX = 4;
-/** Limits what is in the link ahead of a small frame, as Yamux's window does over TCP. */
+/** The QUIC window. It limits how many bytes can be queued ahead of a small frame, as Yamux's window does over TCP. */
 const WINDOW_BYTES = 512 * 1_024;
 
 /**
@@ -32,7 +33,10 @@ export async function quicTransport({
   });
 }
 
-/** For an endpoint that does not listen on QUIC: loads it for the first dial. */
+/**
+ * Returns a QUIC transport that only dials, for an endpoint that does not listen on QUIC. It loads the native library
+ * at the first dial.
+ */
 export function quicDialer(limits: TransportLimits): (components: QuicComponents) => Transport & Startable {
   let loaded: Promise<Transport> | undefined;
   return (components) => ({
@@ -48,15 +52,15 @@ export function quicDialer(limits: TransportLimits): (components: QuicComponents
       return (await loaded).dial(address, options);
     },
     start() {},
-    // A failure to load has failed the dial.
+    // An error from loading QUIC is ignored here, because the dial that caused the loading has reported it.
     stop: () => loaded?.then(stop, () => {}),
   });
 }
 
-/** The library lists the network interfaces while it is loaded. */
+/** Imports the QUIC library. This can fail, because the library lists the network interfaces while it loads. */
 async function loadQuic() {
   try {
-    // Bundlers of frameworks fail at its native code.
+    // Bundlers must not follow this import, because those of web frameworks fail on the library's native code.
     return await import(/* webpackIgnore: true */ "@chainsafe/libp2p-quic");
   } catch (cause) {
     const advice =

@@ -1,6 +1,7 @@
 /**
- * A balancer gives a WebSocket to any node, and the dialler needs a certain one, such as the leader. Its messages are the
- * bytes that a TCP port takes too, so this passes them on to that port, unable to read them (TO2 of SPEC.md).
+ * A load balancer hands a WebSocket to any node, but the client may need a certain node, such as the leader. The
+ * messages of a WebSocket hold the same bytes that a node's TCP port accepts. So the node that got the WebSocket
+ * forwards them to the TCP port of the wanted node, and cannot read them, because they are encrypted (TO2 of SPEC.md).
  */
 import { connect } from "node:net";
 import { pipeline } from "node:stream";
@@ -21,7 +22,10 @@ export class WebSocketForwarder {
   readonly #endpoint: Endpoint;
   readonly #limits: LinkParts["limits"];
   readonly #logger: Logger;
-  /** Only to connected peers: the address of another one may belong to any program by now. */
+  /**
+   * The forwarding routes by target node. A route exists only while that node is connected, because the address of a
+   * disconnected node may belong to any program by now.
+   */
   readonly #routes = new Map<PeerId, Route>();
   #count = 0;
 
@@ -37,7 +41,9 @@ export class WebSocketForwarder {
   }
 
   /**
-   * @returns `undefined` unless the WebSocket asks for a desired peer. Otherwise it resolves when that peer has answered, or
+   * Forwards the WebSocket if its subprotocol names another node that this endpoint stays connected to (a desired
+   * peer).
+   * @returns `undefined` if it names no such node. Otherwise a promise that resolves when that node has answered, or
    * the WebSocket is closed.
    */
   forward(webSocket: WebSocket): Promise<void> | undefined {
@@ -55,7 +61,7 @@ export class WebSocketForwarder {
     webSocket.on("ping", (data) => {
       if (webSocket.bufferedAmount === 0) webSocket.pong(data);
     });
-    // Each takes two file descriptors.
+    // The limit is half of `connectionsMax`, because each forwarded WebSocket takes two file descriptors.
     if (this.#count >= this.#limits.connectionsMax / 2) throw new Error("too many are open; raise clients-max");
     const route = this.#routes.get(peerId) ?? { port: undefined, webSockets: new Set() };
     this.#routes.set(peerId, route);
@@ -74,7 +80,10 @@ export class WebSocketForwarder {
     await new Promise((resolve) => void far.once("data", resolve).once("close", resolve));
   }
 
-  /** Some addresses of a peer lead elsewhere from here, such as those of its loopback interface. */
+  /**
+   * Finds a TCP address at which the peer proves its identity. All its addresses are probed, because some, such as its
+   * loopback addresses, lead to another program from this machine.
+   */
   async #findPort(peerId: PeerId, route: Route): Promise<TcpAddress> {
     const found = new AbortController();
     const options = { deadlineMs: this.#limits.connectTimeoutMs, signal: found.signal };

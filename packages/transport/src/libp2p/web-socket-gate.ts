@@ -1,6 +1,7 @@
 /**
- * Takes a socket of a WebSocket port from its first byte to the handshake of libp2p. It waits in the same queue, and counts
- * towards the same limits, as a socket of a TCP port (TL5 and TL6 of SPEC.md). Pages of other origins are refused (TO1).
+ * Guards the sockets of a WebSocket port from their first byte until libp2p's handshake. They wait in the same queue,
+ * and count towards the same limits, as the sockets of a TCP port (TL5 and TL6 of SPEC.md). Pages from origins that are
+ * not allowed are refused (TO1).
  */
 import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
@@ -18,7 +19,10 @@ import {
 
 type GateParts = Pick<LinkParts, "clock" | "logger" | "limits" | "incomingHandshakes">;
 
-/** Hands a socket whose origin is allowed to the handshake, and ends its turn in the queue after that. */
+/**
+ * Starts the handshake of a socket whose origin is allowed. The socket's turn in the handshake queue ends when that
+ * handshake does.
+ */
 type Admit = (handshake: () => Promise<void>) => void;
 
 export class WebSocketGate {
@@ -36,7 +40,7 @@ export class WebSocketGate {
     this.#refusals = limitedLogger({ logger, clock, linesPerSecondMax: limits.refusalLinesPerSecondMax });
   }
 
-  /** Calls `readRequest` when it is the turn of the socket, or closes it. */
+  /** Puts a new socket into the handshake queue. Calls `readRequest` when its turn comes, or else closes the socket. */
   onSocket(socket: Socket, readRequest: () => void): void {
     const host = socket.remoteAddress ?? "";
     this.#queue.add(host, socket, async () => {
@@ -51,7 +55,7 @@ export class WebSocketGate {
         requested.resolve();
       });
       readRequest();
-      // The queue has paused the socket.
+      // The handshake queue has paused the socket, so it must be resumed for the HTTP server to read the request.
       socket.resume();
       await incomingHandshakes.limit(host, { abort }, () => requested.promise);
       cancelTimer();
@@ -60,9 +64,12 @@ export class WebSocketGate {
     });
   }
 
-  /** Calls `handshake`, which must not reject, unless the origin is refused. A refused socket stays within the limits. */
+  /**
+   * Checks the origin of a new WebSocket, and calls `handshake`, which must not reject, if the origin is allowed. A
+   * refused socket keeps counting against the limit on handshakes until it has closed.
+   */
   onWebSocket(webSocket: WebSocket, { socket, headers }: IncomingMessage, handshake: () => Promise<void>): void {
-    // Clients of version 8 of the protocol use another header.
+    // Clients of version 8 of the WebSocket protocol send the origin in another header.
     const origin = headers.origin ?? headers["sec-websocket-origin"]?.toString();
     if (this.#isAllowed(origin)) {
       this.#requesting.get(socket)?.(handshake);
@@ -70,7 +77,7 @@ export class WebSocketGate {
     }
     const fields = { origin: shownOrigin(origin ?? "").slice(1, -1), host: socket.remoteAddress ?? "" };
     this.#refusals.log("warn", "refused a page whose origin is not among the allowed origins", fields);
-    // A `close` event follows.
+    // Errors of the refused WebSocket are ignored, because a `close` event follows each of them.
     webSocket.on("error", () => {}).close(ORIGIN_REFUSED_CODE, ORIGIN_REFUSED_REASON);
   }
 }

@@ -1,15 +1,16 @@
 import { AspenError } from "@aspenjs/api";
 
-/** What a failed dial rejects with. */
+/** Converts the cause of a failed dial into the `AspenError` that the dial rejects with. */
 export function dialError(error: unknown, signal: AbortSignal): AspenError {
   if (signal.reason instanceof AspenError) return signal.reason;
   if (error instanceof AspenError) return error;
   const name = error instanceof Error ? error.name : "";
-  // Thrown when a hook of `connectionGater` has denied the connection.
+  // libp2p throws this error when a hook of `connectionGater` has denied the connection.
   if (name === "ConnectionInterceptedError") {
     return new AspenError("forbidden", "this peer may not be connected", { cause: error });
   }
-  // libp2p keeps only the message of the error of Noise.
+  // The id of the peer that answered must be parsed from the text, because libp2p keeps only the message of Noise's
+  // error.
   const [, answeredBy] = /identity key (\w+) does not match expected/.exec(String(error)) ?? [];
   if (answeredBy !== undefined) {
     return new AspenError("unavailable", "another peer has answered", { details: { answeredBy }, cause: error });

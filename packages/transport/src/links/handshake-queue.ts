@@ -9,16 +9,24 @@ import { IncomingHandshakes } from "./incoming-handshakes.ts";
 
 const TLS_HANDSHAKE = 0x16;
 const TLS_HEADER_BYTES = 5;
-/** The largest TLS record, and some more. A peer sends nothing else before it gets an answer. */
+/**
+ * The most bytes that a waiting connection may send: the largest TLS record, and a margin. An honest peer sends nothing
+ * more before it gets an answer.
+ */
 const FIRST_BYTES_MAX = 17 * 1_024;
-/** The part of `handshakesMax` that runs at a time. The other places are for slow peers and for the later steps. */
+/**
+ * The fraction of `handshakesMax` that the queue runs at a time. The rest of that limit is left for slow peers and for
+ * the later steps of a handshake.
+ */
 const RUNNING_SHARE = 1 / 4;
-/** A peer that needs longer for its handshake no longer keeps the next one waiting. */
+/**
+ * A handshake that takes longer than this stops counting as running, so that a slow peer does not hold up the queue.
+ */
 export const HANDSHAKE_PATIENCE_MS = 500;
 
 type QueueLimits = Pick<TransportLimits, "connectionsMax" | "handshakesMax" | "handshakeTimeoutMs">;
 
-/** Connections that may wait. Each needs a file descriptor, and a few kilobytes. */
+/** Returns how many connections may wait for their handshake. Each needs a file descriptor and a few kilobytes. */
 export function waitingSocketsMaxOf({ connectionsMax, handshakesMax }: QueueLimits): number {
   return Math.max(handshakesMax, Math.floor(connectionsMax / 2));
 }
@@ -28,9 +36,12 @@ export class HandshakeQueue {
   readonly #limits: QueueLimits;
   readonly #places: IncomingHandshakes;
   readonly #sockets = new Set<Duplex>();
-  /** What begins the handshake of each peer that has sent its first message, by host. The last one is next. */
+  /**
+   * For each host, the functions that begin the handshakes of its connections whose first message has arrived. The last
+   * function in a list runs next.
+   */
   readonly #ready = new Map<string, (() => void)[]>();
-  /** The keys of `#ready`. The last one is next. */
+  /** The hosts with waiting connections (the keys of `#ready`) in round-robin order. The last host is served next. */
   readonly #hosts: string[] = [];
   #runningCount = 0;
   #isTurnDue = false;
@@ -42,7 +53,10 @@ export class HandshakeQueue {
     this.#places = new IncomingHandshakes(waitingSocketsMaxOf(limits));
   }
 
-  /** Calls `handshake` when it is the turn of the socket, from which all bytes can still be read; or closes the socket. */
+  /**
+   * Queues a new socket. When its turn comes, `handshake` is called, and can still read every byte that has arrived.
+   * The socket is closed instead if it waits too long, or is pushed out of a full queue.
+   */
   add(host: string, socket: Duplex, handshake: () => Promise<void>): void {
     const close = (): void => void socket.destroy();
     if (this.#isStopped) close();
@@ -80,12 +94,16 @@ export class HandshakeQueue {
       this.#run(handshake);
     };
     this.#sockets.add(socket);
-    // A peer that has given up costs no handshake. A `close` event follows each error.
+    // The socket is closed when the peer ends it, so that no handshake is spent on a peer that has given up. Errors are
+    // ignored, because a `close` event follows each.
     socket.on("data", onData).on("end", close).on("close", leave).on("error", ignore);
     return left.promise;
   }
 
-  /** The newest connection is first: if not all can be served in time, it is the one whose peer still waits. */
+  /**
+   * Marks a connection as ready for its handshake. The newest connection is served first, because under overload its
+   * peer is the most likely to be still waiting.
+   */
   #enqueue(host: string, begin: () => void): void {
     const waiting = this.#ready.get(host);
     if (waiting === undefined) {
@@ -105,7 +123,10 @@ export class HandshakeQueue {
     this.#hosts.splice(this.#hosts.lastIndexOf(host), 1);
   }
 
-  /** Begins one handshake in a turn of the event loop, so that connected peers are served in between. Hosts take turns. */
+  /**
+   * Begins at most one handshake per turn of the event loop, so that connected peers are served in between. Hosts take
+   * turns.
+   */
   #beginNext(): void {
     if (this.#isTurnDue || this.#runningCount >= this.#limits.handshakesMax * RUNNING_SHARE) return;
     const host = this.#hosts.pop();
@@ -131,7 +152,10 @@ export class HandshakeQueue {
   }
 }
 
-/** A whole TLS record, or any other bytes, which are for libp2p. */
+/**
+ * Whether the peer's first message has arrived: a whole TLS record, or any bytes that are not TLS, and so are for
+ * libp2p.
+ */
 function isFirstMessage(bytes: Buffer): boolean {
   if (bytes[0] !== TLS_HANDSHAKE) return bytes.byteLength > 0;
   return bytes.byteLength >= TLS_HEADER_BYTES && bytes.byteLength >= TLS_HEADER_BYTES + bytes.readUInt16BE(3);

@@ -13,13 +13,15 @@ export interface Identity {
   readonly peerId: PeerId;
 }
 
-/** The parts of a private key that have been checked. */
+/** An identity whose private key has been parsed and checked, with the key in the forms that signing needs. */
 export interface IdentityKey extends Identity {
   readonly key: KeyObject;
   readonly publicKey: Uint8Array;
 }
 
-/** Type and length in libp2p's protobuf form. The seed and the public key follow. */
+/**
+ * The first bytes of a private key in libp2p's protobuf form: its type and length. The seed and the public key follow.
+ */
 const HEAD = Buffer.from("08011240", "hex");
 const SEED_BYTES = 32;
 const PRIVATE_KEY_BYTES = HEAD.byteLength + 2 * SEED_BYTES;
@@ -52,7 +54,7 @@ export function readPrivateKey(privateKey: Uint8Array): IdentityKey {
   const x = bytes.subarray(-SEED_BYTES).toString("base64url");
   const jwk: JsonWebKey = { kty: "OKP", crv: "Ed25519", d, x };
   const key = createPrivateKey({ format: "jwk", key: jwk });
-  // With another public key next to its seed, it would make signatures that no peer accepts.
+  // If the stored public key does not belong to the seed, no peer would accept this identity's signatures.
   if (createPublicKey(key).export({ format: "jwk" }).x !== x) {
     throw new AspenError("corrupt", "the private key does not match its public key");
   }

@@ -11,7 +11,7 @@ interface RawConnection {
 
 export class IncomingHandshakes {
   readonly #handshakesMax: number;
-  /** Connections by host, the oldest first. */
+  /** The connections that are in their handshake, by host, the oldest first. */
   readonly #hosts = new Map<string, Set<RawConnection>>();
   #count = 0;
 
@@ -19,7 +19,10 @@ export class IncomingHandshakes {
     this.#handshakesMax = handshakesMax;
   }
 
-  /** Counts the connection while `handshake` runs. */
+  /**
+   * Runs `handshake`, and counts the connection meanwhile. At the limit, it first closes the oldest connection of the
+   * host that has the most.
+   */
   async limit(host: string, connection: RawConnection, handshake: () => Promise<void>): Promise<void> {
     if (this.#count >= this.#handshakesMax) this.#closeOldest();
     const connections = this.#hosts.get(host) ?? new Set();
@@ -40,7 +43,10 @@ export class IncomingHandshakes {
     oldest.abort(new AspenError("resource_exhausted", "this host has too many connections without a handshake"));
   }
 
-  /** Called twice for a connection that was closed here: now, and when its handshake has failed. */
+  /**
+   * Stops counting a connection. It tolerates a second call, because `#closeOldest` removes a connection, and `limit`
+   * removes it again when its handshake fails.
+   */
   #remove(host: string, connection: RawConnection): void {
     const connections = this.#hosts.get(host);
     if (connections?.delete(connection) !== true) return;

@@ -7,13 +7,16 @@
 import { networkInterfaces } from "node:os";
 import type { Clock, Logger } from "@aspenjs/api";
 
-/** What every machine has. */
+/** The loopback addresses, which every machine has. They are assumed until the interfaces have been listed once. */
 const LOOPBACK = ["127.0.0.1", "::1"];
 const ADVICE =
   "cannot list the network interfaces, so new IP addresses of this machine are not noticed; " +
   "in a systemd service, add AF_NETLINK to RestrictAddressFamilies";
 
-/** A process may have thousands of clients, each of which checks the addresses every second. */
+/**
+ * The last list of addresses, cached for the whole process, because it may have thousands of clients that each check
+ * the addresses every second.
+ */
 let latest: { readonly atMs: number; readonly addresses: readonly string[] } | undefined;
 
 export class InterfaceAddresses {
@@ -25,10 +28,13 @@ export class InterfaceAddresses {
     this.#logger = logger;
   }
 
-  /** As `all`, or what any endpoint of this process has listed within this time. */
+  /**
+   * Returns this machine's IP addresses like `all`, but reuses a list that any endpoint of this process has made within
+   * `ageMsMax`.
+   */
   recent(clock: Pick<Clock, "nowMs">, ageMsMax: number): readonly string[] {
     const atMs = clock.nowMs();
-    // Endpoints may have different clocks.
+    // The age may be negative, because the cached list may come from an endpoint with another clock.
     if (latest !== undefined && Math.abs(atMs - latest.atMs) < ageMsMax) return latest.addresses;
     const addresses = this.all;
     latest = this.#isHidden ? undefined : { atMs, addresses };

@@ -8,7 +8,7 @@ import { IncomingHandshakes } from "./incoming-handshakes.ts";
 import { InterfaceAddresses } from "./interface-addresses.ts";
 import { StrandedSockets } from "./stranded-sockets.ts";
 
-/** What links over TLS and links over libp2p have in common. */
+/** The identity, limits and helpers that an endpoint's TLS links and libp2p links share. */
 export interface LinkParts {
   readonly identity: IdentityKey;
   readonly clock: Clock;
@@ -19,11 +19,14 @@ export interface LinkParts {
   readonly incomingHandshakes: IncomingHandshakes;
   readonly strandedSockets: StrandedSockets;
   readonly background?: ClientTransportOptions["background"];
-  /** Asks the gate about a peer that has authenticated. */
+  /** Whether the gate refuses a peer that has authenticated. A refusal is logged. */
   readonly isRefused: (peerId: PeerId) => boolean;
 }
 
-/** @throws AspenError `corrupt` for the private key */
+/**
+ * Builds what all links of an endpoint share from its options.
+ * @throws AspenError `corrupt` if the private key is malformed
+ */
 export function createLinkParts(options: ClientTransportOptions): LinkParts {
   const { gate, clock = createSystemClock(), random = createSystemRandom(), logger = SILENT_LOGGER } = options;
   const limits = resolveLimits(options.limits);

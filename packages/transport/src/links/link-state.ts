@@ -7,5 +7,5 @@ export type LinkState =
 
 export const LINK_CLOSED: LinkState = { kind: "closed" };
 
-/** For the peer to read what was written. Then the link is closed by force. */
+/** How long a closing link gives the peer to read what was written. After that, the link is closed by force. */
 export const CLOSE_TIMEOUT_MS = 1_000;

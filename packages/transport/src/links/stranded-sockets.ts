@@ -22,8 +22,9 @@ export class StrandedSockets {
   readonly #options: StrandedSocketsOptions;
   readonly #sockets = new Set<Socket>();
   /**
-   * In how many checks in a row each address was missing. Only addresses that were seen once count, because the kernel
-   * also serves addresses that no interface has, such as most of 127.0.0.0/8.
+   * For each local address, the number of consecutive checks in which it was missing. Only addresses that an interface
+   * once had are tracked, because the kernel also serves addresses that no interface lists, such as most of
+   * 127.0.0.0/8.
    */
   readonly #absences = new Map<string, number>();
   #cancelTimer: CancelTimer = () => {};

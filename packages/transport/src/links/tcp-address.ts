@@ -1,7 +1,7 @@
 import { isIPv4, isIPv6 } from "node:net";
 import type { PeerId } from "@aspenjs/api";
 
-/** A port that a peer can be dialled at directly. */
+/** The host and TCP port at which a peer can be dialled directly, and its id if the address names one. */
 export interface TcpAddress {
   readonly host: string;
   readonly port: number;
@@ -9,14 +9,14 @@ export interface TcpAddress {
 }
 
 const PORT_MAX = 65_535;
-/** Ids of Ed25519 keys all begin and end like this. */
+/** The pattern of a peer id with an Ed25519 key: a fixed prefix and 44 characters of base58. */
 const PEER_ID = "12D3KooW[1-9A-HJ-NP-Za-km-z]{44}";
 const TCP_ADDRESS = new RegExp(`^/(ip4|ip6|dns|dns4|dns6)/([^/%]+)/tcp/(\\d{1,5})(?:/p2p/(${PEER_ID}))?$`);
 const LAST_PEER = new RegExp(`^.*/p2p/(${PEER_ID})(?!.*/p2p/)`);
 
 /**
- * Reads the usual form of an address without the library for all forms, which takes longer to load than a request takes.
- * `undefined` for any other text.
+ * Parses the usual form of a TCP multiaddr, and returns `undefined` for any other text. It avoids the multiaddr
+ * library, which takes longer to load than a request takes.
  */
 export function tcpAddressOf(address: string): TcpAddress | undefined {
   const [, protocol, host = "", digits, peerId] = TCP_ADDRESS.exec(address) ?? [];
@@ -25,7 +25,7 @@ export function tcpAddressOf(address: string): TcpAddress | undefined {
   return isHost && port <= PORT_MAX ? { host, port, peerId } : undefined;
 }
 
-/** The last peer that an address of any form names in the usual way. */
+/** Returns the Ed25519 peer id in the last `/p2p/` part of an address of any kind, if there is one. */
 export function lastPeerIn(address: string): PeerId | undefined {
   return LAST_PEER.exec(address)?.[1];
 }

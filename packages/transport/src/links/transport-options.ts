@@ -5,7 +5,7 @@ import type { TransportLimits } from "../limits.ts";
 
 /** Options of every endpoint. */
 export interface ClientTransportOptions {
-  /** From `generateIdentity`. Without it, the endpoint has a new peer id at every start. */
+  /** The endpoint's key, from `generateIdentity`. Without it, the endpoint has a new peer id at every start. */
   readonly privateKey?: Uint8Array;
   readonly gate: PeerGate;
   readonly clock?: Clock;
@@ -13,8 +13,8 @@ export interface ClientTransportOptions {
   readonly logger?: Logger;
   readonly limits?: Partial<TransportLimits>;
   /**
-   * The TLS connections that the endpoint dials do not keep the process alive. libp2p and iroh have no such mode, so
-   * `onKeptAlive` is called when one of them starts. @internal
+   * If set, the TLS connections that the endpoint dials do not keep the process alive. libp2p and iroh have no such
+   * mode, so `onKeptAlive` is called when one of them starts. @internal
    */
   readonly background?: { readonly onKeptAlive: () => void } | undefined;
 }
@@ -26,7 +26,10 @@ export interface Libp2pTransportOptions extends ClientTransportOptions {
    * `/ip4/0.0.0.0/udp/7000/quic-v1`. Port 0 picks a free one. Peers prefer earlier addresses.
    */
   readonly listen: readonly string[];
-  /** Addresses to report to others instead of those in `listen`, for example a forwarded port. A URL replaces only WebSockets. */
+  /**
+   * Addresses to report to peers instead of those in `listen`, for example a forwarded port. If all of them are URLs,
+   * they replace only the WebSocket addresses.
+   */
   readonly announce?: readonly string[];
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
@@ -37,9 +40,12 @@ export interface Libp2pTransportOptions extends ClientTransportOptions {
   readonly isRelay?: boolean;
   /** Asks the router of this network to forward the ports, by UPnP. Off by default. */
   readonly isPortMapped?: boolean;
-  /** @internal */
+  /** A source of sockets that another HTTP server has accepted, which this transport serves as WebSockets. @internal */
   readonly upgrades?: UpgradeSource | undefined;
 }
 
-/** Emits sockets that begin with the request for a WebSocket. Its owner closes them before the transport stops. @internal */
+/**
+ * Emits sockets whose unread bytes begin with an HTTP request for a WebSocket. The emitter's owner must close them
+ * before the transport stops. @internal
+ */
 export type UpgradeSource = EventEmitter<{ socket: [Socket] }>;

@@ -5,12 +5,16 @@ import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import type { LinkParts } from "./link-parts.ts";
 import { lastPeerIn } from "./tcp-address.ts";
 
-/** Three addresses of a peer are dialled at a time, and as many are in the ticket of a document. */
+/**
+ * The iroh addresses are listed after this many others, so that the first of them is among the first three. Only three
+ * addresses of a peer are dialled at a time, and only three go into the ticket of a document.
+ */
 const ADDRESSES_BEFORE_IROH = 2;
 
 /**
- * The optional package, under its name in a registry or in an installation from git. Bundlers must not follow it.
- * @throws AspenError `unsupported`
+ * Imports the optional iroh package, under its name on npm or its name in an installation from git. Bundlers must not
+ * follow the import.
+ * @throws AspenError `unsupported` if it cannot be loaded
  */
 export async function importIroh(): Promise<unknown> {
   let failure: unknown;
@@ -25,7 +29,10 @@ export async function importIroh(): Promise<unknown> {
   throw new AspenError("unsupported", `iroh cannot be loaded; ${remedy} (${String(failure).split("\n")[0]})`);
 }
 
-/** Adds addresses with `/iroh` to a backend. The package is loaded for the first of them. */
+/**
+ * Wraps a backend so that it can also dial and listen on addresses with `/iroh`. The iroh package is loaded when the
+ * first such address is used.
+ */
 export class WithIroh implements SessionBackend {
   readonly localPeerId: PeerId;
   readonly #backend: SessionBackend;
@@ -53,7 +60,7 @@ export class WithIroh implements SessionBackend {
   }
 
   async stop(): Promise<void> {
-    // A failed start has been reported.
+    // If iroh failed to start, the error is ignored here, because `start` or `dial` has already reported it.
     await Promise.all([
       this.#backend.stop(),
       this.#iroh?.then(

@@ -48,7 +48,7 @@ export class MemoryConnection {
     this.listenerLink.onLost();
   }
 
-  /** Called when one side has closed its link. The other side is told after all written bytes. */
+  /** Called when one side has closed its link. The network forgets the connection once both sides have closed. */
   onLinkClosed(): void {
     if (this.dialerLink.isClosed && this.listenerLink.isClosed) this.#onClosed(this);
   }

@@ -45,7 +45,7 @@ export class MemoryNetwork {
     this.faults = new NetworkFaults(random);
   }
 
-  /** A peer that has stopped or crashed can be created again, as after a restart. */
+  /** Creates the endpoint of a peer. A peer that has stopped or crashed can be created again, as after a restart. */
   createTransport(peerId: PeerId, options: MemoryTransportOptions): Endpoint {
     assert(!this.#endpoints.has(peerId), "a peer has one endpoint at a time");
     const endpoint = new Endpoint(this.#createBackend(peerId), {
@@ -57,7 +57,7 @@ export class MemoryNetwork {
     return endpoint;
   }
 
-  /** An address of the peer. Each `way` gives another address of the same endpoint. */
+  /** Returns an address of the peer. Each value of `way` gives a different address that leads to the same endpoint. */
   addressOf(peerId: PeerId, way?: string): string {
     return `${ADDRESS_PREFIX}${peerId}${way === undefined ? "" : `/${way}`}`;
   }
@@ -67,7 +67,7 @@ export class MemoryNetwork {
     this.faults.setSilent(address, isSilent);
   }
 
-  /** Sets the delay of one route, or of all routes that have none of their own. */
+  /** Sets the delay from one peer to another or, without peers, the default delay between all peers. */
   setDelay(delay: Delay, from?: PeerId, to?: PeerId): void {
     this.faults.setDelay(delay, from, to);
   }
@@ -161,7 +161,10 @@ export class MemoryNetwork {
     return connection.dialerLink;
   }
 
-  /** Resolves after one delay of the route. On a stalled route it never does, so the dial ends with its deadline. */
+  /**
+   * Resolves after the network's delay from one peer to the other. If that direction is stalled or the packet is lost,
+   * it never resolves, so the dial ends at its deadline.
+   */
   #passed(from: PeerId, to: PeerId, signal: AbortSignal, isLost = (): boolean => false): Promise<void> {
     return new Promise((resolve, reject) => {
       const onAbort = (): void => {

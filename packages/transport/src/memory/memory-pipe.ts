@@ -5,7 +5,10 @@ import { assert } from "@aspenjs/runtime/internal";
 export interface PipeConditions {
   delayMs(): number;
   isStalled(): boolean;
-  /** The pieces in which a write arrives. `broken` is one that the receiving link refuses, as Noise does. */
+  /**
+   * Returns the pieces in which a write arrives. `broken` stands for corrupted bytes that the receiver detects, as
+   * Noise would, which ends the connection.
+   */
   piecesOf(bytes: Uint8Array): readonly (Uint8Array | "broken")[];
 }
 
@@ -83,7 +86,9 @@ export class MemoryPipe {
     this.#underWayBytes = 0;
   }
 
-  /** Called when the network may no longer be stalled. */
+  /**
+   * Schedules the delivery of the oldest item, unless the network is stalled. Call it whenever a stall may have ended.
+   */
   resume(): void {
     const head = this.#items[0];
     if (head === undefined || this.#isPumpPlanned || this.#phase.kind !== "receiving") return;
@@ -125,7 +130,9 @@ export class MemoryPipe {
     }
   }
 
-  /** Never earlier than the write before it, because a connection keeps its order. */
+  /**
+   * Returns when the next write arrives. That is never before the previous write, because a connection keeps its order.
+   */
   #nextDueAtMs(): number {
     this.#lastDueAtMs = Math.max(this.#lastDueAtMs, this.#clock.nowMs() + this.#conditions.delayMs());
     return this.#lastDueAtMs;

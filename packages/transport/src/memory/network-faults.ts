@@ -24,7 +24,9 @@ export interface Corruption {
   readonly isDetected: boolean;
 }
 
-/** How many faults have occurred, so that a test can check that it has tested them. */
+/**
+ * Counts of the writes and of the faults injected into them, so that a test can check that its faults really occurred.
+ */
 export interface FaultCounts {
   writes: number;
   corruptedWrites: number;

@@ -5,22 +5,25 @@
 import { AspenError } from "@aspenjs/api";
 import { shownAddress } from "@aspenjs/runtime/internal";
 
-/** A page cannot read the HTTP status of a failed upgrade, so it is refused with a close code. */
+/**
+ * The WebSocket close code for a refused origin. An HTTP status would not do, because a page cannot read the status of
+ * a failed upgrade.
+ */
 export const ORIGIN_REFUSED_CODE = 4_403;
 export const ORIGIN_REFUSED_REASON = "origin not allowed";
 
-/** Whether a request with this `Origin` header is accepted. Programs send none. */
+/** Whether a request with this `Origin` header is accepted. Programs other than browsers send no such header. */
 export type OriginFilter = (origin: string | undefined) => boolean;
 
 interface Origin {
   readonly scheme: string;
   readonly host: string;
-  /** Empty for the default port of the scheme. */
+  /** The port, which is empty for the default port of the scheme. */
   readonly port: string;
 }
 
 interface OriginPattern extends Origin {
-  /** Matches the subdomains of `host`, and not the host itself. */
+  /** If set, the pattern matches the subdomains of `host`, and not the host itself. */
   readonly isForSubdomains: boolean;
   readonly isForAnyPort: boolean;
 }
@@ -31,8 +34,9 @@ const SHOWN_CHARACTERS_MAX = 200;
 const FORMS = "write https://app.example.org, https://*.example.org, http://localhost:*, * for all, or none";
 
 /**
- * @param patterns origins, which may have `*.` before the host and `*` as the port; `*`; or `none` alone
- * @throws AspenError `invalid_request`, naming the pattern
+ * Turns the list of allowed origins into a filter for `Origin` headers.
+ * @param patterns origins, which may have `*.` before the host and `*` as the port; or `*` for all; or `none` alone
+ * @throws AspenError `invalid_request`, naming the malformed pattern
  */
 export function parseAllowedOrigins(patterns: readonly string[]): OriginFilter {
   const texts = patterns.map((text) => text.trim());
@@ -60,7 +64,10 @@ function patternOf(text: string): OriginPattern {
   return { ...origin, isForSubdomains: subdomains !== undefined, isForAnyPort: port === "*" };
 }
 
-/** `URL` normalizes as browsers do: case, default ports, international names and IP addresses. */
+/**
+ * Parses an origin with `URL`, which normalizes it as browsers do: case, default ports, international names and IP
+ * addresses.
+ */
 function originOf(text: string): Origin | undefined {
   if (!PATTERN.test(text) || text.includes("*") || !URL.canParse(text)) return undefined;
   const { protocol, hostname, port } = new URL(text);
@@ -76,7 +83,10 @@ function refusal(text: string, why: string): AspenError {
   return new AspenError("invalid_request", `${shownOrigin(shownAddress(text))} cannot be an allowed origin: ${why}`);
 }
 
-/** Quoted, short and in printable ASCII, because anyone who reaches the port chooses the text. */
+/**
+ * Formats an origin for a log or a message: quoted, truncated and in printable ASCII, because anyone who reaches the
+ * port can choose the text.
+ */
 export function shownOrigin(text: string): string {
   const escape = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return `"${text.slice(0, SHOWN_CHARACTERS_MAX).replaceAll(/[^ !#-~]/g, escape)}"`;

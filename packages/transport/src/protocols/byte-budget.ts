@@ -3,17 +3,23 @@ import { assert } from "@aspenjs/runtime/internal";
 /** The budget of all peers together, of which one peer takes a part. */
 interface SharedBudget {
   readonly budget: ByteBudget;
-  /** What this peer may take beyond the bound of the others. */
+  /** Returns how many bytes this peer may take beyond the limit of the shared budget. */
   readonly reserveBytes: () => number;
 }
 
-/** Counts received bytes against a bound: those of all peers together, or those of one peer as a part of them. */
+/**
+ * Counts the memory of received bytes against a limit. One budget covers all peers together. Each peer also has its
+ * own, whose bytes count against the shared one too.
+ */
 export class ByteBudget {
   readonly #bytesMax: () => number;
   readonly #shared: SharedBudget | undefined;
   #usedBytes = 0;
 
-  /** @param bytesMax is called at every `tryTake`, because a peer's bound changes when it authenticates */
+  /**
+   * @param bytesMax returns the limit. It is called at every `tryTake`, because a peer's limit changes when the peer
+   * authenticates
+   */
   constructor(bytesMax: () => number, shared?: SharedBudget) {
     this.#bytesMax = bytesMax;
     this.#shared = shared;
@@ -28,7 +34,10 @@ export class ByteBudget {
     return this.#usedBytes;
   }
 
-  /** @param reserveBytes may be taken beyond the bound */
+  /**
+   * Counts the bytes and returns `true` if they fit this budget and the shared one. Otherwise it counts nothing.
+   * @param reserveBytes how far this call may exceed the limit
+   */
   tryTake(byteLength: number, reserveBytes = 0): boolean {
     if (this.#usedBytes + byteLength > this.#bytesMax() + reserveBytes) return false;
     if (this.#shared?.budget.tryTake(byteLength, this.#shared.reserveBytes()) === false) return false;

@@ -23,12 +23,15 @@ export class OutgoingProtocolNames {
     this.#limits = limits;
   }
 
-  /** The number of the name. `undefined` when there is no room to send a new name. */
+  /**
+   * Returns the number of a protocol, and announces it to the peer on first use. Returns `undefined` if there is no
+   * room for a new name.
+   */
   numberOf(protocol: string): number | undefined {
     return this.#numbers.get(protocol) ?? this.#declare(protocol, this.#numbers);
   }
 
-  /** The same for bulk messages. */
+  /** Like `numberOf`, but returns the protocol's second number, which is used for its bulk messages. */
   bulkNumberOf(protocol: string): number | undefined {
     return this.#bulkNumbers.get(protocol) ?? this.#declare(protocol, this.#bulkNumbers);
   }
@@ -46,7 +49,7 @@ export class OutgoingProtocolNames {
 
 interface NamedProtocol {
   readonly protocol: string;
-  /** `undefined` when this endpoint does not handle the protocol. */
+  /** The protocol's handlers, or `undefined` if this endpoint does not handle the protocol. */
   readonly handlers: ProtocolHandlers | undefined;
 }
 

@@ -6,7 +6,10 @@ const textEncoder = new TextEncoder();
 
 /** The handlers of a protocol over which peers prove who they are. */
 export interface AuthenticatingHandlers extends ProtocolHandlers {
-  /** Whether the proof of this peer is under way. What the gate refuses meanwhile is logged without a warning. */
+  /**
+   * Whether this peer is in the middle of authenticating. Frames that the gate refuses meanwhile are logged at the
+   * level `debug`, and not as warnings.
+   */
   readonly isAuthenticating?: (peerId: PeerId) => boolean;
 }
 

@@ -18,7 +18,8 @@ export class RefusalLog {
   }
 
   refused(peerId: PeerId, what: string, code: ErrorCode, protocol?: string): void {
-    // A peer does not wait for the end of its proof before it sends. If the proof fails, that is logged.
+    // A peer may start sending before its authentication is complete, so such a refusal deserves no warning. A failed
+    // authentication is logged separately.
     const isEarly = code === "forbidden" && protocol !== undefined && this.#isAuthenticating(peerId);
     this.#logger.log(isEarly ? "debug" : "warn", isEarly ? "not admitted yet" : "refused", {
       peerId,

@@ -19,13 +19,15 @@ export interface SessionContext {
   readonly queue: OutgoingQueue;
   readonly outgoingNames: OutgoingProtocolNames;
   readonly incomingNames: IncomingProtocolNames;
-  /** For received bodies, from their first fragment until the handler has returned (TC7). */
+  /**
+   * The memory budget for received bodies. A body counts from its first fragment until its handler has returned (TC7).
+   */
   readonly incomingBytes: ByteBudget;
   /** Reads the fields of the current frame. */
   readonly cursor: ByteCursor;
-  /** A body within the current frame, for longer than the call that delivers it. */
+  /** Returns a body from the current frame in memory that stays valid after the frame has been handled. */
   readonly keepBody: (body: Uint8Array) => Uint8Array;
-  /** The same for a request or response: most are over soon, so short ones share memory. */
+  /** Like `keepBody`, for the body of a request or response. These are short-lived, so short ones share a buffer. */
   readonly keepCallBody: (body: Uint8Array) => Uint8Array;
 }
 

@@ -52,7 +52,8 @@ export class IncomingRequests {
       return this.#begin(id, body, isLast);
     }
     const request = this.#requests.get(id);
-    // It was refused or cancelled before its body was complete. The peer had already sent the rest (TC9).
+    // The request was refused or cancelled before its body was complete. Fragments that the peer had already sent are
+    // ignored (TC9).
     if (request === undefined) return undefined;
     if (request.kind === "running") return violation("a fragment after the last one of its request");
     return this.#continue(id, request, body, isLast);
@@ -133,7 +134,10 @@ export class IncomingRequests {
     );
   }
 
-  /** Joining and decoding a large body in one turn of the event loop would hold up everything else for too long. */
+  /**
+   * Calls the handler in the next turn of the event loop. Joining a large body and decoding it in the same turn would
+   * block everything else for too long.
+   */
   async #later(request: RunningRequest, handler: RequestHandler): Promise<Uint8Array> {
     await new Promise<void>((resolve) => this.#context.clock.defer(resolve));
     if (request.isCancelled) throw new AspenError("timeout", "the caller gave up");
@@ -156,7 +160,8 @@ export class IncomingRequests {
     } else if (body.byteLength <= limits.fragmentBytesMax) {
       queue.write(FRAME_KINDS.response, id, body);
     } else {
-      // Responses that took turns would all arrive last, and caller and handler would work only in alternation (TQ3).
+      // Medium-sized responses share one lane (queue of fragments), so they are sent one after the other (TQ3). If
+      // their fragments were interleaved, all would complete at the very end, and the caller would be idle until then.
       const isShort = body.byteLength <= limits.promptBodyBytesMax;
       const lane = isShort ? (this.#responseLane ??= queue.openLane()) : queue.openLane();
       lane.push({ partKind: FRAME_KINDS.responsePart, finalKind: FRAME_KINDS.response, id, body });
@@ -205,7 +210,10 @@ export class IncomingRequests {
   }
 }
 
-/** Creates its `AbortSignal` when the handler first reads it. Most requests are answered without one. */
+/**
+ * A request whose handler is running. Its `AbortSignal` is created only when the handler reads it, because most
+ * handlers never do.
+ */
 class RunningRequest implements IncomingRequest {
   readonly kind = "running";
   readonly id: number;

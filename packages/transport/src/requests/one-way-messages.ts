@@ -10,7 +10,7 @@ type MessageHandler = (peerId: PeerId, body: Uint8Array) => void;
 
 type PartialMessage =
   | { readonly kind: "receiving"; readonly assembly: BodyAssembly; lastFragmentAtMs: number }
-  /** Refused, or too large for the memory that is left. Its remaining fragments are ignored. */
+  /** The message was refused, or is too large for the memory that is left. Its remaining fragments are ignored. */
   | { readonly kind: "skipped" };
 
 const SKIPPED: PartialMessage = { kind: "skipped" };
@@ -19,21 +19,23 @@ const messageHandlerOf = (handlers: ProtocolHandlers): MessageHandler | undefine
 
 export class OneWayMessages {
   readonly #context: SessionContext;
-  /** By protocol number. */
+  /** The queues of outgoing fragments, by protocol number. */
   readonly #lanes = new Map<number, OutgoingLane>();
-  /** By protocol number. */
+  /** The incoming messages whose last fragment has not arrived yet, by protocol number. */
   readonly #partial = new Map<number, PartialMessage>();
 
   constructor(context: SessionContext) {
     this.#context = context;
   }
 
-  /** The caller may reuse the bytes afterwards. */
+  /** Queues a copy of the message, so the caller may reuse the bytes afterwards. */
   send(protocol: string, body: Uint8Array): SendOutcome {
     return this.#send([body], () => this.#context.outgoingNames.numberOf(protocol), copyBytes);
   }
 
-  /** The bytes of the pieces must not change any more. */
+  /**
+   * Queues one message that consists of the pieces. They are not copied, so the caller must not change them any more.
+   */
   sendBulk(protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
     return this.#send(
       pieces,
@@ -64,7 +66,8 @@ export class OneWayMessages {
       queue.write(FRAME_KINDS.message, number, first);
       return "queued";
     }
-    // A small message must not overtake a large one of its number.
+    // A small message also goes through the lane if the lane is not empty, so that it cannot overtake an earlier, large
+    // message with the same protocol number.
     const filled = this.#laneOf(number, lane);
     for (const [position, piece] of pieces.entries()) {
       const finalKind = position === pieces.length - 1 ? FRAME_KINDS.message : FRAME_KINDS.messagePart;

@@ -105,7 +105,8 @@ export class OutgoingRequests {
   }
 
   /**
-   * Queues the first fragment at once, so that requests start in the order of their ids (TC1). The rest uses a lane.
+   * Queues a request. Its first fragment is queued at once, so that requests start in the order of their ids (TC1). The
+   * rest of a large body goes into a new lane (a queue of fragments), which is returned.
    */
   #write(id: number, number: number, body: Uint8Array, deadlineMs: number): OutgoingLane | undefined {
     const { limits, queue } = this.#context;
@@ -153,7 +154,8 @@ export class OutgoingRequests {
   }
 
   /**
-   * The peer may answer a cancelled request before it receives the cancel. It must not answer one that was never sent.
+   * Checks a response for which no request is pending. That is allowed if the request was cancelled, because the peer
+   * may answer before it receives the cancel. It is a violation if the id was never used.
    */
   #checkKnown(id: number): ProtocolViolation | undefined {
     return id >= 1 && id <= this.#lastId ? undefined : violation("a response to no request");

@@ -1,14 +1,21 @@
 /**
- * When a session sends a ping, and when its peer counts as gone (TL2 and TL7 of SPEC.md). Silence is counted in ticks without
- * any received bytes, not in elapsed time. If this process's own event loop was blocked for long, that is one tick.
+ * Decides when a session sends a ping, and when its peer counts as gone (TL2 and TL7 of SPEC.md). Silence is counted in
+ * timer ticks without received bytes, and not in elapsed time. So a long block of this process's own event loop counts
+ * as only one tick, and does not end the session.
  */
 import type { TransportLimits } from "../limits.ts";
 
 /** The id of the ping by which an endpoint with many sessions asks for fewer pings. */
 export const RELAXING_PING_ID = 0;
-/** An endpoint with more open sessions asks for that. */
+/**
+ * An endpoint with more open sessions than this asks its peers to ping less often, which makes their sessions
+ * "relaxed".
+ */
 export const FEW_SESSIONS_MAX = 256;
-/** The multiple of `pingAfterMs` for which a relaxed session may be idle. Proxies often end connections after 60 s. */
+/**
+ * A relaxed session (one with fewer pings) may be idle for this multiple of `pingAfterMs` before a ping. It is not
+ * higher, because proxies often end idle connections after 60 s.
+ */
 const RELAXED_SHARE = 8;
 
 type LivenessLimits = Pick<TransportLimits, "sessionTickMs" | "pingAfterMs" | "silenceMaxMs">;
@@ -18,7 +25,7 @@ export class Liveness {
   readonly #limits: LivenessLimits;
   #hasReceived = true;
   #silentTicks = 0;
-  /** The silence after which pings have begun. */
+  /** How long the peer had been silent when this side began to ping it. It is `undefined` while no ping is due. */
   #pingingFromMs: number | undefined;
 
   constructor(limits: LivenessLimits) {
@@ -33,7 +40,11 @@ export class Liveness {
     this.#hasReceived = true;
   }
 
-  /** @param isUrgent this side has to learn soon that the peer is gone, even in a relaxed session */
+  /**
+   * Counts one timer tick, and returns whether the peer is alive, needs a ping, or is gone.
+   * @param isUrgent this side must learn soon that the peer is gone, so it pings early even in a session with fewer
+   * pings
+   */
   tick(isUrgent: boolean): "alive" | "ping" | "gone" {
     const { sessionTickMs, pingAfterMs, silenceMaxMs } = this.#limits;
     this.#silentTicks = this.#hasReceived ? 0 : this.#silentTicks + 1;

@@ -1,6 +1,7 @@
 /**
- * All sessions of an endpoint. Keeps the invariants TG3 to TG7 of SPEC.md: at most one session per peer is open. Of
- * two, the decider keeps the newer one, unless two dials have just crossed.
+ * Holds all sessions of an endpoint, and keeps at most one per peer open (TG3 to TG7 of SPEC.md). When a second session
+ * appears, the peer with the lower id (the decider) keeps the newer one, unless both peers have just dialled each other
+ * at once.
  */
 import { AspenError, type PeerEvent, type PeerId } from "@aspenjs/api";
 import { isSameInstance, type Hello } from "../frames/hello.ts";
@@ -9,7 +10,7 @@ import { forbidden, queueFull } from "../transport-error.ts";
 import { RefusedLinks } from "./refused-links.ts";
 import { Session, type SessionEnvironment } from "./session.ts";
 
-/** Called for every session. `PeerDialer` waits for the sessions that it has dialled. */
+/** Is told when any session opens or ends. `PeerDialer` uses this to wait for the sessions that it has dialled. */
 export interface SessionWatcher {
   onOpened(session: Session): void;
   onEnded(session: Session, error: AspenError): void;
@@ -20,7 +21,7 @@ export class PeerSessions {
   readonly #emit: (event: PeerEvent) => void;
   readonly #dialled = new Set<Session>();
   readonly #accepted = new Set<Session>();
-  /** Those that are not open yet, the oldest first. */
+  /** The sessions that are still in their handshake, the oldest first. */
   readonly #handshakes = new Set<Session>();
   readonly #open = new Map<PeerId, Session>();
   /** The keys of `#open`, kept in order: with thousands of peers, sorting them for each caller would take milliseconds. */
@@ -143,11 +144,11 @@ export class PeerSessions {
   }
 
   /**
-   * Desired peers always have a place, because a cluster needs the connections between its members more than those of
-   * clients. Others have `connectionsMax` places for their connections, and as many for those that this side dials
-   * (TG7). If too many handshakes run, the oldest incoming one of another peer ends (TG6). An honest peer completes its
-   * handshake quickly.
-   * @returns why there is no place
+   * Decides whether a new link fits within the limits. Desired peers (those that the endpoint stays connected to)
+   * always fit, because a cluster needs the connections between its members more than those of clients. Other peers may
+   * have `connectionsMax` incoming sessions, and as many outgoing ones (TG7). If too many handshakes run, the oldest
+   * incoming one of a peer that is not desired is ended (TG6), since an honest peer completes its handshake quickly.
+   * @returns the error with which to refuse the link, or `undefined` if it fits
    */
   #makeRoom({ peerId, isDialer }: SessionLink): AspenError | undefined {
     const { isDesired, limits, refusals } = this.#environment;

@@ -1,6 +1,6 @@
 /**
- * Links for which there is no place. The goodbye with the reason waits for the peer's first bytes, because libp2p loses
- * what arrives before the peer has begun to read.
+ * Closes links that exceed the endpoint's limits, and tells their peers why in a goodbye frame. The goodbye is sent
+ * only after the peer's first bytes, because libp2p loses what arrives before the peer has begun to read.
  */
 import type { AspenError, Clock } from "@aspenjs/api";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";

@@ -7,7 +7,7 @@ import { OutgoingRequests } from "../requests/outgoing-requests.ts";
 import { StreamTable } from "../streams/stream-table.ts";
 import { violation, type ProtocolViolation } from "../transport-error.ts";
 
-/** Memory and calls of one session at this moment, for tests and diagnosis. */
+/** The buffered bytes and the open requests and streams of one session at this moment, for tests and diagnosis. */
 export interface SessionLoad {
   readonly queuedBytes: number;
   readonly incomingBytes: number;

@@ -32,22 +32,25 @@ export interface SessionEnvironment {
   readonly hello: Hello;
   readonly limits: TransportLimits;
   readonly clock: Clock;
-  /** Has the period `sessionTickMs`. */
+  /** The shared timer that ticks every `sessionTickMs`, at which sessions check their timeouts. */
   readonly ticker: Ticker;
   readonly logger: Logger;
   readonly gate: PeerGate;
   readonly registry: ProtocolRegistry;
   readonly refusals: RefusalLog;
-  /** For the received bodies of all sessions together. */
+  /** The memory budget for the received bodies of all sessions together. */
   readonly incomingBytes: ByteBudget;
   /** Whether this endpoint wants to be connected to the peer, as the members of a cluster do. */
   readonly isDesired: (peerId: PeerId) => boolean;
 }
 
-/** Called by a session, synchronously and in this order. */
+/** The callbacks by which a session reports its progress. It calls them synchronously, in the order listed here. */
 export interface SessionObserver {
   readonly openCount: number;
-  /** Called if this side is the decider. The observer answers with `session.accept` or `session.end`. */
+  /**
+   * Called when the peer's hello has arrived, if this side has the lower id and so decides whether the session opens.
+   * The observer answers with `session.accept` or `session.end`.
+   */
   onGreeted(session: Session, hello: Hello): void;
   onOpened(session: Session): void;
   onEnded(session: Session, error: AspenError): void;
@@ -78,7 +81,10 @@ export class Session {
   readonly #decoder: FrameDecoder;
   readonly #liveness: Liveness;
   #state: SessionState;
-  /** Number of the frame that was incomplete at the last tick, and for how many ticks it has been. */
+  /**
+   * The number of the frame that was incomplete at the last tick, or -1. `#stalledTicks` counts the ticks for which it
+   * has been incomplete.
+   */
   #stalledAtFrame = -1;
   #stalledTicks = 0;
 
@@ -96,11 +102,12 @@ export class Session {
     this.#state = { kind: "greeting", cancelTimer };
   }
 
-  /** Sends hello. Separate from the constructor, so that the observer knows the session before its first call. */
+  /** Whether the session's bytes travel directly or through a relay at this moment. */
   get path(): "direct" | "relayed" {
     return this.#link.isRelayed === true ? "relayed" : "direct";
   }
 
+  /** Sends hello. This is not in the constructor, so that the observer can register the session before any callback. */
   start(): void {
     this.#queue.write(FRAME_KINDS.hello, PROTOCOL_VERSION, encodeHello(this.#environment.hello));
     this.#link.attach({
@@ -119,7 +126,7 @@ export class Session {
     return this.#state.kind;
   }
 
-  /** Only while the session is open. */
+  /** The session's messages, requests and streams. Read it only while the session is open. */
   get traffic(): SessionTraffic {
     assert(this.#state.kind === "open", "only an open session has traffic");
     return this.#state.traffic;
@@ -135,7 +142,7 @@ export class Session {
     return this.#state.hello;
   }
 
-  /** Only after the session has ended. */
+  /** The error that ended the session. Read it only after the session has ended. */
   get endedWith(): AspenError {
     assert(this.#state.kind === "ended", "only an ended session has an error");
     return this.#state.error;
@@ -247,7 +254,8 @@ export class Session {
       incomingNames: new IncomingProtocolNames(registry, limits),
       incomingBytes: new ByteBudget(() => Math.min(heldBytesMax(), limits.incomingBytesMax), {
         budget: incomingBytes,
-        // The bodies of clients cannot take the room that the next body of a member needs (TC7).
+        // Cluster members (desired peers) get a reserve beyond the shared budget, so that the bodies of clients cannot
+        // use up the memory that a member's next body needs (TC7).
         reserveBytes: () => (isDesired(this.peerId) ? limits.incomingBytesMax : 0),
       }),
       cursor: new ByteCursor(),
@@ -275,7 +283,9 @@ export class Session {
     }
   }
 
-  /** TL1: whether one frame has been incomplete for too many ticks, even if some of its bytes still arrive. */
+  /**
+   * Whether one frame has been incomplete for longer than `frameTimeoutMs`, even if its bytes still trickle in (TL1).
+   */
   #hasStalledFrame(): boolean {
     const { framesDecoded, isMidFrame } = this.#decoder;
     const isSameFrame = isMidFrame && framesDecoded === this.#stalledAtFrame;

@@ -79,7 +79,7 @@ export class SessionStream implements TransportStream {
     };
   }
 
-  /** Lets the peer send this much more. */
+  /** Sends flow-control credit, which allows the peer to send this many more bytes on the stream. */
   grant(costBytes: number): void {
     this.#context.queue.writeControl(FRAME_KINDS.credit, this.id, undefined, costBytes);
   }
@@ -98,14 +98,19 @@ export class SessionStream implements TransportStream {
     return fault;
   }
 
-  /** After the handler has returned: ends this side's direction and discards what the peer still sends. */
+  /**
+   * Called after the stream's handler has returned. Ends this side's direction and discards what the peer still sends.
+   */
   finish(): void {
     this.#reader.discard();
     if (this.#writer.isOpen) this.end().catch(() => this.#checkEnded());
     this.#checkEnded();
   }
 
-  /** After the end of the session. What arrived whole, with its end, can still be read (TS4). */
+  /**
+   * Fails the stream because its session has ended. If the peer's direction had arrived completely, including its end,
+   * it can still be read (TS4).
+   */
   lose(error: AspenError): void {
     if (this.#isEnded) return;
     this.#reader.lose(error);
@@ -121,7 +126,10 @@ export class SessionStream implements TransportStream {
     this.#checkEnded();
   }
 
-  /** While the peer has credit for the largest chunk, more can wait (TS2). Otherwise each small chunk would cost a frame back. */
+  /**
+   * Grants credit for bytes that the consumer has taken, but holds it back while the peer still has enough for the
+   * largest chunk (TS2). Otherwise each small chunk would cost a credit frame in return.
+   */
   #grantTaken(costBytes: number): void {
     const { streamWindowBytes, streamChunkBytesMax, streamChunkCostBytes } = this.#context.limits;
     this.#ungrantedBytes += costBytes;

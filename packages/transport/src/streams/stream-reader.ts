@@ -34,9 +34,9 @@ export class StreamReader {
   #partial: BodyAssembly | undefined;
   #phase: ReaderPhase = OPEN;
   #waiting: WaitingRead | undefined;
-  /** What the peer may still send before the next credit. */
+  /** The bytes that the peer may still send before it needs more credit. */
   #windowBytes: number;
-  /** Taken by the consumer and not yet granted as credit. */
+  /** The bytes that the consumer has taken, and for which no credit has been granted yet. */
   #takenBytes = 0;
   #heldBytes = 0;
 
@@ -84,7 +84,7 @@ export class StreamReader {
     return undefined;
   }
 
-  /** One read at a time, as `for await` does. */
+  /** Returns the next chunk. Only one call may be pending at a time, as in a `for await` loop. */
   next(): Promise<IteratorResult<Uint8Array, undefined>> {
     const chunk = this.#chunks.shift();
     if (chunk !== undefined) {
@@ -111,12 +111,15 @@ export class StreamReader {
     this.#waiting = undefined;
   }
 
-  /** After the end of the session. If the stream's end has arrived, the chunks before it can still be read (TS4). */
+  /**
+   * Fails the reader because the session has ended. If the stream's end has already arrived, it does nothing, so that
+   * the remaining chunks can still be read (TS4).
+   */
   lose(error: Error): void {
     if (this.#phase.kind !== "ended") this.fail(error);
   }
 
-  /** Drops what was not read (TS7). */
+  /** Ends the reader with an error, and drops the chunks that were not read (TS7). */
   fail(error: Error): void {
     this.#chunks.length = 0;
     this.#heldBytes = 0;

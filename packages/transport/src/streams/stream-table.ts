@@ -19,7 +19,7 @@ import { SessionStream } from "./session-stream.ts";
 
 type StreamHandler = (stream: TransportStream) => Promise<void>;
 
-/** Opened by this side. The peer has not accepted it yet. */
+/** A stream that this side has opened, and that the peer has not accepted yet. */
 interface OpeningStream {
   readonly kind: "opening";
   readonly stream: SessionStream;
@@ -32,7 +32,7 @@ interface OpeningStream {
 type StreamState =
   | OpeningStream
   | { readonly kind: "open"; readonly stream: SessionStream }
-  /** Opened by the peer. The handler still runs. */
+  /** The peer has opened the stream, and this side's handler is still running. */
   | { readonly kind: "serving"; readonly stream: SessionStream }
   /** The handler has returned. The peer has until the timer fires to end its direction (TS6). */
   | { readonly kind: "lingering"; readonly stream: SessionStream; readonly cancelTimer: CancelTimer };
@@ -248,7 +248,10 @@ export class StreamTable {
     return id >= 1 && (id % 2 === 1) !== this.#context.isDialer;
   }
 
-  /** The peer may send frames of a stream before it learns that the stream has ended. It must not invent stream ids. */
+  /**
+   * Checks a frame for a stream that is not in the table. That is allowed if the stream has ended, because the peer may
+   * not know so yet. It is a violation if the id was never used.
+   */
   #checkKnown(id: number): ProtocolViolation | undefined {
     const isKnown = this.#isPeersStream(id) ? id <= this.#lastPeersId : id >= 1 && id < this.#nextId;
     return isKnown ? undefined : violation("a frame of an unknown stream");

@@ -41,7 +41,9 @@ export class StreamWriter {
   readonly #onEnded: () => void;
   readonly #lane: OutgoingLane;
   readonly #waiting: (WaitingWrite | WaitingEnd)[] = [];
-  /** The copies of the chunks in the lane, oldest first. */
+  /**
+   * This writer's copies of the chunks that are queued for sending, oldest first. They are freed once they are sent.
+   */
   readonly #copies: Uint8Array[] = [];
   #copiedBytes = 0;
   #phase: WriterPhase = OPEN;
@@ -144,7 +146,10 @@ export class StreamWriter {
     this.#lane.push({ partKind: FRAME_KINDS.chunkPart, finalKind: FRAME_KINDS.chunk, id: this.#id, body });
   }
 
-  /** A copy has left the lane when the later ones account for all bytes that are still there. */
+  /**
+   * Frees the copies of chunks that have been sent completely. The lane sends in order, so the oldest copy is done when
+   * the later copies account for all bytes that are still in the lane.
+   */
   #freeSent(): void {
     for (let oldest = this.#copies[0]; oldest !== undefined; oldest = this.#copies[0]) {
       if (this.#copiedBytes - oldest.byteLength < this.#lane.byteLength) return;

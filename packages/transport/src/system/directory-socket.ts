@@ -1,9 +1,10 @@
 /**
- * The socket by which the processes of one user reach the node that runs in a data directory.
+ * The local socket by which the processes of one user reach the node that runs in a data directory.
  *
- * It is in a private temporary folder, because `fs.cp`, file watchers and some volumes fail on a socket among the data. A
- * private file in the data directory names it, with a token for each side: anyone can open a named pipe on Windows, or make
- * a folder with the name of one that is gone.
+ * The socket is in a private temporary folder, because `fs.cp`, file watchers and some volumes fail on a socket among
+ * the data. A private file in the data directory holds the socket's path and a secret token for each side. Both sides
+ * must show their token, because anyone can open a named pipe on Windows, or create a folder with the name of a deleted
+ * one.
  */
 import { randomUUID, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
@@ -18,10 +19,15 @@ import { silentOwnerError, type OwnerSilence } from "./owner-silence.ts";
 
 const ADDRESS_FILE = "node.address";
 const ADDRESS = /^1 (\d+) ([\w-]{36}) ([\w-]{36}) (.*aspen-[\da-f]{12}.socket)\n$/s;
-/** macOS allows 104 with the terminator, and Node.js may cut a longer path short. */
+/**
+ * The longest path of a Unix socket. macOS allows 104 bytes with the terminator, and Node.js may truncate a longer
+ * path.
+ */
 const PATH_BYTES_MAX = 103;
 const GREETING_MS = 30_000;
-/** Systems delete old temporary files, so the socket is made again if it is gone. */
+/**
+ * How often the node checks that its socket still exists, and recreates it if not. Systems delete old temporary files.
+ */
 const CHECK_MS = 5_000;
 
 /** The folders in which the socket of a directory may be made, the best first. A container may have no writable /tmp. */
@@ -30,7 +36,11 @@ export function socketFoldersOf(directory: string): string[] {
   return [absolute(tmpdir()), "/tmp", "/dev/shm", directory].filter(mayUseDirectory);
 }
 
-/** Call it, and the function that it returns, while the directory is locked. @throws Error with the system's code */
+/**
+ * Listens on the socket of a data directory, and returns a function that stops listening. Call both only while holding
+ * the directory's lock.
+ * @throws Error with the system's code
+ */
 export async function listenForDirectory(
   directory: string,
   onSocket: (socket: Socket) => void,
@@ -81,10 +91,11 @@ export async function listenForDirectory(
 }
 
 /**
- * Waits for the node's answer until the signal aborts.
+ * Connects to the node that runs in a data directory, and waits for its answer until the signal aborts.
  * @param isBackground the socket does not keep the process alive
  * @returns `undefined` if no node runs
- * @throws AspenError `forbidden`; `unavailable`, with `details.silentPid` if a process has the socket and does not answer
+ * @throws AspenError `forbidden`; `unavailable`, with `details.silentPid` if a process has the socket and does not
+ * answer
  */
 export async function dialDirectory(
   directory: string,
@@ -109,7 +120,8 @@ async function greetNode(
     if (path === undefined) return undefined;
     silent = silentOwnerError(directory, Number(pid));
     const proof = await proofOf(directory, callerToken);
-    // A service of systemd may have a /tmp of its own. That process may also be gone, and its id another user's.
+    // A systemd service may have a private /tmp, so the socket is also tried through the node's /proc entry. Errors of
+    // that try are ignored, because the node may be gone, and its process id may now belong to another user.
     const socket = (await dial(path)) ?? (await dial(`/proc/${pid}/root${path}`).catch(() => undefined));
     if (socket === undefined) return undefined;
     if (isBackground) socket.unref();
@@ -135,7 +147,10 @@ async function greetNode(
   }
 }
 
-/** A copy of a directory has the same token, and must not lead to the node of the original. */
+/**
+ * Returns what a caller sends to prove its access: the token, with the device and inode of the directory. A copied
+ * directory has the same token, and must not lead to the node of the original.
+ */
 async function proofOf(directory: string, token: string | undefined): Promise<string> {
   const { dev, ino } = await stat(directory, { bigint: true });
   return `${token} ${dev} ${ino}`;
@@ -150,7 +165,8 @@ async function readAddress(directory: string) {
 function dial(path: string): Promise<Socket | undefined> {
   return new Promise((resolve, reject) => {
     const socket = connect(path, () => resolve(socket));
-    // A later error is followed by `close`, which the users of the socket handle.
+    // An error after the connection has opened needs no handling here, because a `close` event follows, which the users
+    // of the socket handle.
     socket.on("error", (error) =>
       /^(?:ENOENT|ECONNRE)/.test(systemErrorCode(error)) ? resolve(undefined) : reject(error),
     );
@@ -168,7 +184,8 @@ async function listen(server: Server, directory: string, folders: readonly strin
       await once(server.listen({ path, exclusive: true }), "listening");
       if (process.geteuid?.() === 0) {
         const { uid, gid } = await stat(directory);
-        // A container may not give files away. The socket then serves root alone.
+        // A node that runs as root hands the socket to the directory's owner. A container may forbid `chown`; then only
+        // root can use the socket.
         await chown(path, uid, gid)
           .then(() => chown(dirname(path), uid, gid))
           .catch((error: unknown) => server.emit("error", error));
@@ -183,7 +200,7 @@ async function listen(server: Server, directory: string, folders: readonly strin
   throw new AspenError("forbidden", `the path ${directory} is too long for a socket: ${remedy}`);
 }
 
-/** A process that was killed has left its socket behind. */
+/** Removes the socket that a killed node has left behind, if no process answers on it. */
 async function removeAbandoned(directory: string): Promise<void> {
   const { path } = await readAddress(directory);
   if (path === undefined) return;

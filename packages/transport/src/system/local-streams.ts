@@ -9,7 +9,10 @@ export function writeLine(stream: Duplex, value: unknown): void {
   stream.write(`${JSON.stringify(value)}\n`);
 }
 
-/** Leaves what follows the line in the stream. @throws AspenError `unavailable`, and closes the stream then */
+/**
+ * Reads one line of JSON, and leaves the bytes after it in the stream.
+ * @throws AspenError `unavailable`, after closing the stream, if no valid line arrives or the signal aborts
+ */
 export function readLine(stream: Duplex, signal?: AbortSignal): Promise<unknown> {
   const { promise, resolve, reject } = Promise.withResolvers<unknown>();
   let bytes = Buffer.alloc(0);

@@ -6,9 +6,15 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { AspenError } from "@aspenjs/api";
 
-/** Silence is counted in ticks, so that a pause of this process does not count as one of the other. */
+/**
+ * Silence is counted in timer ticks of this length, and not in elapsed time, so that a pause of this process is not
+ * blamed on the other process.
+ */
 export const SILENCE_TICK_MS = 500;
-/** An idle session has an answer to a ping in every second tick. */
+/**
+ * The process counts as silent after this many ticks without bytes. Even an idle session receives a pong in every
+ * second tick.
+ */
 const SILENT_TICKS_MIN = 4;
 
 type State = { readonly kind: "answering" } | { readonly kind: "silent" | "reported"; readonly error: AspenError };
@@ -25,7 +31,7 @@ export class OwnerSilence {
     this.#reportAfterMs = reportAfterMs;
   }
 
-  /** Defined while the process does not answer. */
+  /** The error that describes the silent process, or `undefined` while the process answers. */
   get error(): AspenError | undefined {
     return this.#state.kind === "answering" ? undefined : this.#state.error;
   }
@@ -34,19 +40,23 @@ export class OwnerSilence {
     this.#state = { kind: this.#state.kind === "reported" ? "reported" : "silent", error };
   }
 
-  /** The process has answered, or is gone. */
+  /** Records that the silence is over, because the process has answered or is gone. */
   noteOver(): void {
     this.#state = { kind: "answering" };
   }
 
-  /** @param error says who is at the other end of the socket */
+  /**
+   * Registers a socket that leads to another process, so that `watch` can observe it.
+   * @param error the error to report if that process is silent; it names the process
+   */
   add(socket: Socket, error: AspenError): void {
     this.#owners.set(socket, { socket, error });
   }
 
   /**
-   * Call it while bytes are due on the stream. It ignores streams that were not added, which lead to a node of this process.
-   * @returns a function that ends the watch, as the end of the stream does
+   * Watches a stream for silence. Call it only while bytes are expected on the stream. Streams that were not passed to
+   * `add` are ignored, because they lead to a node in this process.
+   * @returns a function that stops watching; the end of the stream stops it too
    */
   watch(stream: Duplex): () => void {
     const owner = this.#owners.get(stream);

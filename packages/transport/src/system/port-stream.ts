@@ -1,7 +1,7 @@
 /**
- * A connection to another thread of this process. Like a local socket it is a `Duplex`, for its first lines and for its end.
- * The session that follows takes the port over as its link, because the queues and callbacks of a `Duplex` cost more for each
- * request than the session itself.
+ * A connection to another thread of this process, over a `MessagePort`. Like a local socket, it is a `Duplex`, which is
+ * used for the opening lines of JSON and to signal the end. The session that follows uses the port directly, because
+ * the queues and callbacks of a `Duplex` would cost more for each request than the session itself.
  */
 import { Duplex } from "node:stream";
 import type { MessagePort } from "node:worker_threads";
@@ -15,7 +15,9 @@ const MESSAGES_PER_TURN = 32;
 /** From this size on, the memory of a message moves to the other thread. Otherwise Node.js copies it twice. */
 const MOVED_BYTES_MIN = 8_192;
 
-/** A port has no backpressure. The limits of the session bound what is on its way. */
+/**
+ * Wraps a message port as a stream. A port has no backpressure, so only the session's limits bound the bytes in flight.
+ */
 export function portStream(port: MessagePort): Duplex {
   return new PortStream(port);
 }
@@ -38,7 +40,10 @@ export class PortStream extends Duplex {
     });
   }
 
-  /** Once the link is attached, it gets what the stream has not read yet, and all later messages. */
+  /**
+   * Returns a session link over the port. Once it is attached, it gets the stream's unread bytes and all later
+   * messages.
+   */
   toLink(peerId: PeerId, isDialer: boolean): SessionLink {
     return {
       peerId,
@@ -50,7 +55,7 @@ export class PortStream extends Duplex {
       },
       close: () => {
         this.#link = LINK_CLOSED;
-        // The other thread still gets all earlier messages.
+        // Closing the port loses nothing, because the other thread still gets all messages that were posted before.
         this.destroy();
       },
     };
@@ -91,7 +96,8 @@ export class PortStream extends Duplex {
   }
 
   #post(bytes: Uint8Array, mayFree: boolean): void {
-    // A message takes along all the memory that the bytes are a view of.
+    // `postMessage` sends the whole buffer behind a view. So the bytes are copied first, unless the caller has given up
+    // that buffer.
     const own = mayFree ? bytes : new Uint8Array(bytes);
     if (own.byteLength < MOVED_BYTES_MIN) this.#port.postMessage(own);
     else this.#port.postMessage(own, [own.buffer as ArrayBuffer]);

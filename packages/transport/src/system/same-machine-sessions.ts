@@ -1,6 +1,7 @@
 /**
- * How a client reaches a node in another thread or process of its machine. It opens one stream for each member that it
- * dials, and the node passes on what is meant for others. So the client needs no network code and no ticket of its own.
+ * Sessions between a client and a node in another thread or process of the same machine. The client opens one stream to
+ * that node for each member that it dials, and the node forwards what is meant for other members. So the client needs
+ * no network code and no ticket of its own.
  */
 import type { Duplex } from "node:stream";
 import { AspenError, type Clock, type Logger, type PeerId, type RequestOptions } from "@aspenjs/api";
@@ -19,18 +20,24 @@ const TICKET_PROTOCOL = "/aspen/local-ticket/1";
 const GATE = { mayConnect: () => true, mayUse: () => true };
 const DAY_MS = 86_400_000;
 const LIMITS = {
-  // The system reports the end of a local stream, so silence only means that a program is busy or at a breakpoint.
+  // The timeouts are very long, because the system reports the end of a local stream. Silence only means that a program
+  // is busy or at a breakpoint.
   sessionTickMs: 10_000,
   pingAfterMs: DAY_MS,
   silenceMaxMs: 2 * DAY_MS,
   frameTimeoutMs: DAY_MS,
-  // With one message for each turn, the two threads would never work at the same time.
+  // Frames are sent in small batches. With one batch per turn of the event loop, the client's thread and the node's
+  // would alternate, and never work at the same time.
   writeFramesMax: 16,
-  // No small frame waits long behind a large one here, and fragments would have to be joined again.
+  // Fragments are large, because a local link is so fast that a small frame never waits long behind a large one, and
+  // because joining fragments costs a copy.
   fragmentBytesMax: 1_048_576,
 };
 
-/** The answers to pings show that another process runs. Its silence ends no session, because it may continue. */
+/**
+ * The limits for a node in another process. Frequent pings let `OwnerSilence` notice that the process is suspended. The
+ * session still does not end then, because the process may continue.
+ */
 const PINGING_LIMITS = { ...LIMITS, sessionTickMs: SILENCE_TICK_MS, pingAfterMs: SILENCE_TICK_MS };
 
 function createEndpoint(
@@ -47,7 +54,10 @@ function linkOver(stream: Duplex, peerId: PeerId, isDialer: boolean): SessionLin
   return stream instanceof PortStream ? stream.toLink(peerId, isDialer) : new TlsLink(stream, peerId, isDialer);
 }
 
-/** Serves a stream until it ends. @param address from its first line */
+/**
+ * Serves a client's stream until it ends.
+ * @param address the node that the client asked for in the stream's first line
+ */
 export async function serveLocal(
   stream: Duplex,
   address: string,
@@ -83,7 +93,8 @@ export async function serveLocal(
 }
 
 /**
- * @param silence the one that `openStream` gives to `dialDirectory`, if the node may run in another process
+ * Connects to a node on the same machine over the streams that `openStream` returns.
+ * @param silence detects a suspended node in another process; `openStream` must give the same one to `dialDirectory`
  * @returns options for `createClient`
  * @throws AspenError
  */
@@ -115,7 +126,8 @@ export async function connectLocal(
   const endpoint = createEndpoint(backend, silence === undefined ? LIMITS : PINGING_LIMITS, clock);
   const transport = Object.assign(endpoint, { isLocal: true });
   const connect = transport.connect.bind(transport);
-  // A client connects before each hello, and the secret may have been replaced since the last one.
+  // Every `connect` fetches a new ticket. A client connects before each authentication, and the cluster's secret may
+  // have been replaced since the last one.
   transport.connect = async (address, call) => {
     const peerId = await connect(address, call);
     ticket = Buffer.from(await transport.request(peerId, TICKET_PROTOCOL, new Uint8Array(), call)).toString();

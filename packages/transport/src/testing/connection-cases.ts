@@ -138,7 +138,7 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
       const server = await startEcho(harness, "server", { limits });
       const member = await startEcho(harness, "member");
       const clients = await Promise.all(["a", "b", "c", "d", "e"].map((name) => startEcho(harness, name)));
-      // Without an address, only the peer can dial.
+      // The server knows no address of the member, so only the member can dial.
       server.setDesiredPeers([{ peerId: member.localPeerId, addresses: [] }]);
       try {
         const address = addressOf(server);
@@ -151,7 +151,7 @@ export const connectionCases: readonly AcceptanceCase<TransportHarness>[] = [
         await eventually(harness.clock, () => isConnected(server, member));
         ok(harness.clock.nowMs() - startMs < 1_000, "the refusals and the connection take less than a second");
         strictEqual(server.connectedPeers.length, 4);
-        // This side can still dial a peer that is to join.
+        // Although all its incoming places are taken, the server can still dial out, as it must when a node joins.
         const [, , , , joining = member] = clients;
         await server.connect(addressOf(joining), PROMPT);
       } finally {

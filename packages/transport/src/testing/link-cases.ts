@@ -49,7 +49,7 @@ export const linkCases: readonly AcceptanceCase<TransportHarness>[] = [
             ok(outcome.status === "rejected" && failsWith("unavailable")(outcome.reason));
           }
           await lost.promise;
-          // No ping was sent yet, so the broken connection itself was noticed.
+          // The calls failed before the first ping was due, which shows that the broken connection itself was noticed.
           ok(harness.clock.nowMs() - startMs < limits.pingAfterMs);
           strictEqual(client.send(serverId, ECHO, new Uint8Array(1)), "not_connected");
         },

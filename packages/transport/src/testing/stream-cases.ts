@@ -215,7 +215,7 @@ export const streamCases: readonly AcceptanceCase<TransportHarness>[] = [
       withPair(harness, { serverHandlers: { [ECHO]: echoChunks } }, async ({ client, serverId }) => {
         const stream = await client.openStream(serverId, ECHO, new Uint8Array(0), PROMPT);
         const reading = readAll(stream);
-        // A `Buffer`, whose `slice` copies nothing.
+        // The test uses a `Buffer`, because its `slice` shares memory, and so exposes a writer that only seems to copy.
         const buffer = Buffer.alloc(100_000);
         for (let seed = 0; seed < 20; seed += 1) {
           buffer.set(patternedBytes(buffer.byteLength, seed));

@@ -30,21 +30,24 @@ export interface TransportHarness {
   crash(endpoint: Endpoint): Promise<void>;
 }
 
-/** A `SeededRandom` of `@aspenjs/runtime/deterministic`. New code uses that class. */
+/** Creates a `SeededRandom` of `@aspenjs/runtime/deterministic`. New code should use that class directly. */
 export function createSeededRandom(seed: number): Random {
   return new SeededRandom(seed);
 }
 
 export const OPEN_GATE: PeerGate = { mayConnect: () => true, mayUse: () => true };
 
-/** For calls that end quickly. Long enough for a busy machine. */
+/** The options of calls that should end quickly. The deadline is long enough for a busy machine. */
 export const PROMPT = { deadlineMs: 20_000 };
 
 export const ECHO = "/test/echo/1";
 
 export const MIB = 1_048_576;
 
-/** Smaller than the defaults, so that the cases fill a queue quickly, and larger than the buffers of any link. */
+/**
+ * Limits that are smaller than the defaults, so that the cases fill a queue quickly, but larger than the buffers of any
+ * link.
+ */
 export const SMALL_LIMITS = { bodyBytesMax: 2 * MIB, outgoingBytesMax: 4 * MIB };
 
 export interface Pair {
@@ -116,7 +119,7 @@ export function addressOf(endpoint: Endpoint): string {
 
 const POLL_MS = 5;
 
-/** Waits for a condition that has no event. */
+/** Polls until the condition is true, and throws after `withinMs`. It is for conditions that no event announces. */
 export async function eventually(clock: Clock, isTrue: () => boolean, withinMs = 20_000): Promise<void> {
   const untilMs = clock.nowMs() + withinMs;
   while (!isTrue()) {
@@ -125,7 +128,10 @@ export async function eventually(clock: Clock, isTrue: () => boolean, withinMs =
   }
 }
 
-/** A prime number, so that fragments of any usual size differ from each other. */
+/**
+ * The length after which the test pattern repeats. It is prime, so that fragments of any usual size differ from each
+ * other.
+ */
 const PATTERN_BYTES = 65_521;
 
 /** Bytes that depend on their position and the seed, so that a test notices exchanged or missing fragments. */

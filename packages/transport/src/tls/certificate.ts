@@ -7,14 +7,20 @@ import type { PeerId } from "@aspenjs/api";
 import { peerIdOfPublicKey } from "@aspenjs/codec/internal";
 import type { IdentityKey } from "../links/identity.ts";
 
-// All certificates are equal but for serial number, key and signature, which have a fixed length. This is their DER
-// encoding.
-/** Up to the random bytes of the serial number, which tell apart two endpoints with one key. */
+// All certificates are the same except for serial number, key and signature, which have fixed lengths. So the constants
+// below hold the fixed parts of their DER encoding.
+/**
+ * The start of the signed part, up to the random bytes of the serial number. These tell apart two endpoints with the
+ * same key.
+ */
 const HEAD = Buffer.from("308189a003020102020901", "hex");
 const SERIAL_BYTES = 8;
 const ED25519 = "300506032b6570";
 const COMMON_NAME_ASPEN = "3010310e300c06035504030c05617370656e";
-/** From 1970 to the end of 9999: an identity does not expire, and a wrong clock must not end a cluster. */
+/**
+ * The certificate is valid from 1970 to the end of 9999, because an identity does not expire, and a wrong clock must
+ * not disconnect a cluster.
+ */
 const VALIDITY = "3020170d3730303130313030303030305a180f39393939313233313233353935395a";
 const SIGNED_PART = Buffer.from(
   `${ED25519}${COMMON_NAME_ASPEN}${VALIDITY}${COMMON_NAME_ASPEN}302a${ED25519}032100`,
@@ -23,7 +29,7 @@ const SIGNED_PART = Buffer.from(
 const CERTIFICATE = Buffer.from("3081d6", "hex");
 const SIGNATURE = Buffer.from(`${ED25519}034100`, "hex");
 
-/** PEM texts, as `node:tls` takes them. */
+/** An endpoint's private key and certificate as PEM texts, the form that `node:tls` takes. */
 export interface TlsIdentity {
   readonly key: string;
   readonly cert: string;
@@ -41,15 +47,16 @@ export function decodeCertificate(given: Uint8Array | X509Certificate, wallMs: n
   const certificate = parse(given);
   if (certificate?.key.asymmetricKeyType !== "ed25519") return undefined;
   const { key, firstMs, lastMs } = certificate;
-  // A date that cannot be read is not a number, and fails too.
+  // The condition is negated so that an unreadable date, which is `NaN`, is refused too.
   if (!(firstMs <= wallMs && wallMs <= lastMs)) return undefined;
-  // OpenSSL takes fifteen times as long to export the key as DER.
+  // The key is exported as JWK, because OpenSSL takes fifteen times as long to export it as DER.
   return peerIdOfPublicKey(Buffer.from(key.export({ format: "jwk" }).x ?? "", "base64url"));
 }
 
 function parse(given: Uint8Array | X509Certificate) {
   try {
-    // `validToDate` and `validFromDate` are arbitrary dates if the certificate's are malformed. The texts say so.
+    // The dates are parsed from their texts. For a malformed date, `validToDate` and `validFromDate` are arbitrary,
+    // whereas the text does not parse.
     const {
       publicKey: key,
       validFrom,

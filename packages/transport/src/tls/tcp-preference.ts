@@ -1,7 +1,8 @@
 /**
- * Nodes have WebSocket addresses for pages. On Node.js such a link needs libp2p, which is slow to load, and costs more for
- * each request as long as it lasts. So it is only for networks that let no TCP link through (TD7 of SPEC.md), and not for a
- * peer that was down or cut off at the moment of its TCP dial.
+ * Makes Node.js programs prefer TCP to the WebSocket addresses that nodes offer for web pages. On Node.js, a WebSocket
+ * link needs libp2p, which is slow to load, and each request on it costs more. A plain fallback would also choose the
+ * WebSocket for a peer that was merely down or cut off at the moment of the TCP dial. So this backend first checks that
+ * the WebSocket port answers, then tries TCP once more, and uses the WebSocket only if that fails (TD7 of SPEC.md).
  */
 import { once } from "node:events";
 import { connect as connectTcp, isIP } from "node:net";
@@ -15,13 +16,19 @@ import type { SessionBackend, SessionLink } from "../session-backend.ts";
 import { deadlinePassed } from "../transport-error.ts";
 
 const WEB_SOCKET_PART = /(\/tcp\/\d+)\/(wss?|tls\/ws)(?:\/http-path\/[^/]+)?/;
-/** A TLS link takes about twice the round trips of an upgrade, and some computing. */
+/**
+ * The retry over TCP may take this multiple of the time that the WebSocket upgrade took. A TLS handshake needs about
+ * twice the round trips of an upgrade, and some computing.
+ */
 const PATIENCE_PER_UPGRADE = 4;
 
 export class TcpPreference implements SessionBackend {
   readonly #backend: SessionBackend;
   readonly #parts: Pick<LinkParts, "clock" | "random" | "limits">;
-  /** The TCP address of each peer that worked last, or else was dialled first. The peer dialled longest ago is first. */
+  /**
+   * For each peer, the TCP address that worked last or, if none has worked, the one dialled first. The map is in
+   * least-recently-used order.
+   */
   readonly #tcpAddresses = new Map<PeerId, string>();
   #hasDialledWebSocket = false;
 
@@ -64,7 +71,10 @@ export class TcpPreference implements SessionBackend {
     return link;
   }
 
-  /** A dial over iroh waits for a peer that is down, and so would always win when it starts. */
+  /**
+   * Dials over iroh, and then gives TCP one more try. An iroh dial waits for a peer that is down, so without that try
+   * it would always win over TCP when the peer comes back.
+   */
   async #dialIroh(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const link = await this.#backend.dial(address, expected, signal);
     const tcpAddress = this.#tcpAddresses.get(link.peerId);
@@ -93,7 +103,10 @@ export class TcpPreference implements SessionBackend {
     return this.#backend.dial(address, expected, signal);
   }
 
-  /** `undefined` if TCP fails again although the peer is there. The caller has had the error of this address before. */
+  /**
+   * Dials the TCP address once more, now that the peer is known to be up. Returns `undefined` if that fails or is too
+   * slow. The error is dropped, because the caller has already had one from this address.
+   */
   async #tryTcp(
     address: string,
     expected: PeerId | undefined,
@@ -114,13 +127,17 @@ export class TcpPreference implements SessionBackend {
     }
   }
 
-  /** Asks for a WebSocket and closes it. An open port is not enough: a proxy accepts connections for a node that is down. */
+  /**
+   * Checks that the node is up by requesting a WebSocket and closing it again. An open port would not prove that,
+   * because a proxy accepts connections for a node that is down.
+   */
   async #requireUpgrade({ host, port }: TcpAddress, address: string, signal: AbortSignal): Promise<void> {
     const isSecure = WEB_SOCKET_PART.exec(address)?.[2] !== "ws";
     const socket = isSecure
       ? connectTls({ host, port, ...(isIP(host) === 0 && { servername: host }) })
       : connectTcp({ host, port });
-    // `once` reports an error, and another may follow while the socket closes.
+    // This listener ignores errors, because `once` below reports the first one, and another may follow while the socket
+    // closes.
     socket.on("error", () => {}).on("end", () => socket.destroy(new Error("the connection was closed")));
     const authority = `${isIP(host) === 6 ? `[${host}]` : host}${port === (isSecure ? 443 : 80) ? "" : `:${port}`}`;
     const key = btoa(String.fromCharCode(...this.#parts.random.bytes(16)));
@@ -137,7 +154,7 @@ export class TcpPreference implements SessionBackend {
     );
     try {
       const [bytes] = (await once(socket, "data", { signal })) as unknown[];
-      // Whatever is not clearly a refusal is left to the real dial.
+      // Only an HTTP status from 200 up counts as a refusal. Any other answer is left for the real dial to judge.
       const status = /^HTTP\/1\.[01] ([2-5]\d\d)/.exec(String(bytes))?.[1];
       if (status !== undefined) throw new Error(`the request for a WebSocket got HTTP status ${status}`);
     } catch (error) {

@@ -31,11 +31,14 @@ export class TlsConnections {
   readonly #options: TlsConnectionsOptions;
   readonly #settings;
   readonly #dialSettings;
-  /** Never listens: `accept` gives it its sockets. A client needs none. */
+  /**
+   * The TLS server for incoming handshakes, created on first use. It never listens itself: `accept` gives it its
+   * sockets.
+   */
   #server: Server | undefined;
-  /** Called when the server has completed the handshake on a socket, by `nameOf` the socket. */
+  /** For each incoming socket, keyed by `nameOf(socket)`, the function to call when its TLS handshake is complete. */
   readonly #onSecured = new Map<string, () => void>();
-  /** Sockets without a link. Those with a link are closed by its session. */
+  /** The sockets that are not a link yet, which `stop` must destroy. A socket with a link is closed by its session. */
   readonly #handshaking = new Set<Socket>();
   readonly #linked = new Set<Socket>();
   #onLink: ((link: SessionLink) => void) | undefined;
@@ -45,13 +48,14 @@ export class TlsConnections {
     const identity = createTlsIdentity(options.identity);
     this.#settings = {
       ...identity,
-      // Without it, Node.js would load the certificates of all public authorities.
+      // Without an empty list here, Node.js would load the certificates of all public authorities.
       ca: [],
       minVersion: "TLSv1.3" as const,
       // No authority issues the certificates of peers. `#peerOf` checks them.
       rejectUnauthorized: false,
       ALPNProtocols: [TLS_SESSION_PROTOCOL],
-      // No endpoint resumes a TLS session, and for each ticket OpenSSL would encode and parse the peer's certificate again.
+      // Session tickets are off, because no endpoint resumes a TLS session, and for each ticket OpenSSL would encode
+      // and parse the peer's certificate again.
       secureOptions: constants.SSL_OP_NO_TICKET,
     };
     const secureContext = createSecureContext(this.#settings);
@@ -73,8 +77,8 @@ export class TlsConnections {
   }
 
   /**
-   * `undefined` if the other side accepts connections but not this handshake. It may be a node of release 0.1.0, which
-   * speaks only libp2p (TI3).
+   * Dials a peer over TLS. Returns `undefined` if the other side accepts the connection but not this handshake: it may
+   * be a node of release 0.1.0, which speaks only libp2p (TI3).
    */
   async dial(
     { host, port }: TcpAddress,
@@ -87,7 +91,8 @@ export class TlsConnections {
     this.#track(socket, this.#handshaking);
     try {
       await once(socket, "connect", { signal });
-      // `tls.connect` of Node.js 22.18 ignores these as options. A call behind an unanswered one would wait 40 ms.
+      // These are set here, because `tls.connect` of Node.js 22.18 ignores them as options. With Nagle's algorithm, a
+      // request sent after an unanswered one would wait 40 ms.
       socket.setNoDelay(true).setKeepAlive(true);
       const isSecure = await once(socket, "secureConnect", { signal }).then(
         () => socket.alpnProtocol === TLS_SESSION_PROTOCOL,
@@ -140,7 +145,9 @@ export class TlsConnections {
     if (!isTls && !socket.destroyed) toLibp2p();
   }
 
-  /** Resolves when the handshake has ended in any way. */
+  /**
+   * Runs the server's side of the TLS handshake on a socket. Resolves when it has succeeded or the socket has closed.
+   */
   async #secure(socket: Socket): Promise<void> {
     const name = nameOf(socket);
     const ended = Promise.withResolvers<void>();
@@ -164,7 +171,7 @@ export class TlsConnections {
     this.#onLink(this.#linkOver(socket, peerId, false));
   }
 
-  /** The peer that has proved its id. */
+  /** Returns the peer id that the certificate's key proves, or `undefined` for a missing or invalid certificate. */
   #peerOf(certificate: X509Certificate | undefined): PeerId | undefined {
     if (certificate === undefined) return undefined;
     return decodeCertificate(certificate, this.#options.clock.wallMs());
@@ -180,17 +187,17 @@ export class TlsConnections {
   #track(socket: Socket, sockets: Set<Socket>): void {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
-    // A `close` event follows.
+    // Errors are ignored, because a `close` event follows each of them.
     socket.on("error", () => {});
   }
 }
 
-/** Both the TCP socket and the TLS socket over it have this name. */
+/** Returns a key for a connection that is the same for the TCP socket and for the TLS socket over it. */
 function nameOf({ localAddress, localPort, remoteAddress, remotePort }: Socket): string {
   return `${localAddress} ${localPort} ${remoteAddress} ${remotePort}`;
 }
 
-/** Leaves the byte in the socket. `undefined` if the socket ends before it. */
+/** Peeks at the first byte without consuming it. Returns `undefined` if the socket ends before a byte arrives. */
 async function firstByteOf(socket: Socket): Promise<number | undefined> {
   const readable = Promise.withResolvers<void>();
   socket.once("readable", readable.resolve).once("close", readable.resolve);

@@ -29,14 +29,14 @@ export class TlsLink implements SessionLink {
   }
 
   write(bytes: Uint8Array, mayFree = false): boolean {
-    // A socket that has just ended reports that by an event, so the bytes can be dropped here.
+    // If the socket has just ended, an event will tell the session so. The bytes can therefore be dropped silently.
     if (this.#state.kind === "closed" || !this.#socket.writable) return false;
     return mayFree
       ? this.#socket.write(bytes, () => freeBytes(new Uint8Array(bytes.buffer)))
       : this.#socket.write(bytes);
   }
 
-  /** Lets the peer read the goodbye, and closes by force after `CLOSE_TIMEOUT_MS`. */
+  /** Ends the socket gracefully, so that the peer can read the last frames. Destroys it after `CLOSE_TIMEOUT_MS`. */
   close(): void {
     if (this.#state.kind === "closed") return;
     this.#state = LINK_CLOSED;
@@ -44,7 +44,7 @@ export class TlsLink implements SessionLink {
     const timer = setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS);
     socket.once("close", () => clearTimeout(timer));
     socket.end();
-    // The end of the peer's side arrives only after everything before it has been read.
+    // The socket must keep reading, because it sees the peer's end only after all bytes before it have been read.
     socket.resume();
   }
 

@@ -6,7 +6,7 @@ export class ByteReader {
   #field: Uint8Array | undefined;
   #filledBytes = 0;
 
-  /** The piece before this one must have been read to its end. */
+  /** Supplies the next piece of input. The previous piece must have been read to its end. */
   push(piece: Uint8Array): void {
     this.#piece = piece;
   }
@@ -15,14 +15,17 @@ export class ByteReader {
     return this.#piece.byteLength === 0;
   }
 
-  /** The next bytes that have arrived. */
+  /** Returns up to `byteLength` bytes of the current piece, without waiting for more. */
   readAtMost(byteLength: number): Uint8Array {
     const bytes = this.#piece.subarray(0, byteLength);
     this.#piece = this.#piece.subarray(bytes.byteLength);
     return bytes;
   }
 
-  /** After `undefined`, the caller asks for the same length again when the next piece has arrived. */
+  /**
+   * Returns exactly `byteLength` bytes, or `undefined` if they have not all arrived. In that case the caller must ask
+   * for the same length again after the next `push`.
+   */
   read(byteLength: number): Uint8Array | undefined {
     if (this.#field === undefined && this.#piece.byteLength >= byteLength) return this.readAtMost(byteLength);
     if (this.isEmpty) return undefined;

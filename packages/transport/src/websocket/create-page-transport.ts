@@ -16,7 +16,7 @@ export async function createPageTransport(options: ClientTransportOptions): Prom
     throw new AspenError("unsupported", `this build of Aspen needs the global WebSocket; ${remedy}`);
   }
   const { gate, clock = createSystemClock(), random = createSystemRandom(), logger, limits } = options;
-  // The caller's random numbers may come from a seed, which must not decide keys.
+  // Keys come from the system's random generator, because the caller's may be seeded, and so predictable.
   const secrets = createSystemRandom();
   const backend = new WebSocketBackend({
     credentials: createCredentials(options.privateKey, secrets),

@@ -19,7 +19,7 @@ interface Pause {
 export class DialPauses {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #random: Random;
-  /** The oldest failure first. */
+  /** The pause of each address whose last dial has failed, the oldest failure first. */
   readonly #pauses = new Map<string, Pause>();
 
   constructor(clock: Pick<Clock, "nowMs">, random: Random) {
@@ -27,7 +27,7 @@ export class DialPauses {
     this.#random = random;
   }
 
-  /** The last error of an address that must not be dialled yet. */
+  /** Returns the last error of an address while its pause lasts, or `undefined` if it may be dialled. */
   errorOf(address: string): AspenError | undefined {
     const pause = this.#pauses.get(address);
     return pause !== undefined && this.#clock.nowMs() < pause.untilMs ? pause.error : undefined;
@@ -36,7 +36,7 @@ export class DialPauses {
   onFailed(address: string, error: AspenError, isOffline: boolean): void {
     const failures = (this.#pauses.get(address)?.failures ?? 0) + 1;
     const longestMs = isOffline ? OFFLINE_PAUSE_MS : Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));
-    // The pages of one node do not all return at the same time.
+    // The pause has random jitter, so that the pages that have lost one node do not all dial it again at the same time.
     const untilMs = this.#clock.nowMs() + longestMs - this.#random.below(longestMs / 4);
     this.#pauses.delete(address);
     this.#pauses.set(address, { failures, untilMs, error });

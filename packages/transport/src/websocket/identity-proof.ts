@@ -12,11 +12,16 @@ const SEED_BYTES = 32;
 const SIGNATURE_BYTES = 64;
 /** The type and length of an Ed25519 private key in libp2p's form. The seed and the public key follow. */
 const PRIVATE_KEY_HEAD = [0x08, 0x01, 0x12, 0x40];
-/** Field 1 with its length, and the type and length of an Ed25519 public key. */
+/**
+ * The protobuf bytes before the public key: the tag and length of field 1, then the type and length of an Ed25519 key.
+ */
 const KEY_HEAD = [0x0a, 0x24, 0x08, 0x01, 0x12, 0x20];
-/** Field 2 with its length. */
+/** The protobuf bytes before the signature: the tag and length of field 2. */
 const SIGNATURE_HEAD = [0x12, 0x40];
-/** Field 4, the extensions, with its field 2. Naming Yamux here saves the round trip that would select it. */
+/**
+ * The protobuf bytes before the multiplexer's name, which is field 2 within field 4 (the extensions). Naming Yamux in
+ * the handshake saves the round trip that would select it.
+ */
 const MULTIPLEXER_HEAD = [0x22, 0x0e, 0x12, 0x0c];
 const MULTIPLEXER = "/yamux/1.0.0";
 
@@ -25,14 +30,17 @@ export interface IdentityProof {
   readonly signature: Uint8Array;
 }
 
-/** What an endpoint shows in each of its handshakes. */
+/** An endpoint's peer id, its static Noise keys, and the signed payload that it sends in every handshake. */
 export interface Credentials {
   readonly peerId: PeerId;
   readonly staticKeys: KeyPair;
   readonly payload: Uint8Array;
 }
 
-/** @throws AspenError `corrupt` for the private key */
+/**
+ * Creates new Noise keys and signs them with the identity key, or with a new one if none is given.
+ * @throws AspenError `corrupt` if the private key is malformed
+ */
 export function createCredentials(privateKey: Uint8Array | undefined, random: Random): Credentials {
   const signer = privateKey === undefined ? ed25519Signer(random.bytes(SEED_BYTES)) : signerOf(privateKey);
   const { publicKey } = signer;
@@ -41,7 +49,10 @@ export function createCredentials(privateKey: Uint8Array | undefined, random: Ra
   return { peerId: peerIdOfPublicKey(publicKey), staticKeys, payload };
 }
 
-/** The peer that has signed the Noise key of this handshake (TW1). */
+/**
+ * Returns the id of the peer that has signed this handshake's Noise key, or `undefined` if the signature is wrong
+ * (TW1).
+ */
 export function provenPeerOf({ staticKey, payload }: SecondMessage): PeerId | undefined {
   const proof = decodeIdentityProof(payload);
   if (proof === undefined) return undefined;

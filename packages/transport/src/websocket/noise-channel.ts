@@ -14,14 +14,17 @@ export const PLAINTEXT_BYTES_MAX = 65_535 - TAG_BYTES;
 
 export interface NoiseChannelInit {
   readonly credentials: Credentials;
-  /** New for each channel. */
+  /** The ephemeral Noise keys, which must be new for each channel. */
   readonly ephemeralKeys: KeyPair;
   readonly send: (bytes: Uint8Array<ArrayBuffer>) => void;
-  /** Asked when the peer has authenticated, and before it learns who this side is. */
+  /**
+   * Returns an error if the peer must be refused. It is called after the peer has authenticated, and before the peer
+   * learns who this side is.
+   */
   readonly refusalOf: (peerId: PeerId) => AspenError | undefined;
-  /** From now on, the channel takes writes. */
+  /** Called when the handshake is complete. From then on, `write` may be called. */
   readonly onSecured: (peerId: PeerId) => void;
-  /** An error ends the channel. */
+  /** Called with each decrypted record. If it returns an error, the channel ends. */
   readonly onPlaintext: (bytes: Uint8Array) => AspenError | undefined;
 }
 
@@ -39,12 +42,18 @@ export class NoiseChannel {
     this.#handshake = new NoiseInitiator(init.credentials.staticKeys, init.ephemeralKeys);
   }
 
-  /** Nodes offer no other encryption, so the handshake begins without waiting for the answer to the proposal. */
+  /**
+   * Sends the proposal to use Noise together with the first handshake message. It need not wait for the answer to the
+   * proposal, because nodes offer no other encryption.
+   */
   start(): void {
     this.#init.send(Uint8Array.of(...this.#selection.proposal, ...recordOf(this.#handshake.writeFirst())));
   }
 
-  /** After the first error, nothing more is read. */
+  /**
+   * Processes received bytes, and returns an error if the channel has failed. After the first error, nothing more is
+   * read.
+   */
   push(bytes: Uint8Array): AspenError | undefined {
     this.#fault ??= this.#read(bytes);
     return this.#fault;

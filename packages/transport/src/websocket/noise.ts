@@ -7,7 +7,7 @@ import { viewOf } from "./byte-reader.ts";
 export const KEY_BYTES = 32;
 export const TAG_BYTES = 16;
 const NONCE_BYTES = 12;
-/** It has the length of a hash, so it is the first hash as it is. */
+/** This name has exactly the length of a SHA-256 hash, so Noise uses it unhashed as the initial handshake hash. */
 const PROTOCOL_NAME = "Noise_XX_25519_ChaChaPoly_SHA256";
 const NO_BYTES = new Uint8Array(0);
 
@@ -33,7 +33,9 @@ export class CipherState {
     return chacha20poly1305(this.#key, this.#nextNonce(), associatedData).encrypt(plaintext);
   }
 
-  /** `undefined` for a message that is not authentic. The channel cannot be used after that. */
+  /**
+   * Decrypts the next message, or returns `undefined` if it is not authentic. The channel cannot be used after that.
+   */
   decrypt(ciphertext: Uint8Array, associatedData: Uint8Array = NO_BYTES): Uint8Array | undefined {
     const cipher = chacha20poly1305(this.#key, this.#nextNonce(), associatedData);
     try {
@@ -56,13 +58,19 @@ export interface Ciphers {
   readonly incoming: CipherState;
 }
 
-/** The responder has proved that it has the secret of `staticKey`. Whose key that is, only the payload can prove. */
+/**
+ * The content of the handshake's second message. The responder has proved that it has the secret of `staticKey`, but
+ * only the signature in the payload can prove which peer that key belongs to.
+ */
 export interface SecondMessage {
   readonly staticKey: Uint8Array;
   readonly payload: Uint8Array;
 }
 
-/** One handshake. Its three methods are called once each, in their order. */
+/**
+ * The initiator's side of one Noise handshake. Call `writeFirst`, `readSecond` and `writeThird` once each, in this
+ * order.
+ */
 export class NoiseInitiator {
   readonly #static: KeyPair;
   readonly #ephemeral: KeyPair;
@@ -76,14 +84,17 @@ export class NoiseInitiator {
     this.#mixHash(prologue);
   }
 
-  /** `-> e`. The payload is not encrypted. */
+  /** Returns the first handshake message (`-> e` in Noise's notation). Its payload is not encrypted. */
   writeFirst(payload: Uint8Array = NO_BYTES): Uint8Array {
     this.#mixHash(this.#ephemeral.publicKey);
     this.#mixHash(payload);
     return joinBytes([this.#ephemeral.publicKey, payload]);
   }
 
-  /** `<- e, ee, s, es`. `undefined` for a message that is not authentic. */
+  /**
+   * Reads the second handshake message (`<- e, ee, s, es` in Noise's notation). Returns `undefined` if it is not
+   * authentic.
+   */
   readSecond(message: Uint8Array): SecondMessage | undefined {
     const payloadAt = 2 * KEY_BYTES + TAG_BYTES;
     if (message.byteLength < payloadAt + TAG_BYTES) return undefined;
@@ -99,7 +110,7 @@ export class NoiseInitiator {
     return { staticKey, payload };
   }
 
-  /** `-> s, se`, and the ciphers for all later messages. */
+  /** Returns the third handshake message (`-> s, se` in Noise's notation), and the ciphers for all later messages. */
   writeThird(payload: Uint8Array): Ciphers & { readonly message: Uint8Array } {
     assert(this.#responder !== undefined, "the third message follows an authentic second one");
     const staticKey = this.#encryptAndHash(this.#responder.cipher, this.#static.publicKey);
@@ -114,7 +125,10 @@ export class NoiseInitiator {
     this.#hash = sha256(joinBytes([this.#hash, data]));
   }
 
-  /** `undefined` for a public key of low order, with which everyone knows the shared secret. */
+  /**
+   * Mixes a Diffie-Hellman secret into the chaining key, and returns the resulting cipher. Returns `undefined` for a
+   * public key of low order, for which anyone could compute the secret.
+   */
   #mixKey({ secretKey }: KeyPair, publicKey: Uint8Array): CipherState | undefined {
     let secret: Uint8Array;
     try {

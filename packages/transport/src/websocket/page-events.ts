@@ -30,7 +30,10 @@ export function globalPageScope(): PageScope {
   return globalThis as unknown as PageScope;
 }
 
-/** @returns a function that ends the calls */
+/**
+ * Calls the listener for each browser event that affects the page's connections.
+ * @returns a function that removes the listener
+ */
 export function onPageEvent(scope: PageScope, listener: (event: PageEvent) => void): () => void {
   const { document, navigator } = scope;
   const listeners: readonly (readonly [Partial<EventSource> | undefined, string, Listener])[] = [
@@ -50,7 +53,7 @@ export function onPageEvent(scope: PageScope, listener: (event: PageEvent) => vo
 
 /**
  * Calls the listener when a dial that has failed is worth another try: the page is online, visible or running again.
- * @returns a function that ends the calls
+ * @returns a function that removes the listener
  */
 export function onWake(listener: () => void): () => void {
   return onPageEvent(globalPageScope(), (event) => (event === "online" || event === "woke") && listener());

@@ -17,7 +17,10 @@ export class ProtocolSelection {
     return this.#missing.byteLength === 0;
   }
 
-  /** Reads what has arrived of the answer, and nothing after it. `false` for any other answer. */
+  /**
+   * Consumes what has arrived of the peer's answer, and no bytes after it. Returns `false` if the answer differs from
+   * the proposal.
+   */
   read(reader: ByteReader): boolean {
     if (this.isAgreed) return true;
     const bytes = reader.readAtMost(this.#missing.byteLength);

@@ -1,4 +1,4 @@
-/** Noise's messages on a byte stream: each follows its length, which has two bytes. */
+/** On a byte stream, each Noise message is preceded by its length in two bytes. Length and message form a record. */
 import { viewOf, type ByteReader } from "./byte-reader.ts";
 
 const LENGTH_BYTES = 2;

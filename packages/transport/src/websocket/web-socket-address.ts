@@ -6,12 +6,15 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 export interface WebSocketTarget {
   readonly url: string;
   readonly isSecure: boolean;
-  /** Browsers trust these addresses without TLS, and reach them without a network. */
+  /** Whether the host is this machine. Browsers allow such addresses without TLS, and reach them while offline. */
   readonly isLoopback: boolean;
   readonly peerId: PeerId | undefined;
 }
 
-/** A dialler names the node that it wants as a subprotocol, which leaves the URL as proxies and routers expect it (TO2). */
+/**
+ * A client names the node that it wants in the WebSocket subprotocol, as this prefix and the peer id (TO2). That leaves
+ * the URL as proxies and routers expect it.
+ */
 export const PEER_PROTOCOL_PREFIX = "aspen.";
 
 export function protocolsFor(peerId: PeerId | undefined): string[] {
@@ -26,7 +29,7 @@ const ADDRESS = new RegExp(
 );
 const LOOPBACK = /^(?:127(?:\.\d+){3}|\[::1\]|(?:.+\.)?localhost)$/;
 
-/** `undefined` for text that is not the multiaddr of a WebSocket. */
+/** Parses the multiaddr of a WebSocket. Returns `undefined` for any other text. */
 export function webSocketTargetOf(address: string): WebSocketTarget | undefined {
   const [, name, ip6, port, protocol, peerId] = ADDRESS.exec(address) ?? [];
   if (protocol === undefined) return undefined;
@@ -37,7 +40,7 @@ export function webSocketTargetOf(address: string): WebSocketTarget | undefined 
   return { url: origin + webSocketPathOf(address), isSecure, isLoopback: LOOPBACK.test(hostname), peerId };
 }
 
-/** The target of an address, or why a page of this origin cannot dial it (TW6). */
+/** Returns the WebSocket target of an address, or an error that says why a page of this origin cannot dial it (TW6). */
 export function dialableTargetOf(address: string, origin: string | undefined): WebSocketTarget | AspenError {
   const target = webSocketTargetOf(address);
   if (target === undefined) {
@@ -48,7 +51,10 @@ export function dialableTargetOf(address: string, origin: string | undefined): W
   return insecure(address, target);
 }
 
-/** Why the constructor of a WebSocket has thrown. TLS helps only if the browser has refused an address without it. */
+/**
+ * Turns an exception of the `WebSocket` constructor into an error with advice. It advises TLS only if the browser has
+ * refused an address without TLS.
+ */
 export function constructorError(address: string, target: WebSocketTarget, cause: unknown): AspenError {
   const { url, isSecure } = target;
   const isForbidden = cause instanceof Error && cause.name === "SecurityError";

@@ -16,7 +16,10 @@ import {
 } from "./web-socket-address.ts";
 import { WebSocketLink, type Socket } from "./web-socket-link.ts";
 
-/** No event tells a visible page, or a worker, that the device has slept. A timer that is this late does. */
+/**
+ * No event tells a visible page, or a worker, that the device has slept. So a timer is set every `SLEEP_POLL_MS`, and
+ * one that fires at least `SLEEP_MS_MIN` late is taken as a sign of sleep.
+ */
 const SLEEP_POLL_MS = 1_000;
 const SLEEP_MS_MIN = 3_000;
 
@@ -126,7 +129,10 @@ export class WebSocketBackend implements SessionBackend {
       : new AspenError("forbidden", "this peer may not be connected");
   }
 
-  /** A browser does not tell a page why a WebSocket has failed. */
+  /**
+   * Returns the error for a WebSocket that has closed. It mostly lists likely causes, because a browser does not tell a
+   * page why a WebSocket has failed.
+   */
   #errorOfClose(code: number | undefined, target: WebSocketTarget): AspenError {
     const { url } = target;
     if (code === ORIGIN_REFUSED_CODE) {
@@ -144,14 +150,16 @@ export class WebSocketBackend implements SessionBackend {
   }
 
   #onPageEvent(event: PageEvent): void {
-    // A browser does not cache a page with an open WebSocket (TW8).
+    // The links are closed, because a browser does not put a page with an open WebSocket into its back/forward cache
+    // (TW8).
     if (event === "cached") {
       this.#isCached = true;
       this.#abortLinks(cachedError());
       return;
     }
     if (event === "woke") this.#isCached = false;
-    // Chromium also reports each new estimate of the network's speed as a change, so that must not end working links.
+    // Open links are only checked and not closed, because Chromium also reports each new estimate of the network's
+    // speed as a change.
     this.#pauses.clear();
     for (const link of [...this.#links]) {
       if (event === "online" && link.isOpening) link.abort(interrupted("the network has changed"));
@@ -177,7 +185,7 @@ function cachedError(): AspenError {
   return interrupted("the page is in the back/forward cache");
 }
 
-/** For a dial that the page has ended. It says nothing about the address. */
+/** Returns the error for a dial that a page event has interrupted. It does not count as a failure of the address. */
 function interrupted(message: string): AspenError {
   return new AspenError("unavailable", message, { details: { isInterrupted: true } });
 }

@@ -14,13 +14,16 @@ import { YamuxStream } from "./yamux-stream.ts";
 const SESSION_PROTOCOL = "/aspen/session/1";
 const SOCKET_OPEN = 1;
 
-/** With more bytes in the socket's buffer, the session waits. The window of a node usually stops it earlier. */
+/** When the socket buffers this many bytes, the session must wait. Usually the node's Yamux window stops it earlier. */
 export const BUFFERED_BYTES_MAX = 1_048_576;
-/** Only a peer that sends pings and reads nothing fills the buffer this far. */
+/** The link ends when the socket buffers this much. Only a peer that sends pings and reads nothing can cause that. */
 export const BUFFERED_BYTES_FATAL = 8 * BUFFERED_BYTES_MAX;
-/** A WebSocket has no event for a buffer that has room again. */
+/** How often a full send buffer is checked, because a WebSocket has no event for a buffer that has room again. */
 const BUFFER_POLL_MS = 20;
-/** A check waits for several timers, so that a page that is busy after it woke up reads the answer in between. */
+/**
+ * The liveness check waits for several short timers instead of one long one. A page that is busy after waking up then
+ * gets to read the answer between them.
+ */
 const CHECK_TICKS = 4;
 const CHECK_TICK_MS = 400;
 
@@ -31,10 +34,10 @@ export type Socket = Pick<
 >;
 
 export interface WebSocketLinkInit extends Pick<NoiseChannelInit, "credentials" | "ephemeralKeys" | "refusalOf"> {
-  /** Not open yet. */
+  /** The WebSocket, which must not be open yet. */
   readonly socket: Socket;
   readonly clock: Pick<Clock, "setTimer">;
-  /** Why a dial has failed whose socket has closed with this code. */
+  /** Returns the error with which the dial fails when the socket closes with this code. */
   readonly errorOfClose: (code: number | undefined) => AspenError;
   /** Called once, when the socket has been closed. */
   readonly onReleased: () => void;
@@ -48,14 +51,18 @@ export class WebSocketLink implements SessionLink {
   readonly #stream: YamuxStream;
   readonly #selection = new ProtocolSelection(SESSION_PROTOCOL);
   readonly #reader = new ByteReader();
-  /** `closing`: this side has closed the link, and its last bytes wait for the peer's window. */
+  /**
+   * The phase `closing` means that this side has closed the link, but its last bytes still wait for the peer's window.
+   */
   #phase: "opening" | "open" | "closing" | "closed" = "opening";
   #peerId: PeerId | undefined;
   #receiver: LinkReceiver | undefined;
-  /** What has arrived together with the end of the handshake, before the receiver was attached. */
+  /** Bytes that arrived together with the end of the handshake, and are kept until the receiver is attached. */
   readonly #early: Uint8Array[] = [];
   #isWriterWaiting = false;
-  /** For the socket's buffer while the link is open, and for the peer's window while it closes. */
+  /**
+   * Cancels the current timer: the poll of a full send buffer while the link is open, or the timeout while it closes.
+   */
   #cancelWait: CancelTimer | undefined;
   #cancelCheck: CancelTimer | undefined;
 
@@ -99,7 +106,8 @@ export class WebSocketLink implements SessionLink {
   }
 
   attach(receiver: LinkReceiver): void {
-    // The session is not ready for calls before `attach` has returned.
+    // The first calls of the receiver are deferred, because the session is not ready for them until `attach` has
+    // returned.
     queueMicrotask(() => {
       for (const bytes of this.#early.splice(0)) receiver.onData(bytes, true);
       if (this.#phase === "open") this.#receiver = receiver;
@@ -123,7 +131,10 @@ export class WebSocketLink implements SessionLink {
     this.#continueWriting();
   }
 
-  /** Ends the link at once. The `close` event of a socket whose network is gone can take minutes. */
+  /**
+   * Ends the link at once, without waiting for the socket's `close` event, which can take minutes if the network is
+   * gone.
+   */
   abort(error: AspenError): void {
     this.#opened.reject(error);
     const receiver = this.#receiver;
@@ -178,7 +189,10 @@ export class WebSocketLink implements SessionLink {
     else this.#receiver.onData(data, true);
   }
 
-  /** @returns the bytes after the peer's answer */
+  /**
+   * Consumes the peer's answer to the proposal of the session protocol, and opens the link once the peer has agreed.
+   * @returns the bytes after that answer
+   */
   #readSelection(bytes: Uint8Array): Uint8Array {
     this.#reader.push(bytes);
     if (!this.#selection.read(this.#reader)) {
@@ -200,7 +214,10 @@ export class WebSocketLink implements SessionLink {
     }
   }
 
-  /** When the answer is `false`, a message of the peer or a timer leads to `#continueWriting`. */
+  /**
+   * Whether the session may write more. If not, `#continueWriting` will be called later, by the peer's next message or
+   * by the timer that this method sets.
+   */
   #hasRoom(): boolean {
     if (this.#stream.isBlocked) return false;
     if (this.#init.socket.bufferedAmount < BUFFERED_BYTES_MAX) return true;
@@ -213,7 +230,8 @@ export class WebSocketLink implements SessionLink {
 
   #send(bytes: Uint8Array<ArrayBuffer>): void {
     const { socket } = this.#init;
-    // A browser logs an error for each write to a socket that is closing. Its `close` event ends the link.
+    // Nothing is written to a socket that is closing, because a browser logs an error for each such write. The socket's
+    // `close` event will end the link.
     if (socket.readyState === SOCKET_OPEN) socket.send(bytes);
   }
 

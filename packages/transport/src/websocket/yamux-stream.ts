@@ -18,13 +18,16 @@ const NO_BYTES = new Uint8Array(0);
 const KIB = 1_024;
 /** The window with which every stream begins, in both directions. */
 export const FIRST_WINDOW_BYTES = 256 * KIB;
-/** The largest window of nodes, too. A WebSocket cannot be paused, so this limits what the browser holds for the page. */
+/**
+ * The receive window, which equals the largest one that nodes use. A WebSocket cannot be paused, so only this window
+ * limits what the browser buffers for the page.
+ */
 export const RECEIVE_WINDOW_BYTES = 512 * KIB;
-/** Each window update is an encrypted record, so one covers many small frames. */
+/** A window update is sent only after this many received bytes, because each update costs an encrypted record. */
 const GRANT_BYTES = 128 * KIB;
 
 export interface YamuxStreamInit {
-  /** With the header. */
+  /** The largest frame to send, including its header. */
   readonly frameBytesMax: number;
   readonly send: (frame: Uint8Array) => void;
   readonly onData: (bytes: Uint8Array) => void;
@@ -37,7 +40,7 @@ export class YamuxStream {
   readonly #waiting: Uint8Array[] = [];
   #sendWindowBytes = FIRST_WINDOW_BYTES;
   #receiveWindowBytes = FIRST_WINDOW_BYTES;
-  /** What is missing of the data frame that is arriving. Its bytes are passed on as they come. */
+  /** How many bytes of the current data frame have not arrived yet. Its bytes are passed on as they come. */
   #missingBytes = 0;
   #hasLastFrameBegun = false;
 
@@ -59,13 +62,16 @@ export class YamuxStream {
     this.#grant(FLAGS.syn);
   }
 
-  /** Takes ownership of the bytes. */
+  /**
+   * Sends the bytes as far as the peer's window allows, and queues the rest. The caller must not change them
+   * afterwards.
+   */
   write(bytes: Uint8Array): void {
     if (bytes.byteLength > 0) this.#waiting.push(bytes);
     this.#flush();
   }
 
-  /** The peer answers with a frame, whatever the state of the stream is. */
+  /** Sends a Yamux ping, which the peer answers whatever the state of the stream is. */
   ping(): void {
     this.#send(TYPES.ping, FLAGS.syn, CONNECTION_ID, 0);
   }

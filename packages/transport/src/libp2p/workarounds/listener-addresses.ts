@@ -1,4 +1,7 @@
-/** Listeners of libp2p that find their addresses through `InterfaceAddresses`, whose head says why. */
+/**
+ * Makes libp2p's listeners get this machine's IP addresses from `InterfaceAddresses`. libp2p's own way of listing the
+ * network interfaces can throw in a timer, which would end the process.
+ */
 import { isIP } from "node:net";
 import type { Transport } from "@libp2p/interface";
 import { getNetConfig, getThinWaistAddresses, ipPortToMultiaddr, isLinkLocalIp } from "@libp2p/utils";
@@ -6,7 +9,7 @@ import type { Multiaddr } from "@multiformats/multiaddr";
 import { withAdaptedListeners } from "../adapted-listeners.ts";
 import type { InterfaceAddresses } from "../../links/interface-addresses.ts";
 
-/** Where others reach a port that listens on `address`. */
+/** Returns the addresses at which peers reach a port that listens on `address`: one per interface for a wildcard. */
 export function reachableAt(interfaces: InterfaceAddresses, address: Multiaddr, port: number): Multiaddr[] {
   const { host, type } = getNetConfig(address);
   if (host !== "0.0.0.0" && host !== "::") return getThinWaistAddresses(address, port);
@@ -15,7 +18,7 @@ export function reachableAt(interfaces: InterfaceAddresses, address: Multiaddr, 
   return hosts.map((one) => ipPortToMultiaddr(one, port));
 }
 
-/** The same libp2p transport, whose listeners find their addresses through `interfaces`. */
+/** Wraps a libp2p transport so that its listeners get this machine's IP addresses from `interfaces`. */
 export function withInterfaceAddresses<Components>(
   create: (components: Components) => Transport,
   interfaces: InterfaceAddresses,

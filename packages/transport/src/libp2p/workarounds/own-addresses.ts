@@ -26,7 +26,7 @@ interface KnownAddress {
 /** Wildcards in an address to listen on: every interface, or any free port. */
 const WILDCARDS: ReadonlySet<string | undefined> = new Set(["0.0.0.0", "::", "0"]);
 
-/** Hosts that lead to a listener on all interfaces, although no interface lists them. */
+/** Matches the hosts that reach a listener on all interfaces of this machine, although no interface lists them. */
 const THIS_MACHINE = /^(?:127\.|0\.0\.0\.0$|::$)/;
 
 export class OwnAddresses {
@@ -34,16 +34,23 @@ export class OwnAddresses {
   readonly #announced: readonly string[];
   readonly #isReplaced: (address: string) => boolean;
 
-  /** @param announce reported instead of the addresses that the node listens on @throws AspenError `invalid_request` */
+  /**
+   * @param announce the addresses to report instead of those that the node listens on
+   * @throws AspenError `invalid_request` for a malformed address
+   */
   constructor(components: AddressComponents, announce: readonly string[]) {
     this.#components = components;
     this.#announced = announce.map((text) => parseAddress(addressOfUrl(text)).toString());
-    // A URL, also as a multiaddr with a path, may lead to any node. The nodes still need their own addresses.
+    // An announced URL (or multiaddr with an HTTP path) may be a load balancer that leads to any node. So if only URLs
+    // are announced, they replace only the WebSocket addresses: nodes still need direct addresses for each other.
     const hasOnlyUrls = announce.every((text) => text.includes("://") || text.includes("/http-path/"));
     this.#isReplaced = (address) => announce.length > 0 && (!hasOnlyUrls || isWebSocketAddress(address));
   }
 
-  /** Addresses that other nodes can dial, with this node's peer id. Those of WebSockets, the slowest, come last. */
+  /**
+   * The addresses that other nodes can dial, each with this node's peer id. WebSocket addresses come last, because they
+   * are the slowest.
+   */
   get all(): readonly string[] {
     const own = [
       ...this.#announced,
@@ -66,7 +73,9 @@ export class OwnAddresses {
     return missing.map((address) => address.toString());
   }
 
-  /** Whether an address with an IP address, however that is written, leads straight to a listener of this node. */
+  /**
+   * Whether the address leads directly to a listener of this node. IP addresses are compared in their normalized form.
+   */
   listensAt(address: Multiaddr): boolean {
     const [host, ...rest] = partsOf(multiaddrOf(address.bytes));
     if (host === undefined) return false;
@@ -79,10 +88,14 @@ export class OwnAddresses {
     });
   }
 
-  /** Loopback addresses come last, because other machines that dial them reach themselves. */
+  /**
+   * Returns the addresses that the node listens on. Loopback addresses come last, because another machine that dials
+   * them reaches itself.
+   */
   #listening(): readonly Multiaddr[] {
     const asked = this.#components.addressManager.getListenAddrs();
-    // The order of `listen` is that of preference. libp2p reports by transport.
+    // libp2p groups the addresses by transport. They are sorted back into the order of the option `listen`, which is
+    // the order of preference.
     const rank = (address: Multiaddr): number => [...asked, address].findIndex((one) => matches(one, address));
     return this.#components.addressManager
       .getAddressesWithMetadata()

@@ -1,7 +1,7 @@
 /**
- * libp2p shows raw connections, those before the handshake, to its connection gater alone, and an outbound one only if
+ * libp2p shows raw connections, those before the handshake, only to its connection gater, and an outbound one only if
  * the dialled address names a peer. The other workarounds need all of them: to cork sockets, to watch them, and to
- * limit handshakes. This one wraps the upgrader of a transport, which every raw connection passes.
+ * limit handshakes. So this file wraps the upgrader of a transport, which every raw connection passes.
  */
 import type { Connection, MultiaddrConnection, Transport, Upgrader } from "@libp2p/interface";
 
@@ -12,7 +12,7 @@ export interface RawConnectionObserver {
   duringHandshake(connection: MultiaddrConnection, handshake: () => Promise<void>): Promise<void>;
 }
 
-/** The same libp2p transport, whose raw connections are shown to the observer. */
+/** Wraps a libp2p transport so that the observer sees each of its connections before the handshake. */
 export function observeRawConnections<Components>(
   create: (components: Components) => Transport,
   observer: RawConnectionObserver,

@@ -29,7 +29,7 @@ import { relayedAddressOf } from "../addresses.ts";
 /** Remote address of an incoming relayed connection. The handshake tells which peer it is. */
 const UNKNOWN_ADDRESS = multiaddr("/p2p-circuit");
 const CHUNK_BYTES_MAX = 64 * 1_024;
-/** With more writes that the relay has not taken, the muxer waits. */
+/** When this many writes to the relay's stream are pending, the connection tells the multiplexer to wait. */
 const PENDING_WRITES_MAX = 8;
 
 interface RelayComponents {
@@ -55,7 +55,10 @@ export class RelayTransport implements Transport {
     return this;
   };
 
-  /** Sets the endpoint whose sessions lead to the relays. It is built on libp2p, so it exists only after `create`. */
+  /**
+   * Sets the endpoint through whose sessions relays are reached. The constructor cannot take it, because the endpoint
+   * is built on the libp2p node, which is built with this transport.
+   */
   attach(endpoint: Endpoint, isListening: boolean): void {
     this.#endpoint = endpoint;
     if (isListening) endpoint.handle(RELAYED_PROTOCOL, { onStream: (stream) => this.#accept(stream) });
@@ -94,7 +97,8 @@ export class RelayTransport implements Transport {
   }
 
   /**
-   * Every refusal of the relay becomes `unavailable`: it concerns this path, and the peer may be reachable by another.
+   * Opens a stream through the relay to the target peer. Every error becomes `unavailable`, because it concerns only
+   * this path, and the peer may be reachable by another.
    */
   async #openStream(address: Multiaddr, signal: AbortSignal): Promise<TransportStream> {
     const { relay, target } = relayedAddressOf(address) ?? {};
@@ -133,7 +137,7 @@ export class RelayTransport implements Transport {
   }
 }
 
-/** Opens no port: a peer that is connected to its relay can be reached there. */
+/** A listener that opens no port, because a peer can be reached through its relay as long as it is connected to it. */
 class RelayListener extends TypedEventEmitter<ListenerEvents> implements Listener {
   readonly #onClose: () => void;
   #address: Multiaddr | undefined;
@@ -154,7 +158,7 @@ class RelayListener extends TypedEventEmitter<ListenerEvents> implements Listene
   }
 
   updateAnnounceAddrs(): void {
-    // This address has no parts that are known only at run time.
+    // There is nothing to update, because a relay's address has no parts that are known only at run time.
   }
 
   close(): Promise<void> {
@@ -172,7 +176,7 @@ interface RelayedConnectionInit {
   readonly log: Logger;
 }
 
-/** A stream through a relay as the byte stream under Noise and Yamux. */
+/** Presents a stream through a relay to libp2p as a raw connection, on which libp2p then runs Noise and Yamux. */
 class RelayedConnection extends AbstractMultiaddrConnection {
   /** Resolves when the stream has no more data. */
   readonly ended: Promise<void>;
@@ -204,7 +208,7 @@ class RelayedConnection extends AbstractMultiaddrConnection {
   }
 
   sendResume(): void {
-    // See `sendPause`.
+    // There is nothing to resume, because `sendPause` pauses nothing.
   }
 
   async #read(): Promise<void> {

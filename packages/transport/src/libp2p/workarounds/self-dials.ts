@@ -1,6 +1,7 @@
 /**
- * libp2p ends a connection to a peer with its own key, and does not say whether that was this process or a clone of it. Here the
- * listening side of such a connection first sends a random mark of its endpoint, by which the dialling side tells them apart.
+ * libp2p ends a connection to a peer that has its own key, and does not say whether that peer was this process or a
+ * clone of it. So the listening side of such a connection first sends random bytes that identify its endpoint (the
+ * mark). The dialling side compares them with its own mark.
  */
 import { Buffer } from "node:buffer";
 import type { ConnectionEncrypter, MessageStream, PeerId } from "@libp2p/interface";
@@ -10,14 +11,20 @@ const MARK_BYTES = 16;
 
 export class SelfDials {
   readonly #mark: Uint8Array;
-  /** By the signal of the dial, because libp2p keeps only the message of an encrypter's error. */
+  /**
+   * For each dial that met this endpoint's key, whether it reached this very endpoint. The result is keyed by the
+   * dial's signal and not put into an error, because libp2p keeps only the message of an encrypter's error.
+   */
   readonly #isOwn = new WeakMap<AbortSignal, boolean>();
 
   constructor(random: Random) {
     this.#mark = random.bytes(MARK_BYTES);
   }
 
-  /** Whether a dial has reached this endpoint or a clone. `undefined` if Noise has not shown the key of this endpoint. */
+  /**
+   * Returns `true` if the dial with this signal reached this endpoint, and `false` if it reached a clone with the same
+   * key. Returns `undefined` if the peer had another key, or sent no mark.
+   */
   isOwn(signal: AbortSignal): boolean | undefined {
     return this.#isOwn.get(signal);
   }
@@ -33,7 +40,7 @@ export class SelfDials {
         const secured = await secureInbound(connection, options);
         if (!secured.remotePeer.equals(components.peerId)) return secured;
         secured.connection.send(this.#mark);
-        // libp2p would reset the connection before the mark has arrived.
+        // Wait until the dialler closes the connection. Otherwise libp2p would reset it before the mark has arrived.
         await nextMessage(secured.connection, options?.signal);
         return secured;
       };
@@ -49,7 +56,7 @@ export class SelfDials {
   }
 }
 
-/** `undefined` if the connection ends or the signal aborts first. */
+/** Waits for the next message. Resolves with `undefined` if the connection ends or the signal aborts first. */
 function nextMessage(connection: MessageStream, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
   if (signal?.aborted === true || connection.status !== "open") return Promise.resolve(undefined);
   return new Promise((resolve) => {

@@ -1,7 +1,7 @@
 /**
- * libp2p hands every connection of its TCP ports to its own handshake. Peers that begin with TLS come to the same
- * ports, because addresses in tickets, settings and firewalls name one. Here a connection is first shown to `accept`,
- * which gives it to libp2p or keeps it.
+ * TLS and libp2p share one TCP port, because tickets, settings and firewalls name only one. But libp2p hands every
+ * connection on its ports to its own handshake. So each new socket is first passed to a function of this type, which
+ * either keeps it for TLS or calls `toLibp2p`.
  */
 import type { Socket } from "node:net";
 import type { Transport } from "@libp2p/interface";
@@ -9,7 +9,7 @@ import { withAdaptedListeners } from "../adapted-listeners.ts";
 
 export type AcceptSocket = (socket: Socket, toLibp2p: () => void) => void;
 
-/** The same libp2p transport, whose listeners show new sockets to `accept` first. */
+/** Wraps a libp2p transport so that its listeners pass each new socket to `accept` before libp2p sees it. */
 export function sharePorts<Components>(
   create: (components: Components) => Transport,
   accept: AcceptSocket,

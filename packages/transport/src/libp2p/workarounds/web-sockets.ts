@@ -35,18 +35,18 @@ import { reachableAt } from "./listener-addresses.ts";
 
 /** The largest message in either direction: a few encrypted frames, which have at most 64 KiB each. */
 export const MESSAGE_BYTES_MAX = 256 * 1_024;
-/** With more bytes in the socket's buffer, the muxer waits. */
+/** When the socket buffers this many bytes, the connection tells the multiplexer to wait. */
 const BUFFERED_BYTES_MAX = 512 * 1_024;
 /** The close code that a WebSocket reports when its connection broke without a closing handshake. */
 const ABNORMAL_CLOSURE = 1_006;
 const UPGRADE_REQUIRED = 426;
 
-/** `ws` would answer pings without limit, also to a peer that reads nothing. */
+/** `autoPong` is off, because `ws` would buffer pongs without limit for a peer that sends pings and reads nothing. */
 const SOCKET_OPTIONS = { maxPayload: MESSAGE_BYTES_MAX, perMessageDeflate: false, autoPong: false };
 
 export interface WebSocketTransportOptions {
   readonly gate: WebSocketGate;
-  /** Takes a WebSocket that is meant for another node. */
+  /** Takes over a WebSocket that is meant for another node. Returns `undefined` if this node should serve it. */
   readonly forward: (webSocket: WebSocket) => Promise<void> | undefined;
   readonly socketsMax: number;
   readonly interfaces: InterfaceAddresses;
@@ -126,7 +126,7 @@ export class WebSocketListener extends TypedEventEmitter<ListenerEvents> impleme
     super();
     const { interfaces, gate, forward, socketsMax } = options;
     this.#interfaces = interfaces;
-    // Each handshake listens to this signal.
+    // Every running handshake listens to this signal, so Node.js's warning about many listeners is turned off.
     setMaxListeners(0, this.#closing.signal);
     this.#upgrader = upgrader;
     this.#log = log;
@@ -148,7 +148,7 @@ export class WebSocketListener extends TypedEventEmitter<ListenerEvents> impleme
     });
   }
 
-  /** Takes a socket that has not come through the port, and whose HTTP request is unread. */
+  /** Serves a socket that another server has accepted, and whose HTTP request has not been read yet. */
   adopt(socket: Socket): void {
     this.#server.emit("connection", socket);
   }
@@ -171,7 +171,7 @@ export class WebSocketListener extends TypedEventEmitter<ListenerEvents> impleme
   }
 
   updateAnnounceAddrs(): void {
-    // These addresses have no parts that are known only at run time.
+    // There is nothing to update, because these addresses have no parts that are known only at run time.
   }
 
   async close(): Promise<void> {
@@ -210,9 +210,12 @@ interface WebSocketConnectionInit {
   readonly log: Logger;
 }
 
-/** An open WebSocket as the byte stream under Noise and Yamux. The boundaries of its messages have no meaning. */
+/**
+ * Presents an open WebSocket to libp2p as a raw connection, on which libp2p then runs Noise and Yamux. The boundaries
+ * of its messages have no meaning.
+ */
 class WebSocketConnection extends AbstractMultiaddrConnection {
-  /** The underlying socket, for the other workarounds. */
+  /** The underlying TCP socket, which `coalesceWrites` and `StrandedSockets` need. */
   readonly socket: Socket;
   readonly #webSocket: WebSocket;
 
@@ -231,7 +234,7 @@ class WebSocketConnection extends AbstractMultiaddrConnection {
       if (code === ABNORMAL_CLOSURE && this.status === "open") this.onRemoteReset();
       else this.onTransportClosed();
     });
-    // A `close` event follows and ends the connection.
+    // An error is only logged, because a `close` event follows and ends the connection.
     webSocket.on("error", (error) => this.log("the WebSocket failed: %s", error.message));
   }
 

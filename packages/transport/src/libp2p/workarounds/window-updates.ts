@@ -6,7 +6,10 @@
 import { YamuxStream } from "@libp2p/yamux/stream";
 import type { Stream } from "@libp2p/interface";
 
-/** Half of the smallest window that Yamux allows, so that the window of a steady sender never closes. */
+/**
+ * A window update is sent after this many received bytes. It is half of the smallest window that Yamux allows, so that
+ * the window of a steady sender never closes.
+ */
 const GRANT_BYTES = 128 * 1_024;
 
 export function reduceWindowUpdates(stream: Stream): void {
