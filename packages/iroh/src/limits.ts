@@ -1,36 +1,51 @@
 const KIB = 1_024;
 
 export const limits = {
-  /** The binding takes bytes as an array of numbers, whose conversion blocks the event loop. */
+  /**
+   * The most bytes in one read or write of the native binding. It takes bytes as an array of numbers, whose conversion
+   * blocks the event loop.
+   */
   pieceBytesMax: 32 * KIB,
   linkQueueBytesMax: 128 * KIB,
-  /** Limits what is in the link ahead of a small frame. */
+  /** The QUIC receive window. It limits how many bytes can be queued ahead of a small frame. */
   windowBytes: 512 * KIB,
   closeTimeoutMs: 1_000,
   handshakeTimeoutMs: 5_000,
-  /** A relay does not say that a peer is absent. Less than the timeout of the transport. */
+  /**
+   * A dial needs its own timeout, because a relay does not report that a peer is absent. It is shorter than the
+   * transport's timeout.
+   */
   dialTimeoutMs: 4_500,
   handshakesMax: 128,
   relaysMax: 16,
-  /** Routers forget an unused UDP port after 30 s. */
+  /**
+   * How often the relay is checked, which also keeps the UDP port open in routers. They forget an unused one after 30
+   * s.
+   */
   relayCheckMs: 10_000,
   relayAnswerMs: 3_000,
   pollMs: 20,
-  /** For the process that runs iroh for a worker thread. */
+  /** The pause before restarting the child process that runs iroh for a worker thread. */
   restartMs: 1_000,
   stopTimeoutMs: 5_000,
-  /** Enough to tell peers. A successor would take a process that stays for a clone. */
+  /**
+   * How long iroh's child process lives on after its parent is gone. That is enough to tell the peers. If it stayed
+   * longer, a restarted node would mistake it for a clone with the same key.
+   */
   orphanMs: 50,
-  /** How much one link may buffer while its thread is stalled. */
+  /** How many received bytes the child process may buffer for one link while the worker thread is not reading. */
   unreadBytesMax: 32 * KIB * KIB,
-  /** At the relay. */
+  /** The default limit of connections to the relay server. The limits from here on are all those of the relay. */
   connectionsMax: 1_000,
   bytesPerSecondMax: 8 * KIB * KIB,
   frameBytesMax: 64 * KIB + 1,
-  /** What a frame counts at least towards the rate. */
+  /** Each frame counts as at least this many bytes towards its sender's rate limit. */
   frameCostBytes: 256,
   relayQueueBytesMax: KIB * KIB,
-  /** An endpoint sends a ping after 15 s without traffic. */
+  /**
+   * The relay closes a connection that is silent for this long. An iroh endpoint sends a ping after 15 s without
+   * traffic.
+   */
   silenceMsMax: 60_000,
   pongTimeoutMs: 1_000,
   tokenCharactersMin: 16,

@@ -1,4 +1,7 @@
-/** To punch a hole, an endpoint must know the outside address of its UDP socket. A mirror next to the relay tells it. */
+/**
+ * To punch a hole through a NAT, an endpoint must know the public address of its UDP socket. An address reflector,
+ * which runs next to the relay, tells each caller the address that its packets came from, as a STUN server does.
+ */
 import { isMainThread } from "node:worker_threads";
 import { AspenError, type Logger } from "@aspenjs/api";
 import type { Endpoint } from "@number0/iroh";
@@ -8,14 +11,18 @@ import type { CheckedRelay } from "./relay-check.ts";
 
 const ADDRESS_BYTES_MAX = 64;
 
-/** Only holders of the token learn the key, so others cannot complete a handshake. */
+/**
+ * The reflector's protocol name (ALPN) contains its key. The relay tells that key only to holders of its token, so
+ * others cannot complete a handshake.
+ */
 const protocolOf = (key: string): number[] => [...Buffer.from(`aspen/mirror/1/${key}`)];
 
 export async function startAddressReflector(
   address: string,
   logger: Logger,
 ): Promise<{ key: string; close(): Promise<void> }> {
-  // The binding aborts the process when a thread ends during one of its calls.
+  // The reflector runs only in the main thread, because the binding aborts the process when a thread ends during one of
+  // its calls.
   if (!isMainThread) throw new AspenError("unsupported", "start the relay in the main thread, or without holePunching");
   const builder = endpointBuilder(await loadBinding());
   builder.bindAddr(address);
@@ -31,7 +38,7 @@ export async function startAddressReflector(
   return { key, close: () => endpoint.close() };
 }
 
-/** Keeps the outside address of one endpoint up to date. */
+/** Asks the address reflector for the public address of one endpoint, and tells iroh whenever that address changes. */
 export class OutsideAddress {
   #known: string | undefined;
   #isAsking = false;

@@ -16,7 +16,7 @@ export interface IrohBackendOptions {
 
 const PEER = /\/p2p\/([^/]+)$/;
 
-/** The part of a backend that needs no binding. */
+/** What both iroh backends share, and what needs no native binding: the peer id, the addresses and their checks. */
 export class BackendBase {
   readonly localPeerId: PeerId;
   readonly addresses: readonly string[];

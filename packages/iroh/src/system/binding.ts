@@ -3,7 +3,10 @@ import { AspenError } from "@aspenjs/api";
 
 export type Binding = typeof Iroh;
 
-/** @throws AspenError `unsupported`, which says what to install */
+/**
+ * Loads the native binding of iroh.
+ * @throws AspenError `unsupported`, which says what to install
+ */
 export async function loadBinding(): Promise<Binding> {
   // Bundlers must not follow the name: the package is native code, and may be missing.
   const name = ["@number0", "iroh"].join("/");
@@ -16,7 +19,10 @@ export async function loadBinding(): Promise<Binding> {
   }
 }
 
-/** The only way to an endpoint here. `Endpoint.bind` and the other presets use the relays and the DNS of iroh's maker. */
+/**
+ * Returns a builder for an endpoint that uses only the given relay. All endpoints must be built this way, because
+ * `Endpoint.bind` and the other presets use the public relays and DNS servers of iroh's maker.
+ */
 export function endpointBuilder(iroh: Binding, relay?: Iroh.RelayConfig): Iroh.EndpointBuilder {
   const builder = iroh.Endpoint.builder();
   builder.applyMinimal();

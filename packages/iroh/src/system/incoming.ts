@@ -2,7 +2,10 @@ import type { Connection, Endpoint, Incoming } from "@number0/iroh";
 import type { Logger } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
-/** Accepts connections until the endpoint closes. One that `greet` has not dealt with in time is closed. */
+/**
+ * Accepts connections until the endpoint closes, and passes each to `greet`. A connection is closed if `greet` does not
+ * finish within the handshake timeout.
+ */
 export async function acceptAll(
   endpoint: Endpoint,
   logger: Logger,
@@ -12,7 +15,8 @@ export async function acceptAll(
   const accept = async (incoming: Incoming): Promise<void> => {
     if (running.size > limits.handshakesMax) return incoming.refuse();
     const { kind, addr = "" } = await incoming.remoteAddr();
-    // Packets with forged senders must not take all places.
+    // Once half of the allowed handshakes run, a sender must first prove its address by a QUIC retry, so that packets
+    // with forged senders cannot use up the rest.
     if (running.size > limits.handshakesMax / 2 && kind === "ip" && !(await incoming.remoteAddrValidated())) {
       return incoming.retry();
     }

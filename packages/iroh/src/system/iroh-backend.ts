@@ -12,12 +12,18 @@ import { checkRelay, type CheckedRelay } from "./relay-check.ts";
 
 const SESSION_PROTOCOL = [...Buffer.from("aspen/session/1")];
 
-/** An endpoint of iroh listens at one relay only, so each relay gets its own. */
+/**
+ * The backend that runs iroh in this thread. It creates one iroh endpoint for each relay, because an endpoint can
+ * listen at only one.
+ */
 export class IrohBackend extends BackendBase {
   readonly #iroh: Binding;
-  /** By the URL that iroh has got. Two endpoints with one key would push each other out of a relay. */
+  /**
+   * The iroh endpoints, keyed by the relay's URL as it was given to iroh. There must be only one per relay, because two
+   * endpoints with the same key would push each other out of it.
+   */
   readonly #endpoints = new Map<string, { readonly bound: Promise<Endpoint>; readonly outside: OutsideAddress }>();
-  /** By address, as of the last check that succeeded. */
+  /** For each relay address, the result of its last successful check. */
   readonly #relays = new Map<string, { readonly endpoint: Endpoint; readonly url: string; checkedMs: number }>();
   readonly #links = new Map<IrohLink, Promise<unknown>>();
   #onLink: (link: SessionLink) => void = (link) => link.close();
@@ -36,13 +42,14 @@ export class IrohBackend extends BackendBase {
     this.stopping.abort(new AspenError("shutting_down", "shutting down"));
     for (const link of this.#links.keys()) link.close();
     await Promise.all(this.#links.values());
-    // One that could not be bound has failed its caller.
+    // Failures are ignored here. If an endpoint could not be bound, the call that needed it has already got that error.
     await Promise.allSettled([...this.#endpoints.values()].map(async ({ bound }) => (await bound).close()));
   }
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     const { relay, key } = this.targetOf(address, expected, signal);
-    // The binding cannot cancel a dial.
+    // The binding cannot cancel a dial. So the dial races against the signal and a timeout, and a connection that opens
+    // too late is closed.
     const { promise, reject } = Promise.withResolvers<never>();
     const onAbort = (): void => reject(signal.reason);
     signal.addEventListener("abort", onAbort);
@@ -58,7 +65,8 @@ export class IrohBackend extends BackendBase {
         () => {},
       );
       signal.throwIfAborted();
-      // A refusal by the relay concerns this path, not the ticket.
+      // Every failure becomes `unavailable`. If the relay's `unauthorized` were passed on, the client would blame its
+      // ticket, although only this path has failed.
       throw new AspenError("unavailable", "the dial over iroh failed", { cause });
     } finally {
       cancelTimer();
@@ -71,7 +79,7 @@ export class IrohBackend extends BackendBase {
     const known = this.#relays.get(relay) ?? (await this.#check(relay));
     if (clock.nowMs() - known.checkedMs > limits.relayCheckMs) {
       known.checkedMs = clock.nowMs();
-      // A direct path may work without the relay.
+      // The dial does not wait for this check, because a direct path may work without the relay.
       this.#check(relay).catch((error: unknown) => logger.log("debug", "a relay does not answer", { error }));
     }
     const target = new this.#iroh.EndpointAddr(this.#iroh.EndpointId.fromBytes([...key]), known.url);
@@ -88,7 +96,10 @@ export class IrohBackend extends BackendBase {
     return link;
   }
 
-  /** A relay that is down does not prevent the start. One that refuses this endpoint does. */
+  /**
+   * Registers with a relay, and keeps checking it in the background. If the relay is down, the node still starts; if
+   * the relay refuses this endpoint, the start fails.
+   */
   async #listen(relay: string): Promise<void> {
     const { clock, logger } = this.options;
     const { signal } = this.stopping;
@@ -114,7 +125,8 @@ export class IrohBackend extends BackendBase {
   async #register(relay: string): Promise<void> {
     const { clock } = this.options;
     const { endpoint, url, checkedMs } = await this.#check(relay);
-    // `online` never settles if the endpoint closes first, and would keep the process alive.
+    // This polls instead of awaiting `endpoint.online()`, which never settles if the endpoint closes first, and would
+    // keep the process alive.
     while (!this.stopping.signal.aborted && endpoint.addr().relayUrl() === null) {
       if (clock.nowMs() - checkedMs > limits.relayAnswerMs) {
         throw new AspenError(

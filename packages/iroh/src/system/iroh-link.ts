@@ -48,7 +48,10 @@ export class IrohLink implements SessionLink {
     return !this.#isFull;
   }
 
-  /** Closing a QUIC connection discards what is unread, so the peer does it, at the end of the stream. */
+  /**
+   * Ends this side's stream and lets the peer close the connection when it has read everything, because closing a QUIC
+   * connection discards unread data. After a timeout, this side closes it.
+   */
   close(): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
@@ -78,7 +81,10 @@ export class IrohLink implements SessionLink {
     this.#writing = undefined;
   }
 
-  /** Joins small writes, since each call of the binding passes through another thread. */
+  /**
+   * Takes the next bytes from the queue as one array. It joins small writes, because each call of the binding passes
+   * through another thread.
+   */
   #takePiece(): number[] {
     const numbers: number[] = [];
     numbers.length = Math.min(this.#queuedBytes, limits.pieceBytesMax);
@@ -100,7 +106,10 @@ export class IrohLink implements SessionLink {
   };
 }
 
-/** For an array from native code, `new Uint8Array(numbers)` takes 15 times as long. */
+/**
+ * Converts the binding's array with a loop, because `new Uint8Array(numbers)` takes 15 times as long for an array from
+ * native code.
+ */
 function bytesOf(numbers: readonly number[]): Uint8Array {
   const bytes = new Uint8Array(numbers.length);
   for (let index = 0; index < bytes.length; index += 1) bytes[index] = numbers[index] ?? 0;

@@ -1,4 +1,7 @@
-/** iroh reports no error of a relay, and tries for ever. So a relay is asked over HTTP before iroh learns of it. */
+/**
+ * iroh reports no errors of a relay, and retries forever. So each relay is checked over HTTP before it is given to
+ * iroh.
+ */
 import { lookup } from "node:dns";
 import { once } from "node:events";
 import { get as getHttp, type IncomingMessage } from "node:http";
@@ -8,11 +11,17 @@ import type { RelayConfig } from "@number0/iroh";
 import { AspenError } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
-/** In the answer of Aspen's relay: the key and UDP port of the endpoint that tells callers their outside address. */
+/**
+ * The response header in which Aspen's relay names the key and UDP port of its address reflector, the endpoint that
+ * tells callers their public address.
+ */
 export const REFLECTOR_HEADER = "aspen-mirror";
-/** In a request: the key of an endpoint that is about to listen. */
+/**
+ * The request header with the key of an endpoint that is about to listen, so that the relay can report that key as
+ * taken.
+ */
 export const KEY_HEADER = "aspen-key";
-/** Where the official relay tells callers their outside address, if it has a certificate. */
+/** The UDP port on which iroh's official relay server tells callers their public address, if it has a certificate. */
 const OFFICIAL_QUIC_PORT = 7_842;
 const RELAY = /^\/(?:ip[46]|dns)\/([\w.:-]+)\/tcp\/(\d{1,5})(\/tls)?\/iroh(?:\/token\/([\w.~=+-]+))?$/;
 
@@ -22,6 +31,7 @@ export interface CheckedRelay {
 }
 
 /**
+ * Checks over HTTP that a relay runs and accepts the token, and returns the settings with which iroh can use it.
  * @param relay an address with `/iroh`, without a peer
  * @throws AspenError `invalid_request`, `unavailable`, `unauthorized`; `conflict` if another endpoint has `ownKey`
  */
@@ -52,7 +62,8 @@ export async function checkRelay(relay: string, signal: AbortSignal, ownKey = ""
   }
   const [, key, udpPort] = /^([\da-f]{64}) (\d{1,5})$/.exec(reflector) ?? [];
   return {
-    // The resolver of iroh turns to public servers when those of the system fail. Only a certificate needs the name.
+    // Without TLS, iroh gets the resolved IP address, because its resolver falls back to public DNS servers when those
+    // of the system fail. With TLS, it needs the host name to check the certificate.
     config: {
       url: tls ? url : urlOf(ip),
       ...(authToken && { authToken }),
@@ -78,7 +89,8 @@ async function ask(url: string, headers: Readonly<Record<string, string>>, signa
       reflector: String(response.headers[REFLECTOR_HEADER]),
     };
   } catch (error) {
-    // As a cause, a refused connection would be taken for a sign that the peer's process has ended.
+    // The error is not attached as `cause`, because callers would take a refused connection there as a sign that the
+    // peer's process has ended.
     throw new AspenError("unavailable", `the relay ${url} cannot be reached (${String(error)})`);
   } finally {
     clearTimeout(timer);

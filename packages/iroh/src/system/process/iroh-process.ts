@@ -12,7 +12,8 @@ const links = new Map<number, { readonly link: SessionLink; takenBytes: number }
 let backend: SessionBackend | undefined;
 let lastId = 0;
 
-// A signal to the whole group must leave a node its links for handing over.
+// Signals are ignored, because Ctrl-C or a service manager signals the whole process group, and the node still needs
+// its links to hand over its work while it shuts down.
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => {});
 process.on("disconnect", () => {
   setTimeout(() => process.exit(), limits.orphanMs);
@@ -79,7 +80,10 @@ function acknowledge(id: number): void {
   entry.takenBytes = 0;
 }
 
-/** If it fails, `disconnect` follows. */
+/**
+ * Sends a message to the parent. A failure needs no handling, because a `disconnect` event follows and ends this
+ * process.
+ */
 function post(message: FromProcess, onSent = (): void => {}): void {
   process.send?.(message, onSent);
 }

@@ -1,6 +1,9 @@
 import type { ErrorCode, Logger, PeerId } from "@aspenjs/api";
 
-/** An id names a call, and the link that it opens. The start has 0, and links that peers open have negative ones. */
+/**
+ * A message from a worker thread to the child process that runs iroh. The `id` identifies a dial and the link that it
+ * opens. It is 0 for `start` and `stop`, and negative for links that peers have opened.
+ */
 export type ToProcess = { readonly id: number } & (
   | { readonly kind: "start"; readonly privateKey: Uint8Array; readonly listen: readonly string[] }
   | { readonly kind: "dial"; readonly address: string; readonly expected: PeerId }

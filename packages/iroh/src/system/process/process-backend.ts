@@ -91,7 +91,7 @@ export class ProcessBackend extends BackendBase {
     else take(link);
   }
 
-  /** The end of the process reports a failure. */
+  /** Sends a message to the child process. Errors are ignored, because the end of the process reports the failure. */
   readonly #send = (message: ToProcess): void => {
     if (message.kind === "close") this.#links.delete(message.id);
     if (this.#child?.connected === true) this.#child.send(message, () => {});
@@ -107,7 +107,7 @@ function startProcess(): ChildProcess {
     stdio: ["pipe", "ignore", "inherit", "ipc"],
     windowsHide: true,
   });
-  // The end of the process reports the failure.
+  // An error on the child's stdin is ignored, because the end of the process reports the failure.
   child.stdin?.on("error", () => {}).end(input);
   return child;
 }

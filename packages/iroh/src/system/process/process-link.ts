@@ -3,7 +3,7 @@ import type { LinkReceiver, SessionLink } from "@aspenjs/transport";
 import { limits } from "../../limits.ts";
 import type { FromProcess, ToProcess } from "./messages.ts";
 
-/** Stands for a link in the process of iroh. */
+/** A proxy for a link that lives in the child process that runs iroh. It forwards all calls as messages. */
 export class ProcessLink implements SessionLink {
   readonly peerId: PeerId;
   readonly isDialer: boolean;

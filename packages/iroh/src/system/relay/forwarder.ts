@@ -6,17 +6,17 @@ import type { WebSocket } from "ws";
 import { limits } from "../../limits.ts";
 
 const FRAME = { challenge: 0, proof: 1, confirmation: 2, packet: 4, packets: 5, ping: 9, pong: 10 } as const;
-/** From the kind of a frame with packets to that of its delivery. */
+/** Adding this to the kind of a received frame with packets gives the kind of the frame that delivers them. */
 const DELIVERED = 2;
 const KEY_END = 33;
-/** Kind, key, length of the signature, signature. */
+/** The length of the frame in which an endpoint proves its key: kind, key, length of the signature, and signature. */
 const PROOF_BYTES = KEY_END + 1 + 64;
 const PING_BYTES = 9;
 const CONTEXT = Buffer.from("iroh-relay handshake v1 challenge signature");
 
 export class Forwarder {
   readonly #bytesPerSecondMax: number;
-  /** By key in hex. */
+  /** The sockets of the endpoints that have proved their key, by that key in hex. */
   readonly #sockets = new Map<string, WebSocket>();
 
   constructor(bytesPerSecondMax: number) {
@@ -35,7 +35,10 @@ export class Forwarder {
     send(socket, Buffer.of(FRAME.challenge, ...challenge));
   }
 
-  /** The socket of a machine that has lost power stays open, so only an answer counts. */
+  /**
+   * Whether an endpoint with this key is connected and answers a ping. An open socket is not enough, because the socket
+   * of a machine that has lost power stays open.
+   */
   async isAnswering(key: string): Promise<boolean> {
     const socket = this.#sockets.get(key);
     if (socket === undefined) return false;
@@ -47,10 +50,11 @@ export class Forwarder {
   }
 
   #serve(socket: WebSocket, key: string): void {
-    // The endpoint has restarted, or has a new address.
+    // An earlier socket with this key is stale, because the endpoint has restarted or has a new address.
     this.#sockets.get(key)?.terminate();
     this.#sockets.set(key, socket);
-    // One that only receives sends no pings, but QUIC acknowledges.
+    // A silent socket is closed. An endpoint that only receives sends no pings, but its QUIC acknowledgements count as
+    // traffic.
     const silence = setTimeout(() => socket.terminate(), limits.silenceMsMax);
     socket.once("close", () => {
       clearTimeout(silence);
@@ -61,7 +65,8 @@ export class Forwarder {
     socket.on("message", (frame: Buffer) => {
       silence.refresh();
       const [kind] = frame;
-      // A malformed frame would make its receiver reconnect. After the key come congestion bits, and a size for several packets.
+      // A frame that is too short is not forwarded, because it would make its receiver reconnect. After the key, it
+      // needs a byte of congestion bits and, for several packets, their size.
       if ((kind === FRAME.packet || kind === FRAME.packets) && frame.length > KEY_END + 3) {
         const target = this.#sockets.get(frame.toString("hex", 1, KEY_END));
         frame[0] = kind + DELIVERED;
@@ -74,12 +79,15 @@ export class Forwarder {
   }
 }
 
-/** Drops the frame if the receiver is slow, as a router would. QUIC repeats it. */
+/** Sends a frame, or drops it if the receiver is slow, as a router would. QUIC retransmits lost packets. */
 function send(socket: WebSocket, frame: Buffer): void {
   if (socket.bufferedAmount < limits.relayQueueBytesMax) socket.send(frame);
 }
 
-/** Stops reading from a socket that is ahead of its rate, after a burst of one second's worth. */
+/**
+ * Returns a listener that limits a socket's rate: it pauses reading while the socket is ahead of the rate. A burst of
+ * one second's worth is allowed.
+ */
 function pacer(socket: WebSocket, bytesPerSecond: number): (frame: Buffer) => void {
   let paidUntilMs = -Infinity;
   return ({ length }) => {

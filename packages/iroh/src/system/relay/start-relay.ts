@@ -12,15 +12,15 @@ import { Forwarder } from "./forwarder.ts";
 
 /** Where a relay listens, and whom it serves. */
 export interface RelayOptions {
-  /** For TCP and UDP. 0 picks a free one. */
+  /** The port for both TCP and UDP. 0 picks a free one. */
   readonly port: number;
-  /** An IP address. Default: all interfaces. */
+  /** The IP address to listen on. Default: all interfaces. */
   readonly host?: string | undefined;
-  /** Admits nodes and clients. At least 16 characters. */
+  /** The secret that nodes and clients must show to use the relay. It has at least 16 characters. */
   readonly token: string;
-  /** Nodes and clients at a time. Default 1,000. */
+  /** The most nodes and clients that may be connected at a time. Default 1,000. */
   readonly connectionsMax?: number | undefined;
-  /** What each of them may send. Default 8 MiB. */
+  /** How many bytes per second each node or client may send. Default 8 MiB. */
   readonly bytesPerSecondMax?: number | undefined;
   /** With `false`, the relay needs neither UDP nor native code, but links between routers stay relayed. */
   readonly holePunching?: boolean | undefined;
@@ -85,7 +85,7 @@ export async function startRelay(options: RelayOptions): Promise<RunningRelay> {
 interface Admission {
   readonly token: string;
   readonly connectionsMax: number;
-  /** For holders of the token. */
+  /** Response headers that are sent only to callers with the right token. */
   readonly headers: Readonly<Record<string, string>>;
   readonly logger: Logger;
 }
@@ -105,7 +105,7 @@ function createRelayServer(forwarder: Forwarder, { token, connectionsMax, header
   };
   const server = createServer((request, response) => {
     response.setHeader("connection", "close");
-    // iroh measures the delay without its token.
+    // Requests for `/ping` without a token are answered, because iroh sends them to measure the relay's latency.
     if (request.headers.authorization === undefined) {
       return void response.writeHead(request.url === "/ping" ? 200 : 404).end();
     }
@@ -129,7 +129,11 @@ function createRelayServer(forwarder: Forwarder, { token, connectionsMax, header
   return { server, sockets };
 }
 
-/** Ends the oldest socket that is not admitted, so that idle ones cannot block peers. @returns what admits a socket */
+/**
+ * Limits the number and the lifetime of sockets that have not shown the token. At the limit, the oldest one is closed,
+ * so that idle sockets cannot keep peers out.
+ * @returns a function that exempts a socket once it has been admitted
+ */
 function limitStrangers(server: Server): (socket: Duplex) => void {
   const timers = new Map<Duplex, NodeJS.Timeout>();
   const release = (socket: Duplex): void => {
