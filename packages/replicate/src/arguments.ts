@@ -1,4 +1,4 @@
-/** Checks what programs in plain JavaScript pass. */
+/** Checks the arguments of `replicate` and its methods at run time, because plain JavaScript has no type checks. */
 import { types } from "node:util";
 import { AspenError, type CallOptions } from "@aspenjs/api";
 import { assertKnownOptions, utf8ByteLength, wrongCall } from "@aspenjs/api/internal";
@@ -16,7 +16,7 @@ export function invalid(message: string, cause?: unknown): AspenError {
   return new AspenError("invalid_request", message, { cause });
 }
 
-/** @returns the saved first state */
+/** Checks the machine's definition, and returns its initial state in serialized form. */
 export function saveInitial(machine: AnyMachine): Uint8Array {
   if (
     typeof machine !== "object" ||
@@ -59,7 +59,7 @@ export function submissionOf(value: unknown, options: SubmitOptions): Submission
   throw new AspenError("value_too_large", `a command has at most ${limits.valueBytesMax} bytes as JSON: split it`);
 }
 
-/** For `call(select?, options?)`. */
+/** Reads the arguments of a method with the signature `(select?, options?)`, where either may be left out. */
 export function readArguments(
   call: string,
   first: unknown,

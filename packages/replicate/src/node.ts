@@ -18,7 +18,7 @@ import { encodeEntry } from "./wire/entry.ts";
 
 export interface NodeDeps
   extends Omit<GroupDeps, "stopped" | "onFailed">, Omit<ReplicaDeps, "confirm" | "onBatch" | "onChange" | "onFailed"> {
-  /** The saved first state. */
+  /** The machine's initial state in serialized form. */
   readonly initial: Uint8Array;
   readonly snapshot: Uint8Array | undefined;
   readonly logStore: LogStore;
@@ -39,7 +39,9 @@ interface Parts {
   readonly submitter: Submitter;
 }
 
-/** Starts a node on its ports, and resolves when it is usable. If it rejects, it has released the ports. */
+/**
+ * Starts a node with the given transport and stores, and resolves when it is usable. If it rejects, it has closed them.
+ */
 export async function startNode(deps: NodeDeps, options: CallOptions): Promise<Replicated<unknown, unknown, unknown>> {
   const node = new ReplicatedNode(deps);
   await node.start(options);
@@ -122,7 +124,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
         throw new AspenError("resource_exhausted", "the state cannot be saved: correct save and load, and restart");
       }
       const deadlineMs = options.deadlineMs ?? limits.callDeadlineMs;
-      // The first command starts the loop that sends all later ones.
+      // The call leaves the caller's async context, because the first command starts the loop that also sends all later
+      // commands.
       return outsideContext(() => submitter.submit(submission, { ...options, deadlineMs }));
     } catch (error) {
       return Promise.reject(error instanceof AspenError ? withOutcome(error, "not_applied") : error);
@@ -197,7 +200,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
         onFailed,
         onBatch: (batch) => submitter.noteApplied(batch),
         onChange: () => {
-          // Saves the leader's own commands a round of heartbeats.
+          // The leader confirms the outcomes at once, which saves its own commands a round of heartbeats.
           if (proposer.isLeading) confirm().catch(onFailed);
           this.#version += 1;
           for (const listener of this.#changeListeners) listener();
@@ -235,7 +238,10 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     return { replica, group, raft, proposer, confirmer, submitter };
   }
 
-  /** Ends the session of the last run of this node. It also shows that this node is up to date and can write. */
+  /**
+   * Opens a session for this run of the node, which replaces that of its previous run. Success also shows that this
+   * node is up to date and can write.
+   */
   async #openSession({ replica, proposer }: Parts, hasEnded: () => boolean): Promise<void> {
     const nodeId = this.#nodeId;
     const session = this.#session;
@@ -252,7 +258,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
   }
 
   /**
-   * @param take looks at the state that is then confirmed
+   * Tries once to catch up with the leader, and waits until the applied commands are confirmed.
+   * @param take called after catching up and before that wait, to read the state that is then confirmed
    * @returns whether the local state has everything that was committed before the call
    */
   async #catchUp(take?: () => void): Promise<boolean> {
@@ -262,7 +269,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     return await parts.confirmer.confirm();
   }
 
-  /** Many calls may wait, so it does not listen for the end of the node. */
+  /** Waits before a retry. It does not listen for the node's stop signal, because very many calls may wait at once. */
   #pause(): Promise<void> {
     return sleep(this.#deps.clock, limits.retryMs);
   }
@@ -271,18 +278,20 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     if (this.#calls.stopped.aborted) return;
     this.#failure = error instanceof AspenError ? error : new AspenError("internal", reasonOf(error), { cause: error });
     const failure = this.#failure;
-    // `close` reports its own error to its caller. A start that fails rejects with the failure.
+    // The failure is reported to `onError` even if closing fails, because `close` gives that error to its own caller.
+    // During the start nothing is reported, because the start rejects with the failure.
     const report = () => void (this.#parts?.group.isStarting === false && this.#deps.onError(failure));
     void this.close().then(report, report);
   }
 
   async #close(): Promise<void> {
     this.#stopping.abort(this.#failure ?? new AspenError("shutting_down", "this node is closed", { retryable: false }));
-    // Raft reports a failure from within its own turn.
+    // Yield first, because Raft may be reporting a failure from within its own turn, and must finish that before it is
+    // stopped.
     await Promise.resolve();
     try {
       if (this.#failure === undefined && this.#parts?.group.isStarting === false) {
-        // Once Raft has stopped, the last commands cannot be confirmed any more.
+        // The snapshot is taken before Raft stops, because it needs a log entry that confirms the last commands.
         await waitAtMost(this.#deps.clock, limits.closingMs, this.#parts.replica.takeSnapshot());
       }
       this.#parts?.confirmer.stop();

@@ -4,7 +4,7 @@ import type { AspenError, CallOptions, Logger } from "@aspenjs/api";
 export interface Transition<State, Result> {
   /** A new value, or the one that `apply` was given and has changed in place. */
   readonly state: State;
-  /** A JSON value. */
+  /** The result for the caller, which must be a JSON value. */
   readonly result?: Result;
 }
 
@@ -15,8 +15,8 @@ export interface Machine<State, Command, Result> {
   /** The state of a new group. It is ignored once the group has a state. */
   readonly initial: State;
   /**
-   * Must depend on its arguments alone and change nothing but the state: it runs on every node, and again after a
-   * restart. If it throws, its changes are undone and `submit` rejects.
+   * Applies one command. It must depend only on its arguments and change nothing but the state, because it runs on
+   * every node, and again after a restart. If it throws, its changes are undone and `submit` rejects.
    */
   readonly apply: (state: State, command: Command) => Transition<NoInfer<State>, Result>;
   /** Turns the state into text or bytes. Without `save` and `load`, the state must be plain JSON. */
@@ -27,21 +27,30 @@ export interface Machine<State, Command, Result> {
 
 /** Where a node keeps its data, and how it reaches the others. `signal` and `deadlineMs` end the wait for the group. */
 export interface ReplicateOptions extends CallOptions {
-  /** Created if it is missing. One process at a time can use it. */
+  /** The node's data directory, which is created if it is missing. Only one process at a time can use it. */
   readonly directory: string;
   /** Where the other nodes reach this one: `7600` or `":7600"` for all interfaces, `"host:7600"`, or a multiaddr. */
   readonly listen?: string | number | readonly string[] | undefined;
   /** The nodes of the group as `HOST:PORT`, with or without this one. Without peers, the node runs alone. */
   readonly peers?: readonly string[] | undefined;
-  /** The same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints one. */
+  /**
+   * The shared secret: the same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints
+   * one.
+   */
   readonly secret?: string | Uint8Array | undefined;
-  /** Is told what `replicate` waits for, whenever that changes. Without it and `logger`, a long wait causes a process warning. */
+  /**
+   * Called with what `replicate` is waiting for, whenever that changes. Without this and `logger`, a long wait causes a
+   * process warning.
+   */
   readonly onWaiting?: ((reason: string) => void) | undefined;
   /** Called if the node stops by itself, or cannot save or load the state. By default it emits a process warning. */
   readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Calls `onError` once and goes on, where the node would stop because a command has another outcome than it had first. */
+  /**
+   * By default, a node stops if applying a command gives another outcome than the log has recorded. With `true`, it
+   * calls `onError` once and continues.
+   */
   readonly acceptChangedOutcomes?: boolean | undefined;
-  /** Gets the log of the node. By default there is none. */
+  /** Receives the node's log messages. By default nothing is logged. */
   readonly logger?: Logger | undefined;
 }
 
@@ -60,7 +69,7 @@ export interface Replicated<State, Command, Result> extends AsyncDisposable {
   submit(command: Command, options?: SubmitOptions): Promise<Result>;
   /** Returns the state, with every command that has completed on any node. Needs a majority of the nodes. */
   read(options?: CallOptions): Promise<State>;
-  /** Copies only the part that `select` returns. `select` must not change the state. */
+  /** Like `read`, but returns a copy of only the part that `select` returns. `select` must not change the state. */
   read<Part>(select: (state: State) => Part, options?: CallOptions): Promise<Part>;
   /** Returns the state of this node at once. It may lack commands that were submitted to other nodes. */
   readLocal(): State;

@@ -3,7 +3,7 @@ import { onAbort } from "@aspenjs/runtime/internal";
 
 export interface CallDeps {
   readonly clock: Clock;
-  /** Its reason is an `AspenError`. */
+  /** Aborts when the node stops. Its reason is an `AspenError`. */
   readonly stopped: AbortSignal;
 }
 
@@ -30,7 +30,10 @@ export function watchCall(
   return () => cancels.forEach((cancel) => cancel());
 }
 
-/** Runs the task until the call ends. The task should then give up too. */
+/**
+ * Runs the task, but rejects early if the caller aborts, the deadline passes or the node stops. The task should poll
+ * `hasEnded` and then give up too.
+ */
 export async function runCall(
   deps: CallDeps,
   options: CallOptions,

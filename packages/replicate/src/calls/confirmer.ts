@@ -16,8 +16,10 @@ export interface ConfirmerDeps {
 }
 
 /**
- * Gets outcomes into the log. A leader writes its own in place of those that a follower sends. A leader of release 0.3.0
- * writes the follower's, so two followers may overtake each other, and then wait for a random time.
+ * Writes confirmations into the log: entries with checksums of what the applied commands returned, by which nodes
+ * detect a machine that is not deterministic (see `OutcomeCheck`). When a follower sends a confirmation, the leader
+ * writes its own instead. A leader of release 0.3.0 writes the follower's, so the confirmations of two followers may
+ * invalidate each other. The followers then retry after a random pause.
  */
 export class Confirmer {
   readonly #deps: ConfirmerDeps;
@@ -29,7 +31,8 @@ export class Confirmer {
   }
 
   /**
-   * @param through by default, all that this node has applied
+   * Waits until a log entry has confirmed the outcomes of the applied commands, and proposes one if needed.
+   * @param through the log index to confirm up to; by default, that of the last batch that this node has applied
    * @returns `false` if the node has stopped, or a snapshot has replaced the state
    */
   async confirm(through?: number): Promise<boolean> {

@@ -7,14 +7,14 @@ import { decodeEntry } from "../wire/entry.ts";
 const PROTOCOL = "/aspen/replicate/propose/1";
 const DONE = new Uint8Array();
 
-/** Brings entries to the leader, wherever it is. */
+/** Proposes log entries: directly if this node is the leader, and otherwise by a request to the leader. */
 export class Proposer {
   readonly #transport: Transport;
   readonly #peers: RaftPeers;
   readonly #raft: RaftNode<undefined>;
   #leader: NodeId | undefined;
   #isLeading = false;
-  /** Ends the request to a leader that has been replaced. It may never answer. */
+  /** Aborted when the leader changes, which ends the requests to the old leader, because it may never answer. */
   #reign = new AbortController();
 
   constructor(
@@ -29,7 +29,7 @@ export class Proposer {
     transport.handle(PROTOCOL, {
       onRequest: async ({ peerId, body }) => {
         if (peers.nodeIdOf(peerId) === undefined) throw new AspenError("forbidden", "not a node of this group");
-        // An entry that cannot be read would stop every node.
+        // The entry is decoded before it is proposed, because an unreadable entry in the log would stop every node.
         const entry = mustDecode(decodeEntry, body, "invalid_request", "not an entry");
         if (entry.kind !== "confirm") await raft.propose(body);
         await confirm(entry.kind === "confirm" ? entry.through : undefined);
@@ -54,14 +54,15 @@ export class Proposer {
     this.#reign = new AbortController();
   }
 
-  /** One attempt. `refused` means that this attempt will never be committed. */
+  /** Tries once to commit the entry. `refused` means that this attempt will never be committed. */
   async propose(entry: Uint8Array): Promise<"committed" | "refused" | "unknown"> {
     const peerId = this.#leaderPeerId;
     try {
       if (this.#isLeading) await this.#raft.propose(entry);
       else if (peerId === undefined) return "refused";
       else {
-        // A large entry takes long on a slow link, and sending it again would not help.
+        // The deadline grows with the entry's size, because a large entry takes long on a slow link, and a retry would
+        // not help.
         const deadlineMs = limits.attemptMs + entry.byteLength / 100;
         await this.#transport.request(peerId, PROTOCOL, entry, { deadlineMs, signal: this.#reign.signal });
       }

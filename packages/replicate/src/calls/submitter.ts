@@ -12,14 +12,14 @@ export interface SubmitterDeps extends CallDeps {
   readonly nodeId: number;
   readonly session: string;
   readonly proposer: Pick<Proposer, "isReady" | "propose">;
-  /** One attempt to bring the local state up to date. */
+  /** Tries once to bring the local state up to date with the leader. */
   readonly catchUp: () => Promise<unknown>;
   readonly onFailed: (error: unknown) => void;
 }
 
 interface Call extends Submission {
   readonly byteLength: number;
-  /** Whether an entry with this command may be in some log. */
+  /** Whether the command may have reached the log of some node, so that its outcome is unknown if the call fails. */
   isSent: boolean;
   readonly settle: (outcome: Outcome | AspenError) => void;
 }
@@ -36,7 +36,7 @@ interface Batch {
  */
 export class Submitter {
   readonly #deps: SubmitterDeps;
-  /** In the order of the calls, with those of the current batch. */
+  /** All unsettled calls, including those of the batch under way, in the order in which they were made. */
   readonly #calls = new Set<Call>();
   #byteLength = 0;
   #sequence = 0;
@@ -47,7 +47,10 @@ export class Submitter {
     this.#deps = deps;
   }
 
-  /** @throws AspenError at once, if the command is refused before it waits */
+  /**
+   * Queues a command, and resolves with its result once this node has applied it.
+   * @throws AspenError synchronously, if the command is refused before it is queued
+   */
   submit({ command, id }: Submission, options: CallOptions): Promise<unknown> {
     const byteLength = utf8ByteLength(command) + utf8ByteLength(id ?? "");
     if (this.#calls.size >= limits.waitingCommandsMax || this.#byteLength + byteLength > limits.waitingBytesMax) {
@@ -70,7 +73,9 @@ export class Submitter {
     return promise;
   }
 
-  /** The local state has applied a batch, or has got it with a snapshot. */
+  /**
+   * Settles the calls of the current batch, once the local state has applied that batch or received it in a snapshot.
+   */
   noteApplied({ session, sequence, outcomes }: Session): void {
     const batch = this.#batch;
     if (session !== this.#deps.session || sequence !== batch?.sequence) return;
@@ -82,7 +87,7 @@ export class Submitter {
   async #run(): Promise<void> {
     const { proposer, clock, stopped } = this.#deps;
     this.#isRunning = true;
-    // The other calls of this turn join the first batch.
+    // Yield once, so that the other calls made in the same turn join the first batch.
     await Promise.resolve();
     while (this.#calls.size > 0) {
       const isApplied = proposer.isReady && (await this.#send(this.#nextCalls()));
@@ -103,8 +108,9 @@ export class Submitter {
   }
 
   /**
-   * Once an attempt may have reached a log, only the same batch may be repeated. It is given up when all of its callers
-   * have: the number of the next batch keeps it from being applied later than that one.
+   * Sends one batch until it is applied, and returns `false` if the first attempt was refused outright. Once an attempt
+   * may have reached a log, only the same batch may be repeated. The batch is dropped when all of its callers have
+   * given up. That is safe, because the next batch has a higher number, so the dropped one cannot be applied after it.
    */
   async #send(calls: readonly Call[]): Promise<boolean> {
     const { nodeId, session, proposer, catchUp, clock, stopped } = this.#deps;
@@ -120,7 +126,8 @@ export class Submitter {
       return false;
     }
     while (this.#batch !== undefined && calls.some((call) => this.#calls.has(call))) {
-      // A follower would otherwise learn of the commit only with the next heartbeat.
+      // After the commit, catch up with the leader at once. A follower would otherwise learn of the commit only with
+      // the next heartbeat.
       const isCurrent = answer === "committed" && (await Promise.race([applied.promise, catchUp()]));
       if (!isCurrent) await sleep(clock, limits.retryMs, stopped);
       if (answer !== "committed" && this.#batch !== undefined) {

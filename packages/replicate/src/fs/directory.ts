@@ -16,20 +16,23 @@ import { generateIdentity } from "@aspenjs/transport/libp2p";
 import type { PeerEntry } from "../group/group.ts";
 import { faultError } from "../node.ts";
 
-/** The format of the whole directory: this record, the entries of the log, and the snapshot. */
+/** The version of the whole directory's format: `replicate.json`, the entries of the log, and the snapshot. */
 const FORMAT = 1;
 const RECORD_FILE = "replicate.json";
 const SNAPSHOT_FILE = "snapshot";
-/** What a file system, the lock or an interrupted first start may leave in a new directory. */
+/**
+ * File names that a directory may have and still count as empty. The file system, the lock or an interrupted first
+ * start may leave them.
+ */
 const HARMLESS_NAMES = /^(\..*|lost\+found|claim|replicate\.json\.new)$/;
-/** How long to wait for a process that is just ending. */
+/** How long to wait for the directory's lock, in case the process that holds it is just ending. */
 const LOCK_PATIENCE_MS = 1_000;
 
 interface DirectoryRecord {
   readonly format: number;
-  /** Ed25519, in base64. */
+  /** The node's Ed25519 private key, in base64. */
   readonly privateKey: string;
-  /** From the moment that the node belongs to a group. */
+  /** The group's founding members and this node's configured peers. It is set once the node belongs to a group. */
   readonly group?: { readonly founders: readonly PeerId[]; readonly peers: readonly PeerEntry[] };
 }
 
@@ -58,7 +61,8 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
     if (record.group !== undefined) assertSamePeers(path, record.group.peers, peers);
     const snapshot = await ifPresent(readFile(join(path, SNAPSHOT_FILE)));
     const privateKey = Buffer.from(record.privateKey, "base64");
-    // The end of the key is its public part. A node that may have voted must not start with a new log.
+    // The log's id is the end of the node's public key, which is the last part of the private key. A node in a group
+    // may have voted, so it must not start with a new log.
     const identity = { storeId: privateKey.subarray(-16).toString("hex"), mustExist: record.group !== undefined };
     const opened = await openSegmentLogStore({ directory: join(path, "log"), ...identity, logger });
     if (opened.kind === "fault") throw faultError(opened.fault);
@@ -92,7 +96,7 @@ async function readRecord(directory: string): Promise<DirectoryRecord | undefine
   try {
     record = { ...(JSON.parse(text) as object) };
   } catch {
-    // The error of the parser would quote the key.
+    // The parser's error is dropped, because it could quote the private key. The check below reports the damage.
     record = {};
   }
   if (typeof record.format === "number" && record.format > FORMAT) {
@@ -121,7 +125,7 @@ async function createRecord(directory: string): Promise<DirectoryRecord> {
       `${directory} has other files, such as ${names[0]}: give replicate a new or empty directory`,
     );
   }
-  // The record holds the private key of the node.
+  // The directory is hidden from git, because the record holds the node's private key.
   await ignoreInGit(directory, ["*"]);
   const { privateKey } = await generateIdentity();
   const record = { format: FORMAT, privateKey: Buffer.from(privateKey).toString("base64") };

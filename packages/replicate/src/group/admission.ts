@@ -24,10 +24,13 @@ import {
 import { limits } from "../limits.ts";
 import { nodeIdOf } from "./node-id.ts";
 
-/** Not the protocol of the key-value store, whose nodes may have the same secret. */
+/**
+ * This name differs from the key-value store's admission protocol, so that a node of such a store is not admitted even
+ * if it has the same secret.
+ */
 const PROTOCOL = "/aspen/replicate/admission/1";
 
-/** Lets a peer use nothing but the admission until it has proved the secret. */
+/** Lets a peer use only the admission protocol until it has proved that it knows the shared secret. */
 export class AdmissionGate implements PeerGate {
   readonly admitted = new Set<PeerId>();
 
@@ -52,7 +55,10 @@ export interface AdmissionDeps {
   readonly random: Random;
 }
 
-/** The exchange of `protocol` in which two peers prove the secret, bound to their identities and to fresh nonces. */
+/**
+ * Runs the challenge-response exchange of `@aspenjs/protocol`, in which two peers prove to each other that they know
+ * the shared secret. The proofs are bound to their identities and to fresh nonces.
+ */
 export class Admission {
   readonly #deps: AdmissionDeps;
   readonly #challenges = new AdmissionChallenges();
@@ -81,7 +87,10 @@ export class Admission {
     for (const cancel of this.#strangers.values()) cancel();
   }
 
-  /** @throws AspenError `unauthorized` if the peer has another secret, or an error of the transport */
+  /**
+   * Checks that the peer knows the shared secret, and proves the same to it.
+   * @throws AspenError `unauthorized` if the peer has another secret, or an error of the transport
+   */
   async prove(peerId: PeerId): Promise<void> {
     const { transport, gate, admissionKey, random } = this.#deps;
     const dialerNonce = random.bytes(protocolLimits.nonceBytes);

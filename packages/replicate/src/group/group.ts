@@ -10,7 +10,7 @@ import { nodeIdOf, votersOf } from "./node-id.ts";
 const PROTOCOL = "/aspen/replicate/status/1";
 
 export interface PeerEntry {
-  /** As the user wrote it, for messages. */
+  /** The address as the user wrote it, for use in messages. */
   readonly name: string;
   readonly address: string;
 }
@@ -18,26 +18,30 @@ export interface PeerEntry {
 export interface GroupDeps extends AdmissionDeps {
   readonly peers: readonly PeerEntry[];
   readonly founders: readonly PeerId[] | undefined;
-  /** Durable when it resolves. */
+  /** Stores the group's founding members. They are durable when the promise resolves. */
   readonly writeFounders: (founders: readonly PeerId[]) => Promise<void>;
   readonly stopped: AbortSignal;
   readonly onFailed: (error: unknown) => void;
 }
 
-/** An entry of `peers`, with what the last attempts have shown. */
+/** One address of the option `peers`, with what the last attempts to connect to it have shown. */
 interface Seat extends PeerEntry {
-  /** The last node that has answered there. */
+  /** The last node that has answered at this address. */
   answered?: PeerId;
-  /** The last node that has proved the secret there. */
+  /** The last node that has proved the shared secret at this address. */
   peerId?: PeerId;
   error: AspenError | undefined;
 }
 
 /**
- * Turns a list of addresses into the members of Raft.
+ * Turns a list of addresses into the members of Raft. Addresses alone cannot identify members: a node that has lost its
+ * directory returns at the same address without its log and votes, and must neither vote as the old node nor found a
+ * second group. So members are identified by their keys, under these rules:
  *
- * - A group is named by its founders. A node takes part in one group ever, and stores that before it hears Raft.
- * - It founds one only if all of its peers are new and have reached the same nodes. So a survivor prevents a second one.
+ * - A group is identified by its founders, the nodes that first formed it. A node takes part in only one group, ever,
+ *   and stores the founders before it accepts any Raft message.
+ * - A node founds a group only if all of its peers are new and have reached the same set of nodes. So one surviving
+ *   member of a group prevents the founding of a second one.
  * - A new node at the address of a member replaces that member, by a change that a majority of the old members commits.
  */
 export class Group implements RaftPeers {
@@ -65,7 +69,8 @@ export class Group implements RaftPeers {
     deps.transport.onPeerEvent(({ kind, peerId }) => {
       if (kind === "connected") return;
       this.#statuses.delete(peerId);
-      // Raft asks for the id of a member that has just disconnected.
+      // The id of a peer at a configured address is kept, because Raft still asks for the id of a member that has just
+      // disconnected.
       if (!this.#seats.some((seat) => seat.peerId === peerId)) this.#nodeIds.delete(peerId);
     });
   }
@@ -90,7 +95,7 @@ export class Group implements RaftPeers {
     await this.#step;
   }
 
-  /** Why this node is not usable yet. */
+  /** Returns a text for the user that says why this node is not usable yet. */
   obstacle(): string {
     const problems = this.#seats.flatMap((seat) => {
       const problem = this.#problemOf(seat);
@@ -131,7 +136,8 @@ export class Group implements RaftPeers {
         seat.error = undefined;
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
-        // Only the key that answers can tell whether a host name or a forwarded port leads to this node.
+        // An address is recognized as this node's own only by the key that answers there, because a host name or a
+        // forwarded port may lead to this node too.
         if (error.details["isOwnAddress"] === true) seat.peerId = transport.localPeerId;
         seat.error = seat.peerId === transport.localPeerId ? undefined : error;
       }
@@ -143,7 +149,8 @@ export class Group implements RaftPeers {
   async #visit(seat: Seat): Promise<void> {
     const { transport, gate, stopped } = this.#deps;
     const options = { deadlineMs: limits.attemptMs, signal: stopped };
-    // A new connection would replace the one that the peer has dialled, and the peer would dial again.
+    // An existing connection is reused. A new one would replace the one that the peer has dialled, and the peer would
+    // then dial again.
     if (seat.answered === undefined || !transport.connectedPeers.includes(seat.answered)) {
       seat.answered = await transport.connect(seat.address, options);
     }
@@ -169,7 +176,10 @@ export class Group implements RaftPeers {
     return { isFounded: this.#founders !== undefined, peerIds: this.#founders ?? this.#seated() ?? [] };
   }
 
-  /** This node and the nodes at all addresses, once each has been reached. */
+  /**
+   * Returns the sorted ids of this node and of the nodes at all configured addresses, or `undefined` until each address
+   * has been reached.
+   */
   #seated(): readonly PeerId[] | undefined {
     const peerIds = this.#seats.flatMap(({ peerId }) => peerId ?? []);
     if (peerIds.length < this.#seats.length) return undefined;
@@ -193,7 +203,8 @@ export class Group implements RaftPeers {
     }
     const { last, hardState, role } = raft.view;
     if (last.index === 0 && hardState.term === 0 && this.#founders.includes(this.#deps.transport.localPeerId)) {
-      // Every founder writes the same first entry, unless a leader is faster.
+      // Every founder writes the same first log entry. Raft refuses that if a leader has already reached this node,
+      // which is harmless.
       await raft.bootstrap({ ...votersOf(this.#founders), outgoingVoters: [] }).catch(ignoreRefusal);
     } else if (role === "leader") await this.#replaceLostMembers(raft);
   }
@@ -201,7 +212,8 @@ export class Group implements RaftPeers {
   #assertPeersFit(): void {
     const refusing = this.#seats.filter(({ error }) => error?.code === "unauthorized").map(({ name }) => name);
     const others = this.#seats.filter(({ peerId }) => peerId !== this.#deps.transport.localPeerId);
-    // One node with a wrong secret must not end the start of the others.
+    // The start fails only if most peers have another secret, so that one misconfigured node cannot end the start of
+    // the others.
     if (refusing.length > others.length / 2) {
       const message = `the secret differs from that of ${refusing.join(" and ")}: give all nodes the same secret`;
       throw new AspenError("unauthorized", message);
@@ -239,7 +251,8 @@ export class Group implements RaftPeers {
         ? seated
         : undefined;
     }
-    // An address that has not answered may still turn out to be this node's own.
+    // This node must fit into the existing group by size. The count may be one too high while an address has not
+    // answered, because that address may turn out to be this node's own.
     const size = statuses.length + 1;
     const isSizeKnown = seated !== undefined || statuses.length < this.#seats.length;
     const mayFit = founders.length === size || (!isSizeKnown && founders.length === size - 1);
@@ -253,7 +266,10 @@ export class Group implements RaftPeers {
     return founders.length === size ? founders : undefined;
   }
 
-  /** A new voter is safe at once: it has an id of its own, and the old members must commit the change as well. */
+  /**
+   * On the leader, replaces each lost member with the new node that answers at its address. The new node can be a voter
+   * at once, because it has an id of its own, and the old members must commit the change as well.
+   */
   async #replaceLostMembers(raft: RaftNode<undefined>): Promise<void> {
     const { membership } = raft.view.membership;
     const members = membership.nodes.map(({ peerId }) => peerId).sort();
@@ -266,13 +282,18 @@ export class Group implements RaftPeers {
   }
 }
 
-/** Each copy of a service would find itself, or any one other, at a name that all share. */
+/**
+ * Returns the error for a peer whose host name may resolve to several instances of a service. Each instance would find
+ * itself, or an arbitrary other one, under that name.
+ */
 export function sharedNameError(name: string | undefined): AspenError {
   const remedy = "list each node by an address of its own, or give only the directory to run alone";
   return new AspenError("invalid_request", `${name} in peers may stand for several nodes: ${remedy}`);
 }
 
-/** The next round looks at the membership again. */
+/**
+ * Ignores Raft's refusal of a membership change, because the next round of status checks looks at the membership again.
+ */
 function ignoreRefusal(error: unknown): void {
   if (!(error instanceof AspenError)) throw error;
 }

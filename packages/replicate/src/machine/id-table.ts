@@ -5,7 +5,10 @@ import type { Outcome, Remembered, Snapshot } from "../wire/snapshot.ts";
 /** The outcomes of the newest commands that have an id. Every node forgets the same ones at the same log entry. */
 export class IdTable {
   readonly #ids = new Map<string, Remembered>();
-  /** One iterator for all evictions: a new one would have to skip the deleted entries each time. */
+  /**
+   * The iterator that yields the oldest entry. It is reused for all evictions, because a new one would have to skip the
+   * deleted entries each time.
+   */
   #oldest: MapIterator<[string, Remembered]> | undefined;
   #characters = 0;
 

@@ -1,4 +1,4 @@
-/** JSON that refuses what `JSON.stringify` would silently change. */
+/** Serializes to JSON, but refuses values that `JSON.stringify` would silently change. */
 import { limits } from "../limits.ts";
 
 interface Flaw {
@@ -7,7 +7,8 @@ interface Flaw {
 }
 
 /**
- * For a command or a result. Every node gets the same parsed copy, so `undefined` may stand for a missing property.
+ * Serializes a command or a result. Properties that are `undefined` are allowed and dropped, because every node sees
+ * only the parsed JSON.
  * @throws TypeError that names the part that is not JSON
  */
 export function valueToJson(name: string, value: unknown): string {
@@ -19,7 +20,8 @@ export function valueOfJson(text: string): unknown {
 }
 
 /**
- * Stricter, because a node that loads the text must behave exactly like one that has kept the state in memory.
+ * Serializes the state. It is stricter than `valueToJson`, because a node that loads the text must behave exactly like
+ * one that has kept the state in memory.
  * @throws TypeError that names the part that is not JSON
  */
 export function stateToJson(state: unknown): string {
@@ -59,7 +61,8 @@ function flawOfObject(value: object, depth: number, stateObjects: Set<object> | 
   if (Reflect.ownKeys(value).length !== (Array.isArray(value) ? value.length + 1 : Object.keys(value).length)) {
     return lost(Array.isArray(value) ? "an array with holes or names" : "an object with symbols or hidden properties");
   }
-  // Loading makes two objects of it, and a later change in place would reach only one of them.
+  // A mutable object that occurs twice would be loaded as two objects, and a later change in place would reach only one
+  // of them.
   if (stateObjects.has(value) && !Object.isFrozen(value)) {
     return { path: "", problem: "is an object that the state holds twice, which JSON cannot keep: store a copy" };
   }
@@ -67,7 +70,10 @@ function flawOfObject(value: object, depth: number, stateObjects: Set<object> | 
   return undefined;
 }
 
-/** Also for values of another realm, such as those of a test runner that uses `node:vm`. */
+/**
+ * Whether the value is a plain array or object. This also works for values of another realm, such as those of a test
+ * runner that uses `node:vm`.
+ */
 function isPlain(value: object, prototype: object): boolean {
   if (Array.isArray(value)) return Array.isArray(prototype);
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, "isPrototypeOf");

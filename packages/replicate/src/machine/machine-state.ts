@@ -15,12 +15,16 @@ export const EMPTY_SNAPSHOT: Snapshot = {
   ids: [],
 };
 
-/** The session of a node after one of its batches, with the outcomes that are too large to keep. */
+/**
+ * A node's session after one of its batches was applied. Unlike the stored session, it has every result, even those
+ * that are too large to keep.
+ */
 export type AppliedBatch = Session;
 
 /**
- * Everything that is a function of the log: the user's state, and what keeps a command from being applied twice. A node
- * has one session and one batch under way, so the number of its last batch is all that a retry is compared with.
+ * Everything that is derived from the log: the user's state, and the data that keeps a command from being applied
+ * twice. Each run of a node is a session that sends numbered batches, one at a time. So a retried batch is recognized
+ * by comparing its number with the last one of its session.
  */
 export class MachineState {
   readonly #machine: AnyMachine;
@@ -84,7 +88,10 @@ export class MachineState {
     return result;
   }
 
-  /** A repeated or late entry names a session that has been replaced, and so cannot reset the current one. */
+  /**
+   * Starts a node's new session, but only if the entry names that node's current session as `previous`. So a repeated
+   * or late entry cannot reset the current session.
+   */
   #open({ nodeId, session, previous, initial }: Extract<Entry, { kind: "open" }>): void {
     if (!isMember(this.applied.membership.membership, nodeId) || this.sessionOf(nodeId)?.session !== previous) return;
     // The first state comes from the log, because `initial` may differ between nodes and between runs.

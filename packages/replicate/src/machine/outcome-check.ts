@@ -1,6 +1,8 @@
 /**
- * Compares what this node's machine made of each batch with what the log records. A batch is confirmed by a later entry
- * that has the checksum of its outcome. Until then it is not acknowledged, not returned by `read`, and in no snapshot.
+ * Detects a state machine that is not deterministic, or that has changed. A node records a checksum of the outcome of
+ * each batch of commands that it applies. A later log entry, the confirmation, holds the checksums that its author
+ * computed, and every node compares them with its own. Until a batch is confirmed, it is not acknowledged, not returned
+ * by `read`, and in no snapshot.
  */
 import { crc32 } from "node:zlib";
 import { limits } from "../limits.ts";
@@ -8,12 +10,15 @@ import type { Confirmation } from "../wire/entry.ts";
 import type { Session } from "../wire/snapshot.ts";
 
 export class OutcomeCheck {
-  /** The entries up to here are confirmed by an entry that this object has seen. */
+  /** The log index up to which outcomes are confirmed, by a confirmation entry that this object has seen. */
   confirmedThrough = 0;
-  /** The last batch is at this index. */
+  /** The log index of the last applied batch, up to which a confirmation is needed. */
   neededThrough = 0;
   readonly #pending = new Map<number, { readonly checksum: number; readonly refusal: string | undefined }>();
-  /** The last batch of each session. No caller waits for an earlier one. */
+  /**
+   * The last batch of each session, held back until it is confirmed. Earlier batches are not kept, because no caller
+   * waits for them.
+   */
   readonly #held = new Map<string, { readonly index: number; readonly batch: Session }>();
   #lastConfirmation: number;
 
@@ -25,7 +30,10 @@ export class OutcomeCheck {
     return Array.from(this.#pending, ([index, { checksum }]) => [index, checksum] as const).slice(-limits.checksumsMax);
   }
 
-  /** The reason of a refusal does not count: it may change with the version of Node.js. */
+  /**
+   * Records the checksum of an applied batch. The text of a refusal is not part of it, because error messages may
+   * change with the version of Node.js.
+   */
   add(index: number, batch: Session, stateChecksum: number): void {
     let checksum = stateChecksum;
     for (const { kind, text } of batch.outcomes) checksum = crc32(kind === "applied" ? `=${text}` : kind, checksum);
@@ -34,9 +42,13 @@ export class OutcomeCheck {
     this.neededThrough = index;
   }
 
-  /** @returns the batches that may be acknowledged now */
+  /**
+   * Applies a confirmation entry: compares its checksums with this node's, and calls `onDiffering` for each mismatch.
+   * @returns the batches that may be acknowledged now
+   */
   confirm(index: number, { through, checksums }: Confirmation, onDiffering: (problem: string) => void): Session[] {
-    // Its author had not applied the confirmation before it. If both counted, no machine might agree with the whole log.
+    // A confirmation is ignored if its author had not yet applied the previous confirmation. Otherwise the two could
+    // record different outcomes for one batch, and then no machine would agree with the whole log.
     const isOvertaken = through < this.#lastConfirmation;
     this.#lastConfirmation = index;
     if (isOvertaken) return [];

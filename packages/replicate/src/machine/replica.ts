@@ -29,15 +29,19 @@ export interface ReplicaDeps {
   readonly writeSnapshot: (bytes: Uint8Array) => Promise<void>;
   readonly onError: (error: AspenError) => void;
   readonly acceptChangedOutcomes?: boolean | undefined;
-  /** Whether all that is applied now gets confirmed. */
+  /**
+   * Waits until the log has confirmed the outcomes of all commands applied so far. Resolves with `false` if it cannot.
+   */
   readonly confirm: () => Promise<boolean>;
-  /** The batch is confirmed. */
+  /** Called for each batch once the log has confirmed its outcome, so that its callers can be answered. */
   readonly onBatch: (batch: AppliedBatch) => void;
   readonly onFailed: (error: unknown) => void;
   readonly onChange: () => void;
 }
 
-/** What applying an entry again costs besides its bytes, in bytes of a snapshot. */
+/**
+ * The fixed cost of replaying one log entry, expressed in bytes of a snapshot. It helps decide when a snapshot is due.
+ */
 const ENTRY_WEIGHT_BYTES = 256;
 
 /** The `StateMachine` of Raft: a state in memory, which snapshots make durable. */
@@ -45,10 +49,13 @@ export class Replica implements StateMachine<undefined> {
   readonly #deps: ReplicaDeps;
   #latest: { readonly meta: SnapshotMeta; readonly bytes: Uint8Array } | undefined;
   #unsnapshottedBytes = 0;
-  /** Snapshots are written one after another. */
+  /** The end of the chain of snapshot writes, which run one after another. */
   #writing: Promise<unknown> = Promise.resolve();
   #nextSnapshot: Promise<TakeSnapshotOutcome> | undefined;
-  /** Apart from `#writing`: a snapshot that waits for its confirmation must not hold up one that is installed. */
+  /**
+   * The end of the chain of snapshots being taken. It is separate from `#writing`, so that a snapshot that waits for
+   * its confirmation does not hold up the installation of one from the leader.
+   */
   #taking: Promise<unknown> = Promise.resolve();
   #hasDiffered = false;
   state: MachineState;
@@ -88,7 +95,10 @@ export class Replica implements StateMachine<undefined> {
     return Promise.resolve({ kind: "applied", results: entries.map(() => undefined) });
   }
 
-  /** @returns whether a command was applied */
+  /**
+   * Applies one log entry.
+   * @returns whether a command was applied, so that the user's state may have changed
+   */
   #applyEntry(entry: LogEntry): boolean {
     const result = this.state.apply(entry);
     const { payload } = entry;
@@ -96,7 +106,8 @@ export class Replica implements StateMachine<undefined> {
     if (result === undefined) assertVersion(this.#deps.machine, this.state.sessions);
     else if ("through" in result) {
       for (const batch of this.check.confirm(entry.index, result, (problem) => this.#noteDiffering(problem))) {
-        // After a restart, a corrected `apply` would stop at the refused command if that were still to be applied.
+        // Take a snapshot after `apply` has thrown. Otherwise a restart with a corrected `apply` would replay that
+        // command, get another outcome than the recorded one, and stop.
         if (batch.outcomes.some((outcome) => "cause" in outcome)) void this.takeSnapshot();
         this.#deps.onBatch(batch);
       }
@@ -113,13 +124,19 @@ export class Replica implements StateMachine<undefined> {
     this.#hasDiffered = true;
   }
 
-  /** A large state waits for as many bytes of commands, so that snapshots cost no more than the log. */
+  /**
+   * Takes a snapshot only once the log has grown by the size of the last one, so that writing snapshots costs no more
+   * than writing the log.
+   */
   sync(): Promise<FlushOutcome> {
     if (this.#unsnapshottedBytes >= (this.#latest?.meta.byteLength ?? 0)) return this.flush();
     return Promise.resolve({ kind: "flushed", durable: this.#durable, isFlushPostponed: true });
   }
 
-  /** The log stays as long as the state cannot be saved. */
+  /**
+   * Takes a snapshot and reports what is durable. If the state cannot be saved, that point does not advance, so the log
+   * is kept.
+   */
   async flush(): Promise<FlushOutcome> {
     await this.takeSnapshot();
     return this.fault === undefined
@@ -174,7 +191,10 @@ export class Replica implements StateMachine<undefined> {
     );
   }
 
-  /** An interrupted transfer starts again, because the whole state fits into memory anyway. */
+  /**
+   * Collects a snapshot from the leader in memory, where the whole state has to fit anyway. An interrupted transfer
+   * starts again from the beginning.
+   */
   receiveSnapshot(meta: SnapshotMeta): Promise<SnapshotSink> {
     const chunks: Uint8Array[] = [];
     let byteLength = 0;
@@ -191,13 +211,15 @@ export class Replica implements StateMachine<undefined> {
     });
   }
 
-  /** Leaves nothing to apply again, so that the next start may have another version of `apply`. */
+  /**
+   * Takes a final snapshot, so that the next start has no commands to replay and may use another version of `apply`.
+   */
   async close(): Promise<void> {
     await this.takeSnapshot();
     await this.abandon();
   }
 
-  /** Resolves when nothing is being written. */
+  /** Closes without a final snapshot. Resolves when the running writes have ended. */
   async abandon(): Promise<void> {
     this.fault ??= { code: "io_failed", message: "the node is closed" };
     await this.#writing;

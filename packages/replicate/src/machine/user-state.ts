@@ -8,7 +8,9 @@ import { stateToJson, valueOfJson, valueToJson } from "./json.ts";
 
 export type AnyMachine = Machine<unknown, unknown, unknown>;
 
-/** Text for the default format, which saves a conversion after each command. */
+/**
+ * A serialized state. With the default JSON format it stays text, which saves a conversion to bytes after each command.
+ */
 type Saved = string | Uint8Array;
 
 /**
@@ -31,12 +33,18 @@ export class UserState {
     this.#state = load(machine, saved);
   }
 
-  /** Whether each command is checked for leaving a state that JSON cannot keep. A large state is checked when saved. */
+  /**
+   * Whether the state is serialized after each command, to check that JSON can keep it. A large state is checked only
+   * when it is saved.
+   */
   get isChecked(): boolean {
     return this.#isChecked;
   }
 
-  /** 0 unless the state is checked: saving any other one for each batch would cost too much. */
+  /**
+   * The checksum of the state if it is small JSON that is serialized after each command anyway. Otherwise it is 0,
+   * because serializing for each batch would cost too much.
+   */
   get checksum(): number {
     return this.#isChecked ? crc32(this.#checkpoint) : 0;
   }
@@ -45,7 +53,10 @@ export class UserState {
     return this.#journalCharacters;
   }
 
-  /** @throws only if the rollback fails, which means that the machine is not deterministic */
+  /**
+   * Applies a command. If the user's `apply` fails, the state is rolled back and the outcome is `refused`.
+   * @throws only if the rollback fails, which means that the machine is not deterministic
+   */
   apply(command: string): Outcome {
     try {
       const { state, result } = this.#step(command);
@@ -57,7 +68,8 @@ export class UserState {
         const json = stateToJson(state);
         this.#isChecked = json.length <= limits.checkedCharactersMax;
         this.#setCheckpoint(json);
-        // The next check must not depend on whether this node has restarted since.
+        // Continue with the parsed JSON, so that the next command sees the same state whether or not this node has
+        // restarted in between.
         this.#state = JSON.parse(json);
       } else {
         this.#journal.push(command);
@@ -79,7 +91,8 @@ export class UserState {
 
   copy(select: ((state: unknown) => unknown) | undefined): unknown {
     const machine = this.#machine;
-    // Only `load` can make instances of the user's classes.
+    // With a custom format, the copy is made by `save` and `load`, because `structuredClone` would lose the user's
+    // classes.
     if (select === undefined && machine.save !== undefined) return load(machine, machine.save(this.#state));
     return structuredClone(select === undefined ? this.#state : select(this.#state));
   }
@@ -90,7 +103,8 @@ export class UserState {
     try {
       this.save();
     } catch {
-      // The snapshot that follows a refusal reports it. The next rollback starts at the same checkpoint.
+      // A failure to save is ignored here, because the snapshot that follows every refused command reports it. The next
+      // rollback then starts from the same checkpoint.
     }
   }
 
@@ -103,7 +117,8 @@ export class UserState {
   #step(command: string): { readonly state: unknown; readonly result?: unknown } {
     const returned: unknown = this.#machine.apply(this.#state, valueOfJson(command));
     if (types.isPromise(returned)) {
-      // The caller gets the error below. What the promise does later reaches only a state that the rollback discards.
+      // A rejection of the promise is ignored, because the caller gets the error below. Whatever the promise does later
+      // affects only a state that the rollback discards.
       returned.catch(() => {});
       throw new TypeError("apply returned a promise, but must be synchronous. Do I/O before submit or after it");
     }
@@ -115,14 +130,17 @@ export class UserState {
   }
 }
 
-/** @throws if `load` would not return an equal state */
+/**
+ * Serializes the state, and checks that nothing is lost.
+ * @throws if `load` would not return an equal state
+ */
 export function saveChecked(machine: AnyMachine, state: unknown): Uint8Array {
   if (machine.save === undefined) return Buffer.from(stateToJson(state));
   const saved: unknown = machine.save(state);
   if (typeof saved !== "string" && !types.isUint8Array(saved)) {
     throw new TypeError("save must return a string or a Uint8Array, and not a promise");
   }
-  // A copy, because `save` may return memory of the state.
+  // The bytes are copied, because `save` may return memory that the state still uses.
   const bytes = Buffer.from(bytesOf(saved));
   if (isDeepStrictEqual(load(machine, bytes), state)) return bytes;
   throw new TypeError("load(save(state)) differs from the state. Both must keep every value and its type");
@@ -137,7 +155,7 @@ function bytesOf(saved: Saved): Uint8Array {
   return typeof saved === "string" ? Buffer.from(saved) : saved;
 }
 
-/** For anything that user code may throw. */
+/** Returns a bounded, well-formed message for any value that user code may throw. */
 export function reasonOf(thrown: unknown): string {
   const message: unknown = typeof thrown === "object" && thrown !== null ? Reflect.get(thrown, "message") : thrown;
   return typeof message === "string"

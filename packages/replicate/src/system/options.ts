@@ -42,7 +42,8 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
   const { directory, listen, peers = [], secret } = options;
   if (!directory) throw invalid('replicate needs a directory, as in { directory: "data" }');
   if (peers.length === 0) {
-    // A variable that is missing on one machine must not make that copy a group of its own.
+    // `listen` or `secret` without peers is refused, because an environment variable that is missing on one machine
+    // must not make that instance a group of its own.
     if (listen === undefined && secret === undefined) return { listen: [], peers: [], secret };
     throw invalid(`listen and secret need peers, as in ${EXAMPLE}. To run alone, give only the directory`);
   }
@@ -67,7 +68,7 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
 
 async function assertOneMachine(address: string): Promise<void> {
   const host = /^\/dns[46]?\/(?!localhost\/)([^/]+)/.exec(address)?.[1];
-  // The name may resolve only later.
+  // A failed lookup is not an error, because the name may begin to resolve only later.
   const found = host === undefined ? [] : await lookup(host, { all: true }).catch(() => []);
   if (found.some((one) => found.some((other) => other.family === one.family && other.address !== one.address))) {
     throw sharedNameError(host);

@@ -40,7 +40,10 @@ export async function replicate<State, Command, Result = undefined>(
   return node as Replicated<State, Command, Result>;
 }
 
-/** One turn of Raft applies the commands of many callers, so the machine keeps the context of `replicate`. */
+/**
+ * Binds the machine's functions to the async context of the `replicate` call. No single caller's context would fit,
+ * because one turn of Raft applies the commands of many callers.
+ */
 function bindMachine(machine: AnyMachine): AnyMachine {
   const { version, initial, apply, save, load } = machine;
   return {
@@ -87,9 +90,12 @@ async function start(
   }
 }
 
-/** The CommonJS dependencies of libp2p load modules of Node.js. In an ES module, esbuild leaves that to a global. */
+/**
+ * Defines a global `require` if this package was bundled into an ES module. libp2p's CommonJS dependencies require
+ * modules of Node.js, and in such a bundle esbuild expects a global for that.
+ */
 function prepareBundle(): void {
-  // A CommonJS bundle has no `import.meta`.
+  // The URL may be undefined, because a CommonJS bundle has no `import.meta`.
   const { url } = import.meta as Partial<ImportMeta>;
   const isBundled =
     url !== undefined && !/\/(@aspenjs|packages)\/replicate\/(src|dist)\/|\/aspen\/dist\/chunks\//.test(url);
@@ -101,7 +107,8 @@ function reporters(path: string, options: ReplicateOptions): Pick<NodeDeps, "onE
   const { onWaiting, logger, onError = ({ message }) => warn(message) } = options;
   let lastReason = "";
   return {
-    // What the callback throws is an uncaught exception, as with an event listener, and does not reach Raft.
+    // The callback runs in a microtask, so that what it throws is an uncaught exception, as with an event listener, and
+    // does not reach Raft.
     onError: (error) => queueMicrotask(() => onError(error)),
     onWaiting: (reason, waitedMs) => {
       const isUnheard = onWaiting === undefined && logger === undefined;

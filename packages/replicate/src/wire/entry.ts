@@ -1,14 +1,17 @@
-/** The commands of the Raft log. A node sends the same bytes to the leader. */
+/** The encoding of the entries in the Raft log. A follower sends the same bytes to the leader to propose an entry. */
 import { decodeRow, encodeRow, type RowReader } from "@aspenjs/codec";
 import { limits } from "../limits.ts";
 
 export interface Submission {
-  /** JSON, or empty for `undefined`. */
+  /** The command as JSON, or empty for `undefined`. */
   readonly command: string;
   readonly id: string | undefined;
 }
 
-/** What a node that had applied the log up to `through` has made of the unconfirmed batches. */
+/**
+ * The checksums of the outcomes that one node computed for the batches that were not confirmed yet, after it had
+ * applied the log up to the index `through`.
+ */
 export interface Confirmation {
   readonly through: number;
   readonly checksums: readonly (readonly [index: number, checksum: number])[];
@@ -16,7 +19,10 @@ export interface Confirmation {
 
 export type Entry =
   | ({ readonly kind: "confirm"; readonly nodeId: number; readonly session: string } & Confirmation)
-  /** Replaces the session `previous` of a node. The first one of a group also sets the state. */
+  /**
+   * Opens a node's new session in place of its session `previous`. The group's first such entry also sets the initial
+   * state.
+   */
   | {
       readonly kind: "open";
       readonly nodeId: number;
@@ -34,7 +40,10 @@ export type Entry =
 
 const OPEN = 0;
 const BATCH = 1;
-/** A confirmation is written as the replacement of this session, which no node has. So release 0.3.0 passes over it. */
+/**
+ * A confirmation is encoded as an `open` entry that replaces a session with this name. No node has such a session, so
+ * release 0.3.0, which knows no confirmations, ignores the entry.
+ */
 const CONFIRMATION = "outcomes/1";
 export const SESSION_BYTES_MAX = 32;
 export const ENTRY_BYTES_MAX = limits.valueBytesMax + limits.batchBytesMax;

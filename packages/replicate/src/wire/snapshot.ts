@@ -9,7 +9,7 @@ import { SESSION_BYTES_MAX } from "./entry.ts";
 
 const OUTCOME_KINDS = ["applied", "refused", "conflict", "forgotten"] as const;
 
-/** What came of a command. `text` is the JSON of its result, or the reason for a refusal. */
+/** The outcome of applying a command. `text` is the JSON of its result, or the reason for a refusal. */
 export interface Outcome {
   readonly kind: (typeof OUTCOME_KINDS)[number];
   readonly text: string;
@@ -17,7 +17,7 @@ export interface Outcome {
   readonly cause?: unknown;
 }
 
-/** The last batch of one run of a node. */
+/** One run of a node (its session), with the number and the outcomes of its last applied batch of commands. */
 export interface Session {
   readonly session: string;
   readonly sequence: number;
@@ -25,17 +25,17 @@ export interface Session {
 }
 
 export interface Remembered {
-  /** The checksum of the command, to recognise an id that is used for another one. */
+  /** The checksum of the command, to detect that its id is reused for a different command. */
   readonly checksum: number;
   readonly outcome: Outcome;
 }
 
 export interface Snapshot extends AppliedState {
-  /** `undefined` before the first session of the group. */
+  /** The user's serialized state. It is `undefined` until the group's first session has set the initial state. */
   readonly saved: Uint8Array | undefined;
   readonly isChecked: boolean;
   readonly sessions: readonly (readonly [nodeId: number, Session])[];
-  /** The oldest one first. */
+  /** The remembered command ids with their outcomes, the oldest first. */
   readonly ids: readonly (readonly [id: string, Remembered])[];
 }
 

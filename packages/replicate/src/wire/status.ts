@@ -4,9 +4,12 @@ import { limits } from "../limits.ts";
 
 /** What two nodes tell each other once both have proved the secret. */
 export interface Status {
-  /** Whether the node belongs to a group. It never changes to another one. */
+  /** Whether the node belongs to a group. Once it does, it never changes to another group. */
   readonly isFounded: boolean;
-  /** Sorted: the founders of its group, or else the node and all of its peers. Empty while it has not reached them all. */
+  /**
+   * The sorted ids of the group's founders or, without a group, of the node and all of its peers. The list is empty
+   * while a node without a group has not reached all of its peers.
+   */
   readonly peerIds: readonly PeerId[];
 }
 
