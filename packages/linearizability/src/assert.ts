@@ -1,4 +1,4 @@
-/** A bug in this package. */
+/** Thrown when an internal assumption fails, which is a bug in this package. */
 export class AssertionFailure extends Error {
   override readonly name = "AssertionFailure";
 }

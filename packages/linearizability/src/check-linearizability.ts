@@ -13,7 +13,7 @@ import { findConflict, withRecordedOperations } from "./violation/find-conflict.
 
 /** How much work a check may do, and which histories it refuses. */
 export interface CheckOptions extends Partial<SearchLimits> {
-  /** Calls of the model for making a violation smaller. */
+  /** The most calls of the model to spend on reducing a violation to fewer operations. */
   readonly shrinkStepsMax?: number;
   /**
    * Refuse a history in which a process makes a call before its last one returned. A call with an unknown outcome was
@@ -72,8 +72,9 @@ type PartVerdict<Input, Output> =
   | { readonly kind: "undecided"; readonly limit: keyof SearchLimits; readonly steps: number };
 
 /**
- * Tries the recorded order, which needs no search, and then the views: most bad histories are bad in one view. Only an
- * order of the whole part can show that all is good.
+ * Checks one independent part of a history, cheapest method first. It tries the recorded order, which needs no search.
+ * Then it searches each view (such as one key of a map), because most violations already show in a single view. Only
+ * then does it search the whole part, which alone can prove that the part is linearizable.
  */
 function checkPart<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -2,11 +2,16 @@ import { assert } from "./assert.ts";
 
 /** Defaults of the bounds in `CheckOptions`. */
 export const limits = {
-  /** Calls of the model for one independent part of the history. Beyond it the verdict is `undecided`. */
+  /** The most calls of the model for one independent part of the history. Beyond that, the verdict is `undecided`. */
   stepsMax: 20_000_000,
-  /** Configurations remembered for one independent part, about 100 bytes each. Beyond it the verdict is `undecided`. */
+  /**
+   * The most search configurations to remember for one independent part, at about 100 bytes each. Beyond that, the
+   * verdict is `undecided`.
+   */
   configurationsMax: 4_000_000,
-  /** Calls of the model for making a violation smaller. Beyond it the violation is reported as small as it is then. */
+  /**
+   * The most calls of the model for making a violation smaller. Beyond that, it is reported as small as it is by then.
+   */
   shrinkStepsMax: 2_000_000,
 } as const;
 

@@ -33,7 +33,10 @@ export interface Model<State, Input, Output> {
   /** The state after the operation, or `refused` if the object would not answer `output` in this state. */
   step(state: State, input: Input, output: Output | UnknownOutput): State | Refused;
 
-  /** Equal for equal states, different for different ones. Called at every step, so it must be cheap. */
+  /**
+   * Returns a key that is equal for equal states, and different otherwise. It is called at every step, so it must be
+   * cheap.
+   */
   stateKey(state: State): StateKey;
 
   /** One line for reports, such as `get x -> 4`. */
@@ -66,8 +69,8 @@ export interface Model<State, Input, Output> {
   isRead?(input: Input, output: Output | UnknownOutput): boolean;
 
   /**
-   * Equal for inputs that do the same in every state. Among several equal operations without an answer, only the first
-   * one needs to be tried.
+   * Returns a key that is equal for inputs that do the same in every state. Among several such operations without an
+   * answer, the search needs to try only the first.
    */
   inputKey?(input: Input): string;
 
@@ -89,7 +92,10 @@ export class HistoryError extends Error {
   override readonly name = "HistoryError";
 }
 
-/** For inputs that the types rule out: histories may come from files that another recorder wrote. */
+/**
+ * Returns the error for an input that the types rule out. It can still occur, because a history may come from a file
+ * that another recorder wrote.
+ */
 export function unknownInput(input: never): HistoryError {
   return new HistoryError(`the model knows no operation ${JSON.stringify(input)}`);
 }

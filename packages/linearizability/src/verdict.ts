@@ -1,7 +1,7 @@
 import type { Operation } from "./history/operation.ts";
 import type { SearchLimits } from "./search/order-search.ts";
 
-/** `steps` counts how often the model was called. */
+/** The result of a check. `steps` counts how often the model was called. */
 export type Verdict<Input, Output> =
   | {
       readonly kind: "linearizable";
@@ -36,19 +36,19 @@ export interface Violation<Input, Output> {
   readonly conflict: readonly Operation<Input, Output>[];
   /** The other operations on the same parts that were called early enough to have an effect. */
   readonly others: readonly Operation<Input, Output>[];
-  /** The first call of `conflict`. */
+  /** The time of the first call among the operations in `conflict`. */
   readonly startsAt: number;
-  /** The last return of `conflict`. */
+  /** The time of the last return among the operations in `conflict`. */
   readonly endsAt: number;
   readonly deadEnd: DeadEnd<Input, Output>;
 }
 
 /** The longest order that was found: no order explains more answers of `conflict`. */
 export interface DeadEnd<Input, Output> {
-  /** Answers of `conflict`, and other operations that help to explain them. */
+  /** The operations in that order: some of `conflict`, and others that help to explain their answers. */
   readonly order: readonly Operation<Input, Output>[];
   /** The state after `order`, as the model prints it. */
   readonly stateText: string;
-  /** Operations of `conflict` one of which would have to come next. The state refuses all of them. */
+  /** The operations of `conflict` of which one would have to come next. The state refuses all of them. */
   readonly stuck: readonly Operation<Input, Output>[];
 }

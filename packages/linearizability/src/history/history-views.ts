@@ -5,7 +5,7 @@ import { outputOf, type Operation } from "./operation.ts";
 export interface HistoryView<Input, Output> {
   readonly name: string;
   readonly operations: readonly Operation<Input, Output>[];
-  /** From each operation of the view to the recorded operation that it is part of. */
+  /** Maps each operation of the view to the recorded operation that it is part of. */
   readonly recorded: ReadonlyMap<Operation<Input, Output>, Operation<Input, Output>>;
   /**
    * What replaces an operation of the view when its answer is disregarded. There may be several: the answer may have
@@ -14,7 +14,10 @@ export interface HistoryView<Input, Output> {
   withoutAnswer(operation: Operation<Input, Output>): readonly Operation<Input, Output>[];
 }
 
-/** Empty if the model has no views, or if the only view is the whole history. */
+/**
+ * Splits a history into the model's views, such as one for each key. Returns none if the model has no views, or if the
+ * only view is the whole history.
+ */
 export function viewsOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

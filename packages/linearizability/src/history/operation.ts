@@ -7,7 +7,7 @@ import { unknownOutput, type UnknownOutput } from "../model.ts";
  * the time of another call counts as concurrent with it, so a coarse clock never makes a good history bad.
  */
 export interface Operation<Input, Output> {
-  /** Shown in reports; `areProcessesSequential` groups calls by it. */
+  /** The process that made the call. It is shown in reports, and `areProcessesSequential` groups calls by it. */
   readonly processId: number | string;
   readonly input: Input;
   readonly invokedAt: number;
@@ -19,12 +19,15 @@ export interface Operation<Input, Output> {
   readonly position?: number;
 }
 
-/** `unknown`: there was no answer. The operation may take effect at any time after its call, or never. */
+/**
+ * The answer to a call. `unknown` means that there was none, so the operation may take effect at any time after its
+ * call, or never.
+ */
 export type Outcome<Output> =
   | { readonly kind: "returned"; readonly output: Output; readonly returnedAt: number }
   | { readonly kind: "unknown" };
 
-/** `Infinity` for an unknown outcome. */
+/** Returns the time at which the operation returned, or `Infinity` if it has no answer. */
 export function endOf(operation: Operation<unknown, unknown>): number {
   return operation.outcome.kind === "returned" ? operation.outcome.returnedAt : Infinity;
 }

@@ -11,11 +11,14 @@ export interface RankedHistory<Input, Output> {
   /** Completed operations have the numbers below this, pending ones those from this on. */
   readonly completedCount: number;
   readonly callRanks: Int32Array;
-  /** Only completed operations have a return rank. */
+  /** The rank (position in time) of each completed operation's return. Pending operations have none. */
   readonly returnRanks: Int32Array;
 }
 
-/** Leaves out reads without an answer: they say nothing and change nothing. */
+/**
+ * Numbers and ranks the operations for the search. It leaves out reads without an answer: they say nothing and change
+ * nothing.
+ */
 export function rankHistory<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

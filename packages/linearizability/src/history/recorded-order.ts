@@ -2,8 +2,9 @@ import { refused, type Model } from "../model.ts";
 import { endOf, outputOf, type Operation } from "./operation.ts";
 
 /**
- * The operations in the order of their positions, if the model accepts that order and no operation comes before one that
- * had returned when it was called. `undefined`: the positions explain nothing, and the history may be good all the same.
+ * Returns the operations sorted by their recorded positions, if the model accepts that order and it respects real time:
+ * no operation comes before one that had returned when it was called. Otherwise it returns `undefined`; the history may
+ * still be linearizable in another order.
  */
 export function recordedOrder<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -26,7 +26,10 @@ function validateTimes({ processId, invokedAt, outcome }: Operation<unknown, unk
   }
 }
 
-/** After a call with an unknown outcome a process may make the next call at any time: it gave up waiting. */
+/**
+ * Checks that no process makes a call before its previous one has returned. A call with an unknown outcome does not
+ * count, because the process gave up waiting for it.
+ */
 function validateProcesses(operations: readonly Operation<unknown, unknown>[]): void {
   const byCall = [...operations.entries()].toSorted(([, left], [, right]) => left.invokedAt - right.invokedAt);
   const lastReturns = new Map<number | string, { readonly index: number; readonly returnedAt: number }>();

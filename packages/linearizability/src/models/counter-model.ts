@@ -36,7 +36,7 @@ function growthOf(input: CounterInput): number {
     case "read":
       return 0;
     case "increment":
-      // The sum of fractions would depend on their order.
+      // Only whole numbers are allowed, because a floating-point sum of fractions would depend on their order.
       if (Number.isSafeInteger(input.by) && input.by >= 0) return input.by;
       throw new HistoryError(`a counter is incremented by whole numbers from 0 on, not by ${input.by}`);
     default:

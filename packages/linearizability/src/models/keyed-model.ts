@@ -40,7 +40,10 @@ function inputKeyOf<Input>(inner: (input: Input) => string): (keyed: KeyedInput<
   return ({ key, input }) => `${JSON.stringify(key)} ${inner(input)}`;
 }
 
-/** Sorted by key, so that equal states have equal state keys. */
+/**
+ * Returns a copy of the map with one key's state replaced. The copy is sorted by key, so that equal maps have equal
+ * state keys.
+ */
 function withState<State>(states: ReadonlyMap<string, State>, key: string, state: State): ReadonlyMap<string, State> {
   const changed = new Map(states).set(key, state);
   return new Map([...changed].toSorted(([left], [right]) => (left < right ? -1 : 1)));

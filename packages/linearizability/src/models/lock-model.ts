@@ -21,12 +21,15 @@ export type LockInput =
    */
   | { readonly kind: "expire" };
 
-/** `true` means that the token held the lock before the operation. For `expire`: that any token did. */
+/**
+ * The answer to a call of a lock. For `release` and `check`, `true` means that the token held the lock before the
+ * operation; for `expire`, that any token did.
+ */
 export type LockOutput = { readonly kind: "acquired"; readonly token: number } | { readonly kind: "held" } | boolean;
 
 /**
- * `unseen`: an `acquire` without an answer holds the lock. Its token is unknown, except that it is a whole number above
- * `highest` and not in `excluded`.
+ * Who holds a lock. `unseen` means that an `acquire` without an answer holds it. Its token is unknown, except that it
+ * is a whole number above `highest` and not in `excluded`.
  */
 export type LockHolder =
   | { readonly kind: "none" }
@@ -35,7 +38,7 @@ export type LockHolder =
 
 /** Who holds a lock, and the highest fencing token so far. */
 export interface LockState {
-  /** No token before the holder's is known to be higher. */
+  /** The highest fencing token that is known to have been handed out. */
   readonly highest: number;
   readonly holder: LockHolder;
 }
@@ -92,7 +95,7 @@ function afterAcquire(state: LockState, output: LockOutput | UnknownOutput): Loc
   return isFree && output.token > state.highest ? heldBy(output.token) : refused;
 }
 
-/** The state if this token does not hold the lock; `refused` if it must be the holder. */
+/** Returns the state after learning that this token does not hold the lock, or `refused` if it must be the holder. */
 function without(state: LockState, token: number): LockState | Refused {
   if (!isPossible(state, token)) return state;
   if (state.holder.kind !== "unseen") return refused;

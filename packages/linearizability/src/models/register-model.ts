@@ -34,7 +34,7 @@ export function createRegisterModel<Value extends Scalar = Scalar>(
     },
     isRead: (input) => input.kind === "read",
     inputKey: (input) => (input.kind === "read" ? "read" : `write ${scalarText(input.value)}`),
-    // Only a read of the written value depends on a write; the next write replaces it.
+    // A write matters only to a following read that returns its value. A following write simply replaces it.
     mayMatter: (effect, input, output) => {
       if (effect.kind === "read" || input.kind === "write" || output === unknownOutput) return false;
       return isSameScalar(effect.value, output);

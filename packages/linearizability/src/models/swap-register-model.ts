@@ -47,7 +47,10 @@ function swapRegisterStep<Value extends Scalar>(
   }
 }
 
-/** A change matters to an operation that depends on the new value. The next write replaces it. */
+/**
+ * `Model.mayMatter` of the register: a change matters to a following operation that depends on the new value, but not
+ * to a write, which replaces it.
+ */
 function mayMatterToSwapRegister<Value extends Scalar>(
   effect: SwapRegisterInput<Value>,
   input: SwapRegisterInput<Value>,

@@ -5,15 +5,19 @@ import type { Model } from "../model.ts";
 import type { OperationSet } from "./operation-set.ts";
 
 /**
- * For an answer that the current state refuses: the completed operations that could still make it true. Each pair of
- * operations is put to the model once, when it is first needed.
+ * When the current state refuses an operation's answer, this class finds the completed operations that could still
+ * change the state so that the answer becomes true. It asks `Model.mayMatter` about a pair of operations only when that
+ * is first needed, and caches the result.
  */
 export class EnablingOperations<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #history: RankedHistory<Input, Output>;
   readonly #concurrent = new Map<number, readonly number[]>();
   readonly #concurrentOrEarlier = new Map<number, readonly number[]>();
-  /** For each operation the latest return up to it. It bounds how far back an overlapping call can be. */
+  /**
+   * For each operation, the latest return among it and all operations called before it. This bounds how far back the
+   * search for overlapping operations must look.
+   */
   readonly #latestReturns: Int32Array;
   #questionCount = 0;
 
@@ -27,21 +31,25 @@ export class EnablingOperations<State, Input, Output> {
     });
   }
 
-  /** How often the model was asked. */
+  /** How many times `Model.mayMatter` was called, which counts towards the search's step limit. */
   get questionCount(): number {
     return this.#questionCount;
   }
 
   /**
-   * For an operation that may come next. Only operations that overlap it can help: earlier ones are in the order
-   * already, later ones must come after it.
+   * Whether an operation that is not in the order yet could make this operation's answer true. This variant is for an
+   * operation that may come next, so only overlapping operations can help: earlier ones are in the order already, and
+   * later ones must come after it.
    */
   mayEnable(number: number, placed: OperationSet): boolean {
     if (this.#model.mayMatter === undefined) return true;
     return this.#concurrentWith(number).some((enabler) => !placed.has(enabler));
   }
 
-  /** For an operation that may not come next yet. Earlier operations that are not in the order can help as well. */
+  /**
+   * Like `mayEnable`, for an operation that cannot come next yet. Earlier operations that are not in the order can then
+   * help as well.
+   */
   mayEnableLater(number: number, placed: OperationSet): boolean {
     if (this.#model.mayMatter === undefined) return true;
     return this.#concurrentWithOrBefore(number).some((enabler) => !placed.has(enabler));

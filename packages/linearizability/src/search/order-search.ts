@@ -1,8 +1,9 @@
 /**
- * Searches for an order of one independent part of a history: depth first over the operations that may come next (Wing
- * and Gong 1993), with a memory of the configurations that it has entered (Lowe 2017). Completed operations have an
- * answer, pending ones do not. A run is a sequence of pending operations at the end of the order. These rules skip
- * branches without changing the verdict:
+ * Searches for a linearization of one independent part of a history: an order of its operations that the model accepts.
+ * There are far too many orders to try them all. So the search goes depth first over the operations that may come next
+ * (Wing and Gong 1993), and remembers each configuration (the placed operations and the resulting state) that it has
+ * entered (Lowe 2017). Completed operations have an answer, pending ones do not. A run is a sequence of pending
+ * operations at the end of the order. These rules skip branches without changing the verdict:
  *
  * HS1  A read (`Model.isRead`) that the state accepts is placed at once and no other branch is tried: every
  *      continuation without it also works after it.
@@ -29,9 +30,15 @@ import { PendingOperations } from "./pending-operations.ts";
 import { VisitedConfigurations } from "./visited-configurations.ts";
 
 const ROOT = -1;
-/** How many operations of a run are tested by HS2, from its end. Fewer cost time and change no verdict. */
+/**
+ * How many operations at the end of a run of pending operations are tested for being needless (HS2). A lower number may
+ * make the search slower, but changes no verdict.
+ */
 const RUN_TESTED_MAX = 4;
-/** How many operations HS7 remembers. Fewer cost time and change no verdict. */
+/**
+ * How many of the operations that ended earlier branches are remembered, to be checked first (HS7). A lower number may
+ * make the search slower, but changes no verdict.
+ */
 const BLOCKERS_MAX = 8;
 
 export interface SearchLimits {
@@ -44,9 +51,12 @@ export type SearchResult =
   | { readonly kind: "linearizable"; readonly order: readonly number[]; readonly steps: number }
   | {
       readonly kind: "violation";
-      /** No other order that was found has more completed operations. */
+      /** The order with the most completed operations that the search found. */
       readonly longestOrder: readonly number[];
-      /** The history is bad as soon as this operation has returned: the search never looked beyond it. */
+      /**
+       * The number of the operation with the latest return that the search looked at. The history up to that return is
+       * already not linearizable.
+       */
       readonly lastReturn: number;
       readonly steps: number;
     }
@@ -59,7 +69,7 @@ interface Choice<State> {
 }
 
 interface Node<State> extends Choice<State> {
-  /** Length of the run that ends here. */
+  /** How many pending operations (those without an answer) are at the end of the order up to this node. */
   readonly runLength: number;
   readonly completedCount: number;
   readonly lastPlaced: number;
@@ -81,7 +91,10 @@ export class OrderSearch<State, Input, Output> {
   readonly #stateIds = new Map<StateKey, number>();
   readonly #nodes: Node<State>[] = [];
   readonly #candidates: number[] = [];
-  /** Operations that ended branches (HS7), the latest first. */
+  /**
+   * The operations whose answers ended earlier branches, the latest first. They are checked first in new branches
+   * (HS7).
+   */
   #blockers: readonly number[] = [];
   #longestOrder: readonly number[] = [];
   #longestCount = 0;
@@ -100,7 +113,7 @@ export class OrderSearch<State, Input, Output> {
     this.#isRead = history.operations.map((operation) => model.isRead?.(operation.input, outputOf(operation)) === true);
   }
 
-  /** May be called once. */
+  /** Runs the search. It may be called only once. */
   search(): SearchResult {
     assert(this.#nodes.length === 0, "a search runs once");
     const { initialState } = this.#model;
@@ -186,7 +199,10 @@ export class OrderSearch<State, Input, Output> {
     return this.#nodes.slice(1).map(({ number }) => number);
   }
 
-  /** HS5. @returns false, with nothing placed, if the configuration was covered before */
+  /**
+   * Appends an operation to the order, unless the search has already entered an equivalent configuration (HS5).
+   * @returns false, with nothing placed, if the configuration was covered before
+   */
   #place({ number, stateId }: Choice<State>, { completedCount, lastPlaced }: Node<State>): boolean {
     const isCompleted = number < this.#history.completedCount;
     if (isCompleted) {
@@ -223,7 +239,10 @@ export class OrderSearch<State, Input, Output> {
     this.#lastReturnRank = rank;
   }
 
-  /** HS6; for an operation that may not come next yet, HS7. */
+  /**
+   * Whether the remaining operations could still make this refused answer true. If not, the branch can end (HS6), even
+   * before the operation may come next (HS7).
+   */
   #mayComeTrue(state: State, number: number, isNext: boolean): boolean {
     const { input, outcome } = at(this.#history.operations, number);
     if (outcome.kind === "returned" && this.#model.isLost?.(state, input, outcome.output) === true) return false;
@@ -233,7 +252,7 @@ export class OrderSearch<State, Input, Output> {
     return isEnabled || this.#pending.mayInfluence(number, at(this.#history.returnRanks, number));
   }
 
-  /** HS7: an operation whose answer can no longer come true. */
+  /** Looks among the operations that ended earlier branches for one whose answer can no longer come true (HS7). */
   #blockerAhead(state: State): number | undefined {
     return this.#blockers.find((number) => {
       if (this.#completed.has(number) || this.#step(state, number) !== refused) return false;
@@ -241,7 +260,10 @@ export class OrderSearch<State, Input, Output> {
     });
   }
 
-  /** No continuation from the node can explain this operation. */
+  /**
+   * Abandons the node, because no continuation from it can explain this operation's answer. The operation is
+   * remembered, to be checked first in later branches.
+   */
   #endBranch(node: Node<State>, number: number): void {
     this.#noteReturn(number);
     this.#blockers = [number, ...this.#blockers.filter((other) => other !== number)].slice(0, BLOCKERS_MAX);
@@ -249,7 +271,11 @@ export class OrderSearch<State, Input, Output> {
     node.arePendingTried = true;
   }
 
-  /** HS1, HS2, HS6, HS7. */
+  /**
+   * Finds the completed operations to try after this node. An accepted read is the only choice (HS1), a choice that
+   * makes a preceding pending operation needless is skipped (HS2), and the branch ends if some answer can no longer
+   * come true (HS6, HS7).
+   */
   #findChoices(node: Node<State>): void {
     const blocker = this.#blockerAhead(node.state);
     if (blocker !== undefined) return this.#endBranch(node, blocker);
@@ -273,7 +299,10 @@ export class OrderSearch<State, Input, Output> {
     node.choices = choices;
   }
 
-  /** HS2, HS3, HS4. */
+  /**
+   * Finds the pending operations to try after this node. It takes only those that a possible next operation depends on
+   * (HS3), only the first of equal ones (HS4), and none that makes a preceding pending operation needless (HS2).
+   */
   #pendingChoices(node: Node<State>): Choice<State>[] {
     const lastReturn = this.#events.candidates(this.#candidates);
     const callRankMax = at(this.#history.returnRanks, lastReturn);
@@ -290,7 +319,10 @@ export class OrderSearch<State, Input, Output> {
     return this.#nodes.slice(this.#nodes.length - node.runLength).map(({ number }) => number);
   }
 
-  /** HS2: whether the choice does not need some operation of the run before it. */
+  /**
+   * Whether one of the pending operations at the end of the order is needless for this choice: leaving it out, or
+   * moving it behind the choice, leads to the same state (HS2).
+   */
   #hasNeedlessOperation(node: Node<State>, choice: Choice<State>): boolean {
     const shortestIndex = this.#nodes.length - Math.min(node.runLength, RUN_TESTED_MAX);
     for (let index = this.#nodes.length - 1; index >= shortestIndex; index -= 1) {

@@ -4,13 +4,19 @@ import type { RankedHistory } from "../history/ranked-history.ts";
 import type { Model } from "../model.ts";
 import { OperationSet } from "./operation-set.ts";
 
-/** Pending operations that do the same, in the order of their calls. They are used in this order (HS4). */
+/**
+ * A group of pending operations with the same effect, in the order of their calls. The search uses them in this order
+ * (HS4).
+ */
 interface EqualOperations {
   readonly numbers: readonly number[];
   usedCount: number;
 }
 
-/** Which pending operations are in the order, and which others could help to continue it. */
+/**
+ * Tracks which pending operations (those without an answer) are in the order, and finds others that could help to
+ * continue it.
+ */
 export class PendingOperations<State, Input, Output> {
   readonly used: OperationSet;
   readonly #model: Model<State, Input, Output>;
@@ -31,7 +37,7 @@ export class PendingOperations<State, Input, Output> {
     for (const group of this.#groups) for (const number of group.numbers) this.#groupByNumber.set(number, group);
   }
 
-  /** How often the model was asked. */
+  /** How many times `Model.mayMatter` was called, which counts towards the search's step limit. */
   get questionCount(): number {
     return this.#questionCount;
   }
@@ -47,8 +53,9 @@ export class PendingOperations<State, Input, Output> {
   }
 
   /**
-   * The next operation of each group that was called before a rank and may influence one of the targets, directly or
-   * through other pending operations. The same target must also depend on every operation of `run` (HS3).
+   * Returns the pending operations that are worth trying next. From each group of equal operations it takes the next
+   * unused one, if that was called by `callRankMax` and may influence one of the targets, directly or through other
+   * pending operations. That target must also depend on all of `run`, the pending operations just placed (HS3).
    */
   useful(targets: readonly number[], callRankMax: number, run: readonly number[]): readonly number[] {
     if (this.#groups.length === 0) return [];
@@ -68,7 +75,7 @@ export class PendingOperations<State, Input, Output> {
     return [...found].toSorted((left, right) => left - right);
   }
 
-  /** Whether an unused operation that was called before a rank may influence this one. */
+  /** Whether an unused pending operation that was called by the time `callRankMax` may influence this operation. */
   mayInfluence(number: number, callRankMax: number): boolean {
     return this.#influencesOn(number).some((group) => this.#nextOf(group, callRankMax) !== undefined);
   }

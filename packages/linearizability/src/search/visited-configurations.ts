@@ -41,7 +41,10 @@ export class VisitedConfigurations {
     return this.#count;
   }
 
-  /** @returns false if an earlier configuration covers this one */
+  /**
+   * Remembers a configuration, unless an earlier one covers it.
+   * @returns false if an earlier configuration covers this one
+   */
   enter(configuration: Configuration): boolean {
     const { completed, stateId } = configuration;
     const hash = (completed.hash ^ mixBits(stateId)) >>> 1;

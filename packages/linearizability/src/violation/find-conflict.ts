@@ -20,12 +20,12 @@ interface BadPart<Input, Output> extends Part<Input, Output> {
   withoutAnswer(operation: Operation<Input, Output>): readonly Operation<Input, Output>[];
 }
 
-/** A history that is bad by `answers` alone. */
+/** A history that is not linearizable even if only the answers of the operations in `answers` count. */
 interface Conflict<Input, Output> {
   readonly answers: readonly Operation<Input, Output>[];
   /** Operations whose answers are disregarded. */
   readonly others: readonly Operation<Input, Output>[];
-  /** From the operations that replace `others` in `history` to `others`. */
+  /** Maps the stand-ins without an answer that `history` contains back to the operations in `others`. */
   readonly recorded: ReadonlyMap<Operation<Input, Output>, Operation<Input, Output>>;
   readonly history: RankedHistory<Input, Output>;
   readonly result: BadResult;
@@ -77,7 +77,8 @@ class BoundedAttempts<State, Input, Output> {
   }
 
   /**
-   * Leaves out operations that were called after all of the answers had returned.
+   * Searches the history in which only these answers count, and returns the conflict if it is still not linearizable.
+   * Operations that were called after all of these had returned are left out.
    * @returns `undefined` if the history is not bad, or not decided within its share of the steps
    */
   try(answers: readonly Operation<Input, Output>[]): Conflict<Input, Output> | undefined {
@@ -175,7 +176,7 @@ export function withRecordedOperations<Input, Output>(
   };
 }
 
-/** The completed operations one of which would have to come next. */
+/** Returns the completed operations of which one would have to come next after this order. */
 function stuckAfter<Input, Output>(history: RankedHistory<Input, Output>, order: readonly number[]): number[] {
   const { completedCount, callRanks, returnRanks } = history;
   const placed = new Set(order);
@@ -199,7 +200,10 @@ function stateAfter<State, Input, Output>(
   return state;
 }
 
-/** Does not spread into `Math.max`: a history may have more operations than a call may have arguments. */
+/**
+ * Returns the latest return time. It does not spread into `Math.max`, because a history may have more operations than a
+ * call may have arguments.
+ */
 function lastEndOf(operations: readonly Operation<unknown, unknown>[]): number {
   return operations.reduce((end, operation) => Math.max(end, endOf(operation)), -Infinity);
 }

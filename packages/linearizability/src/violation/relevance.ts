@@ -3,7 +3,10 @@ import { endOf, outputOf, type Operation } from "../history/operation.ts";
 import type { RankedHistory } from "../history/ranked-history.ts";
 import { refused, type Model } from "../model.ts";
 
-/** If more than this share of the operations may be the cause, the causes are not used for sorting. */
+/**
+ * If more than this fraction of all operations could have caused the refused answers, that tells too little, so
+ * possible causes are not sorted to the front.
+ */
 const CAUSE_SHARE_MAX = 1 / 4;
 
 /**

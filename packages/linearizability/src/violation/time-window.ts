@@ -21,7 +21,7 @@ export class TimeWindow {
     this.#right = right;
   }
 
-  /** Times outside the window are drawn at its edge. */
+  /** Returns the x coordinate of a time. Times outside the window are drawn at its edge. */
   xOf(time: number): number {
     const share = this.endsAt === this.startsAt ? 0 : (time - this.startsAt) / (this.endsAt - this.startsAt);
     const x = this.#left + Math.min(1, Math.max(0, share)) * (this.#right - this.#left);
@@ -36,7 +36,7 @@ export class TimeWindow {
     return endOf(operation) > this.endsAt;
   }
 
-  /** At most `TICKS_MAX` round numbers. */
+  /** The times to label on the axis: at most `TICKS_MAX` round numbers. */
   get ticks(): readonly number[] {
     const span = this.endsAt - this.startsAt;
     if (span === 0) return [this.startsAt];

@@ -30,7 +30,7 @@ const LABEL_WIDTH = 130;
 const AXIS_HEIGHT = 30;
 const BAR_WIDTH_MIN = 4;
 const LABEL_CHARACTERS_MAX = 80;
-/** Operations drawn next to the conflict. With more of them browsers become slow. */
+/** The most operations to draw besides those of the conflict. With more of them, browsers become slow. */
 const OTHERS_MAX = 2_000;
 const CHARACTER_WIDTH = 6.7;
 
@@ -96,14 +96,17 @@ function tickSvg(tick: number, x: number, bottom: number): string {
   return line + texts.join("");
 }
 
-/** Concurrent operations first, so that the conflict and its order are drawn on top. */
+/**
+ * Returns the operations in drawing order. Concurrent ones come first, so that the conflict and its order are drawn on
+ * top.
+ */
 function drawnOperations<Input, Output>(violation: Violation<Input, Output>): Operation<Input, Output>[] {
   const { conflict, others, deadEnd, startsAt } = violation;
   const concurrent = others.filter((operation) => endOf(operation) >= startsAt).slice(-OTHERS_MAX);
   return [...new Set([...concurrent, ...deadEnd.order, ...conflict])];
 }
 
-/** Numbers before texts. */
+/** Sorts process ids, numbers before texts. */
 function compareProcesses(left: number | string, right: number | string): number {
   if (typeof left === "number" && typeof right === "number") return left - right;
   if (typeof left !== typeof right) return typeof left === "number" ? -1 : 1;
@@ -181,7 +184,7 @@ function barSvg({ fromX, toX, label, labelX, number, classes, hover }: Bar, y: n
   );
 }
 
-/** For text and attributes. Control characters are not allowed in HTML. */
+/** Escapes text for HTML content and attributes. Control characters are replaced, because HTML does not allow them. */
 function escaped(text: string): string {
   return text
     .replaceAll(/[\u0000-\u0009\u000b-\u001f\u007f]/g, "\uFFFD")

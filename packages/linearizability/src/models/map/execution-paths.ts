@@ -4,18 +4,21 @@ import { keysOf, type MapCondition, type MapInput, type MapOutput } from "./oper
 import { changesOfSteps, executedSteps, valuesReadBefore, type MapValues } from "./transaction.ts";
 
 /**
- * One of the effects that an operation may have. Whether it has this effect, and may give its output, depends only on
- * the keys in `required` and `excluded`.
+ * One of the ways in which an operation may run, such as the success branch of a transaction. Whether it runs this way,
+ * and may give its output, depends only on the keys in `required` and `excluded`.
  */
 export interface ExecutionPath {
-  /** The values of these keys before the operation. */
+  /** The values that these keys must have before the operation. */
   readonly required: MapValues;
   /** In each of these groups at least one condition is false before the operation. */
   readonly excluded: readonly (readonly MapCondition[])[];
   readonly changes: MapValues;
 }
 
-/** One path for a known output. For an unknown output all paths that change something. */
+/**
+ * Returns the ways in which an operation may have run: exactly one if its output is known, and otherwise all that
+ * change something.
+ */
 export function executionPathsOf(input: MapInput, output: MapOutput | UnknownOutput): readonly ExecutionPath[] {
   if (output === unknownOutput) return pathsWithoutOutput(input).filter(({ changes }) => changes.size > 0);
   return [

@@ -117,7 +117,10 @@ interface ActualValues {
   readonly count?: number;
 }
 
-/** For the outputs `done`, `value` and `count`. */
+/**
+ * Whether an output of the kind `done`, `value` or `count` agrees with the actual values. An unknown output always
+ * does.
+ */
 function isAnswerTrue(input: MapInput, output: MapOutput | UnknownOutput, actual: ActualValues): boolean {
   if (output === unknownOutput) return true;
   if (output.kind === "done" && input.kind !== "get") return true;

@@ -21,13 +21,16 @@ export class MapState {
     return new MapState([]).with(entries);
   }
 
-  /** `undefined` if the key is absent. */
+  /** Returns the key's value, or `undefined` if the key is absent. */
   get(key: string): Scalar | undefined {
     const slot = this.#slots[positionOf(this.#slots, key)];
     return slot?.key === key ? slot.value : undefined;
   }
 
-  /** `undefined` removes the key. Returns the same object if nothing changes. */
+  /**
+   * Returns a map with the changes applied, where the value `undefined` removes a key. Returns this same object if
+   * nothing changes.
+   */
   with(changes: Iterable<readonly [key: string, value: Scalar | undefined]>): MapState {
     let slots: Slot[] | undefined;
     for (const [key, value] of changes) {

@@ -15,11 +15,13 @@ export function mapEffectMayMatter(effect: MapInput, input: MapInput, output: Ma
 function pathMayMatter(first: ExecutionPath, second: ExecutionPath): boolean {
   if (isImpossibleAfter(first, second)) return false;
   if (dependsOn(second, first.changes)) return true;
-  // The second path is taken without the first one as well.
+  // From here on, the second path does not depend on the first one's changes. If it overwrites some of them, the first
+  // path matters only if others survive.
   const keys = [...first.changes.keys()];
   const overwrittenCount = keys.filter((key) => second.changes.has(key)).length;
   if (overwrittenCount > 0) return overwrittenCount < keys.length;
-  // They change different keys. Their order matters only if the first operation would take another path as the second.
+  // The two paths change different keys. Their order matters only if the first operation would take another path when
+  // it runs after the second.
   return dependsOn(first, second.changes);
 }
 

@@ -7,7 +7,7 @@ export type MapEntry = readonly [key: string, value: Scalar];
 /** The value that a key must have for a conditional operation to succeed. */
 export interface MapCondition {
   readonly key: string;
-  /** `undefined`: the key must be absent. */
+  /** The required value. `undefined` means that the key must be absent. */
   readonly expected: Scalar | undefined;
 }
 
@@ -17,7 +17,10 @@ export type MapStep =
   | { readonly kind: "set"; readonly key: string; readonly value: Scalar }
   | { readonly kind: "delete"; readonly key: string };
 
-/** Keys are absent until they are set. An expected value of `undefined` means that the key must be absent. */
+/**
+ * A call to a map. Keys are absent until they are set. An expected value of `undefined` means that the key must be
+ * absent.
+ */
 export type MapInput =
   | { readonly kind: "get"; readonly key: string }
   | { readonly kind: "set"; readonly key: string; readonly value: Scalar }
@@ -29,11 +32,11 @@ export type MapInput =
       readonly value: Scalar;
     }
   | { readonly kind: "compareAndDelete"; readonly key: string; readonly expected: Scalar | undefined }
-  /** Atomic, like all operations on several keys. */
+  /** Sets several keys atomically. All operations on several keys are atomic. */
   | { readonly kind: "setMany"; readonly entries: readonly MapEntry[] }
   | { readonly kind: "deleteMany"; readonly keys: readonly string[] }
   | { readonly kind: "scan"; readonly keys: readonly string[] }
-  /** Steps see the changes of the steps before them. */
+  /** A transaction. Each of its steps sees the changes of the steps before it. */
   | {
       readonly kind: "transaction";
       /** If all of them hold, `success` runs, otherwise `failure`. */
@@ -68,12 +71,12 @@ export type MapOutput =
 
 export type MapTransacted = Extract<MapOutput, { kind: "transacted" }>;
 
-/** For an output that the operation cannot give in any state. */
+/** Returns the error for an output that the operation cannot give in any state. */
 export function impossibleOutput(input: MapInput, output: MapOutput): HistoryError {
   return new HistoryError(`"${mapInputText(input)}" cannot answer "${output.kind}"`);
 }
 
-/** For a transaction this includes the keys of the steps that did not run. */
+/** Returns all keys that an operation names. For a transaction, that includes the keys of both branches. */
 export function keysOf(input: MapInput): readonly string[] {
   switch (input.kind) {
     case "transaction":
@@ -88,7 +91,9 @@ export function keysOf(input: MapInput): readonly string[] {
   }
 }
 
-/** One line, different for different inputs. `Model.inputKey` relies on that. */
+/**
+ * Describes an input in one line. Different inputs must give different texts, because `Model.inputKey` relies on that.
+ */
 export function mapInputText(input: MapInput): string {
   switch (input.kind) {
     case "get":
@@ -156,7 +161,7 @@ export function entryText([key, value]: MapEntry): string {
   return `${keyText(key)} = ${scalarText(value)}`;
 }
 
-/** Quoted unless it is a plain word or path. */
+/** Formats a key, in quotes unless it is a plain word or path. */
 function keyText(key: string): string {
   return /^[\w./-]+$/.test(key) ? key : JSON.stringify(key);
 }

@@ -30,7 +30,10 @@ export function mapViewsOf(input: MapInput, output: MapOutput | UnknownOutput): 
   }
 }
 
-/** The count says something about a single key only if none or all of the keys were present. */
+/**
+ * Derives the output for one key from the count of a deletion of several keys. The count says something about a single
+ * key only if none or all of the keys were present.
+ */
 function countOfOneKey(output: MapOutput | UnknownOutput, keyCount: number): MapOutput | UnknownOutput {
   if (output === unknownOutput || output.kind !== "count") return output;
   if (output.count === 0 || output.count === keyCount) return { kind: "count", count: output.count === 0 ? 0 : 1 };
@@ -42,7 +45,10 @@ function valueInScan(output: MapOutput | UnknownOutput, key: string): MapOutput 
   return { kind: "value", value: output.entries.find(([name]) => name === key)?.[1] };
 }
 
-/** A failed transaction had a false condition, which may have been on another key. */
+/**
+ * Reduces a transaction with a known output to one key. If it failed, its conditions are kept only if all are on this
+ * key, because otherwise the false one may have been on another key.
+ */
 function viewWithOutput(input: MapTransaction, output: MapOutput, name: string): MapView {
   const { succeeded, steps, values } = executedSteps(input, output);
   const isThisKey = ({ key }: { readonly key: string }): boolean => key === name;
@@ -61,8 +67,9 @@ function viewWithOutput(input: MapTransaction, output: MapOutput, name: string):
 }
 
 /**
- * If conditions on other keys decide, either list of steps may have run. That gives two views, each of which may have
- * taken effect. This allows more than is possible, namely both, but excludes nothing that is possible.
+ * Reduces a transaction without an answer to one key. If conditions on other keys decide, either branch may have run.
+ * That gives two views, each of which may have taken effect. This also allows both to take effect, which is impossible,
+ * but it excludes nothing that is possible.
  */
 function viewsWithoutOutput({ conditions, success, failure }: MapTransaction, name: string): readonly MapView[] {
   const viewOf = (input: Omit<MapTransaction, "kind">): MapView => {

@@ -10,7 +10,7 @@ import {
   type MapTransaction,
 } from "./operations.ts";
 
-/** `undefined` means that the key is absent. */
+/** Values by key, where `undefined` means that the key is absent. */
 export type MapValues = ReadonlyMap<string, Scalar | undefined>;
 
 /** `Model.step` of a transaction. */
