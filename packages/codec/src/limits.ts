@@ -8,7 +8,7 @@ export const limits = {
   rowCellsMin: 10_240,
   /** A text or a byte string counts as four cells, because it has its own memory. */
   cellsPerBuffer: 4,
-  /** Nesting of lists. More than any schema needs, and far less than the stack allows. */
+  /** The deepest nesting of lists. It is more than any schema needs, and far less than the stack allows. */
   rowDepthMax: 32,
   /** `encodeRowPieces` does not copy byte strings of at least this size. */
   pieceBytesMin: 65_536,

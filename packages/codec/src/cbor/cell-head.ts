@@ -10,7 +10,10 @@ export const FALSE = 0xf4;
 export const TRUE = 0xf5;
 export const NULL = 0xf6;
 
-/** Smaller arguments are in the first byte itself. These values say how many bytes the argument takes after it. */
+/**
+ * An argument below 24 is stored in the head's first byte. These values there say instead how many bytes of argument
+ * follow.
+ */
 export const ONE_BYTE = 24;
 export const TWO_BYTES = 25;
 export const FOUR_BYTES = 26;
@@ -21,7 +24,10 @@ export const UINT8_RANGE = 0x100;
 export const UINT16_RANGE = 0x1_0000;
 export const UINT32_RANGE = 2 ** 32;
 
-/** The bytes of an integer, or of the head of a text, a byte string or a list of this length. */
+/**
+ * Returns the encoded size of a CBOR head with this argument: a whole integer, or the length prefix of a text, byte
+ * string or list.
+ */
 export function headLength(argument: number): number {
   if (argument < ONE_BYTE) return 1;
   if (argument < UINT8_RANGE) return 2;

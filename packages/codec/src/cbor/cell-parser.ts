@@ -32,9 +32,12 @@ import { type Cell, DecodeError } from "./cell.ts";
 import type { SlabAllocator } from "../rows/slab-allocator.ts";
 import { readUtf8 } from "./utf8.ts";
 
-/** Longer byte strings are not pooled, because they make up most of their input anyway. */
+/**
+ * Byte strings up to this length are copied into the pool. Longer ones are not, because they make up most of their
+ * input anyway.
+ */
 const POOLED_BYTES_MAX = 1_024;
-/** Up to this size, a loop copies faster than `set`, which needs a view. */
+/** Up to this size, a loop copies bytes faster than `set`, for which a view must be created first. */
 const LOOPED_BYTES_MAX = 48;
 
 export class CellParser {
@@ -45,13 +48,14 @@ export class CellParser {
   #cellsLeft: number;
 
   /**
-   * @param sharesBytes byte strings are views of the given bytes, which must not change
-   * @param pool for short byte strings, which then do not retain the given bytes
+   * @param sharesBytes return byte strings as views of the given bytes, which then must not change
+   * @param pool memory to copy short byte strings into, so that they do not keep the given bytes alive
    */
   constructor(bytes: Uint8Array, cellsMax: number, sharesBytes = false, pool?: SlabAllocator) {
     this.#sharesBytes = sharesBytes;
     this.#pool = pool;
-    // Slicing a Buffer would return a view of its memory (BC3).
+    // A `Buffer` is wrapped in a plain `Uint8Array`, because `Buffer.slice` returns a view, and parsed values must own
+    // their memory (BC3).
     const isPlain = Object.getPrototypeOf(bytes) === Uint8Array.prototype;
     this.#bytes = isPlain ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#cellsLeft = cellsMax;
@@ -166,7 +170,10 @@ export class CellParser {
     return safe(-1 - this.#argument(head));
   }
 
-  /** A length or a number of at most 2^53 - 1, in the shortest form. */
+  /**
+   * Reads the argument of a head: a length or a number of at most 2^53 - 1. Refuses it unless it is in its shortest
+   * form.
+   */
   #argument(head: number): number {
     const kind = head & ARGUMENT_BITS;
     if (kind < ONE_BYTE) return kind;
@@ -184,7 +191,7 @@ export class CellParser {
     }
   }
 
-  /** Big-endian. Loses precision only above the safe integers, which `safe` refuses. */
+  /** Reads a big-endian unsigned integer. It loses precision only above the safe integers, which `safe` refuses. */
   #unsigned(byteLength: number): number {
     const bytes = this.#bytes;
     let value = 0;
@@ -199,7 +206,10 @@ export class CellParser {
     return byte;
   }
 
-  /** Checks that the bytes are present (BC1) and skips them. @returns their start */
+  /**
+   * Skips bytes, after checking that they are present, so that nothing is allocated for missing bytes (BC1).
+   * @returns their start
+   */
   #skip(byteLength: number): number {
     const start = this.#at;
     if (byteLength > this.#bytes.byteLength - start) throw new DecodeError("not a canonical row: it ends too early");
@@ -207,7 +217,7 @@ export class CellParser {
     return start;
   }
 
-  /** Enforces the limit of cells (BC2). */
+  /** Counts cells against the limit before they are allocated (BC2). */
   #count(cells: number): void {
     this.#cellsLeft -= cells;
     if (this.#cellsLeft < 0) throw new DecodeError("too many cells");

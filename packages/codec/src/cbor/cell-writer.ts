@@ -51,14 +51,14 @@ export class CellWriter {
     else this.#head(MAJOR_INTEGER, value);
   }
 
-  /** `byteLength` must be that of the text in UTF-8. */
+  /** Writes a text. `byteLength` must be its length in UTF-8. */
   text(value: string, byteLength: number): void {
     this.#head(MAJOR_TEXT, byteLength);
     writeUtf8(this.#target, this.#offset, value, byteLength);
     this.#offset += byteLength;
   }
 
-  /** The caller puts the bytes themselves after the head. */
+  /** Writes only the head of a byte string. The caller puts the bytes themselves after it. */
   bytesHead(byteLength: number): void {
     this.#head(MAJOR_BYTES, byteLength);
   }
@@ -82,7 +82,10 @@ export class CellWriter {
     this.#offset += encoded.byteLength;
   }
 
-  /** A `Uint8Array` keeps the low eight bits of a number. */
+  /**
+   * Writes a head in its shortest form. The bytes need no masking, because a `Uint8Array` keeps only the low eight bits
+   * of a number.
+   */
   #head(majorType: number, argument: number): void {
     const major = majorType << MAJOR_SHIFT;
     const target = this.#target;

@@ -17,7 +17,10 @@ export class DecodeError extends Error {
     Object.defineProperty(this.prototype, BRAND, { value: true });
   }
 
-  /** Also true for the errors of another copy of this class, such as the one in `@aspenjs/raft`. */
+  /**
+   * Makes `instanceof` true also for errors from another copy of this class, such as the one bundled in
+   * `@aspenjs/raft`.
+   */
   static override [Symbol.hasInstance](value: unknown): boolean {
     if (this !== DecodeError) return Function.prototype[Symbol.hasInstance].call(this, value);
     return typeof value === "object" && value !== null && BRAND in value;

@@ -7,13 +7,16 @@ const SHORT_TEXT_MAX = 32;
 const ASCII_RANGE = 0x80;
 const UNITS_BY_LENGTH = Array.from({ length: SHORT_TEXT_MAX + 1 }, (_, length) => Array.from({ length }, () => 0));
 const encoder = new TextEncoder();
-/** Does not repair malformed text or drop a byte order mark: otherwise one text would have two encodings. */
+/**
+ * This decoder neither repairs malformed text nor drops a byte order mark, because otherwise one text would have two
+ * encodings.
+ */
 const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** `byteLength` must be that of the text in UTF-8. */
+/** Writes a text as UTF-8 at the offset. `byteLength` must be its length in UTF-8. */
 export function writeUtf8(target: Uint8Array, offset: number, text: string, byteLength: number): void {
   if (byteLength === text.length && byteLength <= SHORT_TEXT_MAX) {
-    // A text with one byte for each unit is ASCII.
+    // A text with one UTF-8 byte for each UTF-16 unit is ASCII, so its units can be copied directly.
     for (let index = 0; index < byteLength; index += 1) target[offset + index] = text.charCodeAt(index);
     return;
   }
@@ -24,7 +27,7 @@ export function writeUtf8(target: Uint8Array, offset: number, text: string, byte
 /** @throws TypeError if the bytes are malformed */
 export function readUtf8(bytes: Uint8Array, start: number, end: number): string {
   if (end - start > SHORT_TEXT_MAX) return strictDecoder.decode(bytes.subarray(start, end));
-  // Adding one character after the other would allocate a string for each.
+  // The characters are collected in a reused array, because appending them one by one would allocate a string for each.
   const units = UNITS_BY_LENGTH[end - start] as number[];
   for (let at = start; at < end; at += 1) {
     const byte = bytes[at] ?? 0;

@@ -1,20 +1,20 @@
 /**
- * Divides a frame of gossipsub, its protobuf message `RPC`, into frames that together say the same. The frames are those of
- * this process, not input from outside.
+ * Splits a frame of gossipsub (its protobuf message `RPC`) into smaller frames with the same content. The frames come
+ * from this process, so they are not treated as untrusted input.
  */
 import { assert, concatBytes } from "@aspenjs/runtime/internal";
 
-/** What is known of a protobuf message that is a list of independent fields. */
+/** Describes how to split a protobuf message whose fields are independent of each other. */
 interface Shape {
-  /** The number of a field that each part needs. */
+  /** The number of a field that must be repeated in each part, such as the topic. */
   readonly heading?: number;
-  /** The fields that can be divided too, by their numbers. */
+  /** The fields whose own content can be split too, by field number. */
   readonly lists?: Readonly<Record<number, Shape>>;
 }
 
 interface Field {
   readonly number: number;
-  /** With its tag and length. */
+  /** The whole encoded field, including its tag and length. */
   readonly bytes: Uint8Array;
   readonly content: Uint8Array;
 }
@@ -29,15 +29,18 @@ const RPC: Shape = {
   lists: { [CONTROL]: { lists: { [IHAVE]: { heading: IHAVE_TOPIC }, [IWANT]: {}, [IDONTWANT]: {} } } },
 };
 const LENGTH_DELIMITED = 2;
-/** A tag of one byte, and a length below 256 MiB. */
+/** The longest head of a field: a tag of one byte, and four bytes for a length below 256 MiB. */
 const FIELD_HEAD_BYTES_MAX = 5;
 
-/** Leaves out a message that is too large for any frame: its receiver would stop listening. */
+/**
+ * Splits a frame into frames of at most `frameBytesMax`. A single message that fits no frame is left out, because it
+ * would make the receiver stop listening to this peer.
+ */
 export function splitFrame(frame: Uint8Array, frameBytesMax: number): readonly Uint8Array[] {
   return frame.byteLength <= frameBytesMax ? [frame] : split(frame, RPC, frameBytesMax);
 }
 
-/** Only the subscriptions and the control messages. */
+/** Returns the frame without its published messages, so that only subscriptions and control messages remain. */
 export function withoutMessages(frame: Uint8Array): Uint8Array {
   return concatBytes(fieldsOf(frame).flatMap(({ number, bytes }) => (number === MESSAGES ? [] : [bytes])));
 }

@@ -3,16 +3,27 @@ import { assert } from "@aspenjs/runtime/internal";
 
 export const PUBLIC_KEY_BYTES = 32;
 
-/** A peer id is an identity multihash of 36 bytes, whose content is the protobuf form of the public key. */
+/**
+ * The fixed first bytes of an Ed25519 peer id, in hex. The id is an identity multihash of 36 bytes, whose content is
+ * the protobuf form of the public key.
+ */
 const PEER_ID_HEAD = "002408011220";
 const BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
-/** Base58 digits after the one that stands for the leading zero byte. The constant head makes their number constant. */
+/**
+ * The number of base58 digits in a peer id after its leading "1", which stands for the zero byte. It is constant,
+ * because the id's first bytes are.
+ */
 const PEER_ID_DIGITS = 51;
-/** Each division yields 9 digits, as many as a safe integer holds: with larger steps, a step takes ten times longer. */
+/**
+ * Each BigInt division yields 9 digits of base58, as many as a safe integer holds. With larger steps, a step takes ten
+ * times longer.
+ */
 const DIGITS_PER_STEP = 9;
 const STEP = 58n ** BigInt(DIGITS_PER_STEP);
 
-/** The libp2p peer id of an Ed25519 key. It contains the key, so the two cannot be combined wrongly. */
+/**
+ * Returns the libp2p peer id of an Ed25519 key. The id contains the key, so an id can never be paired with a wrong key.
+ */
 export function peerIdOfPublicKey(publicKey: Uint8Array): PeerId {
   assert(publicKey.byteLength === PUBLIC_KEY_BYTES, "an Ed25519 public key has 32 bytes");
   const digitsOfKey = Array.from(publicKey, (byte) => byte.toString(16).padStart(2, "0")).join("");
@@ -29,7 +40,7 @@ export function peerIdOfPublicKey(publicKey: Uint8Array): PeerId {
   return `1${text.slice(-PEER_ID_DIGITS)}`;
 }
 
-/** `undefined` for text that is not the peer id of an Ed25519 key. */
+/** Extracts the public key from a peer id. Returns `undefined` for text that is not the peer id of an Ed25519 key. */
 export function publicKeyOfPeerId(peerId: string): Uint8Array | undefined {
   let number = 0n;
   for (const digit of peerId.slice(-PEER_ID_DIGITS)) number = number * 58n + BigInt(BASE58.indexOf(digit));

@@ -6,11 +6,14 @@ import type { RowReader } from "../rows/row-reader.ts";
 import { membershipToRow, readMembership } from "./membership-row.ts";
 
 const PAYLOAD_BLANK = 0;
-/** The kind of an entry that holds a command, for readers and writers of entries that need no row. */
+/**
+ * The payload kind of a log entry that holds a command. It is exported for code that reads or writes entries without
+ * building a row.
+ */
 export const LOG_ENTRY_COMMAND = 1;
 const PAYLOAD_MEMBERSHIP = 2;
 
-/** `[term, index, payload kind, payload?]`, on disk and in messages. */
+/** Converts a log entry to the row `[term, index, payload kind, payload?]`, its form on disk and in messages. */
 export function logEntryToRow(entry: LogEntry): Row {
   const { term, index, payload } = entry;
   switch (payload.kind) {

@@ -3,7 +3,7 @@ import type { Row } from "../cbor/cell.ts";
 import { limits } from "../limits.ts";
 import type { RowReader } from "../rows/row-reader.ts";
 
-/** `[term, index]` */
+/** Converts a log id to the row `[term, index]`. */
 export function logIdToRow(logId: LogId): Row {
   return [logId.term, logId.index];
 }
@@ -14,7 +14,7 @@ export function readLogId(row: RowReader): LogId {
   return logId;
 }
 
-/** `[nodeId, peerId, addresses]` */
+/** Converts a node's record to the row `[nodeId, peerId, addresses]`. */
 export function nodeRecordToRow(record: NodeRecord): Row {
   return [record.nodeId, record.peerId, record.addresses];
 }
@@ -31,7 +31,7 @@ export function readNodeRecord(row: RowReader): NodeRecord {
   return record;
 }
 
-/** `[voters, outgoingVoters, learners, nodes]`. Does not check whether the membership is valid. */
+/** Converts a membership to the row `[voters, outgoingVoters, learners, nodes]`, without checking that it is valid. */
 export function membershipToRow(membership: Membership): Row {
   return [
     membership.voters,
@@ -52,7 +52,7 @@ export function readMembership(row: RowReader): Membership {
   return membership;
 }
 
-/** `[logId, membership]` */
+/** Converts a membership with the id of its log entry to the row `[logId, membership]`. */
 export function storedMembershipToRow(stored: StoredMembership): Row {
   return [logIdToRow(stored.logId), membershipToRow(stored.membership)];
 }

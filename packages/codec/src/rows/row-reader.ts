@@ -22,7 +22,7 @@ export class RowReader {
     return new RowReader(name, value);
   }
 
-  /** Only errors need it, so it is not put together for each row. */
+  /** The dotted path of this row, for error messages. It is built only on demand, because most rows have no error. */
   get #name(): string {
     return this.#outer === undefined ? this.#ownName : `${this.#outer.#name}.${this.#ownName}`;
   }
@@ -70,7 +70,7 @@ export class RowReader {
     return value;
   }
 
-  /** One of the given words. */
+  /** Reads a text that must be one of the given words. */
   word<Word extends string>(name: string, words: readonly Word[]): Word {
     const value = this.#take(name);
     const word = words.find((candidate) => candidate === value);

@@ -8,12 +8,14 @@ import { limits } from "../limits.ts";
 import { RowReader } from "./row-reader.ts";
 import { SlabAllocator } from "./slab-allocator.ts";
 
-/** The size that Node uses for its buffer pool. */
+/** The size of the buffers that short rows share. It is the size of Node.js's own buffer pool. */
 const SLAB_BYTES = 8_192;
 const slabs = new SlabAllocator(SLAB_BYTES);
 const writer = new CellWriter();
 
-/** Short rows share one `ArrayBuffer`, so it must not be transferred to another thread. */
+/**
+ * Encodes a row. Short rows share one `ArrayBuffer`, so the result's buffer must not be transferred to another thread.
+ */
 export function encodeRow(row: Row): Uint8Array {
   const bytes = slabs.take(cellLength(row));
   writeRow(row, bytes, 0);
@@ -94,7 +96,11 @@ function cellLength(cell: Cell): number {
   return byteLength;
 }
 
-/** @param putLong puts a long byte string after the head that was written */
+/**
+ * Writes a cell, including all cells within it.
+ * @param putLong if given, it is called for each long byte string, after its head has been written, instead of copying
+ * the bytes
+ */
 function writeCell(cell: Cell, putLong?: (bytes: Uint8Array) => void): void {
   switch (typeof cell) {
     case "number":

@@ -1,4 +1,4 @@
-/** Longer rows get an `ArrayBuffer` of their own. */
+/** An allocation larger than this fraction of a slab gets an `ArrayBuffer` of its own. */
 const SLAB_SHARE_MAX = 1 / 2;
 
 /**
@@ -14,7 +14,7 @@ export class SlabAllocator {
     this.#slabBytes = slabBytes;
   }
 
-  /** @returns unused memory, filled with zeros */
+  /** Returns unused memory of this length, filled with zeros. */
   take(byteLength: number): Uint8Array<ArrayBuffer> {
     if (byteLength > this.#slabBytes * SLAB_SHARE_MAX) return new Uint8Array(byteLength);
     if (this.#taken + byteLength > this.#slab.byteLength) {

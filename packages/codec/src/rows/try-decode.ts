@@ -3,7 +3,7 @@ import { DecodeError } from "../cbor/cell.ts";
 import type { RowReader } from "./row-reader.ts";
 import { decodeRow } from "./row.ts";
 
-/** `undefined` for bytes that the decoder refuses. */
+/** Runs a decoder, and returns `undefined` if it throws a `DecodeError`. */
 export function tryDecode<Value>(decode: (bytes: Uint8Array) => Value, bytes: Uint8Array): Value | undefined {
   try {
     return decode(bytes);
@@ -13,7 +13,10 @@ export function tryDecode<Value>(decode: (bytes: Uint8Array) => Value, bytes: Ui
   }
 }
 
-/** `undefined` for bytes that are not a row, that `read` refuses, or of which it leaves cells unread. */
+/**
+ * Decodes a row with `read`. Returns `undefined` if the bytes are not a row, `read` refuses them, or cells are left
+ * unread.
+ */
 export function tryDecodeRow<Value>(
   bytes: Uint8Array,
   bytesMax: number,
@@ -27,7 +30,10 @@ export function tryDecodeRow<Value>(
   }, bytes);
 }
 
-/** @throws AspenError with this code and message for bytes that the decoder refuses */
+/**
+ * Runs a decoder, and converts its `DecodeError`.
+ * @throws AspenError with this code and message for bytes that the decoder refuses
+ */
 export function mustDecode<Value>(
   decode: (bytes: Uint8Array) => Value,
   bytes: Uint8Array,
