@@ -8,10 +8,10 @@ export interface QueueReading {
   readonly delayed: number;
   readonly active: number;
   readonly dead: number;
-  /** `undefined` if no job waits. */
+  /** How long the oldest waiting job has been due; `undefined` if no job waits. */
   readonly oldestWaitMs: number | undefined;
   readonly workerCount: number;
-  /** Jobs that are done, and attempts that have failed. Neither may decrease when a worker leaves. */
+  /** The total counts of completed jobs and of failed attempts. Neither may decrease when a worker leaves. */
   readonly completed: number;
   readonly failed: number;
 }
@@ -22,7 +22,7 @@ export interface LockReading {
   readonly name: string;
   readonly holderCount: number;
   readonly waiterCount: number;
-  /** `undefined` if nobody waits. */
+  /** How long the first waiter has waited; `undefined` if there is none. */
   readonly oldestWaitMs: number | undefined;
 }
 
@@ -30,9 +30,9 @@ export interface LockReading {
 export interface CoordinationReading {
   readonly queues: readonly QueueReading[] | undefined;
   readonly locks: readonly LockReading[] | undefined;
-  /** How many more there are, which were left out to limit the number of series. */
+  /** How many further queues and locks were left out to limit the number of time series. */
   readonly omitted: { readonly queues: number; readonly locks: number };
-  /** The time since this was read. */
+  /** The time since the queues and locks were read. */
   readonly ageMs: number;
 }
 

@@ -6,7 +6,7 @@ export type MetricType = "counter" | "gauge" | "summary";
 
 /** One value of a metric, identified by its labels. */
 export interface MetricSample {
-  /** Appended to the name of the family. Only summaries have it. */
+  /** A suffix for the name of the metric family. Only the samples of summaries have one. */
   readonly suffix?: "_count";
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
@@ -46,7 +46,10 @@ function labelsText(labels: Readonly<Record<string, string>>): string {
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
-/** Users name queues and locks. The format has no escape for these characters, and a terminal would obey them. */
+/**
+ * Replaces control characters with visible `\uXXXX` text. Label values include names that users chose, the format has
+ * no escape for these characters, and a terminal would obey them.
+ */
 function withoutControls(text: string): string {
   return text.replaceAll(
     /(?!\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029\ufeff]/gu,

@@ -1,5 +1,5 @@
 /** Limits of the metrics server. */
 export const limits = {
-  /** Open connections. The server closes further ones. */
+  /** The most open connections. The server closes further ones. */
   connectionsMax: 32,
 } as const;

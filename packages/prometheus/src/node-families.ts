@@ -17,13 +17,16 @@ import type { MetricFamily, MetricSample, MetricType } from "./exposition.ts";
 /** The answers of one node. */
 export interface NodeReading {
   readonly nodeId: NodeId;
-  /** `undefined` when it did not answer. */
+  /** The node's metrics, or `undefined` if it did not answer. */
   readonly metrics: NodeMetrics | undefined;
   /** What the node observes of its peers and its disk, if it does. */
   readonly observation?: NodeObservation | undefined;
   /** The damage that the node has found in its blobs, if it reports that. */
   readonly blobRepairs?: BlobRepairs | undefined;
-  /** The damage that the node has found in its state. It counts only if the node reports `details`. */
+  /**
+   * The damage that the node has found in its state. It is exported as a metric only if the node also reports
+   * `details`.
+   */
   readonly damage?: string | undefined;
   readonly details?: StateDetails | undefined;
 }

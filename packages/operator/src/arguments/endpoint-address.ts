@@ -16,12 +16,15 @@ export function listenArgument(text: string): string {
   return asArgument(parseListenAddress, text);
 }
 
-/** The address to listen on for the URL of a relay. @throws UsageError */
+/**
+ * Converts the URL of an iroh relay into the address to listen on.
+ * @throws UsageError
+ */
 export function irohArgument(text: string): string {
   return asArgument(irohAddressOf, text);
 }
 
-/** Turns the refusal of a check into a `UsageError`. */
+/** Runs a parser on a command-line argument, and turns its `AspenError` into a `UsageError`. */
 export function asArgument<Given, Result>(parse: (given: Given) => Result, given: Given): Result {
   try {
     return parse(given);

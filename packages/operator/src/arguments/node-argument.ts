@@ -10,13 +10,16 @@ export function parseNodeId(text: string): NodeId {
   throw new UsageError(`"${text}" is not a node ID; use an integer from 1 to 2^53 - 1`);
 }
 
-/** `1,2,3`. @throws UsageError */
+/**
+ * Parses a list of node ids such as `1,2,3`.
+ * @throws UsageError
+ */
 export function parseNodeIds(text: string): NodeId[] {
   return text.split(",").map((part) => parseNodeId(part.trim()));
 }
 
 /**
- * `ID=PEERID@ADDRESS[,ADDRESS…]`.
+ * Parses a member in the form `ID=PEERID@ADDRESS[,ADDRESS…]`.
  * @throws UsageError
  */
 export function parseMember(text: string): NodeRecord {

@@ -17,7 +17,7 @@ export function parseNodeFile(text: string): NodeFile | undefined {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    // The node may still be writing the file.
+    // Malformed JSON is not thrown as an error, because the node may still be writing the file.
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
@@ -45,7 +45,10 @@ export async function readNodeFile(path: string): Promise<NodeFile> {
   return file;
 }
 
-/** A node that is given either as an argument or as a node file. @throws UsageError when it is neither or both */
+/**
+ * Returns the node that the user gave either as an argument or as a node file.
+ * @throws UsageError when it is neither or both
+ */
 export async function readNodeArgument(
   member: NodeRecord | undefined,
   nodeFile: string | undefined,
@@ -58,7 +61,7 @@ export async function readNodeArgument(
   throw new UsageError("specify the node as either ID=PEERID@ADDRESS or --node-file FILE");
 }
 
-/** Drops the fields that only the file has. */
+/** Returns only the node's id, peer id and addresses, without the further fields of a `node.json`. */
 export function recordOf({ nodeId, peerId, addresses }: NodeRecord): NodeRecord {
   return { nodeId, peerId, addresses };
 }

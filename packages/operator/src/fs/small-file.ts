@@ -1,7 +1,7 @@
 import { readTextFile } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "../usage-error.ts";
 
-/** Far more than a ticket or the description of a node has. */
+/** The default size limit, which is far more than a ticket or a `node.json` needs. */
 const SMALL_FILE_BYTES_MAX = 64 * 1_024;
 
 /**

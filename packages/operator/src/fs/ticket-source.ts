@@ -23,7 +23,7 @@ export interface TicketOptions {
 export interface TicketEnvironment {
   readonly variables: Readonly<Record<string, string | undefined>>;
   readonly workingDirectory: string;
-  /** Standard input. Left out by a program that needs it for itself. */
+  /** Opens standard input. A program that needs standard input for other data leaves this out. */
   readonly input?: () => AsyncIterable<Uint8Array>;
 }
 
@@ -50,8 +50,9 @@ export async function findTicket(options: TicketOptions, environment: TicketEnvi
 }
 
 /**
- * The ticket, of any kind, that an argument holds or names: its text, `@FILE`, `env:VARIABLE`, or `-` for standard input.
- * @throws UsageError when the named place has none
+ * Returns the ticket, of any kind, that an argument gives: as its text, as `@FILE`, as `env:VARIABLE`, or as `-` for
+ * standard input.
+ * @throws UsageError when the named place has no ticket
  */
 export async function takeTicket(argument: string, environment: TicketEnvironment): Promise<string> {
   if (argument === "-" || argument.startsWith(VARIABLE_PREFIX)) return existingTicket(argument, environment);
@@ -59,7 +60,8 @@ export async function takeTicket(argument: string, environment: TicketEnvironmen
 }
 
 /**
- * For the options that name a file with a ticket. They take `env:VARIABLE` and `-` too.
+ * Reads the ticket for an option that names a ticket file. Such options also accept `env:VARIABLE`, and `-` for
+ * standard input.
  * @returns `undefined` when there is no such file
  * @throws UsageError
  */

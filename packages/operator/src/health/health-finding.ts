@@ -18,17 +18,17 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "noLeader" }
   /** The node is the leader, but has not heard from a quorum. */
   | { readonly kind: "quorumSilent"; readonly ageMs: number }
-  /** The node has found its copy of the state damaged. */
+  /** The node has found its replica of the state damaged. */
   | { readonly kind: "damaged"; readonly nodeId: NodeId; readonly damage: string }
   /** The state of the node differs from that of these members, and no majority shows which is right. */
   | { readonly kind: "stateDisputed"; readonly others: readonly NodeId[] }
   /** Since its start the node has replaced a damaged or differing state with a snapshot. */
   | { readonly kind: "stateRepaired"; readonly repairs: number; readonly failedComparisons: number }
-  /** Keys name large values that no member has. `keys` are the first of them. */
+  /** Some keys refer to large values that no member has. `keys` lists the first of those keys. */
   | { readonly kind: "valuesLost"; readonly count: number; readonly keys: readonly string[] }
   /** A background task of the node fails because of damage or a disk fault. */
   | { readonly kind: "taskFailing"; readonly task: string; readonly reason: string }
-  /** The node meets nodes that have its secret, and belong to another cluster. */
+  /** The node has met nodes that have its secret, but belong to another cluster. */
   | { readonly kind: "otherCluster"; readonly reason: string }
   /** The node has reached a limit of its space, so the cluster refuses writes that add data. */
   | { readonly kind: "spaceFull"; readonly limit: "reserve" | "quota"; readonly limitBytes: number }
@@ -45,20 +45,20 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "noQuorum"; readonly answering: number; readonly voters: number; readonly needed: number }
   /** The leader makes no progress in copying keys to a document, or from one. */
   | ({ readonly kind: "documentStuck" } & StuckDocument)
-  /** The copy of the node, or that of a connected peer, holds back changes or lacks content. */
+  /** The node's replica of a document, or that of a connected peer, holds back changes or lacks content. */
   | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }
-  /** A quorum answers, but the loss of one more voter would end it. */
+  /** A quorum of voters answers, but the loss of one more voter would leave too few. */
   | { readonly kind: "noSpareVoter"; readonly answering: number; readonly voters: number }
 );
 
 export interface HealthBounds {
-  /** Committed entries that a node may have left to apply. */
+  /** The most committed entries that a healthy node may have left to apply. */
   readonly lagEntriesMax: number;
   /** The time after which a peer without contact counts as silent. */
   readonly silenceMsMax: number;
-  /** Less available disk space is a fault. */
+  /** Available disk space below this is a fault. */
   readonly diskBytesMin: number;
-  /** Less available disk space is a notice. */
+  /** Available disk space below this is a notice. */
   readonly diskBytesLow: number;
 }
 
@@ -68,12 +68,12 @@ export const HEALTH_BOUNDS_DEFAULT: HealthBounds = {
   lagEntriesMax: 1_000,
   /** Twice the longest default election timeout: a leader without a quorum has stepped down by then. */
   silenceMsMax: 3_000,
-  /** The node is about to stop. */
+  /** With less disk space than this, the node is about to stop. */
   diskBytesMin: 64 * MEBIBYTE,
   diskBytesLow: 1_024 * MEBIBYTE,
 };
 
-/** Findings about one node by itself. Problems of other nodes are notices. */
+/** Returns the findings of a health check of a single node. Problems of other nodes are only notices. */
 export function nodeFindings(probe: Answered, bounds: HealthBounds): readonly HealthFinding[] {
   const { metrics, observation } = probe;
   const away = (observation?.peers ?? []).flatMap(({ nodeId, contact }) =>
@@ -123,7 +123,8 @@ export function unreachableFinding(
 export function clusterFindings(members: readonly MemberStatus[], bounds: HealthBounds): readonly HealthFinding[] {
   const probes = members.flatMap(({ probe }) => (probe.kind === "answered" ? [probe] : []));
   const answered = new Set(probes.map(({ metrics }) => metrics.nodeId));
-  // Members that do not answer this check have a finding of their own.
+  // Only silent members that did answer this check are reported here, because the others already have the finding
+  // `unreachable`.
   const silent = probes
     .flatMap(({ metrics }) => silentPeers(metrics, bounds))
     .filter(({ nodeId }) => answered.has(nodeId))
@@ -200,7 +201,10 @@ function diskFindings(observation: NodeObservation | undefined, bounds: HealthBo
   return [{ severity: availableBytes < bounds.diskBytesMin ? "fault" : "notice", kind: "diskLow", availableBytes }];
 }
 
-/** One working address is enough: the others may belong to networks that the other member is not in. */
+/**
+ * Reports a node that another member could reach at none of its addresses. One working address is enough, because the
+ * others may belong to networks that this member is not in.
+ */
 function reachFindings(observation: NodeObservation | undefined): readonly HealthFinding[] {
   const { nodeId: triedBy, addresses = [] } = observation?.reach ?? {};
   if (triedBy === undefined || addresses.some(({ contact }) => contact === "answering")) return [];

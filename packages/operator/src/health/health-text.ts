@@ -6,7 +6,7 @@ import type { HealthFinding } from "./health-finding.ts";
 type FindingOf<Kind extends HealthFinding["kind"]> = Extract<HealthFinding, { readonly kind: Kind }>;
 
 export interface HealthText {
-  /** Completes a sentence about the node. */
+  /** The problem, worded to follow the node's name, as in "node 3 knows no leader". */
   readonly problem: string;
   /** What to do, in one line. */
   readonly remedy: string;
@@ -17,7 +17,10 @@ const NO_CLUSTER: HealthText = {
   remedy: 'create a cluster with "aspen cluster init", or add the node to one with "aspen cluster add-learner"',
 };
 
-/** Only an operator can tell whether a majority is lost for good. */
+/**
+ * The advice for a lost majority. It is conditional, because only an operator can tell whether the voters are lost for
+ * good.
+ */
 export const IF_MAJORITY_LOST =
   'if a majority of the voters is lost for good, see "aspen-node recover --help"; a recovery loses the writes that only they had';
 

@@ -6,7 +6,10 @@ export interface Member {
   readonly nodeId: NodeId;
   /** `outgoing` voters leave with the membership change in progress. */
   readonly kind: "voter" | "learner" | "outgoing";
-  /** While the membership is joint: the member is one of the old voters, whose majority is needed too. */
+  /**
+   * Set during a membership change (joint consensus) if the member is one of the old voters, whose majority is needed
+   * too.
+   */
   readonly isOldVoter?: boolean;
   readonly peerId: string;
   readonly addresses: readonly string[];
@@ -20,7 +23,7 @@ export interface ProbedMember {
 export interface MemberStatus extends ProbedMember {
   /** Committed entries that the node has not applied; `undefined` if it did not answer. */
   readonly lag: number | undefined;
-  /** Only for a member that did not answer. */
+  /** Why the member did not answer; `undefined` if it did. */
   readonly unreachableCause: UnreachableCause | undefined;
 }
 
@@ -37,7 +40,10 @@ export function membersOf({ membership }: ClusterState): Member[] {
   }
 }
 
-/** Every decision needs a majority of each of these sets: two while the membership is joint, otherwise one. */
+/**
+ * Returns the sets of voters of which every decision needs a majority: the new and the old set during a membership
+ * change, and otherwise one.
+ */
 export function voterSets(members: readonly MemberStatus[]): readonly (readonly MemberStatus[])[] {
   const old = members.filter(({ member }) => member.isOldVoter === true);
   return [members.filter(({ member }) => member.kind === "voter"), ...(old.length > 0 ? [old] : [])];

@@ -14,16 +14,19 @@ export type Probe =
   | {
       readonly kind: "answered";
       readonly metrics: NodeMetrics;
-      /** `undefined` for nodes of a release that does not observe its peers. */
+      /**
+       * What the node observes of its peers and its disk. It is `undefined` for older releases, which do not observe
+       * them.
+       */
       readonly observation: NodeObservation | undefined;
       /** Damage that the node has found in its state. */
       readonly damage: string | undefined;
-      /** `undefined` for nodes of a release that does not report it. */
+      /** The counts of damaged and repaired blobs. It is `undefined` for older releases, which do not report them. */
       readonly blobRepairs?: BlobRepairs | undefined;
       readonly details?: StateDetails | undefined;
       /** Documents for which the copying of keys is stalled. Only the leader knows them. */
       readonly stuckDocuments?: readonly StuckDocument[];
-      /** Documents of which this node or a connected peer holds something back. */
+      /** Documents for which this node or a connected peer holds back changes or lacks content, with the reasons. */
       readonly heldBackDocuments?: readonly { readonly name: string; readonly reasons: readonly string[] }[];
     }
   | {

@@ -5,9 +5,9 @@
 import type { NodeId, PeerContact } from "@aspenjs/api";
 
 export type UnreachableCause =
-  /** Other nodes hear it, so the network between it and this machine is cut. */
+  /** Other nodes still hear the member, so the network between it and this machine is cut. */
   | { readonly kind: "cutOff"; readonly heardBy: readonly NodeId[] }
-  /** Its machine refuses the connection: no process listens there. */
+  /** The member's machine refuses the connection, so no process listens there. */
   | { readonly kind: "processGone" }
   | { readonly kind: "silent" }
   | { readonly kind: "unclear" };
@@ -26,7 +26,7 @@ export function unreachableCause(ownContact: PeerContact, reports: readonly Cont
   return { kind: contacts.includes("silent") ? "silent" : "unclear" };
 }
 
-/** Completes a sentence that starts with "node 3". */
+/** Describes the cause in words that complete a sentence starting with "node 3". */
 export function unreachableCauseText(cause: UnreachableCause): string {
   switch (cause.kind) {
     case "cutOff":

@@ -7,7 +7,7 @@ const RETRY_MS = 500;
 /** After this time without progress, the successor is asked whether it still answers. */
 const STALL_MS = 30_000;
 
-/** Time as a parameter. */
+/** The clock and timer of `replaceNode`, which are injected so that tests can control time. */
 export interface WaitingHost {
   /** Monotonic milliseconds. */
   nowMs(): number;
@@ -19,9 +19,9 @@ export interface ReplaceNodeOptions {
   readonly host: WaitingHost;
   readonly cluster: ClusterController;
   readonly replacement: Replacement;
-  /** The address of the successor; `undefined` if it is already a member. */
+  /** The record with which to add the successor as a learner; `undefined` if it is already a member. */
   readonly record: NodeRecord | undefined;
-  /** Called when the successor has made no progress for a while. */
+  /** Checks whether the successor still answers. It is called when the successor has made no progress for a while. */
   readonly isSuccessorAlive: (state: ClusterState) => Promise<boolean>;
   readonly onStep: (text: string) => void;
   readonly signal: AbortSignal;
@@ -75,7 +75,8 @@ function takeStep(options: ReplaceNodeOptions, step: Exclude<ReplacementStep, "d
       onStep(`adding node ${successor} as a learner`);
       return cluster.addLearner(record);
     case "promote":
-      // IR1: one change, which the leader rejects while the learner is behind.
+      // One membership change both promotes the successor and removes the failed voter. The leader rejects it while the
+      // successor is behind (IR1).
       return cluster.promoteLearner(successor, { replace: failed });
     case "remove":
       onStep(`removing node ${failed}`);
@@ -102,14 +103,14 @@ class StallTimer {
     this.#startedAtMs = this.#host.nowMs();
   }
 
-  /** A change of the lag is progress. */
+  /** Restarts the timer if the successor's lag has changed, because that counts as progress. */
   noteLag(lag: number | undefined): void {
     if (lag !== undefined && lag !== this.#lag) this.restart();
     this.#lag = lag;
   }
 }
 
-/** The entries that a learner is behind, from the leader's refusal to promote it. */
+/** Reads from the leader's refusal to promote a learner how many entries that learner is behind. */
 function lagOf({ code, details }: AspenError): number | undefined {
   const lag = code === "conflict" ? details["lag"] : undefined;
   return typeof lag === "number" ? lag : undefined;

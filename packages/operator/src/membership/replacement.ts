@@ -51,7 +51,8 @@ function canSpareVoter({ voters }: Membership): boolean {
 }
 
 /**
- * Checks IR2 with the members that answer now. The leader checks it again when the successor is promoted.
+ * Refuses a replacement if too few voters answer now, or would answer without the failed node (IR2). The leader checks
+ * again when the successor is promoted.
  * @throws AspenError `unavailable` or `conflict`
  */
 export function assertReplaceable(

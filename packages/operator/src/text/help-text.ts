@@ -1,4 +1,7 @@
-/** Commander wraps its own lists, but prints the text below them as it is. */
+/**
+ * Commander's functions that return the terminal's width. They are needed here, because Commander wraps its own lists,
+ * but prints added help text as it is.
+ */
 import { wrapWords } from "./text-width.ts";
 
 type HelpWidths = Partial<Record<"getOutHelpWidth" | "getErrHelpWidth", () => number | undefined>>;
@@ -12,7 +15,10 @@ interface HelpContext {
 const COLUMNS_DEFAULT = 80;
 const SHELL_WORD = /(?:--\S+ (?!-))?(?:'[^']*'|"[^"]*"|\S)+/g;
 
-/** For `addHelpText`: fits paragraphs, indented lists and the lines after `Examples:` to the terminal. */
+/**
+ * Returns a function for Commander's `addHelpText` that wraps paragraphs, indented lists and the lines after
+ * `Examples:` to the terminal's width.
+ */
 export function fittedHelp(text: string): (context: HelpContext) => string {
   return ({ error, command }) => {
     const columns = command.configureOutput()[error ? "getErrHelpWidth" : "getOutHelpWidth"]?.() || COLUMNS_DEFAULT;
@@ -23,14 +29,19 @@ export function fittedHelp(text: string): (context: HelpContext) => string {
   };
 }
 
-/** An entry of a list continues below its description. */
+/**
+ * Wraps one line of help text. In an entry of a list, the further lines are indented to the start of its description.
+ */
 function noteLines(line: string, columns: number): readonly string[] {
   const [term = ""] = /^ +(?:\S+ {2,})?/.exec(line) ?? [];
   const lines = wrapWords(line.slice(term.length).split(" "), columns - term.length);
   return lines.map((part, at) => (at === 0 ? term : " ".repeat(term.length)) + part);
 }
 
-/** Without room beside the commands, remarks go above them. What is printed can still be pasted into a shell. */
+/**
+ * Fits example commands to the terminal. If there is no room beside the commands, their `#` remarks go above them. The
+ * result can still be pasted into a shell.
+ */
 function exampleLines(examples: readonly string[], columns: number): readonly string[] {
   if (examples.every((example) => example.length <= columns)) return examples;
   return examples.flatMap((example, at) => {

@@ -34,12 +34,14 @@ const HINDRANCES = {
   group: "it is behind another job of its group",
 };
 
-/** Where a holder or a worker runs. Not escaped. */
+/**
+ * Returns `host:pid` of the process in which a lock holder or a worker runs. The text is not escaped for a terminal.
+ */
 export function processText({ host, pid }: Process): string {
   return host === undefined ? "-" : `${host}:${pid}`;
 }
 
-/** When the job has ended, is due or has started, whichever its state has. */
+/** Formats the time at which the job ended, is due or started, whichever it has, relative to now. */
 export function jobTimeText(job: JobTimes, wallMs: number, format = formatDuration): string {
   const atMs = job.endedAtMs ?? job.dueAtMs ?? job.startedAtMs;
   return atMs ? relativeText(atMs - wallMs, format) : "-";
@@ -54,7 +56,7 @@ function hindranceText({ kind, untilMs, id }: NonNullable<ShownJob["waitsFor"]>,
   return id === undefined ? HINDRANCES[kind] : `${HINDRANCES[kind]}: ${id}`;
 }
 
-/** Names and values of what is known of a job. Not escaped. */
+/** Returns what is known of a job as pairs of a name and a value. The texts are not escaped for a terminal. */
 export function jobFacts(
   job: ShownJob,
   workers: readonly (Process & { readonly id: string; readonly label: string })[],

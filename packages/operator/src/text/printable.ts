@@ -5,13 +5,14 @@
 const UNSAFE = /[\p{Cc}\p{Bidi_Control}\u2028\u2029\ufeff]/gu;
 
 /**
- * These, and all that is invisible or that terminals draw with different widths: joiners and variation selectors, skin
- * tones, unassigned characters. Two texts that differ look different, and columns stay aligned.
+ * Control characters, and all characters that are invisible or that terminals draw with different widths: joiners,
+ * variation selectors, skin tones and unassigned characters. With these escaped, different texts look different, and
+ * columns stay aligned.
  */
 const UNPRINTABLE =
   /[\p{Cc}\p{Cn}\p{Cs}\p{Bidi_Control}\p{Default_Ignorable_Code_Point}\p{Emoji_Modifier}\u2028\u2029]/gu;
 
-/** Most text. It needs no escapes, and each character has one column. */
+/** Matches printable ASCII, which most text is. It needs no escapes, and each character takes one column. */
 const PLAIN = /^[\u0020-\u007e]*$/;
 
 const NOT_ASCII = /[^\u0020-\u007e]/gu;
@@ -25,7 +26,7 @@ export function printable(text: string): string {
   return isPlain(text) ? text : escaped(text, UNPRINTABLE);
 }
 
-/** For terminals that show nothing else: escapes everything beyond ASCII too. */
+/** Like `printable`, but also escapes everything beyond ASCII, for terminals that cannot show it. */
 export function printableAscii(text: string): string {
   return isPlain(text) ? text : escaped(text, NOT_ASCII);
 }
@@ -40,7 +41,8 @@ export function isPlain(text: string): boolean {
 
 /** Writes JSON whose text cannot affect a terminal, and that parses to the same value. */
 export function safeJson(value: unknown, indent?: number): string {
-  // JSON itself escapes U+0000 to U+001F, and its own line feeds must stay.
+  // `JSON.stringify` has already escaped U+0000 to U+001F within strings. So any line feed here is indentation, and
+  // must stay.
   return JSON.stringify(value, undefined, indent).replaceAll(UNSAFE, (character) =>
     character === "\n" ? character : escapeOf(character),
   );
@@ -53,7 +55,7 @@ export function printableLines(text: string): string {
   );
 }
 
-/** Escapes what is left in text of several lines, except colours. */
+/** Escapes the unsafe characters in a rendered table, but keeps line feeds, tabs and colour sequences. */
 export function printableTable(text: string): string {
   return text.replaceAll(COLOUR_OR_UNSAFE, (found) =>
     found.length > 1 || found === "\n" || found === "\t" ? found : escapeOf(found),

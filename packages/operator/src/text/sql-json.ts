@@ -2,7 +2,7 @@ import type { SqlCell, SqlTable } from "@aspenjs/api";
 
 type JsonCell = string | number | null | { readonly base64: string };
 
-/** An object for each row. Repeated column names, as in a join, are numbered. */
+/** Converts a SQL result into one JSON object for each row. Repeated column names, as in a join, are numbered. */
 export function sqlRecords({ columns, rows }: SqlTable): Record<string, JsonCell>[] {
   const names = new Set<string>();
   for (const column of columns) {

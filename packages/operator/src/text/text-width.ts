@@ -2,7 +2,7 @@
 import stringWidth from "string-width";
 import { isPlain, printable } from "./printable.ts";
 
-/** Made for the first text that needs it: loading its data takes longer than a short command. */
+/** The segmenter is created only when a text needs it, because loading its data takes longer than a short command. */
 let graphemes: Intl.Segmenter | undefined;
 
 export function textWidth(text: string): number {
@@ -39,16 +39,17 @@ export function wrapWords(words: readonly string[], width: number): readonly str
   return lines;
 }
 
-/** Any text in a cell of exactly this width: escaped, cut and padded. */
+/** Escapes, cuts and pads any text, so that it takes exactly this many columns. */
 export function terminalCell(
   text: string,
   width: number,
   { align = "left", ellipsis = "…" }: { readonly align?: "left" | "right"; readonly ellipsis?: string } = {},
 ): string {
-  // Each character takes a column, or is a mark on one that does. Marks without end are cut here.
+  // A huge text is cut before it is escaped, since only `width` columns are shown. This also cuts off an endless run of
+  // combining marks, which take no columns.
   const shown = printable(text.slice(0, width * UNITS_PER_COLUMN_MAX));
   return padToWidth(cutToWidth(shown, width, ellipsis), width, align);
 }
 
-/** UTF-16 units of a base character with its marks. */
+/** The most UTF-16 units allowed for one column: a base character with its combining marks. */
 const UNITS_PER_COLUMN_MAX = 8;

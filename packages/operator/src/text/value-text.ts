@@ -35,7 +35,7 @@ export function decodeBase64(text: string): Uint8Array | undefined {
   return bytes.toString("base64") === text ? new Uint8Array(bytes) : undefined;
 }
 
-/** A value in a table. Binary data appears as its size. Escapes no more text than fits the width. */
+/** Formats a value for a table. Binary data appears as its size. A long text is shortened before it is escaped. */
 export function printableValue(value: Uint8Array, widthMax?: number): string {
   const text = decodeText(value);
   if (text === undefined) return `(binary, ${value.byteLength} bytes)`;
@@ -44,7 +44,7 @@ export function printableValue(value: Uint8Array, widthMax?: number): string {
 
 type ShownValue = Pick<KeyValueEntry, "value" | "blob"> | CheckedValue;
 
-/** The bytes if the entry has them, or else the blob that it names. */
+/** Returns the entry's bytes if it has them, or else the reference to the blob that holds its large value. */
 function bytesOrBlob(entry: ShownValue): Uint8Array | ValueBlob {
   const { value = new Uint8Array(), blob } = entry as Partial<KeyValueEntry>;
   return blob === undefined || value.byteLength > 0 ? value : blob;
@@ -52,14 +52,17 @@ function bytesOrBlob(entry: ShownValue): Uint8Array | ValueBlob {
 
 const HASH_DIGITS_SHOWN = 12;
 
-/** The value of an entry in a table. A large one, which only some calls read, appears as its size and hash. */
+/** Formats the value of an entry for a table. A large value that was not read appears as its size and hash. */
 export function printableEntryValue(entry: ShownValue, widthMax?: number): string {
   const shown = bytesOrBlob(entry);
   if (!("hash" in shown)) return printableValue(shown, widthMax);
   return `(${formatBytes(shown.byteLength)}, BLAKE3 ${shown.hash.slice(0, HASH_DIGITS_SHOWN)}…)`;
 }
 
-/** The value of an entry in a JSON object. In place of a large one there is `blob`, with its hash and size. */
+/**
+ * Returns the JSON fields for the value of an entry. A large value that was not read appears as `blob`, with its hash
+ * and size.
+ */
 export function entryValueFields(
   entry: ShownValue,
 ): ValueFields | { readonly blob: { readonly hash: string; readonly byteLength: number } } {

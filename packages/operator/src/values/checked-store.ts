@@ -47,7 +47,9 @@ export interface CheckedStore extends Pick<
     command: Command,
     options?: CallOptions,
   ): Promise<Checked<WriteResultOf<Command>>>;
-  /** With a second signature, the compiler accepts the generic `write` of a store for the first. */
+  /**
+   * This overload exists only so that the compiler accepts a store's generic `write` as matching the signature above.
+   */
   write(command: WriteCommand, options?: CallOptions): Promise<Checked<WriteResult>>;
   get(request: GetRequest, options?: CallOptions): Promise<Checked<GetResult>>;
   getMulti(request: GetMultiRequest, options?: CallOptions): Promise<Checked<GetMultiResult>>;

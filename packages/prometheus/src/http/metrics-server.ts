@@ -11,7 +11,7 @@ import { limits } from "../limits.ts";
 
 /** On which port to serve metrics, and where they come from. */
 export interface MetricsServerOptions {
-  /** 0 chooses a free port. */
+  /** The port to listen on. 0 chooses a free one. */
   readonly port: number;
   /**
    * Reads the metrics. Scrapes that arrive during a call share its result. An `AspenError` is answered with status 503.
