@@ -31,7 +31,11 @@ const SUBJECTS = {
   },
   async openLazily(keep) {
     const openOwn = () => openOnDisk(keep, openLazily);
-    const connectLater = async (ticket: string) => connectLazily({ ticket, deadlineMs: DEADLINE_MS });
+    const connectLater = async (ticket: string) => {
+      const aspen = connectLazily({ ticket, deadlineMs: DEADLINE_MS });
+      await aspen.ready();
+      return aspen;
+    };
     return { aspen: await openOwn(), connect: connectLater, openOwn, pass: sleep };
   },
   async openMemory(keep) {
