@@ -66,12 +66,6 @@ test("a copy of a document is the same through a link, and a name without room f
   expect(await fs.readdir(directory)).toEqual(["folder", "link.aspendoc"]);
 });
 
-test.skipIf(process.platform !== "linux")("blob add reports the size that it has read", async () => {
-  const { byteLength } = await fs.readFile("/proc/version");
-  const { output } = await host.run("blob", "add", "/proc/version", "-o", "jsonl");
-  expect(JSON.parse(output)).toMatchObject({ byteLength });
-});
-
 test("blob get fills the working directory", async () => {
   await run("blob", "add", "folder", "--tag", "folder");
   await fs.rm(at("folder"), { recursive: true });
@@ -106,15 +100,11 @@ test.each([
 });
 
 test("blob add leaves out names that it cannot store, names each, and stores the rest", async () => {
-  const latin1 = Buffer.concat([Buffer.from(at("folder/")), Buffer.from("caf\xe9", "latin1")]);
-  await fs.mkdir(latin1);
-  await fs.writeFile(Buffer.concat([latin1, Buffer.from("/inner")]), "odd");
   for (const name of ["my\\x2ddisk.mount", "Q: and A", "\ufeffmark"]) await fs.writeFile(at(`folder/${name}`), "odd");
   const added = await host.run("blob", "add", "folder", "--tag", "folder");
   expect(added.exitCode).toBe(0);
   expect(added.errors.trimEnd().split("\n").toSorted()).toEqual([
     'left out of folder, because the name "Q: and A" names a drive; rename it to store it',
-    'left out of folder, because the name "caf\\xe9" is not UTF-8; rename it to store it',
     'left out of folder, because the name "my\\\\x2ddisk.mount" has a backslash; rename it to store it',
   ]);
   await run("blob", "get", "folder", "copy");

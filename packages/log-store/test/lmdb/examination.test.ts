@@ -9,7 +9,8 @@ import { ModelLog, nextOperation, perform } from "../../src/testing/index.ts";
 import { commandEntries, commandEntry } from "../../src/testing/sample-entries.ts";
 import { openLmdb, STORE_ID, withDirectory } from "../temporary-log.ts";
 
-const PAGE_BYTES = 4_096;
+/** Position in the file. LMDB takes the page size of the system, which is 16 KiB on a Mac. */
+const PAGE_SIZE_AT = 48;
 /** Position in the head of a page. */
 const FREE_SPACE_END_AT = 22;
 
@@ -116,9 +117,10 @@ describe("examining a log that no store has open", () => {
       const file = join(directory, DATABASE_FILE);
       const whole = await readFile(file);
       const problems: string[] = [];
-      for (let page = 2; page < whole.byteLength / PAGE_BYTES; page += 1) {
+      const pageBytes = whole.readUInt32LE(PAGE_SIZE_AT);
+      for (let page = 2; page < whole.byteLength / pageBytes; page += 1) {
         const damaged = Buffer.from(whole);
-        const place = page * PAGE_BYTES + FREE_SPACE_END_AT;
+        const place = page * pageBytes + FREE_SPACE_END_AT;
         damaged.writeUInt16LE(Math.max(0, damaged.readUInt16LE(place) + change), place);
         await writeFile(file, damaged);
         const examination = await examineLmdbLog({ directory });

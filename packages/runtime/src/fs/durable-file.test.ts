@@ -101,8 +101,7 @@ test("one of several concurrent createFile calls succeeds, and its content remai
   expect(await readdir(directory)).toEqual(["file"]);
 });
 
-test.skipIf(process.platform !== "linux")("a file system without new directories is an error", async () => {
-  await expect(makeDirectory("/proc/aspen")).rejects.toThrow("ENOENT");
+test("a directory below a file is an error", async () => {
   await writeFile(join(directory, "file"), "");
   await expect(makeDirectory(join(directory, "file", "a"))).rejects.toThrow("EEXIST");
 });

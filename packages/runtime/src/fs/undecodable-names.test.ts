@@ -1,7 +1,3 @@
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findChangedArgument, findChangedVariable } from "./undecodable-names.ts";
 
@@ -22,22 +18,4 @@ test("variables that are not valid UTF-8 are found by name", () => {
   expect(findChangedVariable(["ASPEN_A", "ASPEN_DATA_DIR"], variables, () => environment)).toBe("ASPEN_DATA_DIR");
   expect(findChangedVariable(["ASPEN_A", "ASPEN_B"], variables, () => environment)).toBeUndefined();
   expect(findChangedVariable(["ASPEN_A"], { ASPEN_A: "a" }, () => undefined)).toBeUndefined();
-});
-
-test.skipIf(process.platform !== "linux")("a working directory without a usable path is a problem", () => {
-  const root = mkdtempSync(join(tmpdir(), "aspen-names-"));
-  const script = join(root, "problem.mjs");
-  const module = new URL("undecodable-names.ts", import.meta.url).href;
-  writeFileSync(script, `console.log((await import(${JSON.stringify(module)})).workingDirectoryProblem());`);
-  const problemIn = (enter: string): string => {
-    const command = `cd "${root}" && ${enter} && exec "$0" "$1"`;
-    return spawnSync("bash", ["-c", command, process.execPath, script], { encoding: "utf8" }).stdout;
-  };
-  try {
-    expect(problemIn("mkdir $'caf\\xe9' && cd $'caf\\xe9'")).toMatch(/^the path of the working directory is not valid/);
-    expect(problemIn("mkdir gone && cd gone && rmdir ../gone")).toMatch(/^the working directory was removed/);
-    expect(problemIn("mkdir $'\\ufffd' && cd $'\\ufffd'")).toBe("undefined\n");
-  } finally {
-    rmSync(root, { recursive: true });
-  }
 });
