@@ -4,7 +4,13 @@ import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenj
 import type { DiscoveryOptions } from "@aspenjs/cluster/default";
 import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { parseListenAddress, parseNodeAddress } from "@aspenjs/protocol/internal";
+import {
+  discoveryOptionsOf,
+  discoverySourcesOf,
+  parseListenAddress,
+  parseNodeAddress,
+  settingWithoutDht,
+} from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import type { Configuration } from "./configuration/configuration.ts";
@@ -51,9 +57,10 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   const allowedOrigins = values.allowedOrigins?.flatMap((text) => text.split(","));
   withOrigin(configuration, "allowedOrigins", () => parseAllowedOrigins(allowedOrigins ?? []));
   withOrigin(configuration, "announce", () => announce?.map(addressOfUrl).map(peerIdOfAddress));
-  for (const name of ["dht", "dhtPeers"] as const) {
-    for (const address of values[name] ?? []) withOrigin(configuration, name, () => peerIdOfAddress(address));
-  }
+  const dht = withOrigin(configuration, "dht", () => values.dht?.map(listenAddressOf));
+  const dhtPeers = withOrigin(configuration, "dhtPeers", () => values.dhtPeers?.map(dhtPeerAddressOf));
+  withOrigin(configuration, "dht", () => dht?.map(peerIdOfAddress));
+  withOrigin(configuration, "dhtPeers", () => dhtPeers?.map(peerIdOfAddress));
   const isListOfMembers = withOrigin(configuration, "peers", () => peers?.map(peerIdOfAddress).includes(undefined));
   assertOneSecret(configuration);
   assertDhtAddress(configuration);
@@ -71,7 +78,10 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
     exitsWithParent: values.exitWithParent,
     isTracing: values.tracing,
     config: nodeConfigOf(values),
-    discovery: { ...discoveryOf(values), ...(peers && (isListOfMembers === true ? { members: peers } : { peers })) },
+    discovery: {
+      ...discoveryOptionsOf({ ...values, dht, dhtPeers }),
+      ...(peers && (isListOfMembers === true ? { members: peers } : { peers })),
+    },
     driftBounds: driftBoundsOf(values),
     bootstrap: bootstrapOf(values),
   };
@@ -82,6 +92,10 @@ function listenAddressOf(text: string): string {
   return text.startsWith("/") ? text : parseListenAddress(text);
 }
 
+function dhtPeerAddressOf(text: string): string {
+  return text.startsWith("/") ? text : parseNodeAddress(text);
+}
+
 /** One flag may have the whole list, as a variable does. */
 function peerAddressesOf(text: string): string[] {
   const addresses = text.split(",").map((address) => address.trim());
@@ -89,26 +103,13 @@ function peerAddressesOf(text: string): string[] {
   return addresses.map((address) => (/^\/.*\/p2p\/\w+$/.test(address) ? address : parseNodeAddress(address)));
 }
 
-function discoveryOf(values: SettingValues): DiscoveryOptions {
-  const { mdns, dnsNames, dnsServices, dnsServers, dht, dhtPeers = [] } = values;
-  const gossip = { isGossipUsed: values.dhtGossip, isDocumentGossipUsed: values.documentGossip };
-  return {
-    isMdnsUsed: mdns,
-    isLibp2pMdnsUsed: values.libp2pMdns,
-    ...(dnsNames === undefined ? {} : { dnsNames }),
-    ...(dnsServices === undefined ? {} : { dnsServices }),
-    ...(dnsServers === undefined ? {} : { dnsServers }),
-    ...(dht === undefined ? {} : { dht: { listen: dht, entrances: dhtPeers, ...gossip } }),
-  };
-}
-
 function driftBoundsOf({ clockDriftWarnMs, clockDriftAlertMs }: SettingValues): DriftBounds {
   return { warnMs: clockDriftWarnMs, alertMs: clockDriftAlertMs };
 }
 
 function bootstrapOf(values: SettingValues): NodeOptions["bootstrap"] {
-  const { mdns, libp2pMdns, peers, dnsNames, dnsServices, dht, foundingNodes } = values;
-  const isSearching = mdns || libp2pMdns || [peers, dnsNames, dnsServices, dht].some((source) => source !== undefined);
+  const { peers, foundingNodes } = values;
+  const isSearching = peers !== undefined || discoverySourcesOf(values).length > 0;
   return isSearching || foundingNodes !== undefined ? { foundingNodeCount: foundingNodes } : undefined;
 }
 
@@ -141,13 +142,10 @@ function assertOneSecret({ values, origins }: Configuration): void {
   throw new AspenError("invalid_request", `${places} both set the cluster secret; remove one of them`);
 }
 
-/** A node that uses the DHT must also serve it, because other nodes may know no other address. */
 function assertDhtAddress({ values, origins }: Configuration): void {
-  if (values.dht !== undefined) return;
-  for (const name of ["dhtPeers", "dhtGossip", "documentGossip"] as const) {
-    if (values[name] === undefined || values[name] === false) continue;
-    throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
-  }
+  const name = settingWithoutDht(values);
+  if (name === undefined) return;
+  throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
 }
 
 /** Checks settings that depend on each other. The error lists the ones that were set. */

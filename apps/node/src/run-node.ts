@@ -59,7 +59,7 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   });
   try {
     await node.start();
-    await writeNodeFile(options.dataDirectory, node);
+    await node.followAddresses(() => writeNodeFile(options.dataDirectory, node));
     notifyReady(logger);
     setTimeout(shrinkYoungGeneration, STARTED_MS).unref();
   } catch (error) {

@@ -71,8 +71,8 @@ export async function membershipAt(nodeId: NodeId) {
   return (await cluster.node(nodeId).controller.currentState()).membership;
 }
 
-export async function runAlone(nodeId: NodeId): Promise<void> {
-  await start(nodeId, "alone", []);
+export async function runAlone(nodeId: NodeId, overrides: NodeOverrides = {}): Promise<void> {
+  await start(nodeId, "alone", [], overrides);
   await expectVoters(nodeId);
   await cluster.node(nodeId).store.write({ kind: "set", key: "kept", value: Uint8Array.of(nodeId) });
   await cluster.node(nodeId).stop();

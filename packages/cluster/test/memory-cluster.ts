@@ -17,8 +17,8 @@ import type { NodeConfig } from "../src/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/create-aspen-node.ts";
 import type { ObservationParts } from "../src/observation/node-observer.ts";
-import type { NodeDiscovery } from "../src/peers/known-peers.ts";
 import type { TraceStep } from "../src/replication/trace-step.ts";
+import type { DiscoveryWithSettings } from "../src/peers/known-peers.ts";
 import type { MemoryDocumentFiles } from "../src/memory/memory-document-files.ts";
 import { MemoryStorage } from "../src/memory/memory-storage.ts";
 
@@ -34,7 +34,7 @@ export interface NodeOverrides {
   readonly secret?: ClusterSecret;
   readonly peerId?: string;
   readonly config?: Partial<NodeConfig>;
-  readonly discovery?: Partial<NodeDiscovery>;
+  readonly discovery?: Partial<DiscoveryWithSettings>;
   readonly observation?: ObservationParts;
   readonly traceStep?: TraceStep;
   /** Switches the node registry on, whose writes take revisions at times that a test does not control. */

@@ -45,3 +45,44 @@ test("a port and a WebSocket address can be combined, and origins are checked", 
     'options.allowedOrigins: "a.test" cannot be',
   );
 });
+
+const SEEKER = { directory: "data", secret: HEX, voters: 3 };
+
+test.each([
+  [{ logStore: "LMDB" }, 'options.logStore must be "segments" or "lmdb"'],
+  [{ mdns: "true" }, "options.mdns must be"],
+  [{ mdns: true, secret: undefined }, "options.secret is missing: mdns needs it"],
+  [{ libp2pMdns: true, secret: undefined }, "options.secret is missing: libp2pMdns needs it"],
+  [{ mdns: true, listen: [] }, "options.listen is missing: mdns needs it"],
+  [{ mdns: true, peers: ["a:7600"] }, "options.listen is missing: peers needs it"],
+  [{ dnsNames: ["cluster.test"] }, "options.listen is missing: dnsNames needs it"],
+  [{ dnsServices: ["a b"], listen: 7_600 }, "options.dnsServices[0] must be a name of the DNS"],
+  [{ dnsServers: ["10.0.0.2"] }, "options.dnsServers needs dnsNames or dnsServices"],
+  [{ dnsNames: ["a.test"], dnsServers: ["ns.test:53"] }, "options.dnsServers[0] must be an IP address"],
+  [{ dht: true }, "options.dht must be a port or an address"],
+  [{ dht: "a" }, 'options.dht: "a" is not an address'],
+  [{ dht: "/ip4/0.0.0.0/udp/7601/quic-v1" }, "options.dht: the DHT uses only TCP"],
+  [{ dht: 7_600, listen: 7_600 }, "options.dht needs a port of its own"],
+  [{ dht: 7_601, dhtPeers: ["a"] }, 'options.dhtPeers: "a" is not an address'],
+  [{ dhtPeers: ["a:7601"] }, "options.dht is missing: dhtPeers needs it"],
+  [{ dht: [], dhtGossip: true }, "options.dht is missing: dhtGossip needs it"],
+  [{ mdns: true, documentGossip: true }, "options.dht is missing: documentGossip needs it"],
+  [{ foundingNodes: 3 }, "options.foundingNodes is for copies that find each other by mdns"],
+  [{ ...MEMBER, mdns: true, foundingNodes: 3 }, "with peers, use voters"],
+  [{ mdns: true, foundingNodes: 0 }, "options.foundingNodes must be an integer"],
+])("the backends %j are refused by the name of the option", (options, problem) => {
+  const check = () => checkOptions({ ...SEEKER, ...options } as OpenOptions);
+  expect(check).toThrow(
+    expect.objectContaining({ code: "invalid_request", message: expect.stringContaining(problem) }),
+  );
+  expect(check).not.toThrow("--");
+});
+
+test("a node gets a free port only if discovery can tell others of it", () => {
+  const listenOf = (options: Partial<OpenOptions>) => checkOptions({ ...SEEKER, ...options }).listen;
+  for (const options of [{ mdns: true }, { libp2pMdns: true }, { dht: 7_601 }]) {
+    expect(listenOf(options)).toEqual(["/ip4/0.0.0.0/tcp/0"]);
+  }
+  expect(listenOf({ mdns: true, listen: 7_600 })).toEqual(["/ip4/0.0.0.0/tcp/7600"]);
+  expect(listenOf({ mdns: false, dht: [], dnsNames: [], logStore: "lmdb" })).toEqual([]);
+});

@@ -10,7 +10,6 @@ import {
   isWebSocketAddress,
   wrongCall,
 } from "@aspenjs/api/internal";
-import type { NodeConfig } from "@aspenjs/cluster";
 import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import {
   nodeOptionShapes,
@@ -22,72 +21,15 @@ import {
   withIp6,
 } from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
+import { assertBackendsFit, BACKEND_SHAPES, backendsOf, defaultListenOf, type Backends } from "./backend-options.ts";
 import { asLogger, isHostLogger, type LevelLogger } from "./host-logger.ts";
+import type { OpenOptions } from "./open-options-type.ts";
 
-/** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
-export interface OpenOptions {
-  /** Holds the data of the node. It is created if it is missing. Only one node at a time can use it. */
-  readonly directory: string;
-  /**
-   * Lets several processes of one user, or a module that is loaded again, open the directory. The first runs the node, and
-   * another takes over when it ends. All of them need this option.
-   */
-  readonly shared?: boolean | undefined;
-  /**
-   * Where other nodes and clients reach this node: `7600` or `":7600"` for all interfaces, `"host:7600"`, or a multiaddr.
-   * Without it the node opens no port. Pages need `handleUpgrade`, or a port such as `"/ip4/0.0.0.0/tcp/8600/ws"`.
-   */
-  readonly listen?: string | number | readonly (string | number)[] | undefined;
-  /**
-   * The addresses of all nodes of the cluster, such as `["a:7600", "b:7600", "c:7600"]`. The node's own address may be
-   * among them. A name stands for all its addresses. Needs `listen` and `secret`.
-   */
-  readonly peers?: readonly string[] | undefined;
-  /**
-   * How many copies vote. Further copies serve without a vote, and take over that of a voter that leaves. With one name
-   * for all copies, the first start needs this number, and waits for as many. Default: 3, or as many as vote now.
-   */
-  readonly voters?: number | undefined;
-  /** The same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints one. */
-  readonly secret?: string | Uint8Array | undefined;
-  /**
-   * The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. A URL such as
-   * `wss://example.com/aspen` is for pages, replaces only WebSocket addresses, and may be the same on all nodes.
-   */
-  readonly announce?: string | readonly string[] | undefined;
-  /**
-   * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
-   * `http://localhost:*`. By default all may. Programs that send no `Origin` header are not affected.
-   */
-  readonly allowedOrigins?: readonly string[] | undefined;
-  /**
-   * For a node behind a router: the URLs that `aspen-node relay` prints, or those of other relays of iroh. Needs the
-   * package `@number0/iroh`. The node writes `join.ticket` into its directory.
-   */
-  readonly iroh?: string | readonly string[] | undefined;
-  /** The text of a join ticket. It gives `peers`, `secret` and `iroh`, where they are left out. */
-  readonly joinTicket?: string | undefined;
-  /** How long `open` waits for the cluster. By default it waits for as long as it takes. */
-  readonly deadlineMs?: number | undefined;
-  /** For every call of the client that has no deadline of its own. Default 10,000. */
-  readonly callDeadlineMs?: number | undefined;
-  /** Aborts `open`. It has no effect after that. */
-  readonly signal?: AbortSignal | undefined;
-  /** Is told what `open` waits for, whenever that changes. Without it and `logger`, the process gets a warning after 10 s. */
-  readonly onWaiting?: ((reason: string) => void) | undefined;
-  /**
-   * Called once if the node stops by itself, for example because its disk has failed. All calls of the client then fail
-   * with the same error. By default the error is emitted as a warning of the process.
-   */
-  readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Gets the log of the node. By default there is none. */
-  readonly logger?: Logger | undefined;
-  /** Timeouts, the quota and the other settings of the node. */
-  readonly config?: Partial<NodeConfig> | undefined;
-}
+export type { OpenOptions };
 
 /** The options with multiaddrs or URLs for addresses. */
-export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce"> {
+export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce" | keyof Backends> {
+  readonly backends: Backends;
   readonly listen: readonly string[];
   readonly peers: readonly string[];
   readonly announce: readonly string[];
@@ -103,13 +45,17 @@ const texts = is.where("a string or an array of them", (value) =>
   [value].flat().every((each) => typeof each === "string"),
 );
 
+const nodeCount = is.satisfying(
+  `an integer from 1 to ${PEERS_MAX}`,
+  (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
+);
+
 const SHAPES = {
   ...nodeOptionShapes(PEERS_MAX),
+  ...BACKEND_SHAPES,
   shared: is.boolean,
-  voters: is.satisfying(
-    `an integer from 1 to ${PEERS_MAX}`,
-    (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
-  ),
+  voters: nodeCount,
+  foundingNodes: nodeCount,
   announce: texts,
   allowedOrigins: is.listOf(is.string),
   iroh: texts,
@@ -152,7 +98,11 @@ export function checkOptions(
   const { secret } = options;
   const checked = secret === undefined ? ticket?.secret : readOption("secret", EXAMPLE, () => secretOf(secret));
   const logger = options.logger && asLogger(options.logger);
-  return { ...options, logger, listen: withIp6(listen, peers, options.listen), peers, announce, secret: checked };
+  const backends = backendsOf(options);
+  if (options.listen === undefined) listen.push(...defaultListenOf(backends));
+  assertBackendsFit(backends, { listen, peers, hasSecret: checked !== undefined });
+  const addresses = { listen: withIp6(listen, peers, options.listen), peers, announce };
+  return { ...options, ...addresses, backends, logger, secret: checked };
 }
 
 function joinTicketOf(text: string | undefined): JoinTicket | undefined {

@@ -155,6 +155,12 @@ export { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "./tickets/lea
 export { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "./tickets/revocation-list.ts";
 export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
 export { isOfOtherCluster } from "./tickets/ticket-text.ts";
+export {
+  discoveryOptionsOf,
+  discoverySourcesOf,
+  settingWithoutDht,
+  type DiscoverySettings,
+} from "./text/discovery-settings.ts";
 export { nodeOptionShapes, readOption, withIp6 } from "./text/node-options.ts";
 export { parseNodeAddress, parseListenAddress, shortAddress } from "./text/address.ts";
 export {

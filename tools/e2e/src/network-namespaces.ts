@@ -27,7 +27,8 @@ export class NetworkNamespaces {
   readonly #hosts = new Map<NodeId, number>();
   #cuts: (readonly [from: NodeId, to: NodeId])[] = [];
 
-  constructor(nodeIds: readonly NodeId[]) {
+  /** @param hasClientLink without it, no packet leaves the namespaces, and this process cannot reach the nodes */
+  constructor(nodeIds: readonly NodeId[], { hasClientLink = true } = {}) {
     this.#nodeIds = nodeIds;
     const hub = this.#hub;
     ip("netns", "add", hub);
@@ -39,6 +40,7 @@ export class NetworkNamespaces {
       inside(namespace, "ip", "link", "set", "lo", "up");
       this.#plug(nodeId);
     }
+    if (!hasClientLink) return;
     const leg = `asp${process.pid}`;
     ip("link", "add", leg, "type", "veth", "peer", "name", "client", "netns", hub);
     inside(hub, "ip", "link", "set", "client", "master", "bridge", "up");
@@ -48,6 +50,11 @@ export class NetworkNamespaces {
 
   host(nodeId: NodeId): string {
     return `${this.#subnet}.${this.#hosts.get(nodeId) ?? nodeId}`;
+  }
+
+  /** The address that `move` will give the node. */
+  nextHost(nodeId: NodeId): string {
+    return `${this.#subnet}.${(this.#hosts.get(nodeId) ?? nodeId) + MOVED_BY}`;
   }
 
   /** The address at which nodes reach this process. */
@@ -61,6 +68,13 @@ export class NetworkNamespaces {
     inside(namespace, "ip", "address", "delete", `${this.host(nodeId)}/24`, "dev", "eth0");
     this.#hosts.set(nodeId, (this.#hosts.get(nodeId) ?? nodeId) + MOVED_BY);
     inside(namespace, "ip", "address", "add", `${this.host(nodeId)}/24`, "dev", "eth0");
+  }
+
+  /** Gives every node a route for multicast, as a default route would. A node loses it when it moves. */
+  routeMulticast(): void {
+    for (const nodeId of this.#nodeIds) {
+      inside(this.#namespace(nodeId), "ip", "route", "replace", "224.0.0.0/4", "dev", "eth0");
+    }
   }
 
   /** Starts a program in the node's namespace; it keeps the process id that was started. */

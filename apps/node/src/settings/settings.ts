@@ -304,7 +304,7 @@ export const SETTINGS = {
     section: "discovery",
     default: undefined,
     unset: "off",
-    help: "find nodes by the cluster's DHT, served at these addresses: /ip4/0.0.0.0/tcp/7601",
+    help: "find nodes by the cluster's DHT, served at these addresses: HOST:PORT or /ip4/0.0.0.0/tcp/7601",
   },
   dhtPeers: {
     kind: "addresses",

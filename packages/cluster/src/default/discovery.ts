@@ -4,9 +4,9 @@ import { GossipDiscovery, SigningKey, StaticDiscovery, type ContentProviders, ty
 import { DnsDiscovery } from "@aspenjs/discovery/dns";
 import { PeerBookFile } from "@aspenjs/discovery/fs";
 import type { DhtNodeOptions } from "@aspenjs/discovery/libp2p";
-import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
+import { withIpAddress } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { OwnSettings } from "../peers/own-addresses.ts";
@@ -77,7 +77,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   };
   const gossip = new GossipDiscovery(signing);
   const sources: PeerDiscovery[] = [gossip, ...askedSources(options, context)];
-  if (options.isMdnsUsed === true) sources.push(new MdnsDiscovery({ ...context, peerId }), ...mdnsForNewNodes(context));
+  if (options.isMdnsUsed === true) sources.push(...(await mdnsSources(context)));
   if (options.isLibp2pMdnsUsed === true) {
     const { Libp2pMdnsDiscovery } = await import("@aspenjs/discovery/libp2p-mdns");
     sources.push(new Libp2pMdnsDiscovery({ ...context, peerId }));
@@ -118,12 +118,15 @@ export function ownSettingsOf(
 }
 
 /** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
-function mdnsForNewNodes(context: DiscoveryContext): readonly PeerDiscovery[] {
-  const clusterId = clusterIdOf(context.secret);
-  if (clusterId === context.clusterId) return [];
+async function mdnsSources(context: DiscoveryContext): Promise<readonly PeerDiscovery[]> {
+  const { MdnsDiscovery } = await import("@aspenjs/discovery/mdns");
   const { localPeerId: peerId } = context.transport;
+  const own = new MdnsDiscovery({ ...context, peerId });
+  const clusterId = clusterIdOf(context.secret);
+  if (clusterId === context.clusterId) return [own];
   const source = new MdnsDiscovery({ ...context, clusterId, peerId });
   return [
+    own,
     {
       start: async (onFound) => (context.directory.isMember(peerId) ? source.start(onFound) : undefined),
       setOwnAddresses: (addresses) => source.setOwnAddresses(addresses),
@@ -173,5 +176,6 @@ async function dhtSource(
     entrances,
     isWithoutCluster,
     ...options,
+    listen: await Promise.all(options.listen.map(withIpAddress)),
   });
 }

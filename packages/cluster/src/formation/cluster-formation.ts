@@ -160,12 +160,14 @@ export class ClusterFormation {
 
   #noteReady(): void {
     const { view, otherClusters, logger } = this.#deps;
-    const { reports, membership, voters = memberCount(reports) } = view();
+    const { reports, membership, own, voters = memberCount(reports) } = view();
+    const warnings = [...(own?.sourceFailures ?? [])];
     this.isNew = false;
     if (membership?.voters.length === 2 && Math.min(voters, memberCount(reports)) <= 2) {
-      this.warning = TWO_COPIES;
+      warnings.push(TWO_COPIES);
       logger.log("warn", TWO_COPIES);
     }
+    if (warnings.length > 0) this.warning = warnings.join("; ");
     if (!this.isCopy) return;
     void this.#keepAnnouncing();
     void otherClusters.watch(this.#stopping.signal);

@@ -15,6 +15,7 @@ import { ClusterFormation } from "./cluster-formation.ts";
 import { withoutPeerId, type FormationView } from "./formation-plan.ts";
 import { FoundingId } from "./founding-id.ts";
 import { LeaderCalls } from "./leader-calls.ts";
+import { MemberSearch } from "./member-search.ts";
 import { MemberSurvey } from "./member-survey.ts";
 import { OtherClusters } from "./other-clusters.ts";
 import { cloneError } from "./refusals.ts";
@@ -42,12 +43,15 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
   const { clients, controller, founding } = uses;
   const logger = node.logger.child({ part: "formation" });
   const survey = createSurvey(node);
+  const search = createSearch(node, survey);
+  const list = search ?? survey;
   let startMs = Infinity;
   let keeper: VoterKeeper | undefined;
   const foundingId = new FoundingId(node.state, node.random);
-  const otherClusters = new OtherClusters({ ...node, ...uses, foundingId, survey, logger });
+  const otherClusters = new OtherClusters({ ...node, ...uses, foundingId, survey: list, logger });
   const view = (): FormationView => ({
-    ...viewOf(node, uses, survey, startMs),
+    ...viewOf(node, uses, list, startMs),
+    search: search?.view,
     foundingId: foundingId.value,
     strangers: otherClusters.strangers,
   });
@@ -58,11 +62,11 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     name: "formation",
     start() {
       startMs = node.clock.nowMs();
-      survey.start();
+      list.start();
     },
     stop() {
       formation.stop();
-      survey.stop();
+      list.stop();
       bootstrap?.stop();
     },
     onApplied: () => node.nextApply.noteApplied(),
@@ -104,10 +108,17 @@ function createSurvey(node: FormationNeeds): MemberSurvey {
   });
 }
 
+function createSearch(node: FormationNeeds, survey: MemberSurvey): MemberSearch | undefined {
+  const { knownPeers } = node;
+  const settings = knownPeers?.search;
+  if (knownPeers === undefined || settings === undefined) return undefined;
+  return new MemberSearch({ ...node, settings, hints: () => knownPeers.discovered, isUrgent: () => survey.isUrgent });
+}
+
 function viewOf(
   node: FormationNeeds,
   { registry, observer, standings }: Uses,
-  { reports }: MemberSurvey,
+  { reports }: Pick<MemberSurvey, "reports">,
   startMs: number,
 ): FormationView {
   const { membership, leader } = node.raft.view;

@@ -1,6 +1,6 @@
 /**
  * Decides the next step of a node that has a list of the members' addresses. The members are the listed nodes and the node
- * itself, so the list may name it or not.
+ * itself, so the list may name it or not. A node without a list takes the copies that `MemberSearch` has found for one.
  *
  * Invariants
  * MF1  A cluster is founded only when every listed address leads to a node without a cluster, and each of them has the
@@ -20,6 +20,7 @@ import {
 import { shortAddress, type ClusterMessageAnswerOf, type NodeDescription } from "@aspenjs/protocol/internal";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import { explainOwnAddresses, type OwnAddresses } from "../peers/own-addresses.ts";
+import type { SearchView } from "./member-search.ts";
 import type { AddressReport } from "./member-survey.ts";
 import { cloneError, otherClusterError, refusal, removedError } from "./refusals.ts";
 
@@ -47,6 +48,8 @@ export interface FormationView {
   /** Why other discovery may have missed a cluster. */
   readonly obstacle?: string | undefined;
   readonly own?: OwnAddresses | undefined;
+  /** Present if the reports come from discovery, and not from a list. */
+  readonly search?: SearchView | undefined;
 }
 
 export type FormationPlan =
@@ -63,6 +66,10 @@ const ESTABLISHED_VOTERS = 3;
 const ODD_SECRET = "all other nodes of the list have another secret than this one; give every node the same secret";
 const NUMBER_ADVICE =
   'a name in peers may stand for any number of copies. Say how many found the cluster, with "voters: 3" or "--voters 3"';
+const SEARCH_ADVICE = "all copies need the same secret, and the network must pass what discovery sends";
+const SEARCHING = "discovery may still find further copies";
+const JOIN_ONLY =
+  'discovery has found no member of a cluster. To found one, say how many copies the first start waits for, with "voters: 3"';
 const RECOVERY_ADVICE =
   'only if their directories are lost for good, use "aspen-node recover", which loses the writes that only they have';
 const MOVED_VOTES_ADVICE =
@@ -82,8 +89,10 @@ export function planFormation(view: FormationView): FormationPlan {
   if (conflict !== undefined) return { kind: "refuse", error: conflict };
   if (membership === undefined) return planEntry(view);
   const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
-  const isEarly = plan.kind === "ready" && view.isStarting === true && mayHideCluster(view);
-  return isEarly ? wait("not all listed addresses have answered yet") : plan;
+  if (plan.kind !== "ready" || view.isStarting !== true) return plan;
+  // Discovery takes a moment, in which a directory that ran alone could miss another one (MF2).
+  if (view.search?.isSettled === false && membership.voters.length < ESTABLISHED_VOTERS) return wait(SEARCHING);
+  return mayHideCluster(view) ? wait("not all listed addresses have answered yet") : plan;
 }
 
 /** (MF7) Whether the list has an address that has not answered yet, or a stranger that has not named its founding yet. */
@@ -137,12 +146,15 @@ export function isKnownMemberConnected(view: FormationView): boolean {
 
 /** The peers that this node would found a cluster with, itself included. `undefined` while it would found none (MF1). */
 export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
-  const { self, reports, membership, voters = Infinity } = view;
+  const { self, reports, membership, search, voters = Infinity } = view;
   const nodes = answeringNodes(reports);
   if (membership !== undefined || missingOf(reports).length > 0 || nodes.some(({ isInitialized }) => isInitialized)) {
     return undefined;
   }
   if (isCountUnknown(reports) && nodes.length + 1 < voters) return undefined;
+  if (search !== undefined && (!search.isSettled || nodes.length + 1 < (search.foundingNodeCount ?? Infinity))) {
+    return undefined;
+  }
   return new Set([self, ...nodes].map(({ peerId }) => peerId));
 }
 
@@ -151,6 +163,7 @@ function planEntry(view: FormationView): FormationPlan {
   const others = answeringNodes(reports);
   const plan = planBootstrap({ self, others, obstacle, foundingNodeCount: others.length + 1 });
   if (plan.kind === "join") return plan;
+  if (view.search !== undefined && foundingPeers(view) === undefined) return waitForSearch(view, view.search);
   const missing = missingOf(reports);
   const own = explainOwnAddresses(view.own, reports)
     .map((sentence) => `; ${sentence}`)
@@ -166,7 +179,23 @@ function planEntry(view: FormationView): FormationPlan {
     );
   }
   if (plan.kind === "found" || obstacle !== undefined) return plan;
-  return wait(`${plan.reason}; it needs the same list, and must reach every node on it${own}`);
+  const need =
+    view.search === undefined ? "needs the same list, and must reach every node on it" : "must reach every copy";
+  return wait(`${plan.reason}; it ${need}${own}`);
+}
+
+function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, uncounted }: SearchView): FormationPlan {
+  const count = answeringNodes(reports).length + 1;
+  const shortage = `the first start needs ${foundingNodeCount} copies, and discovery has found ${count}, this one included`;
+  const state =
+    foundingNodeCount === undefined ? [JOIN_ONLY] : count < foundingNodeCount ? [shortage, SEARCH_ADVICE] : [SEARCHING];
+  return wait([...state, ...missingOf([...reports, ...uncounted]), ...explainOwnAddresses(own)].join("; "));
+}
+
+/** How many copies there will be, where the reports cannot show that. */
+function expectedCount({ reports, search, voters }: FormationView): number {
+  if (search === undefined) return isCountUnknown(reports) ? (voters ?? 0) : 0;
+  return Math.min(search.foundingNodeCount ?? 0, voters ?? Infinity);
 }
 
 /** Whether a name leads to several nodes, or may do so later because so far the list leads only to this one. */
@@ -189,14 +218,15 @@ function isCountUnknown(reports: readonly AddressReport[]): boolean {
 
 function planVoter(view: FormationView, membership: Membership): FormationPlan {
   const { reports } = view;
-  const count = Math.max(memberCount(reports), isCountUnknown(reports) ? (view.voters ?? 0) : 0);
+  const count = Math.max(memberCount(reports), expectedCount(view));
   const needed = Math.min(Math.floor(count / 2) + 1, ESTABLISHED_VOTERS);
   if (membership.nodes.length < needed || membership.voters.length < Math.min(needed, view.voters ?? needed)) {
     const stranger = reports.find((report) => isOfOtherCluster(report, membership, view.invited));
     if (stranger !== undefined) {
       return { kind: "refuse", error: otherClusterError(`this directory and ${nameOf(stranger, reports)}`) };
     }
-    const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters that the list needs`;
+    const purpose = view.search === undefined ? "that the list needs" : "that it needs";
+    const state = `the cluster of this directory has ${membership.voters.length} of the ${needed} voters ${purpose}`;
     return wait([state, ...missingOf(reports), ...explainOwnAddresses(view.own, reports)].join("; "));
   }
   if (!view.hasLeader) return waitForLeader(view);
@@ -247,10 +277,10 @@ function recoveryAdvice(view: FormationView, membership: Membership): readonly s
   return isStale || isEarly ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
 }
 
-/** The members that the list does not lead to. While an address is silent, any of them may be there. */
+/** The members that the list does not lead to. While an address is silent, any of them may be there. Discovery may miss any. */
 export function unlistedMembers(view: FormationView): NodeId[] {
   const listed = answeringNodes(view.reports).map(({ nodeId }) => nodeId);
-  if (missingOf(view.reports).length > 0) return [];
+  if (view.search !== undefined || missingOf(view.reports).length > 0) return [];
   return absentMembers(view).flatMap(({ nodeId }) => (listed.includes(nodeId) ? [] : nodeId));
 }
 

@@ -191,7 +191,7 @@ function isClone(error: unknown): boolean {
 }
 
 /** The system's error says the most: `connect ECONNREFUSED …` or `getaddrinfo ENOTFOUND …`. */
-function rootMessageOf(error: Error): string {
+export function rootMessageOf(error: Error): string {
   const cause: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
   return cause instanceof Error ? rootMessageOf(cause) : error.message;
 }

@@ -4,6 +4,12 @@ export const timing = {
   shortFetchMs: 2_000,
   /** How long a node of another cluster is still reported after its last answer. */
   strangerMemoryMs: 30_000,
+  /** How often a copy without a list asks the peers that discovery has found, while it is not ready. */
+  searchPeriodMs: 1_000,
+  /** Discovery has found all copies that run when it has found no further one for this time. mDNS answers within about a second. */
+  searchSettleMs: 3_000,
+  /** How long a peer that discovery has found, and that does not answer, holds up a first start. */
+  searchPatienceMs: 10_000,
   /** A new leader has heard from every copy that runs after this time. */
   rollCallMs: 2_000,
   /** How often a copy that closes asks the leader and the other members again. */

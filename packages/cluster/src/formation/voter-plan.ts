@@ -1,5 +1,5 @@
 /**
- * Decides how the leader changes the membership as copies come and go. A copy is a node with a list of members.
+ * Decides how the leader changes the membership as copies come and go. A copy is a node with a list of members, or a search for them.
  *
  * Invariants
  * MF3  A voter loses its vote only to a copy that has the log, so the number of voters never drops by itself. A voter

@@ -178,6 +178,11 @@ export class AspenNode {
     this.#node.warnings.listen(listener);
   }
 
+  /** Calls `write` now, and after each change of this node's addresses until it stops. @internal */
+  followAddresses(write: () => Promise<void>): Promise<void> {
+    return this.#node.knownPeers?.followAddresses(write) ?? write();
+  }
+
   /** The first part of `stop`, during which the node still serves all clients. @internal */
   async handOver(onWaiting: (reason: string) => void): Promise<void> {
     if (!this.#hasFailed) await this.#node.depart(onWaiting);

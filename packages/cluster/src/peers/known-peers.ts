@@ -13,6 +13,7 @@ import {
 import { selectAddresses } from "@aspenjs/api/internal";
 import type { ContentProviders, PeerBook } from "@aspenjs/discovery";
 import type { EntryGossip } from "@aspenjs/docs-crdt";
+import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { settled } from "../service.ts";
@@ -41,10 +42,18 @@ export interface NodeDiscovery {
   readonly close: () => Promise<unknown>;
 }
 
+/** Makes `formCluster` take the nodes that discovery finds in place of a list of members. */
+export interface CopySearch {
+  /** How many new copies the first start waits for. `undefined`: this copy only joins a cluster. */
+  readonly foundingNodeCount: number | undefined;
+}
+
 /** What `NodeBuilder` gives a node as its discovery. */
 export interface DiscoveryWithSettings extends NodeDiscovery {
   /** With them, a node that waits for a cluster can say what is wrong with its own addresses. */
   readonly ownSettings?: OwnSettings | undefined;
+  /** @internal */
+  readonly search?: CopySearch | undefined;
 }
 
 export interface KnownPeersDeps extends DiscoveryWithSettings {
@@ -72,6 +81,9 @@ export class KnownPeers {
   #misleading: readonly string[] = [];
   #isProbing = false;
   readonly #stopping = new AbortController();
+  readonly #sourceFailures: string[] = [];
+  readonly #addressWriters: (() => Promise<void>)[] = [];
+  readonly #addressWrites = new SerialQueue();
 
   constructor(deps: KnownPeersDeps) {
     this.#deps = deps;
@@ -102,7 +114,18 @@ export class KnownPeers {
 
   get own(): OwnAddresses | undefined {
     const { ownSettings } = this.#deps;
-    return ownSettings && { ...ownSettings, addresses: this.#ownAddresses, misleading: this.#misleading };
+    const trouble = { misleading: this.#misleading, sourceFailures: this.#sourceFailures };
+    return ownSettings && { ...ownSettings, ...trouble, addresses: this.#ownAddresses };
+  }
+
+  get search(): CopySearch | undefined {
+    return this.#deps.search;
+  }
+
+  /** Calls `write` now, and after each change of this node's addresses. Calls never overlap, and end before `stop` does. */
+  followAddresses(write: () => Promise<void>): Promise<void> {
+    this.#addressWriters.push(write);
+    return this.#addressWrites.run(write);
   }
 
   get #ownAddresses(): readonly string[] {
@@ -119,6 +142,7 @@ export class KnownPeers {
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
         this.#deps.logger.log("warn", "a discovery source cannot be used", { reason: error.message });
+        this.#sourceFailures.push(error.message);
       }
     }
   }
@@ -131,6 +155,7 @@ export class KnownPeers {
     try {
       await settled(sources.map((source) => source.stop()));
     } finally {
+      await this.#addressWrites.settled;
       await close();
     }
   }
@@ -176,6 +201,8 @@ export class KnownPeers {
     if (text !== this.#announcedAddresses) {
       this.#announcedAddresses = text;
       for (const source of sources) source.setOwnAddresses(addresses);
+      // A node is without addresses for a moment while they change.
+      if (addresses.length > 0) this.#writeAddresses();
     }
     this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => {
       this.#announceAddresses();
@@ -183,6 +210,15 @@ export class KnownPeers {
       this.#isProbing = true;
       void this.#probeAnnounced().finally(() => (this.#isProbing = false));
     });
+  }
+
+  #writeAddresses(): void {
+    for (const write of this.#addressWriters) {
+      this.#addressWrites.run(write).catch((error: unknown) => {
+        const message = "the files in the data directory still have the earlier addresses of this node";
+        this.#deps.logger.log("warn", message, { reason: String(error) });
+      });
+    }
   }
 
   /** Only a node without a cluster does this. The members of a cluster try each other's addresses. */

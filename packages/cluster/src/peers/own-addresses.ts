@@ -19,6 +19,8 @@ export interface OwnAddresses extends OwnSettings {
   readonly addresses: readonly string[];
   /** The announced addresses at which the node has failed to reach itself. */
   readonly misleading: readonly string[];
+  /** Why sources of discovery have not started. */
+  readonly sourceFailures?: readonly string[];
 }
 
 /** What a node has found at an address of its list of members. */
@@ -32,7 +34,10 @@ const ALL_INTERFACES = /^\/(?:ip4\/0\.0\.0\.0|ip6\/::)\//;
 
 /** Sentences about this node's addresses that may be why others do not reach it. Each names the setting to change. */
 export function explainOwnAddresses(own: OwnAddresses | undefined, listed: readonly ListedAddress[] = []): string[] {
-  if (own === undefined) return [];
+  return own === undefined ? [] : [...(own.sourceFailures ?? []), ...explainAddresses(own, listed)];
+}
+
+function explainAddresses(own: OwnAddresses, listed: readonly ListedAddress[]): string[] {
   const { announce, addresses, dhtListen, misleading } = own;
   // Without `announce`, the transport has the names and ports of `listen` resolved.
   const listening = announce.length === 0 ? addresses : own.listen;

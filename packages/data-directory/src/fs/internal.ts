@@ -5,6 +5,6 @@ export { writeNodeFile } from "./directory/node-file.ts";
 export { openNodeLog } from "./directory/node-log.ts";
 export { examine } from "./examination/examination.ts";
 export { SecretStoreFile } from "./secrets/secret-store-file.ts";
-export { assertLogStore, currentVersion, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
+export { assertLogStore, currentVersion, readLogStore, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
 export { FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";

@@ -269,7 +269,8 @@ async function startNode(options: DhtNodeOptions): Promise<DhtNode> {
   try {
     return await DhtNode.start(options);
   } catch (cause) {
-    throw new AspenError("unavailable", "the DHT cannot listen", { cause });
+    const advice = "the port must be free, and the address one of this machine";
+    throw new AspenError("unavailable", `the DHT cannot listen on ${options.listen.join(", ")}: ${advice}`, { cause });
   }
 }
 

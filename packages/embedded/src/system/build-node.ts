@@ -8,9 +8,9 @@ import { resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
-import { closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
+import { assertLogStore, closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
-import { TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
+import { discoveryOptionsOf, discoverySourcesOf, TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
@@ -28,15 +28,20 @@ export async function buildNode(
   onFailed: (error: AspenError) => void,
   upgrades: NodeBuilderOptions["upgrades"],
 ): Promise<AspenNode> {
-  const { listen, announce, allowedOrigins, peers, secret } = settings;
+  const { listen, announce, allowedOrigins, peers, secret, logStore } = settings;
   const config = configOf(settings.config);
   await makeDirectory(directory);
   await closeToGroup(directory);
+  // The builder checks this too, but names the setting of `aspen-node`.
+  await assertLogStore(directory, logStore, "options.logStore");
+  // With a list of members, discovery only finds their addresses.
+  const isSearching = peers.length === 0 && discoverySourcesOf(settings).length > 0;
   const builder = new NodeBuilder({
-    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover, upgrades },
+    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover, upgrades, logStore },
     secret:
       secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),
-    discovery: { members: peers },
+    discovery: { ...discoveryOptionsOf(settings), members: peers },
+    search: isSearching ? { foundingNodeCount: settings.foundingNodes ?? config.voters } : undefined,
     onFailed: (cause) => {
       const error = cause.kind === "storage" ? faultError(cause.fault) : cause.error;
       const reason = error instanceof Error ? error.message : String(error);
@@ -68,7 +73,7 @@ export async function assertAloneOrListening(
   const { nodes } = (await node.controller.currentState()).membership;
   if (nodes.every(({ nodeId }) => nodeId === node.identity.nodeId)) return;
   const remedy =
-    'give listen, peers and secret, or make it a cluster of its own with "aspen-node recover", ' +
+    'give secret with listen and peers, or with mdns or dht, or make it a cluster of its own with "aspen-node recover", ' +
     "which loses the writes that only the other nodes have";
   throw wrongOpenCall(`${directory} belongs to a cluster of ${nodes.length} nodes: ${remedy}`);
 }

@@ -10,6 +10,7 @@ import type { Duplex } from "node:stream";
 import { AspenError, type Clock } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
+import { assertSameLogStore } from "../backend-options.ts";
 import { OwnNode, type NodeEvents } from "./own-node.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
 
@@ -139,6 +140,7 @@ export class NodeAccess {
   #join(ready: Ready): Ready {
     const { directory, settings, isTakeover } = this.#start;
     if (!ready.isShared && !isTakeover) throw new AspenError("conflict", `${directory} is open already. ${SHARING}`);
+    assertSameLogStore(directory, settings, ready.settings);
     // A script gives only the directory, and must not stop the node from listening when it takes over.
     const given = Object.entries(settings).filter(([, value]) => !["[]", "{}"].includes(JSON.stringify(value ?? [])));
     this.#start = { ...this.#start, settings: { ...ready.settings, ...Object.fromEntries(given) }, isTakeover: true };

@@ -3,10 +3,12 @@ import type { MessagePort } from "node:worker_threads";
 import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
 import type { CachePart } from "@aspenjs/state-machine/internal/cache";
+import type { Backends } from "../backend-options.ts";
 import type { CheckedOptions } from "../open-options.ts";
 
 /** The options that decide how a node runs. They can be sent to a thread, and as JSON to another process. */
-export interface NodeSettings extends Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins"> {
+export interface NodeSettings
+  extends Backends, Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins"> {
   readonly secret: string | undefined;
   readonly config: Partial<NodeConfig>;
 }

@@ -72,9 +72,14 @@ export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] =
 
 /**
  * Call it before `upgradeDirectory`, so that a refused start changes nothing.
+ * @param setting what the user has chosen the store with
  * @throws AspenError `invalid_request`: the directory has its log in another store
  */
-export async function assertLogStore(directory: string, wanted: LogStoreKind | undefined): Promise<void> {
+export async function assertLogStore(
+  directory: string,
+  wanted: LogStoreKind | undefined,
+  setting = "the setting log-store",
+): Promise<void> {
   const record = wanted === undefined ? undefined : await readDirectoryRecord(directory);
   if (record === undefined || record.version > currentVersion()) return;
   const found = logStoreOf({ ...record.fields, version: record.version });
@@ -84,8 +89,14 @@ export async function assertLogStore(directory: string, wanted: LogStoreKind | u
       ? 'run "aspen-node compact --upgrade" first, which moves the log to segments'
       : "make a backup and restore it into an empty directory, which loses the writes after the backup; " +
         "in a cluster, add a node with the new store before you remove this one";
-  const problem = `${directory} has the log store ${found}, and the setting log-store is ${wanted}`;
+  const problem = `${directory} has the log store ${found}, and ${setting} is ${wanted}`;
   throw new AspenError("invalid_request", `${problem}; remove the setting. To change the store, ${change}`);
+}
+
+/** `undefined` for a new directory. @throws AspenError `corrupt` */
+export async function readLogStore(directory: string): Promise<LogStoreKind | undefined> {
+  const record = await readDirectoryRecord(directory);
+  return record && logStoreOf({ ...record.fields, version: record.version });
 }
 
 /**

@@ -1,0 +1,187 @@
+/**
+ * Finds the other copies for a copy that has no list of members, but discovery: multicast DNS, the DHT or DNS records.
+ *
+ * Discovery gives only hints. They arrive one after the other, outlast their nodes, and may name programs that are not Aspen. So this
+ * asks each hinted peer which node it is, and the copies that prove the secret take the place of the list. Unlike a list, they are never
+ * known to be complete: copies that start together could found a cluster with the first few that they find, while the rest found
+ * another one. So a copy waits until the search has settled. By then the connected copies have told each other of all that they know,
+ * and they found a cluster only if each of them has arrived at the same members (MF1).
+ *
+ * Invariant
+ * MF10 A copy without a list founds a cluster, or agrees to one, only after it has found no further copy for `searchSettleMs`, and
+ *      each hinted peer has answered or has been silent for `searchPatienceMs`.
+ */
+import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import { sleep } from "@aspenjs/runtime/internal";
+import { limits } from "../limits.ts";
+import type { Needs } from "../node/feature.ts";
+import type { CopySearch } from "../peers/known-peers.ts";
+import { rootMessageOf, type AddressReport } from "./member-survey.ts";
+import { timing } from "./timing.ts";
+
+export interface SearchView extends CopySearch {
+  /** (MF10) */
+  readonly isSettled: boolean;
+  /** The hinted peers that do not count, because they cannot be reached or have another secret. */
+  readonly uncounted: readonly AddressReport[];
+}
+
+export interface MemberSearchDeps extends Needs<"transport" | "directory" | "peers" | "clock"> {
+  readonly settings: CopySearch;
+  readonly hints: () => readonly PeerAddress[];
+  /** Whether the copy is not ready yet, so that the reports are renewed often. */
+  readonly isUrgent: () => boolean;
+}
+
+interface Candidate {
+  peer: PeerAddress;
+  report: AddressReport;
+  /** When the peer was first hinted, or has last answered. */
+  heardMs: number;
+  /** When the last question ended. It is infinite while one is under way. */
+  askedMs: number;
+}
+
+/** With this report, the others count as a list that names this node. */
+const SELF: AddressReport = { address: "self", kind: "self" };
+
+export class MemberSearch {
+  readonly #deps: MemberSearchDeps;
+  readonly #candidates = new Map<PeerId, Candidate>();
+  readonly #stopping = new AbortController();
+  #lastFindMs = Infinity;
+
+  constructor(deps: MemberSearchDeps) {
+    this.#deps = deps;
+  }
+
+  /** This node, the peers that have the secret, and those that have not had the time to answer. */
+  get reports(): readonly AddressReport[] {
+    return [SELF, ...this.#allReports.filter((report) => !isUncounted(report))];
+  }
+
+  get view(): SearchView {
+    const { settings, clock } = this.#deps;
+    const isAwaited = ({ report: { kind }, heardMs }: Candidate): boolean =>
+      kind === "unasked" || (kind === "unreachable" && clock.nowMs() - heardMs < timing.searchPatienceMs);
+    const isQuiet = clock.nowMs() - this.#lastFindMs >= timing.searchSettleMs;
+    const isSettled = isQuiet && ![...this.#candidates.values()].some(isAwaited);
+    return { ...settings, isSettled, uncounted: this.#allReports.filter(isUncounted) };
+  }
+
+  get #allReports(): readonly AddressReport[] {
+    return [...this.#candidates.values()].map(({ report }) => report);
+  }
+
+  start(): void {
+    this.#lastFindMs = this.#deps.clock.nowMs();
+    void this.#run();
+  }
+
+  stop(): void {
+    this.#stopping.abort();
+  }
+
+  async #run(): Promise<void> {
+    const { clock, isUrgent } = this.#deps;
+    const { signal } = this.#stopping;
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      this.#takeHints();
+      for (const candidate of this.#candidates.values()) {
+        if (clock.nowMs() - candidate.askedMs >= this.#pauseMsOf(candidate)) void this.#ask(candidate);
+      }
+      // The formation begins just after the start.
+      await sleep(clock, isFirst || isUrgent() ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
+    }
+  }
+
+  /** A copy that has dialled this one counts even without a hint, so that both know of each other. */
+  #takeHints(): void {
+    const { hints, transport, directory, clock } = this.#deps;
+    const callers = transport.connectedPeers.filter((peerId) => directory.isAdmitted(peerId));
+    const all = [...callers.map((peerId) => ({ peerId, addresses: [] })), ...hints()];
+    const peers = new Map<PeerId, PeerAddress>(all.map((peer) => [peer.peerId, peer]));
+    for (const peerId of this.#candidates.keys()) if (!peers.has(peerId)) this.#candidates.delete(peerId);
+    for (const [peerId, peer] of peers) {
+      const known = this.#candidates.get(peerId);
+      if (known === undefined) {
+        const report: AddressReport = { address: nameOf(peer), kind: "unasked" };
+        this.#candidates.set(peerId, { peer, report, heardMs: clock.nowMs(), askedMs: -Infinity });
+        continue;
+      }
+      if (peer.addresses.some((address) => !known.peer.addresses.includes(address))) known.heardMs = clock.nowMs();
+      known.peer = peer;
+    }
+  }
+
+  #pauseMsOf({ peer, report, heardMs }: Candidate): number {
+    const { directory, clock } = this.#deps;
+    if (report.kind === "refusing") return limits.surveyPeriodMs;
+    if (directory.isAdmitted(peer.peerId)) return timing.searchPeriodMs;
+    // Both nodes log each refusal. A peer that is restarted with this secret dials this node by itself.
+    if (report.kind === "otherSecret") return Infinity;
+    return clock.nowMs() - heardMs < timing.searchPatienceMs ? timing.searchPeriodMs : timing.searchPatienceMs;
+  }
+
+  async #ask(candidate: Candidate): Promise<void> {
+    const { directory, clock, isUrgent } = this.#deps;
+    const { peer, report: last } = candidate;
+    const wasCopy = last.kind === "node";
+    if (wasCopy && directory.isAdmitted(peer.peerId) && !isUrgent()) {
+      candidate.heardMs = clock.nowMs();
+      return;
+    }
+    candidate.askedMs = Infinity;
+    candidate.report = await this.#reportOf(peer, wasCopy);
+    candidate.askedMs = clock.nowMs();
+    if (candidate.report.kind !== "node") return;
+    candidate.heardMs = clock.nowMs();
+    if (!wasCopy) this.#lastFindMs = clock.nowMs();
+  }
+
+  async #reportOf(peer: PeerAddress, wasCopy: boolean): Promise<AddressReport> {
+    const { transport, directory, peers } = this.#deps;
+    const { peerId } = peer;
+    const address = nameOf(peer);
+    try {
+      const addresses = transport.connectedPeers.includes(peerId) ? [] : [await this.#addressOf(peer)];
+      const node = await (wasCopy && directory.isAdmitted(peerId)
+        ? peers.request(peerId, { kind: "describe" })
+        : peers.describe({ peerId, addresses }));
+      directory.noteDescribed(node);
+      return { address, kind: "node", node };
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      if (error.code === "unauthorized") return { address, kind: "otherSecret" };
+      if (error.code === "forbidden") return { address, kind: "refusing", reason: error.message };
+      return { address, kind: "unreachable", reason: rootMessageOf(error) };
+    }
+  }
+
+  /**
+   * Another member may have taken over the address in an old hint, and a second session with it would replace the first one. A probe
+   * opens no session. @throws AspenError
+   */
+  async #addressOf({ peerId, addresses }: PeerAddress): Promise<string> {
+    const { transport, directory } = this.#deps;
+    if (directory.isMember(peerId)) throw new AspenError("unavailable", "the transport dials members by itself");
+    const options = { deadlineMs: limits.dialMs, signal: this.#stopping.signal };
+    const probes = addresses.map(async (address) => {
+      const complete = address.endsWith("/p2p-circuit") ? `${address}/p2p/${peerId}` : address;
+      if ((await transport.probe(complete, options)) === peerId) return complete;
+      throw new AspenError("not_found", "another node answers there");
+    });
+    return Promise.any(probes).catch((cause: unknown) => {
+      throw new AspenError("unavailable", "the peer answers at none of its addresses", { cause });
+    });
+  }
+}
+
+function isUncounted({ kind }: AddressReport): boolean {
+  return kind === "unreachable" || kind === "otherSecret";
+}
+
+/** A loopback address would not tell which machine is meant. */
+function nameOf({ peerId, addresses }: PeerAddress): string {
+  return addresses.find((address) => !address.startsWith("/ip4/127.")) ?? addresses[0] ?? `peer ${peerId}`;
+}

@@ -1,0 +1,30 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NameServer } from "@aspenjs/discovery/testing";
+import { open } from "@aspenjs/embedded";
+import { expect, onTestFinished, test } from "vitest";
+import { freePorts } from "../../workspace/free-ports.ts";
+
+const SERVICE = "_aspen._tcp.cluster.test";
+
+test("three copies without peers form a cluster by SRV records", async () => {
+  const root = await mkdtemp(join(tmpdir(), "aspen-srv-"));
+  onTestFinished(() => rm(root, { recursive: true }));
+  const [ports, server] = [await freePorts(3), await NameServer.listen()];
+  onTestFinished(() => server.close());
+  server.setHosts("host.cluster.test", ["127.0.0.1"]);
+  server.setServices(
+    SERVICE,
+    ports.map((port) => ({ host: "host.cluster.test", port })),
+  );
+  const options = {
+    ...{ dnsServices: [SERVICE], dnsServers: [server.address], secret: "5a".repeat(32), voters: 3 },
+    ...{ deadlineMs: 120_000, callDeadlineMs: 60_000 },
+  };
+  const copies = await Promise.all(
+    ports.map((port) => open({ ...options, directory: join(root, String(port)), listen: `127.0.0.1:${port}` })),
+  );
+  onTestFinished(async () => void (await Promise.all(copies.map((copy) => copy.close()))));
+  for (const [position, copy] of copies.entries()) expect(await copy.counter("calls").add(1)).toBe(position + 1);
+});
