@@ -1,13 +1,15 @@
 /**
- * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. Libraries that were written for
- * Redis start any number of calls at once, and expect them to queue. So the calls of all adapters on one client wait here.
+ * A queue in which the calls of all adapters on one client wait for their turn.
+ *
+ * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. But libraries that
+ * were written for Redis start any number of calls at once, and expect them to queue.
  */
 import { environmentOf, isOutage } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 
-/** As many as a client runs at once, so its own queue stays free for the program's other calls. */
+/** The number of calls that run at once. It equals the client's, so that the client's own queue stays free. */
 const RUNNING_MAX = 1_000;
 const WAITING_MAX = 1_000_000;
 
@@ -16,10 +18,13 @@ interface Waiter {
   readonly reject: (error: AspenError) => void;
 }
 
-/** A client and all its namespaces have the same environment. */
+/** The queue of each client. The key is the client's environment, which all namespaces of that client share. */
 const LINES = new WeakMap<object, CallLine>();
 
-/** Runs the call after the earlier ones have started, and at once if there is room. It must not wait for another call in the line. */
+/**
+ * Runs the call at once if there is room, and otherwise after the earlier calls have started. The call must not wait
+ * for another call in this queue, because that could deadlock.
+ */
 export function inLine<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
   const environment = environmentOf(keys);
   let line = LINES.get(environment);
@@ -60,14 +65,20 @@ class CallLine {
     }
   }
 
-  /** Otherwise each thousand calls would wait for a deadline of their own, and a library's fallback would come minutes late. */
+  /**
+   * Fails all waiting calls when the cluster is unreachable. Otherwise each thousand calls would wait for a deadline of
+   * their own, and a library's fallback would come minutes late.
+   */
   #rejectWaiters(cause: AspenError): void {
     const error = new AspenError(cause.code, cause.message, { details: { outcome: "not_applied" }, cause });
     for (const { reject } of [...this.#next.splice(0), ...this.#arrived.splice(0)]) reject(error);
   }
 }
 
-/** A key with too many writers, or a full queue of the client, says nothing about the calls that wait. */
+/**
+ * Whether the error means that the waiting calls would fail too. Contention on one key (`conflict`) or a full queue in
+ * the client (`resource_exhausted`) does not mean that.
+ */
 function isUnreachable(error: AspenError): boolean {
   return isOutage(error) && error.code !== "conflict" && error.code !== "resource_exhausted";
 }

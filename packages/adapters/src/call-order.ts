@@ -1,14 +1,15 @@
 interface Group<Kind> {
   readonly kind: Kind;
-  /** Resolves when the calls of the previous group have ended. The first group has none. */
+  /** Resolves when the previous group of calls for the same key has ended. `undefined` if there is no such group. */
   readonly turn: Promise<void> | undefined;
   readonly ended: PromiseWithResolvers<void>;
   callCount: number;
 }
 
 /**
- * Keeps the order of the calls for each key, as one connection to Redis does. The client keeps the order among calls of one kind, so
- * those run together. A call of another kind waits until they have ended.
+ * Keeps the order of the calls for each key, as one connection to Redis does. The client already keeps the order among
+ * calls of one kind, so consecutive calls of one kind run concurrently, as a group. A call of another kind waits until
+ * that group has ended.
  */
 export class CallOrder<Kind> {
   readonly #lastGroups = new Map<string, Group<Kind>>();

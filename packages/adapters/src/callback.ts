@@ -1,6 +1,9 @@
 export type Callback<Result = void> = (error: unknown, result?: Result) => void;
 
-/** Calls the callback in the asynchronous context of the caller. Without a callback, the caller gets the outcome as a promise. */
+/**
+ * Passes the outcome to a Node.js-style callback, in the asynchronous context of the caller. Without a callback, the
+ * caller gets the outcome as a promise.
+ */
 export async function answer<Result>(
   outcome: Promise<Result>,
   callback: Callback<Result> | undefined,

@@ -20,11 +20,14 @@ export type ClientSource =
 
 /** The option of every adapter that takes a client. */
 export interface AdapterOptions {
-  /** The namespace for the adapter's keys. It must hold no others. Each adapter has its own default. */
+  /** The namespace for the adapter's keys. It must hold no other keys. Each adapter has its own default. */
   readonly namespace?: string;
 }
 
-/** The adapter's namespace. It checks the arguments at once, and opens nothing. @throws AspenError `invalid_request` */
+/**
+ * Returns the adapter's namespace. The arguments are checked at once, but the client is not opened yet.
+ * @throws AspenError `invalid_request`
+ */
 export function lazyNamespaceOf(
   source: ClientSource,
   options: AdapterOptions,
@@ -35,24 +38,27 @@ export function lazyNamespaceOf(
   assertKnownOptions(options, ["namespace", ...otherOptions], `(aspen, { namespace: "${byDefault}" })`);
   const name = options.namespace ?? byDefault;
   if (isClient(source)) return Lazy.of(source.namespace(name));
-  // This refuses a wrong name at the start of the program, and not at its first request.
+  // This call only validates the name, so that a wrong name fails when the program starts, not at its first request.
   namespacePrefix(name);
   return client.map((opened) => opened.namespace(name));
 }
 
-/** As `lazyNamespaceOf`, for short calls of which a library may start any number at once. They wait for room in the client. */
+/**
+ * Like `lazyNamespaceOf`, but each use waits in a queue until the client has room for it. This suits short calls of
+ * which a library may start any number at once.
+ */
 export function queuedNamespaceOf(...given: Parameters<typeof lazyNamespaceOf>): Lazy<ClientNamespace> {
   return lazyNamespaceOf(...given).through(inLine);
 }
 
-/** @throws AspenError `invalid_request` */
+/** Turns any accepted form of a client into a lazy client. @throws AspenError `invalid_request` */
 export function lazyClientOf(source: ClientSource): Lazy<AdapterClient> {
   if (isClient(source)) return Lazy.of(source);
-  // The client serves all requests, so it must not be opened in the context of the first.
+  // The client serves all requests, so it must not be opened in the asynchronous context of the first request.
   if (typeof source === "function") return Lazy.from(bindToContext(async () => checked(await source())));
   if (typeof source?.then !== "function") throw refusalOfClient();
   const opening = Promise.resolve(source).then(checked);
-  // Each call reports a failure, but the first call may come much later.
+  // Prevents an unhandled rejection: each call of the adapter reports the failure, but the first may come much later.
   opening.catch(() => {});
   return Lazy.from(() => opening);
 }

@@ -5,8 +5,9 @@ import { sleep } from "@aspenjs/runtime/internal";
 const RETRY_MS = 1_000;
 
 /**
- * Reads a subscription or a watch for a library that cannot open it again. Resolves when the signal aborts or the client is closed.
- * `onError` learns of each gap, and of what `onItem` throws.
+ * Reads a subscription or a watch, and opens it again after errors, on behalf of a library that cannot do so itself.
+ * Resolves when the signal aborts or the client is closed. `onError` receives each interruption, during which items may
+ * have been missed, and whatever `onItem` throws.
  */
 export async function follow<Item>(
   open: () => Promise<AsyncIterable<Item>>,

@@ -1,6 +1,7 @@
 /**
- * Values under names of any length and content. A name that cannot be a key is replaced by its start and its hash, and is stored
- * as a line of JSON before the value, so that listings still have it.
+ * Stores items, which are values under names of any length and content. If a name is not a valid key, the key is the
+ * start of the name plus its hash. The full name is then stored as a line of JSON before the value, so that listings
+ * can still return it.
  */
 import { createHash } from "node:crypto";
 import { limits, type KeyValuePair } from "@aspenjs/api";
@@ -8,11 +9,11 @@ import { blobReaderOf, computedLifetime, withWholeValues } from "@aspenjs/api/in
 import { scanAll, type Namespace, type TypedStore } from "@aspenjs/api/views";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** Also fits the name of a primitive, in which a slash counts three times. */
+/** The longest name that is used unhashed. It also fits as the name of a counter, where a slash takes three bytes. */
 const PLAIN_BYTES_MAX = 230;
 const HASHED = /#[\da-f]{64}$/;
 const UNFIT = /[\0\p{Surrogate}]/u;
-/** Well below the number of calls that a client lets wait. */
+/** How many calls `mapInSteps` starts at once. This is well below the number of calls that a client lets wait. */
 const CALLS_AT_A_TIME = 500;
 
 function startOf(name: string): string {
@@ -76,7 +77,7 @@ export class Items {
     return this.#values.has(keyOf(name));
   }
 
-  /** A lifetime that is over deletes the item, and one beyond ten years counts as none. */
+  /** Stores the item. A `ttlMs` of zero or less deletes it instead, and one beyond ten years means no expiry. */
   async put(name: string, content: string | Uint8Array, ttlMs: number): Promise<void> {
     const { key, value } = pairOf(name, content);
     if (ttlMs <= 0) await this.#values.delete(key);
@@ -95,7 +96,10 @@ export class Items {
     return entry && itemOf(entry).content;
   }
 
-  /** Adds one to a number, which gets the lifetime if it is new. The value has no room for a long name, so listings show the key. */
+  /**
+   * Adds one to the number under the name. A new number starts at 1 and gets the lifetime. The value must be a plain
+   * number and cannot hold a long name too, so listings show the hashed key for such a name.
+   */
   async increment(name: string, ttlMs: number): Promise<number> {
     const key = keyOf(name);
     const { results } = await this.#values.store.write({

@@ -1,4 +1,4 @@
-/** Something that an adapter makes from its client, which may not be open yet. */
+/** A value, such as a namespace, that an adapter derives from its client, which may not be open yet. */
 export class Lazy<Value> {
   /** Runs the work as soon as the value exists, in the order of the calls. Rejects if the client could not be opened. */
   readonly use: <Result>(work: (value: Value) => Result | Promise<Result>) => Promise<Result>;
@@ -7,7 +7,10 @@ export class Lazy<Value> {
     this.use = use;
   }
 
-  /** The work starts within `use`, so it comes before any later call of the client, such as `close`. */
+  /**
+   * Wraps a value that exists already. `use` starts its work synchronously, so that the work precedes any later call of
+   * the client, such as `close`.
+   */
   static of<Value>(value: Value): Lazy<Value> {
     return new Lazy(async (work) => work(value));
   }
@@ -22,7 +25,7 @@ export class Lazy<Value> {
     return new Lazy((work) => (opening ??= open().catch(forget)).then(work));
   }
 
-  /** Lets `run` decide when each use starts. */
+  /** Returns the same lazy value, but each use goes through `run`, which decides when to start it. */
   through(run: <Result>(value: Value, start: () => Result | Promise<Result>) => Promise<Result>): Lazy<Value> {
     return new Lazy((work) => this.use((value) => run(value, () => work(value))));
   }

@@ -8,14 +8,17 @@ import type { Lazy } from "./lazy.ts";
 import { msUntil } from "./system/dates.ts";
 
 const DAY_MS = 86_400_000;
-/** The requests of one page share a renewal, if that costs the session at most a hundredth of its lifetime. */
+/**
+ * Requests within this period share one renewal of a session's lease, unless that would shorten the session by more
+ * than a hundredth of its lifetime.
+ */
 const RENEWAL_PERIOD_MS = 1_000;
 
 /** The options of a store for sessions. The default namespace is `sessions`. */
 export interface SessionStoreOptions extends AdapterOptions {
   /** How long an unused session lasts if its cookie has no expiry. Default: one day. */
   readonly ttlMs?: number;
-  /** A session lasts from its last change, and requests that only read it do not prolong it. Default: `false`. */
+  /** If `true`, a session's lifetime counts from its last change, and reads do not extend it. Default: `false`. */
   readonly disableTouch?: boolean;
 }
 
@@ -34,7 +37,7 @@ function withoutExpiry({ cookie, ...data }: { readonly cookie?: Cookie }): strin
   return JSON.stringify([data, { ...cookie, expires: undefined, originalExpires: undefined }]);
 }
 
-/** @throws AspenError `invalid_request` */
+/** Checks the options of a session store, and returns its sessions. @throws AspenError `invalid_request` */
 export function sessionsOf(client: ClientSource, options: SessionStoreOptions): Lazy<Sessions> {
   const keys = queuedNamespaceOf(client, options, "sessions", ["ttlMs", "disableTouch"]);
   const { disableTouch = false } = options;
@@ -43,7 +46,7 @@ export function sessionsOf(client: ClientSource, options: SessionStoreOptions): 
   return keys.map((namespace) => new Sessions(namespace, { ttlMs, disableTouch }));
 }
 
-/** What the stores for Express and Fastify share. A session is a JSON text. */
+/** The session storage behind the stores for Express and Fastify. Each session is stored as JSON. */
 export class Sessions {
   readonly keys: Namespace;
   readonly items: Items;
@@ -80,7 +83,7 @@ export class Sessions {
   /** Writes unless `check` throws for the stored session. Concurrent calls for one session share a write. */
   async replaceChecked(id: string, session: object, check: (stored: object | undefined) => void): Promise<void> {
     const pair = pairOf(id, JSON.stringify(session));
-    // Fastify touches a session by saving it with a later date.
+    // Fastify touches a session by saving it with a later expiry. With `disableTouch`, such a save is skipped.
     const stored = this.#settings.disableTouch ? (await this.read(id))?.session : undefined;
     if (stored !== undefined && withoutExpiry(stored) === withoutExpiry(sessionOf(pair))) return check(stored);
     const change = (value: Uint8Array | undefined): Uint8Array => {
@@ -90,7 +93,7 @@ export class Sessions {
     await this.keys.bytes().update(pair.key, change, { ttlMs: Math.max(1, this.#ttlMsOf(session)) });
   }
 
-  /** @param leaseId from `read`, which saves looking for it */
+  /** Restarts the session's lifetime. @param leaseId the lease that `read` returned, which saves a lookup */
   async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
     if (this.#settings.disableTouch) return;
     const ttlMs = this.#ttlMsOf(session);
@@ -102,7 +105,7 @@ export class Sessions {
     await this.items.delete(id);
   }
 
-  /** @returns the lifetime of the lease, unless it has ended */
+  /** Keeps the lease alive, unless that was just done. Returns its full lifetime, or `undefined` if it has ended. */
   async #renew(leaseId: LeaseId): Promise<number | undefined> {
     const nowMs = environmentOf(this.keys).clock.nowMs();
     if (nowMs >= this.#renewals.untilMs) this.#renewals = { untilMs: nowMs + RENEWAL_PERIOD_MS, ttlsMs: new Map() };
@@ -118,11 +121,13 @@ export class Sessions {
   }
 
   #ttlMsOf({ cookie }: { readonly cookie?: Cookie }): number {
-    // A touch does not change the stored date, so that may have passed while the session is in use.
+    // The stored `expires` may have passed while the session is in use, because a touch does not update it. So the
+    // lifetime is at least the cookie's `originalMaxAge`.
     const ttlMs = cookie?.expires
       ? Math.max(msUntil(cookie.expires), cookie.originalMaxAge ?? 0)
       : this.#settings.ttlMs;
-    // The age of a cookie varies by milliseconds, and only the same lifetime is renewed without a write of the value.
+    // The lifetime is rounded up to seconds because a cookie's age varies by milliseconds, and only an unchanged
+    // lifetime can be renewed without writing the value again.
     return Math.min(limits.leaseTtlMsMax, Math.ceil(ttlMs / 1_000) * 1_000);
   }
 }

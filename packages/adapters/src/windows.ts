@@ -4,22 +4,22 @@ import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordinati
 import { counterKeyOf } from "@aspenjs/coordination/internal";
 import { keyOf } from "./items.ts";
 
-/** Libraries take any duration, while a lifetime is more than nothing and at most ten years. */
+/** Clamps a library's duration to the lifetimes that Aspen accepts: from 1 ms to ten years. */
 export function lifetimeOf(durationMs: number): number {
   return Math.min(limits.leaseTtlMsMax, Math.max(1, durationMs));
 }
 
-/** @param ttlMs the length of a window that this counter begins. Default: it never ends. */
+/** Returns the counter of a rate-limit window. A window that it begins lasts `ttlMs`, by default for ever. */
 export function windowOf(keys: ClientNamespace, name: string, ttlMs = Infinity): Counter {
   return keys.counter(keyOf(name), { ttlMs });
 }
 
-/** The key that holds the count as text, for the changes that a counter does not offer. */
+/** Returns the key in which a window's counter keeps its count as text, for changes that `Counter` does not offer. */
 export function windowKeyOf(name: string): string {
   return counterKeyOf(keyOf(name));
 }
 
-/** Only reads. @returns `undefined` if no window is open */
+/** Returns a window's count and remaining time without writing anything, or `undefined` if no window is open. */
 export async function readWindow(keys: ClientNamespace, name: string): Promise<CounterState | undefined> {
   const { entry } = await keys.get({ key: windowKeyOf(name) });
   if (entry === undefined) return undefined;
@@ -27,7 +27,7 @@ export async function readWindow(keys: ClientNamespace, name: string): Promise<C
   if (entry.leaseId === undefined) return { value, ttlMs: Infinity };
   const { lease } = await keys.getLease({ leaseId: entry.leaseId });
   if (lease !== undefined) return { value, ttlMs: lease.remainingMs };
-  // Between the two reads, the window has ended or has got another lifetime, as for a block.
+  // The lease is gone: between the two reads the window has ended, or got a new lifetime, as when a key is blocked.
   const ttlMs = await windowOf(keys, name).ttl();
   return ttlMs === undefined ? undefined : { value, ttlMs };
 }

@@ -4,9 +4,9 @@ import { Items } from "../items.ts";
 /** A `SecondaryStorage` of better-auth. Its lifetimes are in seconds. */
 export interface AspenStorage {
   readonly get: (key: string) => Promise<string | null>;
-  /** Of several calls at once, one gets the value. */
+  /** Deletes the key and returns its value atomically, so that only one of several concurrent calls gets the value. */
   readonly getAndDelete: (key: string) => Promise<string | null>;
-  /** The lifetime counts from the first call. @returns the new value */
+  /** Adds one to the number under the key, and returns the new value. The lifetime counts from the first call. */
   readonly increment: (key: string, ttl: number) => Promise<number>;
   readonly set: (key: string, value: string, ttl?: number) => Promise<void>;
   readonly delete: (key: string) => Promise<void>;
@@ -21,7 +21,7 @@ export interface AspenStorage {
  */
 export function aspenStorage(client: ClientSource, options: AdapterOptions = {}): AspenStorage {
   const stored = queuedNamespaceOf(client, options, "better-auth").map((keys) => new Items(keys));
-  // better-auth calls some of these without their object.
+  // These functions do not use `this`, because better-auth calls some of them detached from the object.
   return {
     get: async (key) => (await stored.use((items) => items.get(key)))?.toString() ?? null,
     getAndDelete: async (key) => (await stored.use((items) => items.take(key)))?.toString() ?? null,

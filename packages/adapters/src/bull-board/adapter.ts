@@ -29,13 +29,13 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   readonly #queue: Lazy<Queue<unknown>>;
 
   constructor(queue: Queue<Job, Result>, options?: Partial<QueueAdapterOptions>);
-  /** For a client that may not be open yet. `queue` is the name of a queue of JSON. */
+  /** Takes a client that may not be open yet, and in `options.queue` the name of a queue whose jobs are JSON. */
   constructor(client: ClientSource, options: Partial<QueueAdapterOptions> & { readonly queue: string });
   constructor(
     source: Queue<Job, Result> | ClientSource,
     { queue: name, ...options }: Partial<QueueAdapterOptions> & { readonly queue?: string } = {},
   ) {
-    // For "bullmq", the board would load that library to look for flows.
+    // The type is "bull", because for "bullmq" the board would load the BullMQ library to look for flows.
     super("bull", { ...options, allowCompletedRetries: false });
     if (isQueue(source)) {
       this.#name = source.name;
@@ -95,15 +95,15 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
     options: QueueJobOptions & { jobId?: string; group?: { id: string } } = {},
   ): Promise<QueueJob> {
     const { delay = 0, jobId, group, ...others } = options;
-    // `add` refuses the options that it lacks.
+    // Unknown options are passed on, so that `queue.add` refuses them and they are not silently ignored.
     const addOptions = { ...others, delayMs: delay, ...(jobId && { id: jobId }), ...(group && { group: group.id }) };
     const { id } = await this.#queue.use((queue) => queue.add(job, addOptions));
-    // A worker may have finished it already.
+    // A worker may already have finished and removed the job. In that case the board gets this stand-in.
     const finished = { id, job, state: "completed", priority: 0, attempts: 1, addedAtMs: PLATFORM_CLOCK.wallMs() };
     return (await this.getJob(id)) ?? (await this.#boardJob(finished as JobInfo<unknown, unknown>));
   }
 
-  /** Spares the jobs of the last `graceMs`, which the operator has not seen. */
+  /** Removes the jobs with this status, except those of the last `graceMs`, which the operator has not seen yet. */
   async clean(status: JobCleanStatus, graceMs = 0): Promise<void> {
     const states = statesOf(status === "wait" ? "waiting" : status);
     await this.#queue.use((queue) => queue.clear({ states, olderThanMs: graceMs }));
@@ -114,7 +114,7 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
   }
 
   async promoteAll(): Promise<void> {
-    // All ids first, or a job that fails and is delayed again would be found again.
+    // All ids are collected first. Otherwise the listing would find a woken job again if it failed and was delayed.
     const ids: string[] = [];
     for await (const { id } of this.#list(["delayed"], PAGE_JOBS_MAX)) ids.push(id);
     await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id)));

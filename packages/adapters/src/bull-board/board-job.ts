@@ -3,7 +3,10 @@ import { errorText } from "@aspenjs/coordination/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { JobStatus, QueueJob } from "@bull-board/api/typings/app";
 
-/** bull-board has no tab for cancelled jobs, and among the failed ones they would break "Retry all". */
+/**
+ * Maps Aspen's job states to bull-board's tabs. Cancelled jobs show as completed, because bull-board has no tab for
+ * them, and among the failed jobs they would break "Retry all".
+ */
 const STATUSES: Readonly<Record<JobState, JobStatus>> = {
   active: "active",
   waiting: "waiting",
@@ -19,7 +22,7 @@ export function statesOf(status: string): JobState[] {
   return (Object.keys(STATUSES) as JobState[]).filter((state) => STATUSES[state] === status);
 }
 
-/** bull-board answers with the status code, and shows the message. */
+/** Rejects an action that Aspen does not support. bull-board answers with `statusCode`, and shows the message. */
 export function refuse(action: string): Promise<never> {
   return Promise.reject(Object.assign(new AspenError("unsupported", `Aspen cannot ${action}`), { statusCode: 405 }));
 }
@@ -47,7 +50,7 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
       }
       return expectDone(state === "dead" ? queue.dead.remove(id) : queue.remove(id));
     },
-    // Without this method, bull-board reports success.
+    // Changing a job's data is refused explicitly, because bull-board reports success if this method is missing.
     updateData: () => refuse("change the data of a job; duplicate it instead"),
     toJSON: () => ({
       id,

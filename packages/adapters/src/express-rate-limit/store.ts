@@ -9,12 +9,12 @@ const NAMESPACE_DEFAULT = "rate-limit";
 
 /**
  * Counts the requests of all processes in fixed windows. Limiters with the same `windowMs` share their counts, unless each has its
- * own namespace. The default is `rate-limit`.
+ * own namespace. The default namespace is `rate-limit`.
  * @example
  * app.use(rateLimit({ store: new AspenStore(aspen), limit: 100, windowMs: 60_000 }));
  */
 export class AspenStore {
-  /** By this, express-rate-limit notices a request that is counted twice. */
+  /** express-rate-limit compares the prefixes of stores to notice a request that is counted twice. */
   prefix: string;
   readonly #root: Lazy<ClientNamespace>;
   readonly #rootPrefix: string;
@@ -55,7 +55,7 @@ export class AspenStore {
     await this.#keys.use((keys) => keys.deletePrefix("", { all: true }));
   }
 
-  /** A `keyGenerator` often returns a numeric id, which other stores accept. */
+  /** Runs `call` on the key's counter. The key may be any value, because a `keyGenerator` often returns a number. */
   #count<Result>(key: unknown, call: (counter: Counter) => Promise<Result>): Promise<Result> {
     return this.#keys.use((keys) => call(windowOf(keys, String(key), this.#windowMs)));
   }

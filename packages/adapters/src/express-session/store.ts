@@ -12,7 +12,7 @@ import { sessionsOf, type Sessions, type SessionStoreOptions } from "../sessions
  */
 export class AspenStore extends Store {
   readonly #sessions: Lazy<Sessions>;
-  /** For the sessions that were read from this store. */
+  /** Remembers, for each session object that was read from this store, under which id and lease it was stored. */
   readonly #origins = new WeakMap<object, { readonly id: string; readonly leaseId: LeaseId | undefined }>();
 
   constructor(client: ClientSource, options: SessionStoreOptions = {}) {

@@ -87,7 +87,7 @@ class WindowStore implements RateLimitStore {
   }
 
   #answer(key: string, callback: CountCallback, call: (keys: ClientNamespace, name: string) => Promise<Count>): void {
-    // The length ends the route, so that no key of a request can pass for another route's.
+    // The name begins with the length of the route, so that no request key can collide with a key of another route.
     const name = `${this.#route.length}:${this.#route}:${key}`;
     void answer(
       this.#keys.use((keys) => call(keys, name)),
@@ -102,8 +102,10 @@ async function countOf(keys: ClientNamespace, name: string): Promise<Count> {
 }
 
 /**
- * A key gets another lifetime only together with a value, which must not undo later requests. So only the latest request sets the
- * lifetime. The others start the present one again, or a flood in which no request stays the latest would let the window end.
+ * Extends a rate-limit window to `ttlMs`. A key's lifetime can only be changed by writing its value, which must not
+ * undo the counts of later requests. So only the latest request, whose `count` is still stored, sets the lifetime. The
+ * other requests restart the current lifetime, because otherwise the window could end during a flood in which no
+ * request stays the latest.
  */
 async function prolong(keys: ClientNamespace, key: string, count: string, ttlMs: number): Promise<void> {
   if (!(await keys.compareAndSwap(key, count, count, { ttlMs }))) await keys.touch(key);

@@ -27,7 +27,7 @@ export class AspenStore {
     this.#answer(callback, (sessions) => sessions.write(id, session));
   }
 
-  /** Fails with `ENOENT` if the session was destroyed or regenerated. */
+  /** Saves the session if it still has this generation. Fails with `ENOENT` if it was destroyed or regenerated. */
   compareAndSet(id: string, generation: string, session: object, callback: Callback): void {
     const check = (stored: WithGeneration | undefined): void => {
       if (stored !== undefined && (stored["__fastifySessionMetadata"]?.generation ?? id) === generation) return;

@@ -5,11 +5,11 @@ export interface Listener {
   readonly triggers: readonly string[];
   readonly isPattern: boolean;
   readonly onPayload: (payload: unknown) => void;
-  /** No more payloads follow, because the engine or its client has closed. */
+  /** Called when no more payloads follow, because the pub/sub engine or its client has closed. */
   readonly onEnd: () => void;
 }
 
-/** The listeners of one engine. A message costs time only for its own listeners and for the patterns. */
+/** The listeners of one pub/sub engine, indexed by trigger, so that a message is compared only with the patterns. */
 export class Listeners {
   readonly #byId = new Map<number, Listener>();
   readonly #byTrigger = new Map<string, Set<Listener>>();
@@ -19,7 +19,7 @@ export class Listeners {
     return this.#byId.size;
   }
 
-  /** @throws AspenError `invalid_request` */
+  /** Registers the listener. @throws AspenError `invalid_request` for a pattern with unsupported characters */
   add(id: number, listener: Listener): void {
     if (listener.isPattern && listener.triggers.some((pattern) => /[[\\]/.test(pattern))) {
       throw new AspenError("invalid_request", "a pattern may have * and ?, but no [ or \\; list the triggers instead");
@@ -40,7 +40,7 @@ export class Listeners {
     }
   }
 
-  /** A copy, so that a listener which subscribes again does not get the same message again. */
+  /** Returns the trigger's listeners as a new set, so that one that resubscribes does not get the message again. */
   of(trigger: string): Set<Listener> {
     const found = new Set(this.#byTrigger.get(trigger));
     for (const [pattern, listeners] of this.#byPattern) {

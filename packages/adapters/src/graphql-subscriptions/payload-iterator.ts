@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { Listener } from "./listeners.ts";
 
-/** As many messages as may wait in a publisher, so that one burst always fits. */
+/** The most unread payloads of an iterator. As many messages may wait in a publisher, so one burst always fits. */
 const PAYLOADS_MAX = 100_000;
 const DONE = { done: true, value: undefined } as const;
 
@@ -20,8 +20,9 @@ type State =
   | { readonly kind: "ended" };
 
 /**
- * Subscribes at the first `next`, as the library's iterator does, so one that nobody reads holds nothing. Unlike that, it also ends
- * with the client, and limits what it keeps for a slow consumer.
+ * An iterator over the payloads of a subscription. Like the iterator of graphql-subscriptions, it subscribes at the
+ * first `next`, so an unread iterator holds no resources. In addition it ends when the client closes, and limits what
+ * it buffers for a slow consumer.
  */
 export class PayloadIterator<Payload> implements AsyncIterableIterator<Payload> {
   readonly #subscribe: Subscribe;
@@ -78,7 +79,7 @@ export class PayloadIterator<Payload> implements AsyncIterableIterator<Payload> 
     else this.#fail(new AspenError("lagged", "the subscriber fell too far behind; subscribe again"));
   }
 
-  /** The error is reported once, after the payloads that came before it. */
+  /** Ends the iterator with an error, which the consumer gets once, after the payloads that arrived before it. */
   #fail(error: unknown): void {
     if (this.#state.kind !== "open") return;
     const reader = this.#readers.shift();

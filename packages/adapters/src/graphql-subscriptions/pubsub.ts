@@ -1,6 +1,7 @@
 /**
- * All triggers share one topic, and each engine picks the messages of its listeners. Triggers often contain the id of a user, so a
- * topic for each would exceed a client's watches. One topic also keeps the order across triggers, and allows patterns.
+ * A pub/sub engine for graphql-subscriptions. All triggers (event names) share one Aspen topic, and each engine picks
+ * out the messages for its own listeners. A topic per trigger would exceed a client's limit of watches, because
+ * triggers often contain the id of a user. One topic also keeps the order across triggers, and allows patterns.
  */
 import { text } from "@aspenjs/api/views";
 import type { Topic } from "@aspenjs/coordination";
@@ -19,17 +20,17 @@ const TOPIC = "events";
 
 /** The options of the engine. The default namespace is `graphql`. */
 export interface PubSubOptions extends AdapterOptions {
-  /** Default: `JSON.stringify`. */
+  /** Turns a payload into text. Default: `JSON.stringify`. */
   serializer?(this: void, payload: unknown): string;
-  /** Default: `JSON.parse`. */
+  /** Turns text back into a payload. Default: `JSON.parse`. */
   deserializer?(this: void, text: string): unknown;
-  /** Is told when messages were missed or could not be read, and what listeners throw. Default: prints a warning. */
+  /** Called when messages were missed or could not be read, and when a listener throws. Default: prints a warning. */
   readonly onError?: (error: unknown) => void;
 }
 
 /** The options of a subscription. */
 export interface SubscribeOptions {
-  /** In the trigger, `*` stands for any text and `?` for one character. */
+  /** Treats the trigger as a pattern, in which `*` stands for any text and `?` for one character. */
   readonly pattern?: boolean;
 }
 
@@ -51,7 +52,10 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   readonly #deserialize: (text: string) => unknown;
   readonly #onError: (error: unknown) => void;
   readonly #listeners = new Listeners();
-  /** A subscription gets the engine's later events, although the caller of an iterator cannot wait for its start. */
+  /**
+   * Makes `publish` wait for a subscription that is still starting, so that the subscription gets the event. The user
+   * of an iterator has no way to wait for that start.
+   */
   readonly #order = new CallOrder<"publish" | "subscribe">();
   #feed: Feed | undefined;
   #lastId = 0;
@@ -71,7 +75,10 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     await this.#order.run(TOPIC, "publish", () => this.#topic.use((topic) => topic.publish(message)));
   }
 
-  /** Resolves when the subscription has started. The listener runs in the context of this call. @returns the id for `unsubscribe` */
+  /**
+   * Resolves with the id for `unsubscribe` when the subscription has started. The listener runs in the asynchronous
+   * context of this call.
+   */
   async subscribe<Trigger extends keyof Events & string, Payload extends Events[Trigger] = Events[Trigger]>(
     trigger: Trigger,
     onMessage: (payload: Payload) => unknown,
@@ -92,7 +99,10 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     this.#feed = undefined;
   }
 
-  /** Subscribes at the first `next`. It ends with `return`, or when the engine or its client is closed. */
+  /**
+   * Returns an iterator that subscribes at its first `next`, and ends with `return` or when the engine or client
+   * closes.
+   */
   asyncIterableIterator<Payload>(
     triggers: string | readonly string[],
     options?: SubscribeOptions,
@@ -101,7 +111,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
       const { id, started } = this.#listen([triggers].flat(), options, handlers);
       return { started, stop: () => this.unsubscribe(id) };
     });
-    // `PubSubEngine` names the library's class, whose private members no other class can have.
+    // The cast is needed because `PubSubEngine` demands the library's own class, which has private members.
     return iterator as PubSubAsyncIterableIterator<Payload>;
   }
 
@@ -119,7 +129,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   ): { id: number; started: Promise<void> } {
     const id = ++this.#lastId;
     this.#listeners.add(id, { ...handlers, triggers: triggers.map(triggerOf), isPattern: options?.pattern === true });
-    // The feed serves all listeners, so it must not keep the context of the first.
+    // The one subscription to the topic serves all listeners, so it must not keep the async context of the first.
     this.#feed ??= outsideContext(() => this.#startFeed());
     const started = this.#feed.started.catch((error: unknown) => {
       this.unsubscribe(id);
@@ -135,7 +145,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     const read = async (opened: AsyncIterable<string>[]): Promise<void> => {
       const next = async (): Promise<AsyncIterable<string>> => opened.pop() ?? open();
       await follow(next, (message) => this.#deliver(message), this.#onError, signal);
-      // Only the closing of the client ends a feed that was not stopped.
+      // If the subscription ended without being stopped, the client has closed, so the engine closes too.
       if (!signal.aborted) await this.close();
     };
     const started = this.#order.run(TOPIC, "subscribe", open).then(

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 
-/** A message of the topic is its trigger as JSON, which has no line feed, then a line feed and the payload. */
+/** Builds a message for the topic: the trigger as JSON (which has no line feed), a line feed, and the payload. */
 export function messageOf(trigger: string, payload: string): string {
   return `${JSON.stringify(trigger)}\n${payload}`;
 }
@@ -10,13 +10,19 @@ export function partsOf(message: string): { readonly trigger: string; readonly p
   return { trigger: JSON.parse(message.slice(0, end)) as string, payload: message.slice(end + 1) };
 }
 
-/** Enums of TypeScript are common as triggers, and may be numbers. @throws AspenError `invalid_request` */
+/**
+ * Returns the trigger as a string. Numbers are accepted, because TypeScript enums are common as triggers.
+ * @throws AspenError `invalid_request`
+ */
 export function triggerOf(given: unknown): string {
   if (typeof given === "string" || typeof given === "number") return String(given);
   throw new AspenError("invalid_request", "a trigger must be a string");
 }
 
-/** Whether the trigger fits a pattern with `*` and `?`. A regular expression could take exponential time for a pattern from a request. */
+/**
+ * Whether the trigger matches a pattern with `*` and `?`. This uses no regular expression, because that could take
+ * exponential time for a pattern that comes from a request.
+ */
 export function matches(pattern: string, trigger: string): boolean {
   let position = 0;
   let star: { readonly position: number; end: number } | undefined;
@@ -30,7 +36,7 @@ export function matches(pattern: string, trigger: string): boolean {
     } else if (star === undefined) {
       return false;
     } else {
-      // The last star takes one more character.
+      // After a mismatch, backtrack: the last `*` consumes one more character of the trigger.
       star.end += 1;
       [position, at] = [star.position, star.end];
     }

@@ -10,7 +10,7 @@ import type { Lazy } from "../lazy.ts";
  * const cache = new Keyv({ store: new KeyvAspen(aspen), ttl: 60_000 });
  */
 export class KeyvAspen {
-  /** Keyv 5 iterates only over stores whose dialect it knows. */
+  /** The store claims the dialect of etcd, because Keyv 5 iterates only over stores whose dialect it knows. */
   readonly opts: { dialect: string } = { dialect: "etcd" };
   readonly #root: Lazy<Namespace>;
   #items: Lazy<Items>;
@@ -23,7 +23,10 @@ export class KeyvAspen {
     this.#items = this.#itemsIn("@");
   }
 
-  /** Only Keyv 6 asks. Without capabilities it passes durations, as Keyv 5 does. */
+  /**
+   * Only Keyv 6 reads this property, which reveals the version. When a store declares no capabilities, Keyv 6 passes
+   * lifetimes as durations, as Keyv 5 does.
+   */
   get capabilities(): undefined {
     this.#isKeyv6 = true;
     return undefined;
@@ -34,7 +37,7 @@ export class KeyvAspen {
   }
 
   set namespace(name: string | undefined) {
-    // Keyv 5 also puts its namespace into each key.
+    // Refuses a store that two Keyv 6 caches share. Keyv 5 may share one, because it puts its namespace into each key.
     if (this.#isKeyv6 && this.#hasNewOwner && this.#namespace !== undefined && name !== this.#namespace) {
       throw new AspenError(
         "invalid_request",
@@ -46,7 +49,7 @@ export class KeyvAspen {
     this.#hasNewOwner = false;
   }
 
-  /** A Keyv calls this when it takes the store. There are no events, since each call reports its own error. */
+  /** A Keyv calls this when it adopts the store. The store emits no events, since each call reports its own error. */
   on(_event: string, _listener: (error: never) => void): this {
     this.#hasNewOwner = true;
     return this;
@@ -70,7 +73,7 @@ export class KeyvAspen {
     return true;
   }
 
-  /** Returns `true` for each entry. The type is open because Keyv 5 declares another result than it uses. */
+  /** Returns `true` for each entry. The result type is generic because Keyv 5 declares another type than it uses. */
   async setMany<Result = boolean[]>(
     entries: readonly { key: string; value: unknown; ttl?: number }[],
   ): Promise<Result> {
@@ -104,7 +107,7 @@ export class KeyvAspen {
   }
 
   #itemsIn(name: string): Lazy<Items> {
-    // This refuses a name that is too long when the Keyv is made.
+    // This call only validates the name, so that a namespace that is too long fails when the Keyv is constructed.
     namespacePrefix(name);
     return this.#root.map((root) => new Items(root.namespace(name)));
   }

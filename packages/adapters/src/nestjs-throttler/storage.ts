@@ -15,7 +15,7 @@ export class AspenThrottlerStorage {
     this.#keys = queuedNamespaceOf(client, options, "throttler");
   }
 
-  /** The throttler passes milliseconds, and expects seconds. */
+  /** Counts one request. The throttler passes durations in milliseconds, but expects seconds in the result. */
   increment(
     key: string,
     windowMs: number,

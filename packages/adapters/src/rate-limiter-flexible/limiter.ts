@@ -11,10 +11,10 @@ import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../cl
 import type { Lazy } from "../lazy.ts";
 import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
 
-/** The library declares the base class of its stores, but does not export it. */
+/** The base class of the library's stores. It is taken from a subclass, because the library does not export it. */
 const StoreLimiter = Object.getPrototypeOf(RateLimiterRedis) as typeof RateLimiterStoreAbstract;
 
-/** To ignore these would change what the limiter does without a word. */
+/** Options that work only with Redis. They are refused, because ignoring them would silently change the behaviour. */
 const REDIS_OPTIONS = ["rejectIfRedisNotReady", "customIncrTtlLuaScript"];
 
 /** The options of the library's limiters. The default namespace is `rate-limiter`. */
@@ -41,7 +41,10 @@ export class RateLimiterAspen extends StoreLimiter {
     }
   }
 
-  /** A duration of 0 never ends. @param isReplaced whether the points and the duration replace those of an open window */
+  /**
+   * Adds points to the key's window, as the base class requires. A `durationMs` of 0 means a window that never ends.
+   * @param isReplaced whether the points and the duration replace those of an open window
+   */
   protected async _upsert(
     key: unknown,
     given: number | string,
@@ -82,6 +85,7 @@ export class RateLimiterAspen extends StoreLimiter {
 
 async function addPoints(window: Counter, points: number): Promise<CounterState> {
   const { value, ttlMs } = await window.addWithTtl(points);
-  // A block by another process ends the window too, and then the caller must not be told to come back at once.
+  // The lifetime is 0 if the window has just ended, which also happens when another process replaces it with a block.
+  // The lifetime is then read again, so that a blocked caller is not told to retry at once.
   return { value, ttlMs: ttlMs > 0 ? ttlMs : ((await window.ttl()) ?? 0) };
 }

@@ -1,4 +1,7 @@
-/** The libraries date cookies and headers by the clock of the system, also when a test has stopped the store's. */
+/**
+ * Returns the date after this duration by the system clock, not by the store's clock, which a test may have stopped.
+ * The libraries date their cookies and headers by the system clock too.
+ */
 
 export function dateIn(durationMs: number): Date {
   return new Date(Date.now() + durationMs);

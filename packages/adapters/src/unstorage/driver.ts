@@ -8,9 +8,9 @@ import { isHashed, itemOf, Items, mapInSteps } from "../items.ts";
 
 /** The options of the driver. The default namespace is `unstorage`. */
 export interface DriverOptions extends AdapterOptions {
-  /** For items without a `ttl` of their own. In seconds, as in all drivers of unstorage. Default: none. */
+  /** The lifetime of items without a `ttl` of their own, in seconds, as in all drivers of unstorage. Default: none. */
   readonly ttl?: number;
-  /** Is told when `watch` has missed changes. Default: prints a warning. */
+  /** Called when `watch` has missed changes. Default: prints a warning. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -72,7 +72,7 @@ export function aspenDriver(client: ClientSource, options: DriverOptions = {}): 
       const keys = await namespace.use((opened) => opened);
       const stop = new AbortController();
       const { signal } = stop;
-      // Only the value of a deleted key has its long name.
+      // The watch asks for previous values, because the full name behind a deleted, hashed key is only in its value.
       const open = (): Promise<Watch> =>
         keys.watch({ filter: { kind: "prefix", prefix: "" }, withPrevious: true }, { signal });
       const opened = [await open()];
