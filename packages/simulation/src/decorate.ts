@@ -1,6 +1,6 @@
 /**
- * An object with its own members, and with the listed ones of the target. These are read from the target at each use.
- * Optional members that are not listed stay hidden.
+ * Wraps a target: adds the listed members of `target` to the object `own`, and returns that object. Methods are bound
+ * to the target, and properties are read from it at each use. Members that are not listed stay hidden.
  */
 export function decorate<Target, Name extends keyof Target, Own extends object>(
   target: Target,
@@ -15,7 +15,9 @@ export function decorate<Target, Name extends keyof Target, Own extends object>(
   return own as Pick<Target, Name> & Own;
 }
 
-/** What a state machine answers at once, from memory. */
+/**
+ * The names of the members of a state machine that answer synchronously, so that wrappers can forward them unchanged.
+ */
 export const INSTANT_READS = [
   ...(["appliedState", "damage", "fault", "revision", "logTimeMs", "firstRevision", "latestSnapshot"] as const),
   ...(["get", "scan", "lease", "leases", "leasesDueBy", "keyLeasesDueBy", "leaseKeys"] as const),

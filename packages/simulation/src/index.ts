@@ -22,7 +22,7 @@ export type { ShrinkOptions, ShrunkRun } from "./run/shrink-run.ts";
 export type { RunEnvironment, RunReport } from "./run/simulate-run.ts";
 export type { Scenario, ScenarioOptions, ScenarioReport } from "./scenario/run-scenario.ts";
 
-// Former names of ScenarioCluster, FaultTarget, ShrunkRun and RunEnvironment.
+// The former names of ScenarioCluster, ShrunkRun and RunEnvironment.
 export { ScenarioCluster as Stage } from "./scenario/scenario-cluster.ts";
 export type { ShrunkRun as Shrunk } from "./run/shrink-run.ts";
 export type { RunEnvironment as RunSurroundings } from "./run/simulate-run.ts";

@@ -5,7 +5,7 @@
 export class Overrides<Value> {
   readonly #default: Value;
   #overrides: readonly { readonly value: Value }[] = [];
-  /** Stored because it is read for every write on the network, and changes rarely. */
+  /** The effective value. It is cached because it is read for every write on the network, and changes rarely. */
   #current: Value;
 
   constructor(defaultValue: Value) {
@@ -21,7 +21,7 @@ export class Overrides<Value> {
     return this.#overrides.length === 0;
   }
 
-  /** @returns a function that ends this override; calling it again has no effect */
+  /** Adds an override. Returns a function that ends it, and that has no effect when it is called again. */
   add(value: Value): () => void {
     const override = { value };
     this.#replace([...this.#overrides, override]);

@@ -21,20 +21,21 @@ const CHECKSUM_INTERVAL = 16;
 
 export interface CheckerOptions {
   /**
-   * The checksum of a state in memory is that of the moment at which it is requested. On a real disk it may be later.
+   * Whether a checksum describes the state at the moment of its request. That holds for a state in memory. On a real
+   * disk, the checksum may include later entries.
    */
   readonly areChecksumsInstant: boolean;
   readonly onMismatch: (message: string) => void;
-  /** In log time. */
+  /** How long an unused client session lasts, in log time (the clock that the leader stamps on log entries). */
   readonly sessionIdleMsMax: number;
   readonly nowUs: () => number;
-  /** How far clocks may drift. Default: as far as without leader leases. */
+  /** How far clocks may drift, in parts per million. Default: the drift that runs without leader leases allow. */
   readonly driftPpmMax?: number | undefined;
 }
 
 export type Checkers = ReturnType<typeof createCheckers>;
 
-/** The checkers that observe a run. Checkers that others read from must come first. */
+/** Creates the checkers that observe a run. They are called in this order, so each follows those that it reads from. */
 export function createCheckers(options: CheckerOptions) {
   const { areChecksumsInstant, onMismatch, sessionIdleMsMax, nowUs, driftPpmMax = DRIFT_PPM_MAX } = options;
   const checksumInterval = areChecksumsInstant ? CHECKSUM_INTERVAL : undefined;

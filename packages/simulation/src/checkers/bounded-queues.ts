@@ -5,15 +5,15 @@ import type { World } from "../cluster/world.ts";
 const INTERVAL_US = 500_000;
 
 /**
- * The queues of a node stay within their limits: bytes for a peer that does not read, and writes and reads that wait
- * for consensus.
+ * Checks that the queues of a node stay within their limits: the bytes for a peer that does not read, and the writes
+ * and reads that wait for consensus.
  */
 export class BoundedQueues {
   readonly name = "bounded-queues";
   readonly #world: World;
-  /** For one peer. */
+  /** The most bytes that were ever seen queued for one peer. */
   queuedBytesMax = 0;
-  /** In one node. */
+  /** The most writes that were ever seen waiting in one node. */
   writesWaitingMax = 0;
   readsWaitingMax = 0;
 

@@ -17,21 +17,21 @@ const CALL_DEADLINE_MS = 5_000;
 const RETRY_MS = 200;
 
 /**
- * After all faults have ended the cluster recovers by itself within a limit of virtual time: it has one leader, serves
- * a write and a read, and all members have applied the same entries with the same state.
+ * Checks that, after all faults have ended, the cluster recovers by itself within a limit of virtual time: it has one
+ * leader, serves a write and a read, and all members have applied the same entries with the same state.
  */
 export class Liveness {
   readonly #world: World;
   readonly #clientPrefix: string;
   #clientCount = 0;
 
-  /** @param clientPrefix keeps the names of its clients apart from those of other instances */
+  /** @param clientPrefix keeps the names of this checker's clients apart from those of another `Liveness` */
   constructor(world: World, clientPrefix = "") {
     this.#world = world;
     this.#clientPrefix = clientPrefix;
   }
 
-  /** Without any fault the cluster serves calls, and all members converge. */
+  /** Asserts that the cluster, now free of faults, serves calls and that all members reach the same state. */
   async assertConverged(withinUs: number, safety: StateMachineSafety): Promise<void> {
     const isServed = this.#startClient();
     await this.#await(withinUs, () => (isServed() ? this.#difference() : "no call succeeds"));
@@ -41,13 +41,13 @@ export class Liveness {
     await this.#world.time.pass(POLL_US);
   }
 
-  /** With a healthy majority the cluster serves calls. */
+  /** Asserts that the cluster serves calls in time. Use it while a majority of the voters is healthy. */
   async assertServing(withinUs: number): Promise<void> {
     const isServed = this.#startClient();
     await this.#await(withinUs, () => (isServed() ? "" : "a majority is healthy, and no call succeeds"));
   }
 
-  /** Without keep-alives all leases expire, and their keys are deleted. */
+  /** Asserts that, once the clients send no more keep-alives, all leases expire and their keys are deleted. */
   async assertLeasesEnd(withinUs: number): Promise<void> {
     await this.#await(withinUs, () => {
       const machine = this.#world.leader?.machine;
@@ -81,7 +81,7 @@ export class Liveness {
     if (last !== "") world.fail("liveness", `${withinUs / 1_000_000} s after the last fault: ${last}`);
   }
 
-  /** Starts a client that retries until it has written and read once. @returns whether it has succeeded */
+  /** Starts a client that retries until it has written and read once. The returned function tells whether it has. */
   #startClient(): () => boolean {
     this.#clientCount += 1;
     const client = this.#world.addClient(`${this.#clientPrefix}caller-${this.#clientCount}`);
@@ -107,7 +107,7 @@ export class Liveness {
     return () => isServed;
   }
 
-  /** The first difference between the members; empty if there is none. */
+  /** Describes the first difference between a member and the leader. Returns an empty string if there is none. */
   #difference(): string {
     const { leader } = this.#world;
     const metrics = leader?.node?.metrics();

@@ -14,7 +14,7 @@ export interface SimulatedClientInit {
   readonly time: VirtualTime;
   readonly network: VirtualNetwork;
   readonly random: SeededRandom;
-  /** `false`: it behaves as a client of release 0.4.0. */
+  /** Whether the client supports batches of writes. If `false`, it behaves as a client of release 0.4.0. */
   readonly knowsBatches?: boolean;
   readonly ticket: () => string;
   readonly onBug: (error: unknown) => void;
@@ -49,7 +49,7 @@ export class SimulatedClient {
     });
   }
 
-  /** Reports an error that the program does not catch as a bug. */
+  /** Runs the program in this client's process. An error that the program does not catch is reported as a bug. */
   run(program: () => Promise<void>): void {
     const { process } = this;
     process.clock.defer(() => {
@@ -59,7 +59,7 @@ export class SimulatedClient {
     });
   }
 
-  /** Not started yet. A client has one endpoint at a time. */
+  /** Creates a network endpoint that is not started yet. A client may use only one endpoint at a time. */
   createEndpoint(): Endpoint {
     const { clock, random } = this.process;
     const Kind = this.knowsBatches ? Endpoint : EarlierEndpoint;
@@ -101,7 +101,9 @@ export class SimulatedClient {
   }
 }
 
-/** While faults are injected, calls may fail with an `AspenError`. Any other error is a bug. */
+/**
+ * Runs the work and ignores an `AspenError`, which injected faults may cause. Any other error is a bug, and is thrown.
+ */
 export async function ignoreAspenErrors(
   work: () => Promise<unknown>,
   onIgnored: (error: AspenError) => void = () => {},

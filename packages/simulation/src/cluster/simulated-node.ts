@@ -40,14 +40,14 @@ import type { Trace } from "../observation/trace.ts";
 import { Overrides } from "../overrides.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 
-/** How long the disks of a node take. */
+/** How long the disk operations of a node take, in microseconds. */
 export interface DiskPace {
   readonly syncUsMin: number;
   readonly syncUsMax: number;
   readonly workUsMax: number;
 }
 
-/** Shared by all nodes of a run. */
+/** The time, network, observers and settings that all nodes of a run share. */
 export interface NodeEnvironment {
   readonly time: VirtualTime;
   readonly network: VirtualNetwork;
@@ -64,7 +64,7 @@ export interface NodeEnvironment {
   readonly writeLevel?: number | undefined;
   /** Receives errors that no correct program has, such as an uncaught exception. */
   readonly onBug: (who: string, error: unknown) => void;
-  /** The node has stopped by itself, or refused to start. */
+  /** Called when a node has stopped by itself, or refused to start. */
   readonly onFailed: (node: SimulatedNode) => void;
 }
 
@@ -78,7 +78,7 @@ export type NodeState =
       readonly endpoint: Endpoint;
       readonly machine: KeyValueStateMachine;
     }
-  /** It stopped by itself, or refused to start. */
+  /** The node stopped by itself, or refused to start, because of a storage fault. */
   | { readonly kind: "failed"; readonly fault: StorageFault };
 
 export type CrashKind =
@@ -93,7 +93,7 @@ export interface LostWrites {
   readonly isTorn: boolean;
 }
 
-/** Where a deploy runs a node, and the program around it. */
+/** What the simulation of deploys supplies to a node's process: its address, discovery, settings and callbacks. */
 export interface Placement {
   readonly ipAddress: string;
   readonly discovery: Pick<NodeDiscovery, "members" | "resolve">;
@@ -107,7 +107,8 @@ export interface Placement {
 const DOWN: NodeState = { kind: "down" };
 
 /**
- * A machine with disks and a clock, which outlive its processes. A process runs production's node over virtual ports.
+ * A simulated machine with disks and a clock, which outlive its processes. Each process runs the production code of a
+ * node on the virtual network, disks and clock.
  */
 export class SimulatedNode {
   readonly nodeId: NodeId;
@@ -117,13 +118,13 @@ export class SimulatedNode {
   readonly stateDisk: StateDisk;
   /** @internal */
   storage: MemoryStorage;
-  /** For the next process. @internal */
+  /** The address, settings and callbacks for the next process, if a simulated deploy runs this node. @internal */
   placement: Placement | undefined;
-  /** Its log was corrupted or erased. It may refuse to start, and the cluster has to replace it. */
+  /** Whether the node's log was corrupted or erased. It may then refuse to start, and the cluster has to replace it. */
   isDamaged = false;
-  /** The machine never comes back. */
+  /** Whether the machine was destroyed, so that it never comes back. */
   isLost = false;
-  /** While any outage lasts, the node must not be started. */
+  /** The faults that currently keep the node down. It must not be started while any of them lasts. */
   readonly outages = new Overrides(false);
   /** The effective membership that this node reported last. */
   membership: Membership | undefined;
@@ -183,7 +184,7 @@ export class SimulatedNode {
     return { nodeId: this.nodeId, peerId: this.peerId, addresses: [this.#environment.network.addressOf(this.peerId)] };
   }
 
-  /** @returns a function that undoes the override */
+  /** Changes the speed of the node's disks, and returns a function that undoes the change. */
   overridePace(pace: DiskPace): () => void {
     return this.#pace.add(pace);
   }
@@ -197,7 +198,7 @@ export class SimulatedNode {
       name: this.name,
       time,
       machineClock: this.machineClock,
-      // Seeds depend on the labels of child generators, so the labels never change.
+      // Do not change this label: a child generator is seeded from its label, so every seed would give another run.
       random: this.#random.child(`life ${this.#startCount}`),
       onBug: (error) => this.#environment.onBug(this.name, error),
     });
@@ -213,7 +214,7 @@ export class SimulatedNode {
     });
   }
 
-  /** @returns what the disks lost; `undefined` if there was no process */
+  /** Ends the node's process abruptly. Returns what the disks lost, or `undefined` if there was no process. */
   crash(kind: CrashKind): LostWrites | undefined {
     const { process } = this;
     if (process === undefined) return undefined;
@@ -286,7 +287,7 @@ export class SimulatedNode {
     placement?.onStarted(created.node, process);
   }
 
-  /** A restart may change settings. */
+  /** Picks the settings for a new process at random, because a real restart may change them too. */
   #drawConfig(): Partial<NodeConfig> {
     const { config, processSettings, trace } = this.#environment;
     if (processSettings.length === 0) return config;
@@ -394,7 +395,7 @@ export class SimulatedNode {
   }
 }
 
-/** Leaves out objects, whose texts may contain stacks and paths. */
+/** Formats log fields for the trace. Objects are left out, because their stacks and paths differ between machines. */
 function fieldsText(fields: LogFields): string {
   return Object.entries(fields)
     .filter(([name, value]) => name !== "nodeId" && name !== "part" && typeof value !== "object")

@@ -23,7 +23,7 @@ import { SimulatedNode, type CrashKind, type DiskPace, type NodeEnvironment } fr
 export interface WorldOptions {
   readonly seed: number;
   readonly config: Partial<NodeConfig>;
-  /** Each process of a node takes one of these in addition. Default: all nodes have equal settings. */
+  /** Each process of a node adds one of these, picked at random, to `config`. Default: all have equal settings. */
   readonly processSettings?: readonly Partial<NodeConfig>[];
   readonly quality: RouteQuality;
   readonly pace: DiskPace;
@@ -33,7 +33,7 @@ export interface WorldOptions {
   readonly stateLimits?: Partial<StateLimits> | undefined;
   /** The highest write level that the state machines support. Default: that of this release. */
   readonly writeLevel?: number | undefined;
-  /** Default: virtual disks. */
+  /** Creates the disk for a node's state machine. Default: a virtual disk in memory. */
   readonly createStateDisk?: ((nodeId: NodeId) => StateDisk) | undefined;
   readonly onTraceLine?: ((line: TraceLine) => void) | undefined;
 }
@@ -61,9 +61,9 @@ export class World {
   /** How far clocks may drift with leader leases. `undefined`: there are no leases, and no limit. */
   readonly driftPpmMax: number | undefined;
   /**
-   * Small enough to be reached in a run, and large enough for the longest consensus message. As in production the
-   * stream window is much smaller than the queue: a stream that could fill the queue by itself would be refused, and a
-   * snapshot longer than the queue would never arrive.
+   * The transport's limits, scaled down so that a run reaches them, but large enough for the longest consensus message.
+   * As in production, the stream window is much smaller than the outgoing queue. A stream that could fill the queue by
+   * itself would be refused, and a snapshot longer than the queue would never arrive.
    */
   readonly transportLimits: TransportLimits = {
     ...limits,
@@ -116,7 +116,7 @@ export class World {
     return this.#options.quality;
   }
 
-  /** The pace of a disk without faults. */
+  /** The speed of a disk without faults. */
   get pace(): DiskPace {
     return this.#options.pace;
   }
@@ -136,13 +136,13 @@ export class World {
     this.fail(checker, prefix + String(error), error instanceof Error ? error.stack : undefined);
   }
 
-  /** Calls the listener for each elected leader. @returns a function that ends this */
+  /** Calls the listener for each elected leader. Returns a function that removes the listener. */
   onLeader(listener: (node: SimulatedNode) => void): () => void {
     this.#leaderListeners.add(listener);
     return () => this.#leaderListeners.delete(listener);
   }
 
-  /** Calls the listener for each node that writes entries to its log. @returns a function that ends this */
+  /** Calls the listener whenever a node writes entries to its log. Returns a function that removes the listener. */
   onLogWrite(listener: (node: SimulatedNode) => void): () => void {
     this.#writeListeners.add(listener);
     return () => this.#writeListeners.delete(listener);
@@ -160,7 +160,9 @@ export class World {
     return node;
   }
 
-  /** A machine that faults do not reach. It may have the identity of another one. @internal */
+  /**
+   * Creates a node without adding it to `nodes`, so faults do not reach it and it may duplicate a node id. @internal
+   */
   createNode(nodeId: NodeId, label: string): SimulatedNode {
     const stateDisk = this.#options.createStateDisk?.(nodeId) ?? new VirtualStateDisk(this.#options.stateLimits);
     return new SimulatedNode(this.#environment, nodeId, this.random.child(label), stateDisk, this.#options.pace);
@@ -232,12 +234,12 @@ export class World {
     node.start();
   }
 
-  /** One in four of these clients behaves as that of release 0.4.0. @internal */
+  /** Adds a client that, with a chance of one in four, behaves as a client of release 0.4.0. @internal */
   addClientOfAnyRelease(name: string): SimulatedClient {
     return this.addClient(name, this.random.child(`release of ${name}`).below(4) > 0);
   }
 
-  /** @param knowsBatches `false`: it behaves as a client of release 0.4.0 */
+  /** Adds a client process. With `knowsBatches` set to `false`, it behaves as a client of release 0.4.0. */
   addClient(name: string, knowsBatches = true): SimulatedClient {
     const client = new SimulatedClient({
       name,
@@ -281,7 +283,10 @@ function termOf({ node }: SimulatedNode): number {
 
 let compilation: Promise<void> | undefined;
 
-/** Once per process. Otherwise the first run would wait for the compiler in the middle of an event. */
+/**
+ * Compiles the WebAssembly hash functions, once per process. Otherwise the first run would wait for the compiler in the
+ * middle of a simulated event.
+ */
 export function compileHashFunctions(): Promise<void> {
   compilation ??= useHashFunctions();
   return compilation;

@@ -11,22 +11,27 @@ const PROGRAM_COUNT = 3;
 const SKEW_MS_MAX = 3_000;
 const RETRY_MS_MAX = 200;
 const FIRST_ROUND_MS_MAX = 3_000;
-/** Each run uses a few primitives hard and the others now and then, which keeps it short. */
+/**
+ * The longest pause between two uses of a primitive. Each run keeps a few primitives busy and uses the others only now
+ * and then, which keeps the run short.
+ */
 const THINK_MS_MAX = { busy: 200, others: [300, 2_000, ...Array.from({ length: 14 }, () => 8_000)] };
-/** Among this many consecutive seeds, each primitive is busy once. */
+/** The primitives take turns by seed: among this many consecutive seeds, each one is heavily used once. */
 const ROTATION = 6;
 const RISKS_PER_FAULT = { busy: 3, others: 30 };
-/** Long enough for the lease to end, and for another program to take over. */
+/** The shortest fault at a critical moment: long enough for the program's lease to end and another to take over. */
 const OUTAGE_MS_MIN = TTL_MS + 300;
 
 interface Member {
   readonly host: SimulatedClient;
   program?: Program;
-  /** The models that have not had a successful round since the faults ended. */
+  /**
+   * The names of the models (primitives under test) that this program has not used successfully since the faults ended.
+   */
   readonly unfinished: Set<string>;
 }
 
-/** The programs of a run, and their faults. */
+/** Runs the client programs of a coordination run, and injects faults into them. */
 export class Fleet {
   readonly #world: World;
   readonly #random: SeededRandom;
@@ -60,7 +65,7 @@ export class Fleet {
     return [...this.#members].flatMap(({ program }) => program ?? []);
   }
 
-  /** A program whose last rounds have not succeeded yet. */
+  /** Describes a program that has not yet used every primitive successfully since the faults ended, if there is one. */
   get pending(): string | undefined {
     const member = [...this.#members].find(({ unfinished }) => unfinished.size > 0);
     return member && `${member.host.name} gets nothing done with: ${[...member.unfinished].join(", ")}`;
@@ -70,7 +75,7 @@ export class Fleet {
     while (this.#members.size < PROGRAM_COUNT) this.#startProgram();
   }
 
-  /** Strikes random programs at random times, and from now on also those that risk a fault. */
+  /** Schedules faults for random programs at random times, and enables `riskFault` for the same period. */
   scheduleFaults(durationMs: number): void {
     const { time } = this.#world;
     const random = this.#random;
@@ -83,7 +88,10 @@ export class Fleet {
     }
   }
 
-  /** Strikes one program at a time, so that the others can take over from it. */
+  /**
+   * May inject one of the faults into a program that is at a critical moment. Only one program at a time is hit in this
+   * way, so that the others can take over from it.
+   */
   riskFault(modelName: string, program: Program, faults: readonly ProgramFault[]): void {
     const { time } = this.#world;
     const random = this.#random;
@@ -93,12 +101,12 @@ export class Fleet {
     if (random.below(isBusy ? RISKS_PER_FAULT.busy : RISKS_PER_FAULT.others) > 0) return;
     const durationMs = random.between(OUTAGE_MS_MIN, 2 * TTL_MS);
     this.#isRiskTaken = true;
-    // Within the next turns of its event loop: before or after it has sent what it is about to send.
+    // The fault hits within the program's next two event-loop turns, so just before or after its next message.
     time.after(random.below(2 * TURN_US_MAX), () => this.#strike(member, random.pick(faults), durationMs));
     time.after(durationMs * 1_000, () => (this.#isRiskTaken = false));
   }
 
-  /** Waits for a random time that suits the model, at most until the faults end. */
+  /** Waits for the random pause between two uses of the model's primitive, but at most until the faults end. */
   think(modelName: string, program: Program, delayMsMax = Infinity): Promise<void> {
     return Promise.race([program.idle(Math.min(this.#thinkMsMaxOf(modelName), delayMsMax)), this.#calm.promise]);
   }
@@ -161,7 +169,7 @@ export class Fleet {
     });
   }
 
-  /** Ends with the first successful round that has started after the faults. */
+  /** Lets the program use one primitive in a loop, until a round that started after the end of the faults succeeds. */
   async #use(program: Program, name: string, model: Model): Promise<void> {
     for (let delayMsMax = FIRST_ROUND_MS_MAX; ; delayMsMax = Infinity) {
       await this.think(name, program, delayMsMax);

@@ -30,14 +30,17 @@ export function textOf(entry: KeyValueEntry | undefined): string {
   return decoder.decode(entry?.value);
 }
 
-/** The committed state, which no client can be ahead of. It must observe after the history. */
+/**
+ * The committed state of the cluster, which no client can be ahead of. The models compare answers with it. It reads
+ * from `AppliedHistory`, so it must come after that in the list of observers.
+ */
 export class Ledger implements ClusterObserver {
   readonly name = "ledger";
   readonly history: AppliedHistory;
   readonly entries = new Map<string, KeyValueEntry>();
   leaseIds: readonly LeaseId[] = [];
   logTimeMs = 0;
-  /** While the listener hears of a write of a batch, this is the revision of that write. */
+  /** The latest revision. While the listener is called for one write of a batch, this is the revision of that write. */
   revision: Revision = 0;
   readonly #listener: LedgerListener;
   #index = 0;
@@ -63,7 +66,8 @@ export class Ledger implements ClusterObserver {
     const applied = this.history.at(index);
     if (index <= this.#index || applied === undefined) return;
     this.#index = index;
-    // The models ask only for granted leases, which no batch begins or ends.
+    // The leases are read once per entry, not per write, because the models ask only about explicitly granted leases,
+    // which no batch begins or ends.
     this.leaseIds = machine.leases(0, LEASES_MAX).map(({ leaseId }) => leaseId);
     for (const command of applied.commands) this.#onCommand(command);
   }

@@ -3,23 +3,27 @@ import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { Change, Ledger } from "./ledger.ts";
 import type { Program } from "./program.ts";
 
-/** Uses one primitive, and compares what it answers and what is committed with its guarantees. */
+/**
+ * The test of one primitive, such as locks. It uses the primitive, and checks answers and commits against its
+ * guarantees.
+ */
 export interface Model {
-  /** Changes of other keys are not passed to `onCommit`. */
+  /** The key prefixes that the model follows. Changes of other keys are not passed to `onCommit`. */
   readonly prefixes: readonly string[];
-  /** The events that it counts and that its checks depend on. A search over many seeds fails if one never happens. */
+  /** The names of the counted events that the checks depend on. A search over many seeds fails if one never happens. */
   readonly situations: readonly string[];
   /**
-   * One use of the primitive. It may fail with an `AspenError`, or return `false` if it got nothing done. After the
-   * faults it is repeated until it succeeds: by every program if the model has `pending`, and otherwise by one.
+   * Uses the primitive once. It may fail with an `AspenError`, or return `false` if it got nothing done. After the
+   * faults have ended it is repeated until it succeeds: by every program if the model has `pending`, and otherwise by
+   * one program.
    */
   round(program: Program): Promise<boolean>;
   onCommit?(changes: readonly Change[]): void;
-  /** For a transaction in the log whose compares did not hold. */
+  /** Called for each transaction in the log whose comparisons did not hold. */
   onFailedTransaction?(command: TransactionCommand): void;
-  /** What must still happen after the faults, while the programs run. `undefined`: nothing. */
+  /** Describes what must still happen after the faults have ended, or returns `undefined` if nothing is left. */
   pending?(programs: readonly Program[]): string | undefined;
-  /** When all programs have ended. */
+  /** Makes the final checks, after all programs have ended. */
   finish?(): void;
 }
 
@@ -28,7 +32,7 @@ export type ProgramFault = (typeof PROGRAM_FAULTS)[number];
 
 export interface ModelTools {
   readonly ledger: Ledger;
-  /** For choices that all programs share. */
+  /** The random generator for choices that apply to all programs. */
   readonly random: SeededRandom;
   /** Reports a violation under the model's name unless the guarantee holds. */
   readonly expect: (holds: boolean, problem: string) => void;
@@ -39,6 +43,8 @@ export interface ModelTools {
    * strikes the program there, and lasts longer than its lease.
    */
   readonly riskFault: (program: Program, faults: readonly ProgramFault[]) => void;
-  /** Waits about as long as between two rounds, so that faults also find a rarely used primitive in use. */
+  /**
+   * Waits about as long as between two uses of the primitive, so that faults also hit a rare one while it is in use.
+   */
   readonly linger: (program: Program) => Promise<void>;
 }

@@ -13,15 +13,15 @@ export const FULL = new AspenError("resource_exhausted", "the store is full", {
   retryable: false,
 });
 
-/** A process that uses the primitives. */
+/** A simulated application process that uses the coordination primitives. */
 export class Program {
   readonly name: string;
   readonly host: SimulatedClient;
   readonly random: SeededRandom;
   readonly co: Coordination;
-  /** For errors of work in the background, which no outage may cause. */
+  /** Receives the errors of background work. Each is a violation, because not even an outage may cause one. */
   readonly onError: (error: unknown) => void;
-  /** The timers of the primitives and of their lease. */
+  /** The pending timers of the primitives and of their lease, tracked so that a leak can be found. */
   readonly timers = new Set<object>();
   readonly #client: AspenClient;
   readonly #countStreams: () => number;
@@ -55,7 +55,10 @@ export class Program {
     return this.#client.store;
   }
 
-  /** A further coordination, which can be closed by itself. Its store is full for the writes that `isTooLarge` chooses. */
+  /**
+   * Creates another `Coordination`, which can be closed separately. Writes for which `isTooLarge` returns `true` fail
+   * as if the store were full.
+   */
   coordinate(isTooLarge: (command: WriteCommand) => boolean): Coordination {
     const { store } = this;
     const view: KeyValueStore = {
@@ -94,25 +97,26 @@ export class Program {
   }
 
   /**
-   * Makes one of these numbers of calls at once, since calls of one process share reads, writes and watches.
-   * @returns whether one of them got something done
+   * Makes several calls at once, because concurrent calls of one process share reads, writes and watches. Their number
+   * is picked from `counts`.
+   * @returns whether one of the calls got something done
    */
   async several(counts: readonly number[], call: () => Promise<boolean>): Promise<boolean> {
     const outcomes = await Promise.allSettled(Array.from({ length: this.random.pick(counts) }, call));
     const errors = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason as unknown] : []));
-    // An error that is allowed must not hide one that is a bug.
+    // An error other than an `AspenError` is a bug, so it is thrown in preference to the expected ones.
     if (errors.length > 0) throw errors.find((error) => !(error instanceof AspenError)) ?? errors[0];
     return outcomes.some((outcome) => outcome.status === "fulfilled" && outcome.value);
   }
 
-  /** Opens something on the first call, and keeps it until `dispose`. */
+  /** Returns the resource with this name. It is opened at the first call, and kept until `dispose`. */
   async keep<Kept extends AsyncDisposable>(name: string, open: () => Kept | Promise<Kept>): Promise<Kept> {
     const kept = (this.#kept.get(name) as Kept | undefined) ?? (await open());
     this.#kept.set(name, kept);
     return kept;
   }
 
-  /** Closes what is kept under the name. Default: everything. */
+  /** Closes the resources that `keep` has opened under these names, or all of them if no name is given. */
   async dispose(...names: readonly string[]): Promise<void> {
     for (const [name, kept] of this.#kept) {
       if (names.length > 0 && !names.includes(name)) continue;

@@ -28,11 +28,16 @@ import type { Program } from "./program.ts";
 export interface SuiteReport {
   readonly violation: Violation | undefined;
   readonly traceHash: string;
-  /** How often each event and fault has happened. Those that a search must reach are there even with 0. */
+  /**
+   * How often each event and fault has happened. An event that a search must reach is listed even with a count of 0.
+   */
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** By the name that a violation has. Models six places apart are busy together, so at most one of them risks faults. */
+/**
+ * The models, by the name under which their violations are reported. The order matters: `Fleet` keeps every sixth model
+ * busy in the same run.
+ */
 const MODELS: Readonly<Record<string, (tools: ModelTools) => Model>> = {
   lock: lockModel,
   semaphore: semaphoreModel,
@@ -51,7 +56,7 @@ const MODELS: Readonly<Record<string, (tools: ModelTools) => Model>> = {
 
 const NODE_IDS = [1, 2, 3];
 const CHAOS_MS = 4_000;
-/** Leases hardly end while the cluster is in trouble, so in some runs the faults of nodes start later. */
+/** In some runs the faults of nodes start later, because leases rarely expire while the cluster itself is failing. */
 const NODE_FAULT_DELAYS_MS = [0, 2_000, 2_000];
 const FAULT_PAUSE_MS = 1_400;
 const FAULT_MS_MAX = 2_000;
@@ -78,7 +83,9 @@ export const CLUSTER: Pick<WorldOptions, "config" | "quality" | "pace" | "driftP
   driftPpmMax: undefined,
 };
 
-/** Three programs use all primitives of coordination on three nodes, while both suffer faults. */
+/**
+ * Simulates three programs that use all coordination primitives on three nodes, while programs and nodes suffer faults.
+ */
 export async function simulateCoordination(
   seed: number,
   onTraceLine?: (line: TraceLine) => void,
@@ -111,9 +118,9 @@ class CoordinationRun {
       onCommit: (changes) => this.#onCommit(changes),
       onFailedTransaction: (command) => this.#models.forEach((model) => model.onFailedTransaction?.(command)),
     });
-    // The checkers of consensus would cost time, and have runs of their own.
+    // The checkers of consensus are left out, because they would cost time and `simulateRun` covers them.
     const observers = [checkers.history, checkers.exactlyOnce, ledger];
-    // With a short history, a watch that was cut off has to read again.
+    // Half of the runs keep a short change history, so that a watch that was cut off must read the state again.
     const stateLimits = { historyRevisionsMax: seed % 2 === 0 ? 8 : 1_000 };
     this.world = new World({ ...CLUSTER, seed, observers, stateLimits, writeLevel: drawWriteLevel(seed), onTraceLine });
     this.#ledger = ledger;
@@ -144,7 +151,7 @@ class CoordinationRun {
     await this.#injectFaults(operator);
     await this.#await("liveness", () => fleet.pending);
     for (const [name, model] of this.#models) await this.#await(name, () => model.pending?.(fleet.programs));
-    // The leases still live, so they cannot hide a key that was forgotten.
+    // Leftover keys are looked for before the programs close, because the end of their leases would delete them.
     await this.#inEachProgram((program) => program.dispose());
     await this.#await("clean-up", () => this.#leftover());
     await this.#inEachProgram((program) => program.close());
@@ -168,7 +175,7 @@ class CoordinationRun {
     const nowMs = Math.ceil(time.nowUs / 1_000);
     const [startMs, endMs] = [nowMs + random.pick(NODE_FAULT_DELAYS_MS), nowMs + CHAOS_MS];
     injector.schedule(drawFaultPlan(random, { faults, startMs, endMs, pauseMs: FAULT_PAUSE_MS }));
-    // Few of those faults hit the leader.
+    // Extra leadership transfers are scheduled, because few of the general faults hit the leader.
     const transfers = faults.filter(({ name }) => name === "transfer-leadership");
     injector.schedule(drawFaultPlan(random, { faults: transfers, startMs, endMs, pauseMs: CHAOS_MS / 2 }));
     this.#fleet.scheduleFaults(CHAOS_MS);
@@ -182,7 +189,7 @@ class CoordinationRun {
   #leftover(): string | undefined {
     const entries = [...this.#ledger.entries.values()];
     const left = entries.find(({ leaseId }) => leaseId !== undefined);
-    // The bucket of a rate limit has a time to live, and ends by itself.
+    // The bucket of a rate limit counts too, but it expires by itself while the caller repeats this check.
     if (left !== undefined) return `the key ${left.key} is left`;
     const watching = this.#fleet.programs.find(({ watchCount }) => watchCount > 0);
     return watching && `${watching.name} still has a watch`;

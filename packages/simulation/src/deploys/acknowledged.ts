@@ -3,7 +3,7 @@ import type { Copy, Running } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
 import { documentOf } from "./service-load.ts";
 
-/** Every value that was acknowledged so far can be read. */
+/** Checks that every value that the cluster has acknowledged so far can be read. */
 export async function expectValues(deployment: Deployment): Promise<void> {
   const unread = new Map([...deployment.load.values, ...deployment.load.replaced]);
   await deployment.use("large-values", async ({ client }) => {
@@ -14,7 +14,7 @@ export async function expectValues(deployment: Deployment): Promise<void> {
   });
 }
 
-/** Every entry of a document that was acknowledged so far reaches this copy. */
+/** Checks that every document entry that was acknowledged so far reaches this instance of the service. */
 export async function expectEntries(deployment: Deployment, copy: Copy): Promise<void> {
   const unread = new Map(deployment.load.entries);
   const read = async ({ client }: Running): Promise<void> => {
@@ -27,7 +27,7 @@ export async function expectEntries(deployment: Deployment, copy: Copy): Promise
   await deployment.use("documents", read, copy);
 }
 
-/** Makes `Deployment.use` try again. */
+/** Throws an `AspenError` if the condition does not hold yet, which makes `Deployment.use` repeat its work. */
 export function expectSoon(holds: boolean, problem: string): void {
   if (!holds) throw new AspenError("unavailable", problem);
 }

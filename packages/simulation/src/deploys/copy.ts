@@ -11,7 +11,7 @@ import type { SimulatedProcess } from "../machine/simulated-process.ts";
 /** The time that orchestrators allow between `SIGTERM` and `SIGKILL`. */
 const GRACE_MS = 30_000;
 
-/** The program in one process of a copy, from the moment at which its node is ready. */
+/** The running program of one instance of the service, from the moment at which its node is ready. */
 export interface Running {
   readonly name: string;
   readonly client: AspenClient;
@@ -24,10 +24,10 @@ export interface CopyEvents {
   onReady(running: Running): void;
 }
 
-/** One copy of a service: a data directory, and a program that opens and closes a node on it, as `open` does. */
+/** One instance of a service: a data directory, and a program that opens and closes a node on it, as `open` does. */
 export class Copy {
   readonly machine: SimulatedNode;
-  /** Its name is `copy-N`, and its address `10.0.0.N`. */
+  /** The number N of the instance's host, whose DNS name is `copy-N` and whose address is `10.0.0.N`. */
   host: number;
   refusal: AspenError | undefined;
   waitsFor = "";
@@ -43,7 +43,7 @@ export class Copy {
     this.machine = machine;
     this.host = host;
     this.#events = events;
-    // Documents hold back entries from the future, so these wall clocks differ by less than a second.
+    // The wall clocks of all instances are set within a second, because documents hold back entries from the future.
     const { machineClock } = machine;
     machineClock.jumpWall(-1_000 * Math.floor(machineClock.localUs(0) / 1_000_000));
     this.#endOutage = machine.outages.add(true);
@@ -62,7 +62,7 @@ export class Copy {
     return this.machine.stateDisk.disk;
   }
 
-  /** After a crash that a fault causes, the copy starts again in the same way. */
+  /** Starts the instance. After a crash that a fault causes, it restarts with the same members and settings. */
   open(members: readonly string[], config: Partial<NodeConfig>): void {
     this.refusal = undefined;
     this.warnings = [];
@@ -101,7 +101,7 @@ export class Copy {
     this.#world.endProcess(this.machine, kind);
   }
 
-  /** Takes the log and the state of another copy, as a snapshot of its volume has them. Its content is not copied. */
+  /** Takes the log and the state of another instance, as a snapshot of its volume would. Blobs are not copied. */
   copyFrom(source: Copy): void {
     this.machine.logDisk.copyFrom(source.machine.logDisk);
     this.stateDisk.replace(source.stateDisk.bytes());

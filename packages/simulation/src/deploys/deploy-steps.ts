@@ -6,7 +6,7 @@ import type { Deployment, Step } from "./deployment.ts";
 const COPIES_MAX = 8;
 const ENDS = ["close", "close", "killed", "powerCut"] as const;
 
-/** What deploys do while enough ready copies stay. `LEAVING_STEPS` has the others. */
+/** The steps of a deploy during which enough instances stay ready. `LEAVING_STEPS` has those in which too few stay. */
 export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
   "scale up": async (deployment) => scaleUp(deployment),
 
@@ -14,7 +14,7 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
     const surplus = await surplusOf(deployment);
     if (deployment.random.below(3) > 0) disturb(deployment);
     await deployment.remove(surplus, "close");
-    // The last pause ends.
+    // Waits until the longest pause that `disturb` may have started is over.
     await deployment.pass(3_000);
     deployment.retired.push(...surplus);
   },
@@ -75,7 +75,7 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
     const { random, copies } = deployment;
     deployment.isHealthy = false;
     await deployment.stop(copies, random.pick(ENDS));
-    // Some get the address that another one had.
+    // The hosts are shuffled, so that some instances get the address that another instance had before.
     const hosts = random.shuffled(copies.flatMap(({ host }) => [host, deployment.newHost()]));
     for (const [position, copy] of copies.entries()) copy.host = hosts[position] ?? copy.host;
     for (const copy of copies) deployment.start(copy);
@@ -110,7 +110,7 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
     await deployment.pass(3_000);
     await deployment.stop([copy], "close");
     copy.copyFrom(snapshot);
-    // It catches up, or it stops and asks for an empty directory.
+    // The rolled-back node may either catch up, or stop and ask for an empty directory.
     copy.machine.isDamaged = true;
     deployment.start(copy);
     await deployment.until("liveness", () => (copy.running || copy.isDown ? undefined : `it waits: ${copy.waitsFor}`));
@@ -132,7 +132,7 @@ export function scaleUp(deployment: Deployment): void {
   for (const copy of copies.slice(before)) deployment.start(copy);
 }
 
-/** Waits until the members are the copies that run. */
+/** Waits until the members of the cluster are exactly the instances that should run. */
 export function expectMembers(deployment: Deployment): Promise<void> {
   const textOf = (nodes: readonly { nodeId: NodeId }[]) =>
     nodes
@@ -146,7 +146,7 @@ export function expectMembers(deployment: Deployment): Promise<void> {
   });
 }
 
-/** More than a new copy gets by chance before the next one is replaced. */
+/** Writes more large values than a new instance would fetch by chance before the next instance is replaced. */
 export async function addContent(deployment: Deployment, copy?: Copy): Promise<void> {
   const add = async (running: Running): Promise<void> => {
     for (let count = 0; count < 15; count += 1) await deployment.load.putLargeValue(running);
@@ -154,7 +154,7 @@ export async function addContent(deployment: Deployment, copy?: Copy): Promise<v
   await deployment.use("liveness", add, copy);
 }
 
-/** Programs that shut down are busy, and connections break. */
+/** Imitates a busy shutdown: within 100 ms, each instance either loses its connections or is paused for a while. */
 export function disturb({ world, random, copies }: Deployment): void {
   for (const { machine } of copies) {
     world.time.after(random.below(100_000), () => {

@@ -13,23 +13,23 @@ const POLL_MS = 50;
 const PATIENCE_MS = 90_000;
 const NAME_DELAY_MS_MAX = 600;
 
-/** Ends the steps of a run that has a violation. */
+/** Thrown to skip the remaining steps of a run once a checker has found a violation. */
 export class RunOver extends Error {}
 
-/** What an orchestrator does and knows. It starts and stops copies, and never changes the membership itself. */
+/** A simulated orchestrator. It starts and stops instances of a service, and never changes the membership itself. */
 export class Deployment implements CopyEvents {
   readonly world: World;
   readonly random: SeededRandom;
   readonly load: ServiceLoad;
   readonly counts: Record<string, number> = {};
-  /** Whether all copies share one name. Otherwise each gets the list of the names that are wanted at its start. */
+  /** Whether all instances share one DNS name. Otherwise each gets a list of the instances' names at its start. */
   readonly hasOneName: boolean;
   readonly voterCount: number;
-  /** The copies that should run. */
+  /** The instances of the service that should run. */
   copies: Copy[] = [];
-  /** Stopped copies whose directories are kept. */
+  /** Stopped instances whose data directories are kept, and may be started again. */
   readonly retired: Copy[] = [];
-  /** While this is set, a majority runs and can be reached. */
+  /** Whether a majority of the voters runs and can be reached. No instance may be advised to recover then. */
   isHealthy = false;
   secret: ClusterSecret | undefined;
   #copyCount = 0;
@@ -68,11 +68,11 @@ export class Deployment implements CopyEvents {
     return this.#hostCount;
   }
 
-  /** A copy with an empty directory, or with a clone of another one. It is not started. */
+  /** Adds an instance, without starting it. Its data directory is empty, or a clone of that of `original`. */
   add(host = this.newHost(), original?: Copy): Copy {
     const { world } = this;
     this.#copyCount += 1;
-    // The lowest id founds a cluster, and must not always be that of the first copy.
+    // Node ids are partly random, because the lowest id founds the cluster and should not always be the first node's.
     const machine =
       original === undefined
         ? world.addNode(100 * this.random.between(1, 9) + this.#copyCount + 1_000 * Math.floor(this.#copyCount / 100))
@@ -106,7 +106,7 @@ export class Deployment implements CopyEvents {
     await this.stop(copies, how);
   }
 
-  /** Removes the copies, and does not wait until they have closed. */
+  /** Removes the instances from the deployment and tells them to close, without waiting for that. */
   close(copies: readonly Copy[]): void {
     this.#unlist(copies);
     for (const copy of copies) copy.close();
@@ -116,7 +116,9 @@ export class Deployment implements CopyEvents {
     return this.until("liveness", () => (copies.every(({ isDown }) => isDown) ? undefined : "a copy does not close"));
   }
 
-  /** The readiness probe, which is all that a deploy waits for. */
+  /**
+   * Waits until all instances are ready. Like an orchestrator with a readiness probe, a deploy waits for nothing else.
+   */
   ready(): Promise<void> {
     return this.until("liveness", () => {
       const refused = this.copies.find(({ refusal }) => refusal !== undefined);
@@ -137,7 +139,7 @@ export class Deployment implements CopyEvents {
     });
   }
 
-  /** Runs calls in the program of a copy. They are repeated while they fail with an `AspenError`. */
+  /** Runs `work` in the program of an instance, and repeats it for as long as it fails with an `AspenError`. */
   async use<Value>(
     checker: string,
     work: (running: Running) => Promise<Value>,
@@ -168,7 +170,7 @@ export class Deployment implements CopyEvents {
     }
   }
 
-  /** @throws RunOver */
+  /** Lets virtual time pass. @throws RunOver if a checker has found a violation */
   async pass(durationMs: number): Promise<void> {
     if (this.world.violation !== undefined) throw new RunOver();
     await this.world.time.pass(durationMs * 1_000);
@@ -179,7 +181,7 @@ export class Deployment implements CopyEvents {
     this.#updateNames();
   }
 
-  /** The DNS learns of a change late, and gives the addresses of a name in any order. */
+  /** Updates the simulated DNS after a random delay. Like a real one, it lists the addresses of a name in any order. */
   #updateNames(): void {
     this.world.time.after(this.random.below(NAME_DELAY_MS_MAX * 1_000), () => {
       const { names } = this.world.network;
@@ -191,5 +193,5 @@ export class Deployment implements CopyEvents {
   }
 }
 
-/** Something that happens to a deployment whose copies are all ready. */
+/** A step of a simulated run: something that happens to a deployment whose instances are all ready. */
 export type Step = (deployment: Deployment) => Promise<void>;

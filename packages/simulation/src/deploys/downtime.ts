@@ -2,19 +2,19 @@ import type { Copy } from "./copy.ts";
 import type { Deployment } from "./deployment.ts";
 
 const HOUR_MS = 3_600_000;
-/** What elections and slow answers may cost. */
+/** How much too late a key may expire, which allows for elections and slow answers. */
 const LATE_MS_MAX = 3_000;
-/** Clocks are read in whole milliseconds. */
+/** How much too early a key may expire, because clocks are read in whole milliseconds. */
 const EARLY_MS_MAX = 5;
 const LONG_TTL_MS = 200 * HOUR_MS;
-/** The leader reads all clocks within this time. */
+/** The leader reads the wall clocks of all nodes within this time. */
 const RECORDED_MS = 3_000;
 
-/** The wall clocks of the copies, of which at most one is wrong at any moment. */
+/** Controls the wall clocks of the instances, of which at most one is wrong at any moment. */
 class WallClocks {
-  /** The largest error since the last call of `forget`. */
+  /** The largest error of a wall clock since the last call of `forget`. */
   errorMsMax = 0;
-  /** The copies that have had a wrong clock since then. */
+  /** The instances that have had a wrong clock since the last call of `forget`. */
   readonly everWrong = new Set<Copy>();
   readonly #deployment: Deployment;
   #wrong: { readonly copy: Copy; readonly byMs: number } | undefined;
@@ -28,10 +28,10 @@ class WallClocks {
     for (const clock of clocks) clock.jumpWall(rightMs - clock.wallMs(nowUs));
   }
 
-  /** Corrects the wrong clock. Most often, it then sets some clock to a wrong time. */
+  /** Corrects the wall clock that is wrong, and then usually sets a random instance's clock to a wrong time. */
   change(): void {
     const { random, copies } = this.#deployment;
-    // A clock that was behind, followed by one that is ahead, looks most like time that has passed.
+    // A clock that was behind is mostly followed by one that is ahead, as that is easily mistaken for elapsed time.
     const signs = (this.#wrong?.byMs ?? 0) < 0 ? [1, 1, 1, -1, 0] : [-1, -1, 1, 0];
     this.correct();
     const [copy, byMs] = [random.pick(copies), random.pick(signs) * random.pick([60_000, HOUR_MS, 8_760 * HOUR_MS])];
@@ -59,8 +59,9 @@ class WallClocks {
 }
 
 /**
- * Wall clocks go wrong in turn, and the leader or all copies stop, twice. Time must pass as it does outside: never early, and not
- * much late. It comes last in a run, because documents hold back the entries of a copy whose clock is wrong.
+ * Checks that keys expire on time across two outages, in which the leader or all instances stop while single wall
+ * clocks are wrong. A key must never expire early, and not much late. This comes last in a run, because documents hold
+ * back the entries of an instance whose clock is wrong.
  */
 export async function passDowntime(deployment: Deployment): Promise<void> {
   const clocks = new WallClocks(deployment);
@@ -90,7 +91,8 @@ async function passOutage(deployment: Deployment, clocks: WallClocks, prefix: st
   const stopped = isAllOff ? copies : copies.filter(({ machine }) => machine === world.leader);
   const how = random.pick(["close", "killed"] as const);
   const voters = copies.filter(({ machine }) => deployment.voters.includes(machine.nodeId));
-  // Copies that close hand over, and two voters whose clocks disagree may then be unable to tell which one is right.
+  // Closing instances hand leadership over. If only two voters are left then and their clocks disagree, they may be
+  // unable to tell which clock is right.
   const mayElectInDoubt = how === "close" && clocks.everWrong.size > 0;
   deployment.isHealthy = false;
   await deployment.stop(stopped, how);
@@ -116,8 +118,8 @@ async function passOutage(deployment: Deployment, clocks: WallClocks, prefix: st
 }
 
 /**
- * Leaves the logs compacted through a term without a command. Only a majority starts, and its clocks disagree, so the leader waits
- * for a further voter. It is killed meanwhile.
+ * Leaves the logs compacted up to a term that has no command. For that, only a bare majority starts, with clocks that
+ * disagree, so that the leader waits for a further voter before it writes. The nodes are killed during that wait.
  */
 async function interruptElection(deployment: Deployment, voters: readonly Copy[]): Promise<void> {
   const { world, random } = deployment;
@@ -127,7 +129,7 @@ async function interruptElection(deployment: Deployment, voters: readonly Copy[]
   machineClock.jumpWall(8_760 * HOUR_MS);
   globalThis.aspenFaultPoint = (name) => name === "raft/compact-now";
   try {
-    // A compaction may leave the newest entries.
+    // This is repeated for three terms, because a compaction may leave the newest entries in the log.
     for (let terms = 0; terms < 3; terms += 1) {
       for (const copy of started) deployment.start(copy);
       await deployment.until("liveness", () =>

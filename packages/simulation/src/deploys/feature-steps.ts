@@ -6,10 +6,10 @@ import { expectSoon } from "./acknowledged.ts";
 import { Copy, type Running } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
 
-/** Uses of the other features. Most have a copy replaced half-way. */
+/** Steps that use backups, secrets, leases, blobs and documents. Most of them replace an instance half-way through. */
 export const FEATURE_STEPS: Readonly<Record<string, Step>> = {
   async "back up"(deployment) {
-    // The node that makes the backup then has entries whose content has not arrived.
+    // All instances write to documents meanwhile, so that the backup meets entries whose content has not arrived yet.
     for (const { running } of deployment.copies) {
       running?.process.run(
         () =>
@@ -46,7 +46,7 @@ export const FEATURE_STEPS: Readonly<Record<string, Step>> = {
     const secretName = rotation.current;
     await deployment.use("secrets", ({ client }) => client.rotateSecret({ step: "begin", secretName }));
     const copy = await replaceOne(deployment);
-    // A new client has a ticket of the new secret.
+    // The rotation is finished by a new client, because only that has a ticket made with the new secret.
     const finish = async (): Promise<void> => {
       await using client = copy.machine.node?.createClient();
       await client?.rotateSecret({ step: "finish", secretName });

@@ -1,7 +1,7 @@
 import type { Copy } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
 
-/** The ways in which a service starts for the first time. Each ends with copies that should become ready. */
+/** The ways in which a service starts for the first time. Each ends with instances that should become ready. */
 export const FIRST_STARTS: Readonly<Record<string, Step>> = {
   "empty directories": (deployment) => startAll(deployment),
 

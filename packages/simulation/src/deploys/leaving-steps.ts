@@ -5,12 +5,12 @@ import { addContent, disturb, scaleUp, surplusOf } from "./deploy-steps.ts";
 import type { Deployment, Step } from "./deployment.ts";
 
 const OUTAGE_MS = 10_000;
-/** How long a copy may run on after all copies have been told to close. */
+/** How long an instance may keep running after all instances have been told to close. */
 const LAST_STOP_MS_MAX = 8_000;
 /** Signals that an orchestrator sends together arrive within this time. */
 const TOGETHER_MS = 500;
 
-/** Stops in which the copies that stay are not enough by themselves, or cannot be reached. */
+/** Steps in which so many instances stop that the rest have no majority, or in which the rest cannot be reached. */
 export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
   async "drain a majority"(deployment) {
     const { random, voterCount } = deployment;
@@ -38,7 +38,7 @@ export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
     await deployment.stop(drained, "close");
     const kept = drained.filter(isToldToKeep);
     deployment.expect("hand-over", kept.length > 0, "the majority has left, and no program is told to keep its disk");
-    // The disks of the others are deleted, because their programs were told nothing.
+    // The other stopped instances lose their disks, because their programs were not warned to keep them.
     deployment.close(drained.filter((copy) => !kept.includes(copy)));
     for (const copy of drained) deployment.start(kept.includes(copy) ? copy : deployment.add());
     await deployment.ready();
@@ -95,7 +95,7 @@ export const LEAVING_STEPS: Readonly<Record<string, Step>> = {
     await deployment.down(founders);
     const tookMs = (world.time.nowUs - lastUs) / 1_000;
     deployment.expect("hand-over", tookMs < LAST_STOP_MS_MAX, `all copies have closed, and one ran for ${tookMs} ms`);
-    // The service starts with fewer copies than it had in the evening.
+    // Only the former voters start at first, so the service has fewer instances than it had in the evening.
     deployment.copies = [...founders];
     for (const copy of founders) deployment.start(copy);
     if (lateMs <= TOGETHER_MS) await deployment.ready();
@@ -123,7 +123,7 @@ async function removeSpares(deployment: Deployment): Promise<void> {
   await deployment.votersRun();
 }
 
-/** Separates these copies from all others that run now, for `OUTAGE_MS`. */
+/** Cuts these instances off from all other instances that run now, for `OUTAGE_MS`. */
 function cutOff(deployment: Deployment, separated: readonly Copy[]): void {
   const { world, random, copies } = deployment;
   const others = copies.filter((copy) => !separated.includes(copy));

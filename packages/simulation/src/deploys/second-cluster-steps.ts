@@ -5,11 +5,11 @@ import type { Deployment, Step } from "./deployment.ts";
 const OTHER_NAME = "/dns/other/tcp/7600";
 const NO_PROGRAM = { onWaiting: () => {}, onReady: () => {} };
 
-/** Empty copies that find only each other found a second cluster, with the same secret and the same cluster id. */
+/** A step in which empty instances find only each other, and found a second cluster with the same secret and id. */
 export const SECOND_CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   async "meet a second cluster"(deployment) {
     const { world, random, copies } = deployment;
-    // The names of earlier steps have reached the DNS by then.
+    // Waits for pending DNS updates of earlier steps, which would erase the name that is set below.
     await deployment.pass(1_000);
     const strangers = [1, 2, 3].map(() => createStranger(deployment));
     const resolveTo = (all: readonly Copy[]): void =>
@@ -40,7 +40,7 @@ export const SECOND_CLUSTER_STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-/** The world does not list it, so it is never taken for the leader of the deployment. */
+/** Creates an instance of the second cluster. It is not in `world.nodes`, so it is never taken for the real leader. */
 function createStranger(deployment: Deployment): Copy {
   const host = deployment.newHost();
   const machine = deployment.world.createNode(20_000 + host, `stranger ${host}`);

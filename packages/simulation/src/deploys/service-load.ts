@@ -3,7 +3,7 @@ import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
 import type { World } from "../cluster/world.ts";
 import type { Running } from "./copy.ts";
 
-/** So many that most are closed when a copy is replaced. */
+/** The number of documents, high enough that most of them are closed when an instance is replaced. */
 const DOCUMENTS = 12;
 
 export function documentOf(key: string): string {
@@ -13,13 +13,13 @@ export function documentOf(key: string): string {
 const THINK_MS_MAX = 2_500;
 const LARGE_BYTES = [1_500, 1_500, 5_000, 20_000];
 
-/** What every copy of the service does while it is ready, and what the cluster has acknowledged to them. */
+/** The load that every instance of the service makes while it is ready, and a record of the acknowledged writes. */
 export class ServiceLoad {
   readonly values = new Map<string, string>();
-  /** Small values, each the last of several writes to its key. */
+  /** Keys that were written several times in one turn, each with the last value, which must be the stored one. */
   readonly replaced = new Map<string, string>();
   readonly entries = new Map<string, string>();
-  /** Some faults go away by themselves while the log grows. */
+  /** Stops the load, because new log entries would make some faults go away by themselves. */
   isPaused = false;
   readonly #world: World;
   readonly #count: (event: string) => void;
@@ -50,7 +50,7 @@ export class ServiceLoad {
     const key = `entry/${(this.#keyCount += 1)}`;
     const value = key.padEnd(process.random.pick([10, 10, 5_000]), ".");
     const name = documentOf(key);
-    // Writes to a known document need no quorum.
+    // `ensure` is called only once per document, so that later writes to it need no quorum.
     if (!this.#documents.has(name)) await client.documents.ensure(name);
     this.#documents.add(name);
     await client.documents.open(name).put(key, value);
@@ -73,7 +73,10 @@ export class ServiceLoad {
     }
   }
 
-  /** These writes travel as a batch. The large value among them is stored as a blob first, and goes alone. */
+  /**
+   * Starts several writes in one event-loop turn, so that they travel as a batch. The large value among them is stored
+   * as a blob first, and is sent alone.
+   */
   async #writeInOneTurn(running: Running): Promise<void> {
     const key = `replaced/${(this.#keyCount += 1)}`;
     const replace = async (): Promise<void> => {
@@ -85,7 +88,7 @@ export class ServiceLoad {
     await Promise.all(running.process.random.shuffled(calls).map((call) => ignoreAspenErrors(call)));
   }
 
-  /** Two clusters, or one that has lost a write, give out a number again. */
+  /** Increments a shared counter. A repeated or lower number reveals a split into two clusters, or a lost write. */
   async #takeNumber({ client, name }: Running): Promise<void> {
     const before = this.#highest;
     const number = await client.counter("invoices").add(1);

@@ -18,16 +18,16 @@ import { SECOND_CLUSTER_STEPS } from "./second-cluster-steps.ts";
 import { TROUBLE_STEPS } from "./trouble-steps.ts";
 
 const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
-/** Every run ends with one of these. */
+/** Every run ends with one of these steps. */
 const LAST_STEPS = { ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
 const STEP_COUNT = 4;
 
-/** Copies of a service embed whole nodes, and come and go under load. No operator changes the membership. */
+/** Simulates deploys: instances of a service embed nodes, and come and go under load, without any operator. */
 export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
   const batches = new BatchCounter();
-  // The checkers of consensus have runs of their own, and assume that no directory is cloned or rolled back.
+  // The checkers of consensus are left out, because they assume that no data directory is cloned or rolled back.
   const world = new World({ ...cluster, seed, writeLevel: drawWriteLevel(seed), observers: [batches], onTraceLine });
   const deployment = new Deployment(world);
   const { counts } = deployment;
@@ -66,7 +66,7 @@ async function run(deployment: Deployment, seed: number): Promise<void> {
     await deployment.pass(random.below(2_000));
   };
   await take("first start", random.pick(Object.entries(FIRST_STARTS)));
-  // Consecutive seeds begin and end with different steps, so a few of them take every step.
+  // The first and the last step rotate with the seed, so that a few consecutive seeds cover every step.
   const inTurn = (all: readonly [string, Step][]) => all.slice(seed % all.length).slice(0, 1);
   const steps = Object.entries(STEPS);
   const drawn = [...inTurn(steps), ...random.shuffled(steps)].slice(0, STEP_COUNT);

@@ -21,7 +21,7 @@ const FAULT_NAMES = new Set([
 const NO_WORKLOAD = { clientCount: 0, lockHolderCount: 0, watcherCount: 0, thinkMsMax: 0, consistencies: [] };
 const CHAOS_MS = 10_000;
 
-/** What goes wrong between deploys, and during them. */
+/** Steps in which faults, damaged data or full disks hit a deployment, between deploys or during them. */
 export const TROUBLE_STEPS: Readonly<Record<string, Step>> = {
   async "faults while scaling up"(deployment) {
     const { world, random } = deployment;
@@ -69,11 +69,11 @@ export const TROUBLE_STEPS: Readonly<Record<string, Step>> = {
   async "fill a disk"(deployment) {
     const { storage } = deployment.random.pick(deployment.copies).machine;
     const { availableBytes } = storage;
-    // Within the reserve, where there is still room for the log.
+    // This is less than the reserve of free space, so the disk counts as full but still has room for the log.
     storage.availableBytes = 100 * 1_048_576;
     await deployment.pass(4_000);
     await deployment.use("space", async ({ client }) => {
-      // A new key, because a full cluster takes a write that replaces as much as it adds.
+      // The key must be new, because a full cluster still accepts a write that replaces as much as it adds.
       const refusal = await client.put("too much", "data").catch((error: unknown) => error);
       deployment.expect("space", AspenError.isCode(refusal, "resource_exhausted"), "a full cluster takes more data");
       await client.delete("more");
@@ -124,7 +124,10 @@ export const TROUBLE_STEPS: Readonly<Record<string, Step>> = {
   },
 };
 
-/** A copy that was cut off has document entries that no other has, until its connections are back. */
+/**
+ * Waits until membership and documents are complete again. This must precede the next step, because an instance that
+ * was cut off may hold the only replica of some document entries.
+ */
 async function recover(deployment: Deployment): Promise<void> {
   await deployment.pass(5_000);
   await deployment.votersRun();

@@ -7,7 +7,7 @@ type RowChange = (rows: MemoryStore) => void;
 
 const SYNC_MS_MAX = 20;
 
-/** The disk of a shared document. A power cut keeps at most a prefix of the transactions that were not synced. */
+/** The simulated disk of a shared document. A power cut keeps only a random prefix of the unsynced transactions. */
 export class DocumentDisk {
   readonly #random: SeededRandom;
   readonly #sleep: (delayMs: number) => Promise<void>;
@@ -30,7 +30,7 @@ export class DocumentDisk {
 
   cutPower(): void {
     this.#opened?.end();
-    // A sync that is under way has no effect any more.
+    // Forgetting the open store makes a sync that is still under way have no effect.
     this.#opened = undefined;
     const unsyncedCount = this.#transactions.length - this.#syncedCount;
     this.#transactions.length = this.#syncedCount + this.#random.below(unsyncedCount + 1);
@@ -44,7 +44,7 @@ export class DocumentDisk {
   }
 }
 
-/** After its end, the program that has it open learns nothing more from the disk, and changes nothing. */
+/** A document's store on the simulated disk. After `end`, which a power cut calls, every read and write throws. */
 class DocumentRows implements SortedStore {
   readonly #rows: MemoryStore;
   readonly #onCommit: (changes: readonly RowChange[]) => void;

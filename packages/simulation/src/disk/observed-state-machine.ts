@@ -17,7 +17,7 @@ export interface ObservedStateMachineInit {
   readonly machine: KeyValueStateMachine;
   readonly nodeId: NodeId;
   readonly observer: ObserverMethods;
-  /** The machine hides what a node needs for higher write levels. */
+  /** The highest write level to support. The wrapper hides the members that a node needs for higher levels. */
   readonly writeLevel: number;
   /** Resolves after the simulated duration of some work; never if the process has ended. */
   readonly pace: () => Promise<void>;
@@ -26,7 +26,7 @@ export interface ObservedStateMachineInit {
 /** Reports the changes of a state machine to an observer, and gives each operation a simulated duration. */
 export function observeStateMachine(init: ObservedStateMachineInit): KeyValueStateMachine {
   const { machine, nodeId, observer, pace, writeLevel } = init;
-  /** More entries may be applied meanwhile. They are not part of this flush. */
+  /** Adds simulated time before and after a flush. Entries that are applied during the second wait are not flushed. */
   const paced = async (flush: () => Promise<FlushOutcome>): Promise<FlushOutcome> => {
     await pace();
     const outcome = await flush();

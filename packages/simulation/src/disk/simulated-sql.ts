@@ -31,8 +31,8 @@ interface StateCopy {
 }
 
 /**
- * Replaces the process that answers SQL queries for a real node. That process guarantees only a minimal applied
- * index, so this one answers from the oldest copy of the state that still satisfies it.
+ * Stands in for the process that answers a real node's SQL queries. That process guarantees only a minimal applied
+ * index, so this class keeps answering from an old snapshot of the state for as long as that satisfies the index.
  */
 export class SimulatedSql implements SqlReader {
   readonly #machine: KeyValueStateMachine;
@@ -68,7 +68,7 @@ function rowOf({ key, value, version, createRevision, modRevision, leaseId }: Ke
   return [key, value, version, createRevision, modRevision, leaseId ?? null];
 }
 
-/** @throws AssertionFailure if the row does not belong to the statement */
+/** Turns a row of `SCAN_IN_SQL` into an entry. @throws AssertionFailure if the row has other columns */
 export function entryOfRow([key, value, version, createRevision, modRevision, leaseId]: readonly SqlCell[]) {
   assert(typeof key === "string" && value instanceof Uint8Array, "a row starts with a key and a value");
   const numbers = [version, createRevision, modRevision].filter((cell) => typeof cell === "number");

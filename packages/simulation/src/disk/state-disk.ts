@@ -6,13 +6,13 @@ import type { VirtualTime } from "../time/virtual-time.ts";
 
 /** Stores the state of a node. It outlives the node's processes. */
 export interface StateDisk {
-  /** @param log of the same node */
+  /** Opens the state machine for a new process. @param log the log store of the same node */
   open(time: VirtualTime, log: LogStore): Promise<KeyValueStateMachine>;
-  /** The process has died; the machine still runs. */
+  /** Simulates the death of the node's process, while the machine and its page cache stay up. */
   kill(): void;
   /** The machine lost its power: changes that were not flushed are lost. */
   cutPower(): void;
-  /** Makes all writes fail. @returns a function that repairs the disk; `undefined` if this disk cannot fail */
+  /** Makes all writes fail. Returns a function that repairs the disk, or `undefined` if this disk cannot fail. */
   breakDown(code: "disk_full" | "io_failed"): (() => void) | undefined;
 }
 

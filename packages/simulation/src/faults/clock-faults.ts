@@ -12,7 +12,7 @@ export const driftClocks: Fault = {
   strike({ world }, random) {
     const bound = world.driftPpmMax ?? DRIFT_PPM_MAX;
     const nodes = [...world.nodes.values()];
-    // One clock against all others is the worst case for leases.
+    // In half of the cases one clock is slow and all others are fast, which is the worst case for leader leases.
     const odd = random.below(2) === 0 ? random.below(nodes.length) : undefined;
     const rates = nodes.map((_, position) => {
       if (odd !== undefined) return position === odd ? -bound : bound;
@@ -25,7 +25,10 @@ export const driftClocks: Fault = {
   },
 };
 
-/** The worst case for leases: this clock is as slow as allowed, all others as fast. Has no effect without leases. */
+/**
+ * Makes this node's clock as slow as allowed and all others as fast, the worst case for leader leases. It does nothing
+ * in runs without leader leases. Returns a function that undoes it.
+ */
 export function slowClock(world: World, slow: SimulatedNode): () => void {
   const bound = world.driftPpmMax;
   if (bound === undefined) return () => undefined;

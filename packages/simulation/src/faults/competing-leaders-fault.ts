@@ -12,9 +12,9 @@ type Phase =
   | { readonly kind: "over" };
 
 /**
- * Figure 8 of the Raft paper. A leader writes entries that no other node receives; so does the next leader. The first
- * one returns, replicates its old entries, and dies before it replicates an entry of its new term. Then the second one
- * returns. The replicated old entries must not have counted as committed.
+ * Plays out figure 8 of the Raft paper. A leader writes entries that no other node receives, and so does the next
+ * leader. The first leader returns, replicates its old entries, and dies before it replicates an entry of its new term.
+ * Then the second leader returns and may overwrite them, so they must not have counted as committed.
  */
 export const competingLeaders: Fault = {
   name: "duel",
@@ -75,7 +75,7 @@ class CompetingLeaders {
     }
   }
 
-  /** No node receives messages of this leader. After a moment it dies, with its entries on its disk. */
+  /** Cuts all messages from this leader, and kills it a moment later, so that its entries exist only on its disk. */
   #cutOff(leader: SimulatedNode, next: Phase): void {
     for (const node of this.#world.nodes.values()) if (node !== leader) this.#cut(leader, node);
     this.#after(CUT_OFF_US, () => {
@@ -86,7 +86,7 @@ class CompetingLeaders {
     });
   }
 
-  /** A follower that has received the old entries gets no more from the first leader. */
+  /** Cuts a follower off from the returned first leader once it has the old entries, so that it gets no newer ones. */
   #noteWrite(node: SimulatedNode): void {
     const phase = this.#phase;
     if (phase.kind !== "return" || node === phase.first) return;
@@ -119,7 +119,7 @@ class CompetingLeaders {
     for (const heal of this.#heals.splice(0)) heal();
   }
 
-  /** Does nothing if the phase has changed meanwhile. */
+  /** Runs `act` after the delay, unless the phase has changed meanwhile. */
   #after(delayUs: number, act: () => void): void {
     const phase = this.#phase;
     this.#world.time.after(delayUs, () => {

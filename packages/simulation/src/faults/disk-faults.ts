@@ -17,7 +17,7 @@ export const slowDisk: Fault = {
   },
 };
 
-/** A failed sync of the log ends the node. It restarts when the fault ends. */
+/** Makes the next sync of a node's log fail, which stops the node. It restarts when the fault ends. */
 export const failLogSync: Fault = {
   name: "log-sync-failure",
   durationMsMin: 200,
@@ -97,7 +97,7 @@ export const wipeMachine: Fault = {
   },
 };
 
-/** A voter that the cluster can lose for good. All nodes must know the same membership. */
+/** Picks a voter that the cluster can lose for good. Returns `undefined` unless all nodes know the same membership. */
 function pickDispensable(world: World, isSettled: boolean, random: SeededRandom): SimulatedNode | undefined {
   const nodes = [...world.nodes.values()];
   if (!isSettled || nodes.some((node) => node.isDamaged && world.isMember(node.nodeId))) return undefined;

@@ -26,7 +26,7 @@ import {
   stallProcess,
 } from "./process-faults.ts";
 
-/** Faults of every run. Seeds depend on their order. */
+/** The faults that any run may have. Reordering them changes the run that a seed gives. */
 export const GENERAL_FAULTS: readonly Fault[] = [
   killProcess,
   killMidway,
@@ -60,7 +60,7 @@ export const GENERAL_FAULTS: readonly Fault[] = [
   competingLeaders,
 ];
 
-/** Faults of runs with leader leases. */
+/** The additional faults of runs with leader leases. */
 export const LEASE_FAULTS: readonly Fault[] = [unheardHandover, restartVoters];
 
 export const FAULTS: readonly Fault[] = [...GENERAL_FAULTS, ...LEASE_FAULTS];

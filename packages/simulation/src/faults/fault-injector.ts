@@ -8,14 +8,14 @@ import type { FaultTarget, Undo } from "./fault.ts";
 export class FaultInjector {
   readonly #target: FaultTarget;
   readonly #active = new Set<Undo>();
-  /** Injected faults, by name. Skipped ones do not count. */
+  /** How often each fault was injected, by name. Skipped injections do not count. */
   readonly counts: Record<string, number> = {};
 
   constructor(target: FaultTarget) {
     this.#target = target;
   }
 
-  /** Leaves out faults whose time has passed. */
+  /** Schedules the faults of the plan, except those whose time has passed. */
   schedule(plan: readonly PlannedFault[]): void {
     const { time } = this.#target.world;
     for (const planned of plan) {

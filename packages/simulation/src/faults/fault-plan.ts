@@ -6,7 +6,7 @@ export interface PlannedFault {
   readonly atMs: number;
   readonly name: string;
   readonly durationMs: number;
-  /** Decides which target the fault hits. */
+  /** The seed of this one injection, which decides which target the fault hits. */
   readonly seed: number;
 }
 
@@ -18,7 +18,7 @@ export interface FaultPlanOptions {
   readonly pauseMs: number;
 }
 
-/** Leaves out faults with weight 0. */
+/** Draws a random sequence of faults by their weights. Faults with weight 0 are never drawn. */
 export function drawFaultPlan(random: SeededRandom, options: FaultPlanOptions): readonly PlannedFault[] {
   const { startMs, endMs, pauseMs } = options;
   const faults = options.faults.filter(({ weight }) => weight > 0);

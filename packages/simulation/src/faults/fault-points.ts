@@ -1,14 +1,16 @@
 import { assert } from "@aspenjs/runtime/internal";
 import { ratio, type SeededRandom } from "@aspenjs/runtime/deterministic";
 
-/** As in FoundationDB: each point is active in one of four runs, and then fires in one of five calls. */
+/**
+ * As with FoundationDB's BUGGIFY, each fault point is active in one of four runs, and then fires in one of five calls.
+ */
 const ACTIVE = ratio(1, 4);
 const FIRES = ratio(1, 5);
 
 /** Makes rare code paths frequent: the code under test asks at its fault points whether to take them. */
 export class FaultPoints {
   readonly #random: SeededRandom;
-  /** `undefined`: the point is not active in this run. */
+  /** The random generator of each fault point met so far, or `undefined` if the point is not active in this run. */
   readonly #points = new Map<string, SeededRandom | undefined>();
   /** How often each point has fired. */
   readonly counts: Record<string, number> = {};

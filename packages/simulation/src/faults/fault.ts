@@ -20,10 +20,10 @@ export type FaultOutcome =
 /** A kind of fault. */
 export interface Fault {
   readonly name: string;
-  /** A duration of 0 means that there is nothing to undo. */
+  /** The shortest duration of the fault. A duration of 0 means that there is nothing to undo. */
   readonly durationMsMin: number;
   readonly durationMsMax: number;
-  /** How often it is drawn, compared with other faults. 0: it is scheduled in another way. */
+  /** How often the fault is drawn, relative to the others. A fault with weight 0 is scheduled in another way. */
   readonly weight: number;
   /** Injects the fault. `random` belongs to this one injection and chooses its target. */
   strike(target: FaultTarget, random: SeededRandom): FaultOutcome;
@@ -31,11 +31,11 @@ export interface Fault {
 
 export const SKIPPED: FaultOutcome = { kind: "skipped" };
 
-/** The `undos` end it, in their order. */
+/** Returns the outcome of an injected fault. Ending the fault calls the `undos` in their order. */
 export function injected(text: string, ...undos: readonly Undo[]): FaultOutcome {
   if (undos.length === 0) return { kind: "injected", text };
   return { kind: "injected", text, undo: () => undos.forEach((undo) => undo()) };
 }
 
-/** For a fault without a duration. */
+/** The durations of a fault that happens at one instant. */
 export const INSTANT = { durationMsMin: 0, durationMsMax: 0 };

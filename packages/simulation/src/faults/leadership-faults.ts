@@ -11,8 +11,8 @@ const DOWN_MS_MAX = 1_200;
 const QUICK_RESTART_MS_MAX = 100;
 
 /**
- * Leadership moves, and the old leader does not receive messages any more, so it does not notice. Its lease must end
- * when it tells the new leader to take over.
+ * Transfers leadership while the old leader receives no messages, so that it does not notice its successor. This tests
+ * that its leader lease ends as soon as it tells the successor to take over.
  */
 export const unheardHandover: Fault = {
   name: "unheard-handover",
@@ -30,8 +30,8 @@ export const unheardHandover: Fault = {
 };
 
 /**
- * The leader is cut off while all other nodes restart, perhaps with other settings. They must keep the promises that they
- * gave to the leader before.
+ * Cuts the leader off while all other nodes restart, perhaps with other settings. They must still keep their promises
+ * not to vote, on which the leader's lease rests.
  */
 export const restartVoters: Fault = {
   name: "restart-voters",
@@ -74,7 +74,7 @@ class ShortLeaderTerms {
   readonly #world: World;
   readonly #random: SeededRandom;
   readonly #unsubscribe: () => void;
-  /** Cancels scheduled crashes, restarts dead nodes, heals cuts. */
+  /** The functions that end this fault: they cancel scheduled crashes, restart dead nodes and heal cuts. */
   readonly #undos = new Set<Undo>();
 
   constructor(world: World, random: SeededRandom) {
@@ -109,7 +109,7 @@ class ShortLeaderTerms {
     this.#undoAfter(leaderUs, heal, takeDown);
   }
 
-  /** Undoes something after a delay, or when the fault ends. `before` runs only after the delay. */
+  /** Calls `undo` after the delay, or earlier if the fault ends. `before` precedes it only if the delay has run out. */
   #undoAfter(delayUs: number, undo: Undo, before?: () => void): void {
     this.#undos.add(undo);
     this.#world.time.after(delayUs, () => {

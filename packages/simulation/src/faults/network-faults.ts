@@ -10,7 +10,7 @@ function nodePeers(world: World): readonly PeerId[] {
   return [...world.nodes.values()].map(({ peerId }) => peerId);
 }
 
-/** Includes clients, so that a split also separates them from nodes. */
+/** Returns the peer ids of all nodes and live clients, so that a split also separates clients from nodes. */
 function allPeers(world: World): readonly PeerId[] {
   const clients = world.clients.filter(({ process }) => process.isAlive);
   return [...nodePeers(world), ...clients.map(({ peerId }) => peerId)];
@@ -20,7 +20,7 @@ function between(left: readonly PeerId[], right: readonly PeerId[]): readonly Ro
   return left.flatMap((from) => right.flatMap((to) => [[from, to] as const, [to, from] as const]));
 }
 
-/** In one of three cases connections break, otherwise they only stall. */
+/** Cuts the routes. In one of three cases their connections are reset, and otherwise they only stall. */
 function cut(world: World, random: SeededRandom, routes: readonly Route[], text: string): FaultOutcome {
   const { network } = world;
   if (random.below(3) === 0) {
@@ -42,8 +42,8 @@ export const isolateNode: Fault = {
 };
 
 /**
- * Separates the leader and a client that reads from the other nodes and clients that write. With leader leases the
- * clock of the leader is slow.
+ * Cuts the leader off from the other nodes, while one client reads from it and others write to those nodes. In runs
+ * with leader leases, the leader's clock is also slowed down.
  */
 export const isolateLeader: Fault = {
   name: "isolate-leader",
@@ -145,7 +145,7 @@ export const slowLink: Fault = {
   },
 };
 
-/** On all routes segments get lost, and some writes are corrupted. */
+/** Loses TCP segments and corrupts some writes on all routes. */
 export const badNetwork: Fault = {
   name: "bad-network",
   durationMsMin: 500,

@@ -1,4 +1,6 @@
-/** Calls of an operator. They are not faults, but may be made while faults last. */
+/**
+ * The calls of an operator. They are not failures, but are scheduled like faults so that they overlap with real ones.
+ */
 import { injected, INSTANT, SKIPPED, type Fault } from "./fault.ts";
 
 export const transferLeadership: Fault = {

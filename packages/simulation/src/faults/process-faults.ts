@@ -20,7 +20,7 @@ function takeDown(world: World, nodes: readonly SimulatedNode[], kind: CrashKind
   return injected(`${kind} ${names}`, () => restarts.forEach((restart) => restart()));
 }
 
-/** `kill -9`. */
+/** Kills the process of a random node, as `kill -9` does. */
 export const killProcess: Fault = {
   name: "kill-process",
   durationMsMin: 10,
@@ -70,7 +70,7 @@ export const cutPower: Fault = {
   },
 };
 
-/** All nodes at once. */
+/** Cuts the power of all running nodes at once. */
 export const cutAllPower: Fault = {
   name: "power-cut-everywhere",
   durationMsMin: 50,
@@ -81,7 +81,7 @@ export const cutAllPower: Fault = {
   },
 };
 
-/** SIGSTOP, and SIGCONT later. Everything that became due meanwhile happens late. */
+/** Pauses a node as SIGSTOP does, and resumes it later. Everything that became due meanwhile then happens late. */
 export const pauseProcess: Fault = {
   name: "pause-process",
   durationMsMin: 300,
@@ -104,12 +104,12 @@ export const pauseProcess: Fault = {
 /** Short pauses, such as a long garbage collection or swapping. */
 export const stallProcess: Fault = { ...pauseProcess, name: "stall-process", durationMsMin: 5, durationMsMax: 250 };
 
-/** More data than may be queued for a paused node. The queues of its peers must stay within their limits. */
+/** Pauses a node and writes more data than its peers may queue for it. Their queues must stay within their limits. */
 export const floodPaused: Fault = {
   name: "flood",
   durationMsMin: 1_500,
   durationMsMax: 4_000,
-  // Simulating it takes long, so it is scheduled separately in a few runs.
+  // A flood takes long to simulate, so it is never drawn by weight, but scheduled separately in a few runs.
   weight: 0,
   strike(target, random) {
     target.workload.flood();
@@ -117,7 +117,7 @@ export const floodPaused: Fault = {
   },
 };
 
-/** Also a client with open calls or locks. */
+/** Kills a random client, even one with open calls or locks, and starts another in its place. */
 export const killClient: Fault = {
   name: "kill-client",
   ...INSTANT,

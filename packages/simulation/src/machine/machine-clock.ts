@@ -1,11 +1,13 @@
 import { assert } from "@aspenjs/runtime/internal";
 import { Overrides } from "../overrides.ts";
 
-/** Far more than real clocks drift. Without leader leases safety must not depend on clocks. */
+/**
+ * The clock drift in runs without leader leases. It far exceeds that of real clocks, as safety must not depend on it.
+ */
 export const DRIFT_PPM_MAX = 300_000;
 
 const MILLION = 1_000_000;
-/** An arbitrary date; it must not change between runs. */
+/** The wall-clock time at which every run starts. It is arbitrary, but must be the same in all runs. */
 const WALL_START_MS = 1_790_000_000_000;
 
 /**
@@ -23,7 +25,7 @@ export class MachineClock {
     this.#wallOffsetMs = wallOffsetMs;
   }
 
-  /** The monotonic clock. */
+  /** Returns the reading of this machine's monotonic clock at a virtual time. */
   localUs(virtualUs: number): number {
     const elapsedUs = virtualUs - this.#baseVirtualUs;
     return this.#baseLocalUs + elapsedUs + Math.floor((elapsedUs * this.#ratesPpm.current) / MILLION);
@@ -58,7 +60,7 @@ export class MachineClock {
     this.#baseVirtualUs = virtualUs;
   }
 
-  /** The monotonic clock does not jump. */
+  /** Moves the wall clock. The monotonic clock is not affected. */
   jumpWall(byMs: number): void {
     this.#wallOffsetMs += byMs;
   }

@@ -3,7 +3,7 @@
  * point.
  *
  * Invariants:
- *   SP1  A dead process does nothing that others could notice: its events are dropped and its ports do nothing.
+ *   SP1  A dead process does nothing that others could notice: its events are dropped and it does no I/O.
  *   SP2  A paused process does nothing until it resumes. Then everything that became due meanwhile runs, in order.
  *   SP3  Deferred callbacks run in the order in which they were deferred.
  */
@@ -42,7 +42,7 @@ const RUNNING: ProcessState = { kind: "running" };
 export class SimulatedProcess {
   readonly name: string;
   readonly clock: Clock;
-  /** For the code that runs in this process. */
+  /** The random generator for the code that runs in this process. */
   readonly random: SeededRandom;
   readonly #init: SimulatedProcessInit;
   readonly #scheduling: SeededRandom;
@@ -82,7 +82,7 @@ export class SimulatedProcess {
     }
   }
 
-  /** @returns a function that ends this pause; the process resumes when no other pause is left */
+  /** Pauses the process. Returns a function that ends this pause; the process resumes when no other pause is left. */
   pause(): () => void {
     if (this.#state.kind === "running") this.#state = { kind: "paused", backlog: [] };
     const end = this.#pauses.add(true);
@@ -114,7 +114,11 @@ export class SimulatedProcess {
     return () => this.#scheduledCrashes.delete(crash);
   }
 
-  /** Every port must call this before an action that others could notice. @returns false if the process is dead */
+  /**
+   * Counts one operation towards a scheduled crash. The simulated network, disks and timers must call this before any
+   * action that others could notice.
+   * @returns `false` if the process is dead, in which case the action must be left out
+   */
   operate(): boolean {
     for (const crash of this.#scheduledCrashes) {
       if (!this.isAlive) break;

@@ -4,7 +4,7 @@ import { NEVER, type Ratio, type SeededRandom } from "@aspenjs/runtime/determini
 import { decorate } from "../decorate.ts";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
 
-/** Faults of one-way messages. The port promises order and no duplicates, but consensus must not rely on that. */
+/** Faults of one-way messages. `Transport` promises order and no duplicates, but consensus must not rely on that. */
 export interface MessageFaults {
   readonly loss: Ratio;
   readonly duplication: Ratio;
@@ -25,7 +25,7 @@ export interface LossyTransportInit {
   readonly transport: Transport;
   readonly process: SimulatedProcess;
   readonly random: SeededRandom;
-  /** Called for every message. */
+  /** Returns the current fault rates. It is called anew for every message. */
   readonly faults: () => MessageFaults;
   readonly counts: MessageCounts;
   /** Called before a message may be lost, duplicated or delayed. */

@@ -11,13 +11,13 @@ export interface RouteQuality {
   readonly slowUsMax: number;
   /** Share of the segments that are lost. TCP sends them again, so they arrive late. */
   readonly loss: Ratio;
-  /** Share of the writes that arrive changed. Noise detects that and ends the connection. */
+  /** Share of the writes that arrive changed. As with real encryption, the receiver notices and ends the connection. */
   readonly corruption: Ratio;
-  /** 0 means unlimited. */
+  /** The bandwidth of the route. 0 means unlimited. */
   readonly bytesPerMs: number;
 }
 
-/** Shows whether a run has met the faults of the network. */
+/** Counts of what the network did, which show whether a run has met its faults. */
 export interface NetworkCounts {
   writes: number;
   lostSegments: number;
@@ -35,11 +35,11 @@ export interface Transmission {
 const RETRANSMIT_US = 200_000;
 const RETRANSMITS_MAX = 6;
 
-/** One direction between two peers. */
+/** The faults that currently apply to one direction between two peers. */
 class NetworkRoute {
   readonly stalls = new Overrides<boolean>(false);
   readonly refusals = new Overrides<boolean>(false);
-  /** `undefined`: the quality of the whole network applies. */
+  /** The quality of this route. While it is `undefined`, the quality of the whole network applies. */
   readonly qualities = new Overrides<RouteQuality | undefined>(undefined);
 
   get isStalled(): boolean {
@@ -59,7 +59,7 @@ export class NetworkConditions {
     this.#qualities = new Overrides(quality);
   }
 
-  /** For all routes without a quality of their own. @returns a function that ends this, as do the methods below */
+  /** Sets the quality of all routes without one of their own. Like the methods below, it returns an undo function. */
   overrideQuality(quality: RouteQuality): () => void {
     return this.#qualities.add(quality);
   }
@@ -86,7 +86,7 @@ export class NetworkConditions {
     return this.route(from, to).refusals.current;
   }
 
-  /** Pipes keep the route, so that a write does not have to look it up. */
+  /** Returns the state of one direction. Connections keep this object, so that a write does not have to look it up. */
   route(from: PeerId, to: PeerId): NetworkRoute {
     const name = `${from} ${to}`;
     const route = this.#routes.get(name) ?? new NetworkRoute();

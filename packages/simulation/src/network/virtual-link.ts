@@ -40,7 +40,7 @@ export class VirtualLink implements SessionLink {
     return this.#state.kind === "closed";
   }
 
-  /** The machine of this end has restarted. It answers data for the old connection with a reset. */
+  /** Whether the machine of this end has restarted, and therefore answers data for the old connection with a reset. */
   get isForgotten(): boolean {
     return this.#isForgotten;
   }
@@ -73,7 +73,7 @@ export class VirtualLink implements SessionLink {
     this.#outgoing.end();
   }
 
-  /** The connection is gone, and this end is notified now. */
+  /** Closes this end because the connection has broken, and notifies its receiver at once. */
   lose(): void {
     const state = this.#state;
     if (state.kind === "closed") return;

@@ -1,5 +1,5 @@
 /**
- * The network below the transport endpoints. Connections consist of two pipes. Sessions, framing, redialling and limits
+ * The simulated network. A connection is two pipes, one per direction. Sessions, framing, redialling and limits
  * are those of production.
  *
  * Invariants:
@@ -44,7 +44,7 @@ export class VirtualNetwork {
   /** The IP addresses of each host name. A dial takes the first one. */
   readonly names = new Map<string, readonly string[]>();
   readonly #time: VirtualTime;
-  /** By IP address, or by peer id if the endpoint has none. */
+  /** The listening endpoints, by IP address, or by peer id if an endpoint has no address. */
   readonly #listeners = new Map<string, Listener>();
   readonly #connections = new Set<Connection>();
 
@@ -57,7 +57,7 @@ export class VirtualNetwork {
     return ADDRESS_PREFIX + peerId;
   }
 
-  /** For one endpoint of a process. */
+  /** Creates the network backend through which one endpoint of a process listens and dials. */
   createBackend(process: SimulatedProcess, peerId: PeerId, ipAddress?: string): SessionBackend {
     const host = ipAddress ?? peerId;
     return {
@@ -133,7 +133,9 @@ export class VirtualNetwork {
     }
   }
 
-  /** Answers data for a forgotten connection with a reset, if neither direction is stalled. */
+  /**
+   * Resets a connection that a restarted machine has forgotten once data arrives for it, unless the route is stalled.
+   */
   #resetIfForgotten({ ends, pipes }: Connection, position: number): void {
     const [own, other] = position === 0 ? ends : [ends[1], ends[0]];
     const pipe = position === 0 ? pipes[1] : pipes[0];
@@ -147,7 +149,7 @@ export class VirtualNetwork {
     this.#time.after(0, () => end.process.run(() => end.link.lose()));
   }
 
-  /** As with TCP the listener is notified after one delay, and the dialler after a round trip. */
+  /** Opens a connection. As with TCP, the listener learns of it after one network delay, and the dialler after two. */
   #dial(call: DialCall): Promise<SessionLink> {
     const { process, peerId: from, address, expected, signal } = call;
     return new Promise((resolve, reject) => {
@@ -163,7 +165,7 @@ export class VirtualNetwork {
       this.#afterDelay(from, to, () => {
         const listener = this.#listeners.get(host);
         if (listener?.peerId !== to || this.conditions.isRefused(from, to)) {
-          // Only a machine that is reached can say that its port is closed.
+          // "Connection refused" is the cause only if nothing listens, because a blocked route gives no such answer.
           const cause = listener === undefined ? CLOSED_PORT : undefined;
           return refuse(new AspenError("unavailable", "no endpoint listens at this address", { cause }));
         }
@@ -183,7 +185,7 @@ export class VirtualNetwork {
     });
   }
 
-  /** Nothing happens on a stalled route, so a dial ends with its deadline. */
+  /** Calls `then` after one network delay. On a stalled route it is never called, so a dial ends with its deadline. */
   #afterDelay(from: PeerId, to: PeerId, then: () => void): void {
     const route = this.conditions.route(from, to);
     const { delayUs } = this.conditions.transmit(route, 0);

@@ -5,7 +5,7 @@ import type { Transmission } from "./network-conditions.ts";
 
 export type PipeItem =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
-  /** Corrupted bytes. */
+  /** Stands for bytes that were corrupted in transit, which break the connection. */
   | { readonly kind: "broken" }
   | { readonly kind: "end" };
 
@@ -68,7 +68,7 @@ export class VirtualPipe {
     this.#onUnread = listener;
   }
 
-  /** @returns false if the writer should wait for `onWritable` */
+  /** Sends the bytes. Returns `false` if the writer should wait for `onWritable`. */
   write(bytes: Uint8Array): boolean {
     if (this.#isClosed) {
       this.#hasUnread = true;
@@ -85,7 +85,7 @@ export class VirtualPipe {
     return !this.#isWriterWaiting;
   }
 
-  /** The reader is notified after all bytes written before. */
+  /** Ends the stream gracefully: the reader learns of the end after all bytes that were written before. */
   end(): void {
     if (this.#isClosed) return;
     const { delayUs } = this.#route.transmit(0);
@@ -94,7 +94,7 @@ export class VirtualPipe {
     this.scheduleArrival();
   }
 
-  /** Bytes in transit are lost, and the reader is notified without waiting for them. */
+  /** Resets the stream: bytes in transit are lost, and the reader learns of the end without waiting for them. */
   reset(): void {
     this.#items.length = 0;
     this.#lastDueUs = 0;
@@ -103,14 +103,14 @@ export class VirtualPipe {
     this.end();
   }
 
-  /** The reader has closed. */
+  /** Called when the reader has closed. Bytes in transit are dropped. */
   close(): void {
     this.#isClosed = true;
     this.#hasUnread = this.#items.length > 0;
     this.#items.length = 0;
   }
 
-  /** Must be called again when the route is no longer stalled. */
+  /** Schedules the delivery of the next item. It must be called again when the route is no longer stalled. */
   scheduleArrival(): void {
     const head = this.#items[0];
     if (head === undefined || this.#arrival !== undefined || this.#isClosed || this.#deliver === undefined) return;
@@ -122,7 +122,7 @@ export class VirtualPipe {
     this.#arrival = arrival;
   }
 
-  /** A paused reader runs this later. A reset may have replaced the arrival meanwhile. */
+  /** Delivers the next item, unless a reset has replaced this arrival while it waited for a paused reader. */
   #arrive(arrival: ScheduledArrival): void {
     if (this.#arrival !== arrival) return;
     this.#arrival = undefined;

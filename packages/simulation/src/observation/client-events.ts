@@ -1,4 +1,4 @@
-/** What simulated clients did and were told. */
+/** The events in which simulated clients report their calls and the answers to the checkers. */
 import type {
   GetMultiResult,
   GetResult,
@@ -48,13 +48,13 @@ export type CallOutcome =
 
 export interface RecordedCall {
   readonly client: string;
-  /** Calls of one lane are sequential. A client may have several lanes. */
+  /** Names a sequence of calls that do not overlap. A client with concurrent calls has several such lanes. */
   readonly lane: string;
   /** The only node that the client asks; `undefined` if it asks any. */
   readonly askedNode?: NodeId | undefined;
   readonly call: Call;
   readonly startedUs: number;
-  /** `Infinity` if the client died first. */
+  /** When the call ended, or `Infinity` if the client died first. */
   readonly endedUs: number;
   readonly outcome: CallOutcome;
 }
@@ -101,7 +101,9 @@ export interface WatchDelivery {
 
 export interface LogDelivery extends LogBatch {
   readonly follower: string;
-  /** `false`: the follower behaves as a client of release 0.4.0, and gets a batch as one record. Default: `true`. */
+  /**
+   * If `false`, the subscriber behaves as a client of release 0.4.0, and gets a batch as one record. Default: `true`.
+   */
   readonly knowsBatches?: boolean;
   /** The first entry that the follower had not received yet. */
   readonly nextIndex: LogIndex;

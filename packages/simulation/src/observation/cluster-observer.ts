@@ -17,7 +17,7 @@ import type { LeaseLoss, LockHolding, LogDelivery, RecordedCall, WatchDelivery, 
 
 /** Receives the events of a simulated cluster, each within the simulated event in which it happens. */
 export interface ClusterObserver {
-  /** Named in a violation if one of the methods throws. */
+  /** The name under which a violation is reported if one of the methods throws. */
   readonly name: string;
   onStarted?(nodeId: NodeId, start: NodeStart): void;
   onRole?(nodeId: NodeId, role: NodeRole, term: Term): void;
@@ -46,7 +46,7 @@ export interface ClusterObserver {
   /** The watcher was too slow, and continues with new revisions. */
   onWatchLagged?(): void;
   onLogDelivery?(delivery: LogDelivery): void;
-  /** No node had the next entry any more. The follower continues with new entries. */
+  /** No node had the next entry for a subscriber of the log any more. The subscriber continues with new entries. */
   onLogLagged?(): void;
 }
 

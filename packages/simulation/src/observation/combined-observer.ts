@@ -10,7 +10,7 @@ export function combineObservers(
   onViolation: (checker: string, error: unknown) => void,
 ): ObserverMethods {
   const forward = <Name extends keyof ObserverMethods>(name: Name): ObserverMethods[Name] => {
-    // Most observers have few of the methods, and some events are very frequent.
+    // The observers are filtered once, because most have few of the methods and some events are very frequent.
     const listening = observers.filter((observer) => observer[name] !== undefined);
     return (...event: readonly unknown[]): void => {
       for (const observer of listening) {

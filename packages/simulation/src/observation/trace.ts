@@ -28,7 +28,7 @@ export interface Violation {
   /** The name of the checker. */
   readonly checker: string;
   readonly message: string;
-  /** Not part of the trace, because it contains paths of this machine. */
+  /** The stack of the error. It is not part of the trace, because it contains paths of this machine. */
   readonly stack?: string;
   readonly atUs: number;
 }
@@ -56,7 +56,7 @@ export class Trace {
     if (this.#unhashed.length >= CHUNK_LINES) this.#hashChunk();
   }
 
-  /** Ends the trace. `eventCount` includes the events that left no line. */
+  /** Ends the trace and returns its hash. `eventCount` counts all simulated events, also those that left no line. */
   digest(eventCount: number): string {
     this.#unhashed.push(String(eventCount));
     this.#hashChunk();

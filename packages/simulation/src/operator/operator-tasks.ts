@@ -3,7 +3,7 @@ import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 
-/** All calls that an operator makes. A search should have met each of them. */
+/** All kinds of calls that the operator makes. A search over many seeds should make each of them. */
 export const OPERATIONS = [
   "init",
   "takeSnapshot",
@@ -84,7 +84,7 @@ export class MembershipTasks {
     return { text: `replace node ${replaced} by node ${nodeId}`, steps: [...candidate.steps, replace] };
   }
 
-  /** Any other set of members as voters, by joint consensus. */
+  /** Draws a task that makes a random set of the members the voters, by joint consensus. */
   #changeVoters({ nodes }: Membership, random: SeededRandom): OperatorTask | undefined {
     const members = nodes.map(({ nodeId }) => nodeId);
     if (members.length < VOTERS_MIN) return undefined;
@@ -97,7 +97,7 @@ export class MembershipTasks {
     return { text: `change the voters to ${voters.join(", ")}`, steps: [change] };
   }
 
-  /** A node that can become a voter, and the steps needed before: none for a learner, joining for a spare node. */
+  /** Picks a node that can become a voter, with the steps that it needs first: a non-member must join as a learner. */
   #candidate(
     { learners }: Membership,
     replaced: NodeId | undefined,
@@ -113,7 +113,7 @@ export class MembershipTasks {
     return learners.length > 0 || this.#idleNode() !== undefined || this.#mayAddNode();
   }
 
-  /** A node that is not a member; a new one if there is none. */
+  /** Returns a node that is not a member. If there is none, it starts a new one, unless the run has too many. */
   #spareNode(): SimulatedNode | undefined {
     const idle = this.#idleNode();
     if (idle !== undefined || !this.#mayAddNode()) return idle;

@@ -6,7 +6,7 @@ import type { World } from "../cluster/world.ts";
 import { MembershipTasks, type OperationName, type TaskStep } from "./operator-tasks.ts";
 
 const CALL_DEADLINE_MS = 8_000;
-/** A call with an unknown outcome has certainly ended after this time. */
+/** An operator's call with an unknown outcome has certainly either taken effect or failed after this time. */
 const SETTLING_US = 30_000_000;
 
 /** Administers the cluster with a client of its own, one task at a time. Its calls may fail. */
@@ -27,7 +27,7 @@ export class Operator {
     this.#membershipTasks = new MembershipTasks(world, nodeCount);
   }
 
-  /** No call of this operator can still change the membership. */
+  /** Whether no call of this operator can still change the membership. */
   get isSettled(): boolean {
     return !this.#isBusy && this.#world.time.nowUs >= this.#unsettledUntilUs;
   }
@@ -68,7 +68,7 @@ export class Operator {
     });
   }
 
-  /** @returns false if the operator is busy or stopped */
+  /** Starts a leadership transfer. Returns `false` if the operator is busy or stopped. */
   transferLeadership(random: SeededRandom): boolean {
     const nodeId = random.below(2) === 0 ? undefined : this.#pickVoter(random);
     const step: TaskStep = {
@@ -78,7 +78,7 @@ export class Operator {
     return this.#start([step]);
   }
 
-  /** On a random node, not only on the leader. @returns false if no node is initialized */
+  /** Triggers a snapshot on a random node, which need not be the leader. Returns `false` if no node is initialized. */
   takeSnapshot(random: SeededRandom): boolean {
     const running = [...this.#world.nodes.values()].filter(({ node }) => node?.isInitialized === true);
     if (running.length === 0) return false;
@@ -97,7 +97,7 @@ export class Operator {
     return true;
   }
 
-  /** @returns a description of the task; `undefined` if none was started */
+  /** Starts a random change of the membership. Returns its description, or `undefined` if none was started. */
   changeMembership(random: SeededRandom): string | undefined {
     if (this.#isBusy || this.#isStopping) return undefined;
     const membership = this.#latestMembership();

@@ -16,18 +16,18 @@ const FLOOD_CHANCE = ratio(1, 16);
 const FIRST_FAULT_MS = 3_000;
 const CHAOS_MS = 40_000;
 const LEASE_FAULT_PAUSE_MS = 8_000;
-/** In most runs long enough for an unused session to expire. */
+/** The longest everyday phase (few calls, one fault at a time). In most runs an unused session expires during it. */
 const EVERYDAY_MS_MAX = 3 * SESSION_IDLE_MS_MAX;
 const EVERYDAY_PAUSE_MS = 25_000;
-/** Each kind of fault is used in three of four runs. With fewer kinds a single fault is less disturbed by others. */
+/** Each kind of fault is used in only three of four runs, so that faults are less often masked by other faults. */
 const FAULT_CHANCE = ratio(3, 4);
 /** In half of the runs one kind of fault is much more frequent than the others. */
 const FOCUS_CHANCE = ratio(1, 2);
 const FOCUS_WEIGHT = 6;
 /**
- * Drift allowances of leader leases, and the drift that they cover. During the longest promise E of a voter the clocks
- * of a leader that is slow by p and a voter that is fast by p differ by E * 2p / (1 + p). The allowance is two ticks
- * more than that.
+ * The settings for leader leases: the nodes' allowance for clock drift, and the drift rate that it covers. Take a
+ * leader whose clock is slow by p and a voter whose clock is fast by p. During the voter's longest promise not to vote,
+ * E, the two clocks diverge by E * 2p / (1 + p). Each allowance is two ticks more than that.
  */
 const LEASES = [
   { driftMs: 100, ppmMax: 50_000 },
@@ -51,7 +51,7 @@ function draw(seed: number, choices: RunChoices): RunOptions {
   const isAllowed = (name: string): boolean => choices.faults?.includes(name) ?? true;
   const allowed = GENERAL_FAULTS.filter(({ name }) => isAllowed(name));
   const present = allowed.filter(() => random.chance(FAULT_CHANCE));
-  // The critical fault for leases is a leader that is cut off and does not notice.
+  // With leader leases, the fault made more frequent is the critical one: a leader that is cut off without noticing.
   const candidates = lease === undefined ? present : present.filter(({ name }) => name === ISOLATED_LEADER);
   const focus = candidates.length > 0 && random.chance(FOCUS_CHANCE) ? random.pick(candidates) : undefined;
   const faults = present.map((fault) => (fault === focus ? { ...fault, weight: fault.weight * FOCUS_WEIGHT } : fault));
@@ -97,7 +97,7 @@ function draw(seed: number, choices: RunChoices): RunOptions {
   };
 }
 
-/** With leases clocks drift during the whole chaos phase. */
+/** Plans clock drift for the whole phase of faults, which every run with leader leases gets. */
 function permanentDrift(random: SeededRandom, chaosMs: number): PlannedFault {
   return { atMs: FIRST_FAULT_MS, name: DRIFT, durationMs: chaosMs, seed: random.below(2 ** 32) };
 }
@@ -106,7 +106,9 @@ function singleFlood(random: SeededRandom, chaosMs: number): PlannedFault {
   return { atMs: FIRST_FAULT_MS + random.below(chaosMs), name: FLOOD, durationMs: 3_000, seed: random.below(2 ** 32) };
 }
 
-/** What nodes may have during rolling restarts that change leases or election timeouts. */
+/**
+ * Returns the mix of settings that nodes may have during a rolling restart that changes leases or election timeouts.
+ */
 function mixedLeases(leaseDriftMs: number): readonly Partial<NodeConfig>[] {
   return [
     { leaseDriftMs, electionMsMin: 500, electionMsMax: 1_000 },
@@ -130,9 +132,9 @@ function drawConfig(
     messageEntriesMax: random.pick([1, 2, 1_000]),
     inflightMessagesMax: random.pick([1, 3, 32]),
     isPromotingLearners: random.chance(ratio(1, 3)),
-    // Values are small, so a queue of the usual size is full only in a flood.
+    // The smaller sizes let watch queues fill up. Values are so small that the usual size fills only in a flood.
     watchQueueBytesMax: random.pick([1_048_576, 4_096, 256]),
-    // Clients reach the small limits. A flood needs the usual ones.
+    // Ordinary clients reach the small limits. Most runs keep the usual ones, which a flood of large writes needs.
     proposalsMax: random.pick([8_192, 8_192, 8_192, 12, 4]),
     readsMax: random.pick([65_536, 65_536, 65_536, 12, 4]),
   };

@@ -1,10 +1,13 @@
 import { WRITE_LEVEL_MAX, WRITE_LEVELS } from "@aspenjs/api/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
-/** A state machine without `scanSystem` stays at this write level. */
+/** The lowest write level that a run uses, which is where a state machine without `scanSystem` stays. */
 export const WRITE_LEVEL_MIN = WRITE_LEVELS.writeOrder;
 
-/** Most runs have batches. The others stand for clusters with an earlier release, or with a state machine of the user's. */
+/**
+ * Draws the highest write level (version of the log's commands) that the nodes support. One run in five gets a level
+ * without batches, as a cluster with an earlier release or with a user's own state machine has.
+ */
 export function drawWriteLevel(seed: number): number {
   const random = new SeededRandom(seed).child("write level");
   return random.below(5) === 0 ? random.between(WRITE_LEVEL_MIN, WRITE_LEVEL_MAX - 1) : WRITE_LEVEL_MAX;

@@ -9,20 +9,24 @@ import type { RunChoices, RunOptions } from "./run-options.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** The name that selects the fault points in the code, like one fault. */
+/**
+ * The name by which a list of faults enables the fault points, which make rare paths in the code under test frequent.
+ */
 export const FAULT_POINTS = "fault-points";
 
 const NODES_MAX = 9;
 const CLIENTS_MAX = 1_000;
 const CHAOS_MS_MAX = 1_000_000;
-/** Faults start after the cluster was initialized. */
+/**
+ * The latest start of a fault. It exceeds the longest phase, because faults start after the cluster was initialized.
+ */
 const FAULT_MS_MAX = 2 * CHAOS_MS_MAX;
 const COUNT_MAX = 1_000_000;
 const US_MAX = 1_000_000_000;
 const SEED_MAX = 2 ** 32 - 1;
 const PLAN_MAX = 10_000;
 
-/** @throws AspenError `invalid_request`, which names the field */
+/** Checks the seed and the choices. @throws AspenError `invalid_request`, which names the field */
 export function assertRunChoices(seed: number, choices: RunChoices): void {
   const { nodeCount, clientCount, chaosMs, everydayMs, faults = [] } = choices;
   whole({ seed }, "seed", 0, SEED_MAX);
@@ -94,14 +98,14 @@ function parsePlan(of: Fields, plan: string): readonly PlannedFault[] {
   });
 }
 
-/** Artifacts of earlier versions have none. */
+/** Parses the settings per process. The field is optional, because artifacts of earlier versions lack it. */
 function parseProcessSettings(value: unknown): readonly Partial<NodeConfig>[] {
   if (value === undefined) return [];
   if (!Array.isArray(value) || value.length > PLAN_MAX) throw invalid("processSettings");
   return value.map((settings: unknown) => parseConfig(settings));
 }
 
-/** Does not check whether the settings fit together: the node does that when it is created. */
+/** Parses a node's settings. Whether they fit together is checked by the node when it is created. */
 function parseConfig(value: unknown): Partial<NodeConfig> {
   const fields = fieldsOf(value, "config");
   for (const [name, setting] of Object.entries(fields)) {

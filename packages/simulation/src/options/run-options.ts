@@ -8,21 +8,25 @@ export interface RunOptions {
   readonly seed: number;
   readonly nodeCount: number;
   readonly clientCount: number;
-  /** Clients that take locks. */
+  /** The number of clients that take locks. */
   readonly lockHolderCount: number;
   readonly watcherCount: number;
-  /** Groups of keys. */
+  /** The number of groups of keys. A call with several keys stays within one group. */
   readonly groupCount: number;
   /** The longest pause of a client between two calls. */
   readonly thinkMsMax: number;
   readonly config: Partial<NodeConfig>;
-  /** Each process of a node takes one of these in addition, as in rolling restarts. Empty: all nodes have equal settings. */
+  /**
+   * Each process of a node adds one of these to `config`, as in rolling restarts. If empty, all have equal settings.
+   */
   readonly processSettings: readonly Partial<NodeConfig>[];
-  /** `undefined`: there are no leader leases, and clocks may drift without limit. */
+  /**
+   * How far clocks may drift, in parts per million. `undefined` means a run without leader leases and no such bound.
+   */
   readonly driftPpmMax: number | undefined;
   readonly quality: RouteQuality;
   readonly pace: DiskPace;
-  /** Revisions whose changes the state keeps for watchers. */
+  /** The number of past revisions whose changes the state machine keeps for watchers. */
   readonly historyRevisionsMax: number;
   /** The highest write level that the nodes support. From 5 on, writes share log entries. Default: the highest. */
   readonly writeLevel?: number | undefined;
@@ -34,7 +38,7 @@ export interface RunOptions {
   readonly everydayMs: number;
   /** The faults of the everyday phase, with times from its start. A fault is late if the one before it took longer. */
   readonly mishaps: readonly PlannedFault[];
-  /** Whether the fault points in the code are active. */
+  /** Whether the fault points are active, which make the code under test take its rare paths often. */
   readonly hasFaultPoints: boolean;
 }
 
@@ -49,7 +53,7 @@ export interface RunChoices {
 }
 
 /**
- * Log time after which an unused session expires. Production's hour would be longer than a run. This is longer than the
- * chaos phase, so that sessions expire in the everyday phase alone.
+ * How long an unused client session lasts in a run. Production's hour would be longer than the whole run. This value is
+ * longer than the first phase, which has many faults, so sessions expire only in the calm last phase.
  */
 export const SESSION_IDLE_MS_MAX = 90_000;

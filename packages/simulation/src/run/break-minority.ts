@@ -13,7 +13,7 @@ export function breakMinority(world: World, random: SeededRandom): () => void {
   const nodes = [...world.nodes.values()];
   const voters = world.leader?.membership?.voters ?? [];
   const undamaged = random.shuffled(voters).filter((nodeId) => !world.node(nodeId).isDamaged);
-  // A leader that reaches only one follower must step down. Random cuts would seldom lead to that.
+  // Sometimes the leader is left with a single follower, so that it must step down. Random cuts seldom cause that.
   const stranded = voters.length > 3 && random.child("stranded").below(3) === 0 ? world.leader : undefined;
   undamaged.sort((left, right) => Number(left === stranded?.nodeId) - Number(right === stranded?.nodeId));
   const majorityIds = new Set(undamaged.slice(0, Math.floor(voters.length / 2) + 1));

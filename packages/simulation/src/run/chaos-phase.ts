@@ -40,7 +40,7 @@ export class ChaosPhase {
     this.injector = new FaultInjector({ world, workload: this.workload, operator: this.operator });
   }
 
-  /** Ends when all faults have ended and all calls have returned. */
+  /** Runs the phase. Resolves when all faults have ended and all calls have returned. */
   async run(): Promise<void> {
     const { time } = this.#world;
     await this.#initializeCluster();
@@ -87,7 +87,7 @@ export class ChaosPhase {
     return Math.max(0, ...this.#options.plan.map(({ atMs }) => atMs)) * 1_000;
   }
 
-  /** Ends early at a violation, or when `isReached` returns true. */
+  /** Lets virtual time pass, but stops early at a violation, or when `isReached` returns true. */
   async #pass(durationUs: number, isReached: () => boolean = () => false): Promise<void> {
     const world = this.#world;
     await world.time.runUntil(() => world.violation !== undefined || isReached(), world.time.nowUs + durationUs);

@@ -7,12 +7,12 @@ import { SESSION_IDLE_MS_MAX, type RunOptions } from "../options/run-options.ts"
 import { SoleWriter } from "../workload/sole-writer.ts";
 import type { ChaosPhase } from "./chaos-phase.ts";
 
-/** Often enough to keep a session open. */
+/** The pause of the regular writer, short enough to keep its session open. */
 const REGULAR_PAUSE_MS = SESSION_IDLE_MS_MAX / 3;
 const SLOW_CLIENT_THINK_MS_MAX = 15_000;
 const CONVERGENCE_US = 60_000_000;
 const POLL_US = 200_000;
-/** Attempts of the operator to replace a damaged node. */
+/** How often the operator tries to replace a damaged node. */
 const REPLACEMENTS_MAX = 5;
 
 /**
@@ -60,14 +60,14 @@ export class EverydayPhase {
     await this.#await("a client", () => this.#activeWriters.size === 0 && workload.waiting.length === 0);
   }
 
-  /** Without faults the leader stays. */
+  /** Lets time pass without faults, and fails the run if the leader's term changes meanwhile. */
   async #expectStableLeader(untilUs: number): Promise<void> {
     const term = this.#term;
     await this.#world.time.runUntil(
       () => this.#world.violation !== undefined,
       Math.max(untilUs, this.#world.time.nowUs),
     );
-    // A corrupted entry ends the node when it is read, which may be the leader.
+    // A new term is allowed if a node is damaged, because reading a corrupted entry may have stopped the leader.
     if (this.#isDamaged || this.#term === term) return;
     this.#world.fail("calm", `the term changed from ${term} to ${this.#term} without a fault`);
   }
@@ -108,7 +108,7 @@ export class EverydayPhase {
     await time.runUntil(() => this.#world.violation !== undefined, time.nowUs + durationUs);
   }
 
-  /** Writes after each pause, until a pause is 0. */
+  /** Starts a client that writes once, and again after each pause, until `nextPauseMs` returns 0. */
   #startWriter(name: string, nextPauseMs: () => number): void {
     const client = this.#world.addClient(name);
     const writer = new SoleWriter(client);

@@ -23,7 +23,7 @@ export interface RunArtifact {
   readonly options: RunOptions;
   readonly stateKind: StateKind;
   readonly metrics: RunMetrics;
-  /** Real time. */
+  /** How long the run took in real time, not virtual time. */
   readonly durationMs: number;
   readonly traceHash: string;
   readonly events: readonly TraceLine[];
@@ -34,10 +34,10 @@ export interface RunArtifact {
 /** What an artifact records besides the report: when and on which commit the run was made. */
 export interface ArtifactOptions {
   readonly name: string;
-  /** Default: memory. */
+  /** Where the nodes kept their state. Default: `"memory"`. */
   readonly stateKind?: StateKind;
   readonly commit: string;
-  /** ISO 8601. */
+  /** When the run was made, in ISO 8601. */
   readonly timestamp: string;
   readonly durationMs: number;
   readonly events: readonly TraceLine[];
@@ -71,9 +71,9 @@ export interface ReplayableRun {
   readonly options: RunOptions;
   readonly traceHash: string;
   readonly commit: string;
-  /** Default: memory, for artifacts without this field. */
+  /** Where the nodes kept their state. Default: `"memory"`, for artifacts without this field. */
   readonly stateKind?: StateKind;
-  /** `undefined`: the run passed, or the artifact does not say. */
+  /** The violation that the run found. `undefined` if the run passed, or if the artifact does not say. */
   readonly violation?: Pick<Violation, "checker" | "message"> | undefined;
 }
 

@@ -10,10 +10,13 @@ export interface RunMetrics {
   readonly events: number;
   readonly leadersElected: number;
   readonly entriesCommitted: number;
-  /** Log entries with several writes, and the writes in them. */
+  /** The number of log entries that hold a batch of writes. `writesBatched` counts the writes in them. */
   readonly writeBatches: number;
   readonly writesBatched: number;
-  /** These count writes that were started together: the changes whose order was checked, and the calls that got no result. */
+  /**
+   * The number of changes, made by writes started in one event-loop turn, whose order was checked. `turnWritesFailed`
+   * counts such writes that got no result.
+   */
   readonly turnChangesOrdered: number;
   readonly turnWritesFailed: number;
   readonly snapshotsInstalled: number;
@@ -27,38 +30,43 @@ export interface RunMetrics {
   readonly locksHeld: number;
   readonly leasesEnded: number;
   readonly leasesKeptAlive: number;
-  /** Log entries for keep-alives, which may share an entry. */
+  /** The number of log entries that renewed leases. Several keep-alives may share an entry. */
   readonly keepAliveEntries: number;
-  /** The longest time for which the stamps of a new leader were behind log time. */
+  /** The longest time for which a new leader stamped commands with times before the latest one in the log. */
   readonly logTimeBehindMsMax: number;
-  /** Deliveries to watchers, with and without changes. */
+  /** The number of deliveries to watchers that had changes. `watchProgress` counts those without. */
   readonly revisionsWatched: number;
   readonly watchProgress: number;
   /** How often a watcher was too slow. */
   readonly watchesLagged: number;
-  /** Deliveries of log entries, and how often no node had the next one any more. */
+  /** The log entries delivered to subscribers. `followersLagged` counts how often no node had the next one any more. */
   readonly entriesFollowed: number;
   readonly followersLagged: number;
-  /** Batches that were delivered write by write, and as one transaction to a client of an earlier release. */
+  /**
+   * The batches that subscribers of the log got write by write. `batchesFolded` counts those that a client of an
+   * earlier release got as one transaction.
+   */
   readonly batchesFollowed: number;
   readonly batchesFolded: number;
   readonly readsChecked: number;
   /** Checked reads that fell back to stale data. */
   readonly readsFallenBack: number;
-  /** Checked reads in SQL. */
+  /** The number of checked reads that were SQL queries. */
   readonly queriesChecked: number;
   /** Calls that the linearizability checker has ordered. */
   readonly callsOrdered: number;
-  /** Calls of its model. More than `callsOrdered`: the order of the log did not explain all answers. */
+  /**
+   * The steps of the linearizability search. More than `callsOrdered` means that log order did not explain all answers.
+   */
   readonly orderSteps: number;
   readonly blobsFetched: number;
-  /** By garbage collections. */
+  /** The number of blobs that garbage collections removed. */
   readonly blobsRemoved: number;
   readonly documentWrites: number;
   readonly documentPowerCuts: number;
   /** The longest queue to one peer. */
   readonly queuedBytesMax: number;
-  /** The largest number in one node. */
+  /** The most writes that waited for consensus in one node at a time. */
   readonly writesWaitingMax: number;
   readonly readsWaitingMax: number;
   readonly processesKilled: number;
@@ -150,7 +158,7 @@ function sumOf(counts: readonly number[]): number {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-/** Adds counts; takes the larger one of two maxima. */
+/** Combines the metrics of two runs: counts are added, and for a field that ends in `Max` the larger value is kept. */
 export function sumMetrics(left: RunMetrics, right: RunMetrics): RunMetrics {
   return {
     ...sumCounts(left, right),

@@ -39,7 +39,9 @@ class Shrinker {
     this.#options = options;
   }
 
-  /** Most violations happen before it. Otherwise only the faults that are needed stay. */
+  /**
+   * Tries to drop the run's calm last phase, which most violations precede. Failing that, drops its needless faults.
+   */
   async dropEverydayPhase(): Promise<void> {
     if (await this.#try({ ...this.best.options, everydayMs: 0, mishaps: [] })) return;
     for (let position = this.best.options.mishaps.length - 1; position >= 0; position -= 1) {
@@ -94,7 +96,7 @@ class Shrinker {
     return false;
   }
 
-  /** Keeps the options if the same checker still fails. */
+  /** Runs with these options, and keeps them as the best so far if the same checker still fails. */
   async #try(options: RunOptions): Promise<boolean> {
     if (!this.#mayRun) return false;
     this.runs += 1;

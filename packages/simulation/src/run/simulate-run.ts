@@ -20,18 +20,20 @@ export interface RunReport {
   readonly options: RunOptions;
   readonly violation: Violation | undefined;
   readonly metrics: RunMetrics;
-  /** Equal for two runs only if they did the same things at the same times. */
+  /** The hash of the trace, which is equal for two runs only if they did the same things at the same times. */
   readonly traceHash: string;
 }
 
 const CONVERGENCE_US = 60_000_000;
-/** Four times the longest lease, because the leader may be new and its clock slow. */
+/**
+ * The time in which all leases must expire: four times the longest TTL, as the leader may be new and its clock slow.
+ */
 const LEASES_END_US = 12_000_000;
 
-/** Does not influence the run on virtual disks. */
+/** Hooks of a run. Unlike its options, they do not change what happens, as long as the disks are virtual. */
 export interface RunEnvironment {
   readonly onTraceLine?: ((line: TraceLine) => void) | undefined;
-  /** Default: virtual disks. */
+  /** Creates the disk for a node's state machine. Default: a virtual disk in memory. */
   readonly createStateDisk?: ((nodeId: NodeId) => StateDisk) | undefined;
 }
 
@@ -96,7 +98,7 @@ export async function simulateRun(options: RunOptions, environment: RunEnvironme
   };
 }
 
-/** The cluster recovers without faults, then serves with a bare majority, then recovers again. */
+/** Checks that the cluster recovers without faults, then serves with a bare majority, and then recovers again. */
 async function expectRecovery(world: World, { stateMachineSafety }: Checkers): Promise<void> {
   const liveness = new Liveness(world);
   await liveness.assertConverged(CONVERGENCE_US, stateMachineSafety);
@@ -108,7 +110,7 @@ async function expectRecovery(world: World, { stateMachineSafety }: Checkers): P
   await liveness.assertLeasesEnd(LEASES_END_US);
 }
 
-/** Watchers are up to date, and all answers and deliveries could be compared with the applied history. */
+/** Checks that the watchers catch up, and that no answer or delivery is left uncompared with the applied history. */
 async function expectAllDelivered(
   world: World,
   { answers, watchOrder, logOrder }: Checkers,

@@ -15,7 +15,7 @@ export type Scenario = (cluster: ScenarioCluster) => Promise<void>;
 
 /** The size and configuration of the cluster that a scenario starts with. */
 export interface ScenarioOptions {
-  /** Default 3. */
+  /** The number of nodes. Default: 3. */
   readonly nodeCount?: number;
   readonly config?: Partial<NodeConfig>;
   /** Whether all nodes must recover after the scenario. Default: true. */

@@ -43,7 +43,7 @@ export class ScenarioCluster {
     if (!isTrue()) throw new Error(`not within ${withinMs} ms: ${description}`);
   }
 
-  /** Waits for a promise. A promise of the cluster cannot settle without virtual time. */
+  /** Lets virtual time pass until the promise settles. A plain `await` of a call to the cluster would never end. */
   async settle<Value>(promise: Promise<Value>, withinMs = TIMEOUT_MS): Promise<Value> {
     let isSettled = false;
     const note = (): void => {
@@ -62,7 +62,7 @@ export class ScenarioCluster {
     return leader;
   }
 
-  /** Connects a client on a new machine, with `to` only to that node. */
+  /** Connects a client on a new machine. If `to` is given, the client talks only to that node. */
   async client(to?: SimulatedNode): Promise<AspenClient> {
     this.#clientCount += 1;
     const client = this.world.addClient(`client ${this.#clientCount}`);
@@ -119,7 +119,7 @@ export class ScenarioCluster {
     const { world } = this;
     await world.time.runUntil(() => world.violation !== undefined || isTrue(), world.time.nowUs + withinMs * 1_000);
     if (world.violation === undefined) return;
-    // Otherwise the scenario could wait forever, because time does not pass after a violation.
+    // The scenario is ended by an error, because time stops after a violation and it could otherwise wait for ever.
     throw new Error(`the scenario ends here, because ${world.violation.checker} has found a violation`);
   }
 }

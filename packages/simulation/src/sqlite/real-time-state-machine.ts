@@ -7,11 +7,11 @@ export interface RealTimeStateMachine extends KeyValueStateMachine {
   abandon(): Promise<void>;
 }
 
-/** A state machine on a real disk. Virtual time stops while it works. */
+/** Wraps a state machine on a real disk, so that virtual time stops while it does real I/O. */
 export function inRealTime(machine: KeyValueStateMachine, time: VirtualTime): RealTimeStateMachine {
   const handles = new Set<SnapshotSource | SnapshotSink>();
   let isAbandoned = false;
-  /** A handle may be opened after the process has died. It is closed at once. */
+  /** Remembers a snapshot handle for `abandon`. A handle that opens after the process has died is closed at once. */
   const track = (handle: SnapshotSource | SnapshotSink): void => {
     if (isAbandoned) void handle.close();
     else handles.add(handle);

@@ -6,7 +6,7 @@ import type { StateDisk } from "../disk/state-disk.ts";
 import type { VirtualTime } from "../time/virtual-time.ts";
 import { inRealTime, type RealTimeStateMachine } from "./real-time-state-machine.ts";
 
-/** Small, so that processes die at any distance from the last flush. */
+/** The limits at which the state is flushed. They are small, so that processes die at any distance from a flush. */
 const FLUSH_BOUNDS = { flushAfterEntries: 30, flushAfterBytes: 1_200 };
 
 /**
@@ -19,7 +19,7 @@ export class SqliteStateDisk implements StateDisk {
   #directoryCount = 0;
   #current: string | undefined;
   #machine: RealTimeStateMachine | undefined;
-  /** Removals of the files of dead processes. */
+  /** The pending removals of the files of dead processes, which `close` awaits. */
   readonly #removals: Promise<void>[] = [];
 
   /** @param directory holds all files of this disk */
@@ -53,7 +53,7 @@ export class SqliteStateDisk implements StateDisk {
     this.kill();
   }
 
-  /** Must be called after the run. */
+  /** Closes the state machine, and waits until the files of dead processes are removed. Call it after the run. */
   async close(): Promise<void> {
     await this.#machine?.abandon();
     this.#machine = undefined;

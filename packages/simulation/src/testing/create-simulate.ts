@@ -49,7 +49,9 @@ function chosenSeeds({ seeds = SEEDS_DEFAULT }: SimulateOptions): readonly numbe
   return Array.from({ length: count }, (_, position) => position + 1);
 }
 
-/** A pattern for `vitest -t`. Replaces characters that are special in a shell or a regular expression by dots. */
+/**
+ * Turns a test's name into a pattern for `vitest -t`, with dots for characters that are special in a shell or regex.
+ */
 function patternOf(name: string): string {
   return name.replaceAll(/[^\p{L}\p{N} ,:_-]/gu, ".");
 }

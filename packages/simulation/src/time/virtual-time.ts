@@ -17,7 +17,7 @@ const RANK_BOUND = 2 ** 20;
 
 export type RunOutcome =
   | "reached"
-  /** `untilUs` came first. */
+  /** Virtual time reached `untilUs` before the condition held. */
   | "timeUp"
   /** No events are left. */
   | "idle";

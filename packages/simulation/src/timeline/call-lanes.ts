@@ -12,14 +12,14 @@ interface TracedCall {
 }
 
 const ROW_HEIGHT = 13;
-/** Without labels, because there are many short calls. */
+/** The rows for the calls of a burst are too low for labels, because a burst has many short calls. */
 const BURST_ROW_HEIGHT = 5;
 const OPERATOR_HEIGHT = 16;
-/** This fault starts clients of its own, which make calls for at most this time. */
+/** The fault that starts a burst: temporary clients that make many calls for at most `BURST_US_MAX`. */
 const BURST_FAULT = "isolate-leader";
 const BURST_US_MAX = 2_200_000;
 
-/** A lane for the operator, one for each client, and one for all clients of bursts. */
+/** Returns the timeline's lanes for calls: one for the operator, one per client, and one for all clients of bursts. */
 export function callLanes(
   lines: readonly TraceLine[],
   faults: readonly InjectedFault[],
@@ -47,7 +47,10 @@ export function callLanes(
   return lanes;
 }
 
-/** Whether all calls were made shortly after a leader was isolated. Also true for other clients that died that soon. */
+/**
+ * Guesses whether a client was started by a fault for a burst of calls, from all its calls lying shortly after a leader
+ * was isolated. An ordinary client that lived only during that time also passes.
+ */
 function isBurst(calls: readonly TracedCall[], faults: readonly InjectedFault[]): boolean {
   const fromUs = calls.reduce((first, call) => Math.min(first, call.fromUs), Infinity);
   const lastUs = calls.reduce((last, call) => Math.max(last, call.fromUs), 0);
@@ -56,7 +59,7 @@ function isBurst(calls: readonly TracedCall[], faults: readonly InjectedFault[])
   });
 }
 
-/** For a line such as `set, asked at 17: revision 3`. */
+/** Parses the trace line of a call, such as `set, asked at 17: revision 3`. */
 function parseCall({ who, text, atUs }: TraceLine): TracedCall {
   const parts = /^(.*), asked at (\d+): (.*)$/s.exec(text);
   if (parts === null) return { client: who, request: text, fromUs: atUs, toUs: atUs, result: "" };

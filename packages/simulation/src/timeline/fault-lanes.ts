@@ -3,12 +3,12 @@ import type { TraceLine, Violation } from "../observation/trace.ts";
 import { byNumber, packRows, type Lane, type Mark, type Span } from "./lane.ts";
 import { seconds, type TimelineScale } from "./scale.ts";
 
-/** What the trace does not say about its run. */
+/** Facts about a run that the timeline needs and that its trace does not contain. */
 export interface TimelineFacts {
   readonly seed?: number;
   /** A command that repeats the run. */
   readonly reproduce?: string;
-  /** Gives the exact end of every fault. */
+  /** The planned faults, from which the timeline takes the exact end of each. */
   readonly plan?: readonly PlannedFault[];
   /** Duration of the chaos phase. */
   readonly chaosMs?: number;
@@ -35,7 +35,7 @@ export interface FaultHistory {
 
 const ROW_HEIGHT = 17;
 const CUTS = new Set(["isolate-node", "isolate-leader", "split-cluster", "one-way-cut", "bridge"]);
-/** Faults without a duration, for traces without a plan. */
+/** The names of the faults without a duration, which a trace without its plan would not reveal. */
 const INSTANT_FAULTS = new Set([
   "kill-client",
   "reset-connections",
@@ -61,7 +61,7 @@ export function faultHistoryOf(lines: readonly TraceLine[], endUs: number, facts
     const start = takeStart(open, line, facts.plan);
     if (start !== undefined) faults.push(injectedFault(start, line.atUs));
   }
-  // Faults that were healed before their end have no line for it.
+  // Faults that were still active when all faults were healed have no "ends" line in the trace.
   for (const line of open) {
     const isInstant = durationOf(line, facts.plan) === 0;
     const lastUs = line.who === AFTER_HEALING ? endUs : (healedUs ?? endUs);
@@ -71,8 +71,9 @@ export function faultHistoryOf(lines: readonly TraceLine[], endUs: number, facts
 }
 
 /**
- * Removes the start of the fault that ends now. The plan identifies it by its duration. Without a plan it is the first
- * open fault with this name, which may be wrong if several overlap.
+ * Finds the start line of the fault that ends with this line, removes it from `open` and returns it. The plan
+ * identifies it by its duration. Without a plan it is the first open fault with this name, which may be wrong if
+ * several overlap.
  */
 function takeStart(
   open: TraceLine[],
@@ -86,7 +87,9 @@ function takeStart(
   return position < 0 ? undefined : open.splice(position, 1)[0];
 }
 
-/** In microseconds; `undefined` if it is not known. */
+/**
+ * Returns the duration, in microseconds, of the fault that starts with this line, or `undefined` if it is not known.
+ */
 function durationOf({ who, atUs }: TraceLine, plan: readonly PlannedFault[] | undefined): number | undefined {
   if (INSTANT_FAULTS.has(who)) return 0;
   const planned = plan?.find(({ name, atMs }) => name === who && atMs * 1_000 === atUs);
@@ -111,7 +114,7 @@ function injectedFault({ who, text, atUs }: TraceLine, toUs: number): InjectedFa
   return { name: who, text, fromUs: atUs, toUs, isCut: CUTS.has(who), nodes: affectedNodes(who, text) };
 }
 
-/** If the fault separates two groups of nodes, the smaller group is affected, or both if they are equal. */
+/** Returns the nodes that a fault's description names. For a split, that is the smaller group, or both if equal. */
 function affectedNodes(name: string, text: string): readonly string[] {
   if (name === "one-way-cut") return nodesIn(text).slice(0, 1);
   if (name === "split-cluster") return smallerGroup(text.split(" | "));

@@ -1,23 +1,23 @@
 import type { TimelineScale } from "./scale.ts";
 
-/** A bar. */
+/** A bar of the timeline, which covers a period of virtual time. */
 export interface Span {
   readonly fromUs: number;
   readonly toUs: number;
   /** A CSS class of `style.ts`. */
   readonly style: string;
   readonly label: string;
-  /** `inside`: the label is shortened to fit into the bar. */
+  /** With `inside`, the label is shortened to fit into the bar. With `anywhere`, it is drawn above the bar. */
   readonly labelPlace: "inside" | "anywhere";
-  /** Shown when hovering. */
+  /** The tooltip that is shown when the pointer hovers over the bar. */
   readonly tip: string;
 }
 
-/** A sign at one time. */
+/** A symbol on the timeline at one point in time. */
 export interface Mark {
   readonly atUs: number;
   readonly style: string;
-  /** One or two characters. Empty: a vertical line. */
+  /** The one or two characters to draw. If empty, a vertical line is drawn instead. */
   readonly sign: string;
   readonly tip: string;
 }
@@ -94,7 +94,7 @@ function extentOf(span: Span, scale: TimelineScale): [fromX: number, toX: number
   return [Math.min(fromX, label.x), Math.max(toX + 2, label.x + label.width)];
 }
 
-/** For a label outside its bar: from the start of the bar, or further left at the edge of the page. */
+/** Places a label above its bar. It starts with the bar, or further left if it would pass the edge of the page. */
 function labelOf({ label, fromUs }: Span, scale: TimelineScale): { text: string; x: number; width: number } {
   const text = shorten(label, LABEL_CHARACTERS_MAX);
   const width = text.length * CHARACTER_WIDTH + 6;
@@ -106,7 +106,7 @@ function spanSvg(span: Span, y: number, rowHeight: number, scale: TimelineScale)
   const x = scale.xOf(span.fromUs);
   const width = Math.round(Math.max(BAR_WIDTH_MIN, scale.xOf(span.toUs) - x) * 10) / 10;
   const isBeside = span.labelPlace === "anywhere";
-  // A label that is longer than its bar is placed above it.
+  // A label that need not fit into its bar is placed above it, and the bar is drawn thinner.
   const barHeight = isBeside ? 5 : rowHeight - 2;
   const barY = isBeside ? y + rowHeight - 7 : y + 1;
   const rect = `<rect class="${style}" x="${x}" y="${barY}" width="${width}" height="${barHeight}"/>`;
@@ -130,7 +130,7 @@ function markSvg({ atUs, style, sign, tip }: Mark, y: number, rowHeight: number,
   return `<g>${title}<text class="mark ${style}" x="${x - 2}" y="${y + rowHeight / 2 + 4}">${escapeText(sign)}</text></g>`;
 }
 
-/** For text and attributes. */
+/** Escapes a string for HTML text and attribute values. */
 export function escapeText(text: string): string {
   return text
     .replaceAll("&", "&amp;")

@@ -74,7 +74,7 @@ function stateSpans(lines: readonly TraceLine[], endUs: number): readonly Span[]
   return spans;
 }
 
-/** For a line such as `leader, term 3`. */
+/** Parses the trace line of a change of role, such as `leader, term 3`. */
 function roleState(text: string): NodeState {
   const [role = "", term = ""] = text.split(", ");
   return { style: role, label: term, text };
@@ -82,7 +82,7 @@ function roleState(text: string): NodeState {
 
 function processState(text: string): NodeState {
   const style = processStyle(text);
-  // The end of a process has a mark, which a label would hide.
+  // A dead process gets no label, because that would hide the symbol that marks its end.
   return { style, label: style in END_SIGNS ? "" : text, text };
 }
 
@@ -95,7 +95,7 @@ function processStyle(text: string): string {
   return text.startsWith("powerCut") ? "powerCut" : "killed";
 }
 
-/** The end of each process, with the number of lost write batches. */
+/** Returns a mark for the end of each process, with the number of unsynced write batches that it lost. */
 function endMarks(lines: readonly TraceLine[]): readonly Mark[] {
   return lines.flatMap(({ atUs, kind, text }): readonly Mark[] => {
     const sign = kind === "life" ? END_SIGNS[processStyle(text)] : undefined;

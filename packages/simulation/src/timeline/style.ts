@@ -24,7 +24,7 @@ const BAR_STYLES: readonly BarStyle[] = [
   { name: "unknown", meaning: "call, outcome unknown", light: "#d9534f", dark: "#c0433f" },
 ];
 
-/** Hatched, so that they can be told from other bars without colours. */
+/** The bars that are hatched, so that they can be told from other bars without colours. */
 const HATCHED = [
   { name: "cut", meaning: "cut off from some or all nodes", angle: 45, light: "#c53030", dark: "#fc8181" },
   { name: "hampered", meaning: "affected by another fault", angle: -45, light: "#b7791f", dark: "#ecc94b" },
@@ -52,7 +52,7 @@ export const TIMELINE_STYLE = [
   ".moment{stroke:var(--found);stroke-width:2}.operation{fill:var(--quiet)}.failedOperation{fill:var(--found)}",
 ].join("");
 
-/** Must be part of the drawing. */
+/** The SVG patterns of the hatched bars, which must be included in the drawing. */
 export const HATCHES = `<defs>${HATCHED.map(
   ({ name, angle }) =>
     `<pattern id="hatch-${name}" width="5" height="5" patternUnits="userSpaceOnUse" patternTransform="rotate(${angle})">` +

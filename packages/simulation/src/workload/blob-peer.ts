@@ -15,26 +15,27 @@ export interface BlobPeerOptions {
   readonly isStopping: () => boolean;
 }
 
-/** What a tag or a hold of a peer protects. */
+/** The blobs that one tag or hold protects from garbage collection, and the function that ends this protection. */
 interface KeptBlobs {
   readonly hashes: readonly BlobHash[];
   readonly release: () => Promise<void>;
 }
 
-/** Programs of one peer that work at the same time on its store. */
+/** The number of loops that work concurrently on the blob store of one peer. */
 const LANES = 3;
 const PAUSE_MS_MAX = 3_000;
-/** A collection waits this long for the references of the program, so that others work during it. */
+/** The longest delay of the `references` callback, which keeps a garbage collection open while other work goes on. */
 const REFERENCES_MS_MAX = 400;
 const FETCH_MS_MAX = 5_000;
 const CONTENTS = 12;
 const CONTENT_BYTES_MAX = 60_000;
-/** While others are unreachable or release what they have, a fetch may fail in these ways. */
+/** The error codes with which a fetch may fail, because other peers may be unreachable or may release their blobs. */
 const EXPECTED_FAILURES = ["unavailable", "timeout"] as const;
 
 /**
- * Adds, fetches, tags and releases blobs during garbage collections, and knows what each of its tags and holds
- * protects: WG1 and WG2 of the SPEC.md of `@aspenjs/blobs`.
+ * Adds, fetches, tags and releases blobs during garbage collections. It checks that a blob which a tag or a hold
+ * protects is never removed, and that two collections remove all other blobs (WG1 and WG2 in the SPEC.md of
+ * `@aspenjs/blobs`).
  */
 export class BlobPeer {
   readonly #options: BlobPeerOptions;
@@ -99,7 +100,9 @@ export class BlobPeer {
     this.removedCount += (await this.#store.collectGarbage()).removedBlobs;
   }
 
-  /** The program needs no blob besides its tags and holds, and takes a while to say so. */
+  /**
+   * Tells the garbage collector that no further blobs are in use, after a random delay that prolongs the collection.
+   */
   async *#references() {
     await this.#options.client.sleep(this.#random.below(REFERENCES_MS_MAX));
     yield* [];
@@ -145,7 +148,7 @@ export class BlobPeer {
     await first[1].release();
   }
 
-  /** Protects what `add` brings by a tag or by a hold. */
+  /** Calls `add` with either a new tag or a new hold as protection, and remembers which blobs that protects. */
   async #keep(
     add: (protection: { readonly tag: string } | { readonly hold: BlobHold }) => Promise<{ readonly hash: BlobHash }>,
     ...children: readonly BlobHash[]
@@ -162,7 +165,7 @@ export class BlobPeer {
     this.#kept.set(name, { hashes: [hash, ...children], release: () => Promise.resolve(hold.release()) });
   }
 
-  /** One of few contents, so that several names protect the same blob. */
+  /** Returns one of a few contents, so that several tags and holds protect the same blob. */
   #content(): Uint8Array {
     const number = this.#random.below(CONTENTS) + 1;
     return new Uint8Array(Math.floor((number * CONTENT_BYTES_MAX) / CONTENTS)).fill(number);

@@ -10,9 +10,9 @@ export interface DocumentPeerOptions {
   readonly client: SimulatedClient;
   readonly random: SeededRandom;
   readonly addressOf: (peerId: string) => string;
-  /** The right time, in milliseconds. */
+  /** Returns the true time, without any clock skew, in milliseconds. */
   readonly nowMs: () => number;
-  /** Called with what went wrong if something that was written is lost, or copies stay different. */
+  /** Called with what went wrong if something that was written is lost, or if the replicas stay different. */
   readonly onWrong: (message: string) => void;
   readonly isStopping: () => boolean;
 }
@@ -29,22 +29,22 @@ const PREFIXES = ["a/", "b", ""];
 const LARGE_BYTES = limits.inlineBytesMax + 1;
 const PAUSE_MS_MAX = 4_000;
 const AWAY_MS_MAX = 8_000;
-/** Copies accept entries from up to ten minutes ahead. Others wait. */
+/** The largest clock skew. It exceeds the ten minutes that an entry may be ahead, so replicas must hold some back. */
 const SKEW_MS_MAX = 1_200_000;
 const EQUAL_WITHIN_MS = 25_000;
 const POLL_MS = 500;
 
 /**
- * Edits a copy of a document that all peers share. Its clock jumps, its power is cut, and then it is away for a while.
- * What was acknowledged must stay, and in the end all copies are equal: DE3, DE4, DE6, DS2, DY3 and DY4 of the SPEC.md of
- * `@aspenjs/docs-crdt`.
+ * Edits one replica of a document that all peers share. Its clock jumps, and after a power cut it is offline for a
+ * while. It checks that each write takes effect, that acknowledged writes survive, and that all replicas finally become
+ * equal (DE3, DE4, DE6, DS2, DY3 and DY4 in the SPEC.md of `@aspenjs/docs-crdt`).
  */
 export class DocumentPeer {
   readonly #options: DocumentPeerOptions;
   readonly #random: SeededRandom;
   readonly #disk: DocumentDisk;
   readonly #values = createMemoryBlobStore();
-  /** The times of the newest own entries that were acknowledged, by key. */
+  /** For each key, the timestamp of this peer's newest acknowledged write. */
   readonly #acknowledged = new Map<string, number>();
   #document: SharedDocument;
   #running: Running | undefined;
@@ -70,7 +70,7 @@ export class DocumentPeer {
   }
 
   async run(others: readonly DocumentPeer[]): Promise<void> {
-    // The keys of a new document exist nowhere else.
+    // The disk is synced first, because a power cut would lose the new document's keys, which exist nowhere else.
     await this.#disk.sync();
     await this.#goOnline(others);
     while (!this.#options.isStopping()) {
@@ -80,7 +80,7 @@ export class DocumentPeer {
       else if (action === 1) this.#skewMs = this.#random.below(SKEW_MS_MAX);
       else await this.#edit(action);
     }
-    // All clocks are right again, and no entry is ahead of them.
+    // All peers end with the largest skew, so that their clocks agree and no entry is ahead of them.
     this.#skewMs = SKEW_MS_MAX;
     this.#isEditing = false;
     await this.#expectEqual(others);
@@ -149,7 +149,7 @@ export class DocumentPeer {
     return undefined;
   }
 
-  /** Whether the local entry for the key, or one that replaces it, is as new as this. */
+  /** Whether this peer still has its own entry for the key, or a deletion that covers it, from `timeUs` or later. */
   #hasSince(key: string, timeUs: number): boolean {
     return this.#document.entries({ author: this.#document.author }).some((entry) => {
       const isCovering = entry.content.kind === "deletePrefix" && key.startsWith(entry.key);
@@ -157,7 +157,10 @@ export class DocumentPeer {
     });
   }
 
-  /** Also the content of entries that other authors have replaced, which a revocation would show again. */
+  /**
+   * The number of large values that this replica still lacks. It includes those of entries that other authors have
+   * replaced, because revoking those authors would show the entries again.
+   */
   get #missingCount(): number {
     return this.#document.replica.set.blobs.missingCount;
   }

@@ -23,7 +23,7 @@ interface HeldLease {
   aliveUntilUs: number;
 }
 
-/** All locks have this prefix. Their keys end with their leases. */
+/** The prefix of the keys of all locks. Each such key is deleted when its lease ends. */
 export const LOCK_PREFIX = "lock/";
 
 const TTL_MS = [300, 1_000, 3_000];
@@ -33,9 +33,9 @@ const LOCKS_PER_CONNECTION_MAX = 5;
 const MILLION = 1_000_000;
 
 /**
- * Takes locks: keys that exist only while their lease does. It relies on a lock only as long as the last answered
- * keep-alive allows, counted from when that was sent. If the client dies, its holding is not reported, and the lease
- * must end by itself before another client can take the lock.
+ * A client that takes locks, which are keys that exist only while their lease does. It relies on a lock for one TTL
+ * from when it sent the last keep-alive that was answered. If the client dies, it reports nothing to the checker, and
+ * its lease must expire before another client can take the lock.
  */
 export class LockClient {
   readonly #options: LockClientOptions;
@@ -70,7 +70,7 @@ export class LockClient {
     const lock = this.#random.pick(this.#options.locks);
     const { succeeded } = await store.write(acquisition(lock, this.#options.client.name, lease.leaseId));
     if (succeeded) await this.#holdLock(connected, lease, lock);
-    // Otherwise the lease expires.
+    // Two of three leases are revoked. The others are left to expire.
     if (this.#random.below(3) > 0) await store.write({ kind: "leaseRevoke", leaseId: lease.leaseId });
   }
 

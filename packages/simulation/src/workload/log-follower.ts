@@ -9,11 +9,11 @@ export interface LogFollowerOptions {
   readonly client: SimulatedClient;
   readonly random: SeededRandom;
   readonly onDelivery: (delivery: LogDelivery) => void;
-  /** No node had the next entry any more. The follower continues with new entries. */
+  /** Called when no node has the next entry any more. The subscriber then continues with new entries. */
   readonly onLagged: () => void;
 }
 
-/** Subscribes to the log from its first entry on, over many connections. */
+/** Subscribes to the log from its first entry on, and reconnects often to continue where it left off. */
 export class LogFollower {
   readonly #options: LogFollowerOptions;
   readonly #reader: StreamReader;

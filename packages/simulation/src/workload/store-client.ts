@@ -36,8 +36,8 @@ export interface StoreClientOptions {
   /** Ask only this node. */
   readonly node?: NodeRecord;
   /**
-   * Makes linearizable gets only, one at a time, so that the client uses witnesses. It pauses briefly while `isHurried`
-   * holds.
+   * If set, the client makes only linearizable gets, one at a time. It then uses witness reads, in which other voters
+   * confirm the leader's answer to the client. While `isHurried` returns true, it pauses only briefly between the gets.
    */
   readonly sequentialGets?: { readonly isHurried: () => boolean };
 }
@@ -59,12 +59,12 @@ const WRITE_KINDS = [
   "set",
 ] as const;
 const ALL_KINDS = [...READ_KINDS, ...WRITE_KINDS];
-/** Concurrent calls of one client. */
+/** The most calls that one client makes concurrently. */
 const LANES_MAX = 3;
 const CALLS_PER_CONNECTION_MAX = 60;
 const SHORT_DEADLINE_MS_MAX = 1_500;
 const SEQUENTIAL_GETS_PER_CONNECTION = 100;
-/** The first ones follow without a pause. A client needs more than 32 before it tries witnesses. */
+/** This many gets follow without a pause after connecting, because a client tries witness reads only after 32. */
 const QUICK_GETS = 40;
 const HURRIED_PAUSE_MS = 50;
 
@@ -78,7 +78,7 @@ const textEncoder = new TextEncoder();
 export class StoreClient {
   readonly #options: StoreClientOptions;
   readonly #random: SeededRandom;
-  /** A generator of its own, so that allowing a fallback does not change the other draws. */
+  /** A separate generator decides whether a read may fall back to stale data, so that the other draws do not change. */
   readonly #fallbackRandom: SeededRandom;
   readonly #sqlRandom: SeededRandom;
   #valueCount = 0;
@@ -196,7 +196,7 @@ export class StoreClient {
     if (kind === "scan") {
       const prefix = groupPrefix(keys.pickGroup(random));
       const range = { kind: "prefix", prefix } as const;
-      // SQL queries have no fallback.
+      // A scan in SQL never allows a fallback to stale data, because SQL queries have no such option.
       if (this.#sqlRandom.below(3) === 0) return { kind, range, isInSql: true, consistency };
       return { kind, range, isInSql: false, ...read };
     }
@@ -277,13 +277,16 @@ export class StoreClient {
     return this.#random.shuffled(group).slice(0, 1 + this.#random.below(KEYS_PER_CALL_MAX));
   }
 
-  /** The revision that this client saw last. It may be that of another key, or outdated. */
+  /**
+   * Draws the condition of a compare-and-swap: an absent key, or the revision that this client saw last. That revision
+   * may be outdated or belong to another key, so many comparisons fail.
+   */
   #drawExpected(): Expected {
     if (this.#lastSeen === 0 || this.#random.below(3) === 0) return { kind: "absent" };
     return { kind: "modRevision", modRevision: this.#lastSeen };
   }
 
-  /** Unique in a run. */
+  /** Returns a value that no other write of the run has. */
   #nextValue(): Uint8Array {
     this.#valueCount += 1;
     return textEncoder.encode(`${this.#options.client.name}-${this.#valueCount}`);

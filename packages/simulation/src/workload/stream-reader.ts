@@ -19,7 +19,7 @@ export const PROGRESS_MS = 1_000;
 const PAUSE_MS_MAX = 3_000;
 const RETRY_MS_MAX = 1_000;
 
-/** Reads an endless subscription over many connections, sometimes too slowly. */
+/** Reads an endless subscription. It reconnects often, and sometimes pauses so that it falls behind. */
 export class StreamReader {
   readonly #options: StreamReaderOptions;
 

@@ -19,18 +19,24 @@ export interface TurnWriterOptions {
 export const TURN_PREFIX = "turns/";
 export const TURN_COUNTER = "counted-turns";
 
-/** All writers share these keys. */
+/** The keys to which all `TurnWriter` clients write, so that their writes compete. */
 const KEYS = ["a", "b", "c", "d"].map((key) => TURN_PREFIX + key);
 const WRITES_PER_TURN = [2, 3, 5, 8, 20];
 const TURNS_PER_ROUND_MAX = 2;
 const ROUNDS_PER_CONNECTION_MAX = 20;
-/** About as long as a write takes, so that calls end before, while and after their batch is applied. */
+/**
+ * The longest wait before a write is aborted or times out. It is about as long as a write takes, so that calls end
+ * before, while and after their batch is applied.
+ */
 const PATIENCE_MS_MAX = 40;
 const TTL_MS = 1_000;
 const UNKNOWN_LEASE = 2 ** 40;
 /** Kinds that are listed twice are drawn twice as often. */
 const KINDS = ["set", "set", "set", "add", "add", "setMulti", "swap", "ttl", "refused", "large"] as const;
-/** Too much work for a batch. The leader gives such a write an entry of its own, between the writes around it. */
+/**
+ * A range without keys. Deleting a range counts as too much work for a batch, so the leader gives such a write a log
+ * entry of its own, between the writes around it.
+ */
 const UNUSED_RANGE = { kind: "prefix", prefix: "unused/" } as const;
 const ADD_ONE = { kind: "add", key: TURN_COUNTER, amount: 1 } as const;
 const IMPATIENT = new Error("the program waits no longer");
@@ -69,7 +75,7 @@ export class TurnWriter {
     }
   }
 
-  /** A later turn starts while the writes of the one before are still under way. */
+  /** Starts writes in one or two event-loop turns. Those of the second start while the first may still be under way. */
   async #writeRound(connected: AspenClient): Promise<void> {
     const random = this.#random;
     const writes: Promise<void>[] = [];
@@ -105,7 +111,10 @@ export class TurnWriter {
     onCall({ client: client.name, lane, call: { kind: "write", command }, startedUs, endedUs: nowUs(), outcome });
   }
 
-  /** `end` is called when the write has been started, and still waits for the end of its turn. */
+  /**
+   * Draws how a write gives up: usually never, otherwise by a short deadline or an abort. The caller calls `end` right
+   * after it has started the write, before the batch is sent, and that triggers or schedules the abort.
+   */
   #drawPatience(): { readonly options: CallOptions; readonly end?: () => void } {
     const random = this.#random;
     const choice = random.below(20);

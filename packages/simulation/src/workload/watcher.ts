@@ -10,14 +10,14 @@ export interface WatcherOptions {
   readonly random: SeededRandom;
   readonly filter: WatchFilter;
   readonly nowUs: () => number;
-  /** The watch has started without a given revision. */
+  /** Called when a watch has started without a given revision. */
   readonly onStarted: (start: WatchStart) => void;
   readonly onDelivery: (delivery: WatchDelivery) => void;
-  /** The watcher was too slow, and continues with new revisions. */
+  /** Called when the watcher was too slow. It then continues with new revisions. */
   readonly onLagged: () => void;
 }
 
-/** Watches keys over many connections, each time from the revision that it has reached. */
+/** Watches keys. It reconnects often, and each time resumes from the revision that it has reached. */
 export class Watcher {
   readonly #options: WatcherOptions;
   readonly #reader: StreamReader;

@@ -39,10 +39,10 @@ interface RunningWatcher {
 }
 
 const LOCKS = [`${LOCK_PREFIX}a`, `${LOCK_PREFIX}b`];
-/** A flood has more bytes than a node may queue for a peer that does not read. */
+/** The number of writes in a flood. Together they exceed what a node may queue for a peer that does not read. */
 const FLOOD_WRITES = 20;
 const FLOOD_VALUE_BYTES = 50_000;
-/** A round of a turn writer has many writes, so it pauses longer than other clients. */
+/** A `TurnWriter` pauses this many times longer than other clients, because it makes many writes at once. */
 const TURN_THINK_FACTOR = 2;
 const BLOB_PEERS = 3;
 const DOCUMENT_PEERS = 3;
@@ -56,7 +56,7 @@ export class Workload {
   readonly #world: World;
   readonly #options: WorkloadOptions;
   readonly #storeClients: RunningStoreClient[] = [];
-  /** Clients of bursts, the sequential reader, and the one that continues after the others. They are not replaced. */
+  /** The clients of `burst`, `startSlowClient` and `#startSequentialReader`, which `replaceClient` never kills. */
   readonly #temporaryClients: RunningStoreClient[] = [];
   readonly #lockClients: RunningLockClient[] = [];
   readonly #watchers: RunningWatcher[] = [];
@@ -91,7 +91,7 @@ export class Workload {
     this.#isStopping = true;
   }
 
-  /** At the end of the run: records the open calls with an unknown outcome. */
+  /** Records the calls that are still open at the end of the run, with an unknown outcome. */
   abandonCalls(): void {
     for (const { program } of [...this.#storeClients, ...this.#temporaryClients]) {
       for (const call of program.abandonCalls()) this.#record(call);
@@ -146,8 +146,8 @@ export class Workload {
   }
 
   /**
-   * For a while one client reads from this node only, and one client for each other node writes to it only, all with
-   * short pauses. This shows what a leader still answers that the other nodes replace.
+   * Starts a short burst of rapid calls: one client reads only from this leader, and one client for each other node
+   * writes only to that node. This reveals stale answers of a leader that the other nodes have replaced.
    */
   burst(leader: SimulatedNode): void {
     const endUs = this.#world.time.nowUs + BURST_US;
@@ -190,14 +190,20 @@ export class Workload {
     this.#storeClients[index] = this.#createStoreClient({ thinkMsMax }, () => this.#isStopping);
   }
 
-  /** Its reads have witnesses. It reads often during a burst, when the leader that it asks may have been replaced. */
+  /**
+   * Starts a client that uses witness reads, in which other voters confirm the leader's answer. It reads often during a
+   * `burst`, when the leader that it asks may have been replaced.
+   */
   #startSequentialReader(): void {
     const sequentialGets = { isHurried: () => this.#world.time.nowUs < this.#burstEndUs };
     const options = { thinkMsMax: this.#options.thinkMsMax, sequentialGets };
     this.#temporaryClients.push(this.#createStoreClient(options, () => this.#isStopping));
   }
 
-  /** Their calls are not among `calls`, since the model of the linearizability checker lacks additions and lifetimes. */
+  /**
+   * Starts two clients that write in batches. Their calls are not recorded in `calls`, because the model of the
+   * linearizability checker lacks additions and TTLs.
+   */
   #startTurnWriters(): void {
     const world = this.#world;
     for (const client of [world.addClient("t1"), world.addClientOfAnyRelease("t2")]) {
@@ -279,7 +285,7 @@ export class Workload {
     client.run(() => program.run());
   }
 
-  /** They exchange blobs with each other, and do not use the cluster. */
+  /** Starts peers that exchange blobs with each other, and do not use the cluster. */
   #startBlobPeers(): void {
     const world = this.#world;
     const clients = Array.from({ length: BLOB_PEERS }, (_, index) => world.addClient(`blobs-${index + 1}`));
@@ -296,7 +302,7 @@ export class Workload {
     }
   }
 
-  /** They edit one document, and do not use the cluster. */
+  /** Starts peers that edit one shared document, and do not use the cluster. */
   #startDocumentPeers(): void {
     const world = this.#world;
     for (let index = 1; index <= DOCUMENT_PEERS; index += 1) {
@@ -318,7 +324,7 @@ export class Workload {
     }
   }
 
-  /** The second one behaves as a client of release 0.4.0. */
+  /** Starts two subscribers of the log. The second behaves as a client of release 0.4.0. */
   #startLogFollowers(): void {
     this.#startLogFollower(this.#world.addClient("e1"));
     this.#startLogFollower(this.#world.addClient("e2", false));
@@ -357,7 +363,7 @@ function drawFilter(keys: KeySpace, random: SeededRandom): WatchFilter {
     case 1:
       return { kind: "prefix", prefix };
     case 2:
-      // Includes the keys of floods and locks.
+      // This range also includes the keys that floods and locks write.
       return { kind: "range", start: prefix, end: "\u{10FFFF}" };
     default:
       return { kind: "prefix", prefix: "" };

@@ -8,7 +8,10 @@ import { TEXT_EVENTS, TextPeer, type TextRun } from "./text-peer.ts";
 const RUN_US_MAX = 180_000_000;
 const POLL_US = 500_000;
 
-/** Three peers edit and compact one text. Every acknowledged edit must stay: DM1, DM7 and DM8 of `@aspenjs/docs-crdt`. */
+/**
+ * Simulates three peers that edit and compact one Yjs text. Every acknowledged edit must survive compactions and power
+ * cuts (DM1, DM7 and DM8 in the SPEC.md of `@aspenjs/docs-crdt`).
+ */
 export async function simulateTexts(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
   await compileHashFunctions();
   const world = new World({ ...CLUSTER, seed, observers: [], onTraceLine });

@@ -7,11 +7,13 @@ import { ignoreAspenErrors, type SimulatedClient } from "../cluster/simulated-cl
 import type { World } from "../cluster/world.ts";
 import { DocumentDisk } from "../disk/document-disk.ts";
 
-/** What the peers of a run share. Each letter is typed once. */
+/** The state that the peers of a run share. Each letter is typed only once, so that it identifies its edit. */
 export interface TextRun {
   readonly world: World;
   readonly peers: TextPeer[];
-  /** The last edit of each letter. One that was not acknowledged may be lost. */
+  /**
+   * The last edit of each letter. An edit that is still `typing` or `deleting` is not acknowledged, and may be lost.
+   */
   readonly letters: Map<string, "typing" | "typed" | "deleting" | "deleted">;
   readonly count: (event: (typeof TEXT_EVENTS)[number]) => void;
 }
@@ -19,10 +21,10 @@ export interface TextRun {
 export const TEXT_EVENTS = ["insertion", "deletion", "compaction", "offline visit", "power cut"] as const;
 const VISITS = 4;
 const STEPS = 12;
-/** A snapshot with this much needs several messages. */
+/** The most bytes that a peer pastes into the document, enough that a snapshot needs several messages. */
 const PASTED_BYTES_MAX = 70_000;
 
-/** Visits a shared text with a new ticket each time, edits and compacts it, and leaves by a power cut. */
+/** A peer that repeatedly opens a shared text with a new ticket, edits and compacts it, and then loses its power. */
 export class TextPeer {
   readonly #run: TextRun;
   readonly #client: SimulatedClient;
@@ -30,7 +32,7 @@ export class TextPeer {
   readonly #disk: DocumentDisk;
   readonly #newTicket: () => string;
   document: SharedDocument;
-  /** Set by the last visit, which only reads. */
+  /** The Yjs document that the peer opens after its last edits, only to read it. Until then it is `undefined`. */
   lastDoc: Doc | undefined;
 
   constructor(run: TextRun, name: string, newTicket: () => string) {
@@ -104,7 +106,7 @@ export class TextPeer {
     else if (letters.get(letter) === "typing") letters.set(letter, "typed");
   }
 
-  /** @returns a function that disconnects */
+  /** Connects to the other peers and synchronizes with them. Returns a function that disconnects. */
   async #connect(): Promise<() => Promise<void>> {
     const { world, peers } = this.#run;
     const { clock, random } = this.#client.process;

@@ -26,7 +26,7 @@ interface AnsweredRead {
   readonly hasFallenBack: boolean;
   /** The latest revision that any client knew when the read started. */
   readonly before: Revision;
-  /** Client and time, for messages. */
+  /** The client and the time of the read, for failure messages. */
   readonly who: string;
 }
 
@@ -38,8 +38,9 @@ interface ReportedEntry {
 }
 
 /**
- * Every answer agrees with the applied history. Acknowledged writes are in it. A read returns the values of the
- * revision that its answer names. A read that is not stale is not older than any answer given before it started.
+ * Checks that every answer to a client agrees with the history of applied entries. Acknowledged writes are in that
+ * history. A read returns the values of the revision that its answer names. Unless a read allows stale data, it is not
+ * older than any answer given before it started.
  */
 export class Answers implements ClusterObserver {
   readonly name = "answers";
@@ -47,10 +48,10 @@ export class Answers implements ClusterObserver {
   /** The latest revision that any client knew, over time. */
   readonly #known: KnownRevision[] = [];
   readonly #refused: { readonly lane: string; readonly command: WriteCommand }[] = [];
-  /** Reads of entries that the history does not have yet. */
+  /** Reads whose check is postponed, because they saw a log entry that the history does not have yet. */
   #unchecked: AnsweredRead[] = [];
   readCount = 0;
-  /** Reads that fell back to stale data. */
+  /** The number of reads that asked for fresh data and fell back to stale data. */
   fallbackCount = 0;
   queryCount = 0;
 
@@ -80,7 +81,7 @@ export class Answers implements ClusterObserver {
     if (isBinding && revision > (this.#known.at(-1)?.revision ?? 0)) this.#known.push({ sinceUs: endedUs, revision });
   }
 
-  /** At the end of the run. */
+  /** Asserts, at the end of the run, that no read is left that saw a log entry which was never applied. */
   assertAllChecked(): void {
     this.#checkPending();
     const [unknown] = this.#unchecked;
@@ -95,7 +96,7 @@ export class Answers implements ClusterObserver {
     for (const read of due) this.#checkRead(read);
   }
 
-  /** At the end of the run: refused writes have not taken effect. */
+  /** Asserts, at the end of the run, that no refused write has taken effect. */
   assertRefusedWritesAbsent(): void {
     const stored = new Set(this.#history.values.map(latin1));
     for (const { lane, command } of this.#refused) {
@@ -148,7 +149,7 @@ export class Answers implements ClusterObserver {
     }
   }
 
-  /** Previous values, and the reads of a transaction. */
+  /** Returns what a write's result says about keys: their previous values, and what a transaction has read. */
   #reportedEntries(command: WriteCommand, result: WriteResult): readonly ReportedEntry[] {
     const { revision } = result;
     if (command.kind === "set" && result.kind === "set" && command.returnPrevious === true) {
@@ -185,7 +186,10 @@ export class Answers implements ClusterObserver {
     }
   }
 
-  /** Keys that are missing in a scan are found by the linearizability checker, which knows the range. */
+  /**
+   * Asserts that a reported entry equals that of the history at the revision. Keys that a scan omits are not noticed
+   * here, but by the linearizability checker, which knows the scanned range.
+   */
   #assertVersion(key: string, revision: Revision, reported: KeyValueEntry | undefined, who: string): void {
     const stored = this.#history.versionOf(key, revision);
     assert(
@@ -212,7 +216,10 @@ function branchOf(command: TransactionCommand, result: WriteResult): readonly Tr
   return result.kind === "transaction" && result.succeeded ? command.success : command.failure;
 }
 
-/** Operations see the changes of earlier ones, which have the revision of the transaction. */
+/**
+ * Returns what a transaction has read, each with the revision to compare it with. That is the revision before the
+ * transaction, or the transaction's own if an earlier step of it has changed the key.
+ */
 function entriesRead(
   branch: readonly TransactionOperation[],
   { results, revision }: TransactionResult,
@@ -231,7 +238,7 @@ function entriesRead(
   return reported;
 }
 
-/** The values that a command may write: of a transaction those of both branches. */
+/** Returns the values that a command may write. For a transaction, these are the values of both branches. */
 function possibleValues(command: WriteCommand): readonly KeyValuePair[] {
   switch (command.kind) {
     case "set":

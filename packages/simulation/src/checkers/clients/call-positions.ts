@@ -11,18 +11,18 @@ interface OrderedCall {
   readonly operation: MapOperation;
 }
 
-/** Leases are checked elsewhere. */
+/** The kinds of writes that the linearizability model covers. Leases have a checker of their own. */
 const CHECKED_KINDS: ReadonlySet<LogAction["kind"]> = new Set([
   ...(["set", "setMulti", "delete", "deleteMulti", "deleteRange"] as const),
   ...(["compareAndSwap", "compareAndDelete", "transaction"] as const),
 ]);
 
-/** An operation that changed nothing is placed just after the change that made its revision. */
+/** An operation that changed nothing is ordered half a revision after the change that produced the revision it saw. */
 const BEHIND_CHANGE = 1 / 2;
 
 /**
- * Adds its log position to each operation. The search for an order of all calls may take forever when many of them have
- * no answer, and the order of the log needs no search.
+ * Adds to each operation its position in the log, as a hint for the linearizability checker. A search for an order of
+ * all calls may take for ever when many calls have no answer, while the order of the log can be checked directly.
  */
 export function withLogPositions(
   calls: readonly OrderedCall[],
@@ -45,7 +45,7 @@ export function withLogPositions(
     positions.set(item, isChange ? revision : revision + BEHIND_CHANGE);
   }
   for (const [revision, input] of changes) {
-    // Among equal calls, the first one may have come first.
+    // This change matches no answered call, so it is attributed to the earliest unanswered call with the same input.
     const item = unanswered.get(input)?.shift();
     if (item !== undefined) positions.set(item, revision);
   }
@@ -55,7 +55,10 @@ export function withLogPositions(
   });
 }
 
-/** An equal write, without an answer, may have come first. */
+/**
+ * Whether the answer allows that this call changed the state. If it does not, its revision stems from another call,
+ * possibly an equal write that got no answer.
+ */
 function mayHaveChanged(answer: Answer): boolean {
   if (answer.kind !== "write") return false;
   const { result } = answer;
@@ -63,13 +66,13 @@ function mayHaveChanged(answer: Answer): boolean {
   return result.kind !== "compare" || result.outcome === "ok";
 }
 
-/** What made each revision, as text. */
+/** Returns, for each revision, the write that produced it, as the JSON of the model's input. */
 function changesOf(history: AppliedHistory, inputOf: (command: WriteCommand) => MapInput): Map<Revision, string> {
   const changes = new Map<Revision, string>();
   for (let index = 1; index <= history.last; index += 1) {
     for (const { command, revision, revisionBefore } of history.at(index)?.commands ?? []) {
       if (revision === revisionBefore || !isChecked(command.action)) continue;
-      // `TurnOrder` checks the writes to these keys, and the model lacks some of their steps.
+      // Writes to these keys are left to the checker `TurnOrder`, because they use steps that the model lacks.
       if (history.changesAt(revision).some(({ key }) => key.startsWith(TURN_PREFIX))) continue;
       changes.set(revision, JSON.stringify(inputOf(command.action)));
     }

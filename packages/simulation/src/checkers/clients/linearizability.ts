@@ -25,7 +25,7 @@ import type { AppliedHistory } from "../state/applied-history.ts";
 
 type MapOperation = Operation<MapInput, MapOutput>;
 
-/** Far more than a history of a run needs. A history that needs more is reported. */
+/** The step limit of the search, far more than a run's history needs. Reaching it is reported as a failure. */
 const STEPS_MAX = 20_000_000;
 
 /** A value that no client writes. */
@@ -33,26 +33,26 @@ const IMPOSSIBLE_VALUE = "impossible";
 
 export interface LinearizabilityOptions {
   readonly keys: KeySpace;
-  /** Translates a revision that a client compared with into a value. */
+  /** The applied history, used to look up which value a client meant when it compared with a revision. */
   readonly history: AppliedHistory;
 }
 
 /**
- * Some order of all calls explains what clients saw. Only values count, not the revisions and labels of the answers.
- * Stale reads and reads that fell back to stale data are left out.
+ * Checks linearizability: some sequential order of all calls must explain what the clients saw. Only values count, not
+ * the revisions in the answers. Stale reads, and reads that fell back to stale data, are left out.
  */
 export class Linearizability {
   readonly name = "linearizability";
   readonly #options: LinearizabilityOptions;
   operationCount = 0;
-  /** Calls of the model. More than one for each operation: the order of the log did not explain the answers. */
+  /** The steps that the search took. More than one per operation means that log order did not explain the answers. */
   stepCount = 0;
 
   constructor(options: LinearizabilityOptions) {
     this.#options = options;
   }
 
-  /** @returns a description of the violation */
+  /** Checks the calls, and returns a description of the violation, or `undefined` if they are linearizable. */
   problemOf(calls: readonly RecordedCall[]): string | undefined {
     const ordered = calls.flatMap((call) => this.#operationOf(call).map((operation) => ({ call, operation })));
     const operations = withLogPositions(ordered, this.#options.history, (command) => this.#writeInput(command));
@@ -70,7 +70,7 @@ export class Linearizability {
     }
   }
 
-  /** Refused calls are left out: they took no effect and say nothing about the state. */
+  /** Turns a call into an operation of the model. Refused calls are left out, because they had no effect. */
   #operationOf({ lane, call, startedUs, endedUs, outcome }: RecordedCall): readonly MapOperation[] {
     if (outcome.kind === "refused" || (call.kind !== "write" && call.consistency === "stale")) return [];
     if (fellBack({ call, outcome })) return [];
@@ -155,7 +155,7 @@ export class Linearizability {
           failure: command.failure.map(stepOf),
         };
       default:
-        // Leases are checked by lease-safety.
+        // Lease commands never get here: they have a checker of their own, `LeaseSafety`.
         throw new TypeError(`the model has no ${command.kind}`);
     }
   }

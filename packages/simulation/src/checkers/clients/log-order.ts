@@ -7,9 +7,10 @@ import type { LogDelivery } from "../../observation/client-events.ts";
 import { effectsOf } from "./write-effects.ts";
 
 /**
- * A log subscription delivers every committed entry once, in order and as it was applied, even when nodes die and the
- * client continues at another one. It leaves out only the entries that the nodes write for themselves. A batch is one record
- * for each write. A client of an earlier release gets it as one transaction that does what those writes do.
+ * Checks that a log subscription delivers every committed entry once, in order and as it was applied, even when nodes
+ * die and the client continues at another node. Only the entries that the nodes write for themselves may be left out. A
+ * batch of writes arrives as one record per write, except that a client of an earlier release gets one transaction with
+ * the same effect.
  */
 export class LogOrder implements ClusterObserver {
   readonly name = "log-order";
@@ -17,7 +18,7 @@ export class LogOrder implements ClusterObserver {
   /** Deliveries of entries that no node has reported as applied yet. */
   #unchecked: LogDelivery[] = [];
   deliveredCount = 0;
-  /** Batches that were delivered write by write, and as a transaction. */
+  /** The number of batches that were delivered write by write. `foldedCount` counts those sent as one transaction. */
   splitCount = 0;
   foldedCount = 0;
   laggedCount = 0;
@@ -26,7 +27,10 @@ export class LogOrder implements ClusterObserver {
     if (!this.#committed.has(entry.index)) this.#committed.set(entry.index, entry);
   }
 
-  /** A node may deliver an entry and die before it reports here that it has applied it. */
+  /**
+   * Checks the order at once, but the contents only when the entries are known, because a node may deliver an entry and
+   * die before it reports to this checker that it has applied it.
+   */
   onLogDelivery(delivery: LogDelivery): void {
     const { follower, nextIndex, records, throughIndex } = delivery;
     const indices = records.map(({ index }) => index);
@@ -49,7 +53,7 @@ export class LogOrder implements ClusterObserver {
     this.#unchecked = this.#unchecked.filter((delivery) => !this.#check(delivery));
   }
 
-  /** At the end of the run. */
+  /** Asserts, at the end of the run, that no subscriber has received an entry which was never applied. */
   assertAllChecked(): void {
     this.#checkPending();
     const [unknown] = this.#unchecked;
@@ -57,7 +61,7 @@ export class LogOrder implements ClusterObserver {
     assert(unknown === undefined, `${unknown?.follower} received entry ${index}, which was never applied`);
   }
 
-  /** @returns false if an entry is not known yet */
+  /** Compares a delivery with the committed entries. Returns `false`, to be tried later, if one is not known yet. */
   #check({ follower, knowsBatches = true, nextIndex, records, throughIndex }: LogDelivery): boolean {
     const entries: LogEntry[] = [];
     for (let index = nextIndex; index <= throughIndex; index += 1) {

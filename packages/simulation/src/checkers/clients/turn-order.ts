@@ -7,9 +7,10 @@ import { latin1 } from "../latin1.ts";
 import type { AppliedHistory } from "../state/applied-history.ts";
 
 /**
- * The writes of one connection to one key take effect in the order of their calls, and at most once, whether their callers have
- * waited for them or not. An addition returns the number that it has made. This checker reads the values of `TurnWriter`, and
- * relies on no session number.
+ * Checks that the writes of one connection to one key take effect in the order of their calls, and at most once,
+ * whether or not their callers waited for them. An addition must return the counter value that it produced. The checker
+ * reads the order from the values that the workload `TurnWriter` writes, so it does not trust the sequence numbers of
+ * sessions.
  */
 export class TurnOrder implements ClusterObserver {
   readonly name = "turn-order";
@@ -17,9 +18,9 @@ export class TurnOrder implements ClusterObserver {
   /** The number of the latest write that took effect, for each key and connection. */
   readonly #latest = new Map<string, number>();
   #checked: Revision = 0;
-  /** Changes whose order was checked. */
+  /** The number of changes whose order was checked. */
   orderedCount = 0;
-  /** Calls that ended without a result. */
+  /** The number of calls that ended without a result. */
   failedCount = 0;
 
   constructor(history: AppliedHistory) {

@@ -6,8 +6,9 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { AppliedHistory, KeyVersion } from "../state/applied-history.ts";
 
 /**
- * A watch delivers every revision that changed one of its keys once, completely and in order, even when nodes die and
- * the client continues at another one. A new watch does not start before a revision that a client knew already.
+ * Checks that a watch delivers every revision that changed one of its keys once, completely and in order, even when
+ * nodes die and the client continues at another node. A new watch must start after every revision that a client knew
+ * already.
  */
 export class WatchOrder implements ClusterObserver {
   readonly name = "watch-order";
@@ -15,7 +16,7 @@ export class WatchOrder implements ClusterObserver {
   readonly #revisionKnownBefore: (us: number) => Revision;
   /** Deliveries of revisions that no node has reported as applied yet. */
   #unchecked: WatchDelivery[] = [];
-  /** Deliveries with changes. */
+  /** The number of deliveries that contained changes, as opposed to mere progress notifications. */
   deliveredCount = 0;
   progressCount = 0;
   laggedCount = 0;
@@ -54,7 +55,7 @@ export class WatchOrder implements ClusterObserver {
     for (const delivery of due) this.#check(delivery);
   }
 
-  /** At the end of the run. */
+  /** Asserts, at the end of the run, that no watcher has received a revision which never existed. */
   assertAllChecked(): void {
     this.#checkPending();
     const [unknown] = this.#unchecked;

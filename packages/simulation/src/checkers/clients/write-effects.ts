@@ -1,7 +1,10 @@
 import type { Expected, LogAction, TransactionOperation } from "@aspenjs/api";
 import { latin1 } from "../latin1.ts";
 
-/** What a write does, step by step. Writes that do the same in the same order get the same texts, whatever their form. */
+/**
+ * Describes what a write does, as one text per step. Writes with the same effects in the same order get the same texts,
+ * whatever commands express them.
+ */
 export function effectsOf(write: LogAction | TransactionOperation): readonly string[] {
   switch (write.kind) {
     case "setMulti":
@@ -31,7 +34,7 @@ function compareOf(key: string, expected: Expected): object {
   return { ...equal, target: "modRevision", number: expected.modRevision };
 }
 
-/** An option that is `false` means the same as none. */
+/** Returns a canonical text for the fields. An option that is `false` is left out, because it equals an absent one. */
 function textOf(fields: object): string {
   return Object.entries(fields)
     .filter(([, value]) => value !== undefined && value !== false)

@@ -8,8 +8,8 @@ interface CommittedEntry extends LogId {
 }
 
 /**
- * Committed entries are final: all nodes apply the same entry at an index, no node removes it from its log, and a
- * quorum has it durably when it is first applied.
+ * Checks that committed entries are final: all nodes apply the same entry at an index, no node removes it from its log,
+ * and a quorum has stored it durably when it is first applied.
  */
 export class CommittedEntries implements ClusterObserver {
   readonly name = "committed-entries";
@@ -37,7 +37,7 @@ export class CommittedEntries implements ClusterObserver {
     if (truncateFrom !== undefined) this.#assertKept(nodeId, truncateFrom, entries);
   }
 
-  /** Committed entries that a batch truncates must be in the same batch again. */
+  /** Asserts that a log write which truncates committed entries appends the same entries again. */
   #assertKept(nodeId: NodeId, truncateFrom: LogIndex, entries: readonly LogEntry[]): void {
     for (let index = truncateFrom; index <= this.last; index += 1) {
       const committed = this.#committed.get(index);

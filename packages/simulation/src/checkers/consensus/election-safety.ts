@@ -4,8 +4,8 @@ import type { Message } from "@aspenjs/raft";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 
 /**
- * A term has at most one leader (Raft, figure 3). Therefore a node votes once in a term, and a restart does not make it
- * forget its term or vote.
+ * Checks that a term has at most one leader (Raft, figure 3). For that, a node must vote only once in a term, and must
+ * not forget its term or vote in a restart.
  */
 export class ElectionSafety implements ClusterObserver {
   readonly name = "election-safety";

@@ -4,8 +4,9 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import type { NodeLogs } from "./node-logs.ts";
 
 /**
- * A leader has all entries that were committed in earlier terms (Raft, figure 3). An entry may be committed in a later term
- * than its own, and leaders of the terms between need not have it. A leader that wakes up late may be one of these.
+ * Checks that a leader has all entries that were committed in earlier terms (Raft, figure 3). What counts is the term
+ * in which an entry was committed, which may be later than the entry's own term. The leaders of the terms in between
+ * need not have the entry, and a paused node may take office late in such a term.
  */
 export class LeaderCompleteness implements ClusterObserver {
   readonly name = "leader-completeness";

@@ -13,7 +13,9 @@ interface Leadership {
 }
 
 export interface LeaderLeasesOptions {
-  /** How much faster the clock of a voter may run, in parts per million. Its promise may end that much earlier. */
+  /**
+   * How much faster a voter's clock may run, in parts per million. Its promise not to vote may end that much earlier.
+   */
   readonly driftPpmMax: number;
   readonly nowUs: () => number;
 }
@@ -21,16 +23,16 @@ export interface LeaderLeasesOptions {
 const MILLION = 1_000_000;
 
 /**
- * Voters keep out of elections as long as they promised, also after a restart. A leader answers no read that began after
- * the election of a later leader.
+ * Checks leader leases. A voter that has promised a leader not to vote or campaign for some time keeps that promise,
+ * also after a restart. A leader answers no read that began after the election of a later leader.
  */
 export class LeaderLeases implements ClusterObserver {
   readonly name = "leader-leases";
   readonly #options: LeaderLeasesOptions;
-  /** When each leader first sent a message of each round in its latest term. */
+  /** For each leader, the time at which it first sent a message of each heartbeat round in its latest term. */
   readonly #rounds = new Map<NodeId, { readonly term: Term; readonly sentUs: Map<number, number> }>();
   readonly #promisedUntilUs = new Map<NodeId, number>();
-  /** Candidates that a leader told to campaign. Promises do not apply to these elections. */
+  /** Candidates, as "node term", to which a leader handed over. Voters may elect them despite a promise not to vote. */
   readonly #successors = new Set<string>();
   readonly #elections: Leadership[] = [];
   /** Nodes that consider themselves leaders. */
@@ -94,7 +96,10 @@ export class LeaderLeases implements ClusterObserver {
     if (!rounds.sentUs.has(round)) rounds.sentUs.set(round, this.#options.nowUs());
   }
 
-  /** The voter accepted the request after it was sent, so its promise lasts at least until then. */
+  /**
+   * Records until when a voter has promised not to vote. The time counts from when the leader sent the request, because
+   * the voter cannot have started its promise earlier.
+   */
   #notePromise(voter: NodeId, leader: NodeId, { term, round, promisedMs }: Promised): void {
     const rounds = this.#rounds.get(leader);
     const sentUs = rounds?.term === term ? rounds.sentUs.get(round) : undefined;

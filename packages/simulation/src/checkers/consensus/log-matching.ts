@@ -4,8 +4,8 @@ import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 import { entryDigest } from "./node-logs.ts";
 
 /**
- * If two logs contain an entry with the same index and term, they are equal up to it (Raft, figure 3). By induction it
- * is enough to compare the entry and the term of the entry before it.
+ * Checks that two logs which contain an entry with the same index and term are equal up to it (Raft, figure 3). By
+ * induction, it is enough to compare the entry and the term of the entry before it.
  */
 export class LogMatching implements ClusterObserver {
   readonly name = "log-matching";

@@ -46,15 +46,15 @@ export class LogCopy {
 }
 
 interface NodeLog {
-  /** Everything passed to the log store. */
+  /** The log with everything that was passed to the log store, whether it has been synced or not. */
   readonly written: LogCopy;
-  /** What is certainly left after a power cut. More may be left. */
+  /** The part of the log that is certain to survive a power cut. Unsynced entries may survive too. */
   readonly durable: LogCopy;
   /** The last two effective memberships of this node, the latest first. */
   memberships: readonly StoredMembership[];
 }
 
-/** Copies of the logs of all nodes, for checkers that compare several of them. It checks nothing itself. */
+/** Tracks the logs of all nodes, for checkers that compare several logs. It checks nothing itself. */
 export class NodeLogs implements ClusterObserver {
   readonly name = "node-logs";
   readonly #nodes = new Map<NodeId, NodeLog>();
@@ -120,7 +120,7 @@ export class NodeLogs implements ClusterObserver {
   }
 }
 
-/** Equal only for equal entries. */
+/** Returns a text that is equal for two log entries only if the entries are equal. */
 export function entryDigest({ term, index, payload }: LogEntry): string {
   assert(index > 0, "indexes start at one");
   switch (payload.kind) {

@@ -3,8 +3,8 @@ import { assert } from "@aspenjs/runtime/internal";
 import type { ClusterObserver, NodeStart } from "../../observation/cluster-observer.ts";
 
 /**
- * A node whose disks were erased does not take part again, because it could break its earlier votes and
- * acknowledgements.
+ * Checks that a node whose disks were erased does not take part in the cluster again, because it could contradict its
+ * earlier votes and acknowledgements.
  */
 export class WipedDisk implements ClusterObserver {
   readonly name = "wiped-disk";
@@ -16,7 +16,8 @@ export class WipedDisk implements ClusterObserver {
   }
 
   onStarted(nodeId: NodeId, { hardState }: NodeStart): void {
-    // The entries cannot tell: an empty log is reset to the applied index of the state machine.
+    // An erased log is recognized by term 0, not by its indexes, because an empty log is reset to the applied index of
+    // the state machine.
     const isEmpty = hardState.term === 0;
     assert(!isEmpty || !this.#haveWritten.has(nodeId), `node ${nodeId} takes part with an erased log`);
   }

@@ -19,7 +19,7 @@ import { ShadowState, type AppliedCommand } from "./shadow-state.ts";
 /** A log entry with its result on the first node that applied it. */
 export interface AppliedEntry {
   readonly index: LogIndex;
-  /** Several for a batch, and none for an entry of consensus itself. */
+  /** The entry's commands: several for a batch, and none for a blank or membership entry of Raft. */
   readonly commands: readonly AppliedCommand[];
   readonly outcome: CommandResult | undefined;
   readonly revision: Revision;
@@ -28,13 +28,13 @@ export interface AppliedEntry {
 /** A key after a change. */
 export interface KeyVersion {
   readonly key: string;
-  /** `undefined`: the key was deleted. */
+  /** The new entry, or `undefined` if the key was deleted. */
   readonly entry: KeyValueEntry | undefined;
 }
 
 interface Version {
   readonly revision: Revision;
-  /** `undefined`: the key was deleted. */
+  /** The new entry, or `undefined` if the key was deleted. */
   readonly entry: KeyValueEntry | undefined;
 }
 
@@ -47,8 +47,9 @@ const EVERYTHING: ScanQuery = {
 };
 
 /**
- * All applied entries in log order, and all versions of all keys. Other checkers compare with it. The first node that applies
- * an entry must have the results and the keys of a replica that applies one command at a time.
+ * Records all applied entries in log order, and all versions of all keys, as the reference for other checkers. It also
+ * checks the first node that applies an entry: that node must get the same results and keys as a reference state
+ * machine that applies one command at a time.
  */
 export class AppliedHistory implements ClusterObserver {
   readonly name = "applied-history";
@@ -57,11 +58,11 @@ export class AppliedHistory implements ClusterObserver {
   readonly #changes = new Map<Revision, KeyVersion[]>();
   readonly #shadow: ShadowState;
   #present: ReadonlySet<string> = new Set();
-  /** Entries with several writes, and the writes in them. */
+  /** The number of log entries that hold a batch of writes. `batchedWriteCount` counts the writes in them. */
   batchCount = 0;
   batchedWriteCount = 0;
 
-  /** @param sessionIdleMsMax as the nodes have it */
+  /** @param sessionIdleMsMax how long an unused client session lasts, which must equal the nodes' setting */
   constructor(sessionIdleMsMax: number) {
     this.#shadow = new ShadowState(sessionIdleMsMax);
   }
@@ -84,7 +85,7 @@ export class AppliedHistory implements ClusterObserver {
     return this.#versions.get(key)?.findLast((version) => version.revision <= revision)?.entry;
   }
 
-  /** In key order. */
+  /** Returns the keys that this revision changed, in key order. */
   changesAt(revision: Revision): readonly KeyVersion[] {
     return this.#changes.get(revision) ?? [];
   }
@@ -128,7 +129,7 @@ export class AppliedHistory implements ClusterObserver {
     if (revision !== revisionBefore) this.#assertKeys(index, revisionBefore, machine);
   }
 
-  /** The keys that a command changed have its revision, or are gone. */
+  /** Records the changes of a revision: the keys that now have it as their `modRevision`, and those that are gone. */
   #noteChanges(revision: Revision): void {
     const { entries } = this.#shadow;
     const present = new Set(entries.map(({ key }) => key));

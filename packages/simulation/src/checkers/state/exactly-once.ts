@@ -6,15 +6,15 @@ import { resultText, type AppliedHistory } from "./applied-history.ts";
 import type { AppliedCommand } from "./shadow-state.ts";
 
 /**
- * A write of a session takes effect once, although retries may add it to the log several times. A retry changes
- * nothing, and returns the first result or is refused.
+ * Checks that a write of a session takes effect once, although retries may add it to the log several times. A retry
+ * must change nothing, and must return the first result or be refused.
  */
 export class ExactlyOnce implements ClusterObserver {
   readonly name = "exactly-once";
   readonly #history: AppliedHistory;
   readonly #first = new Map<string, { readonly index: LogIndex; readonly outcome: CommandResult }>();
   #checked: LogIndex = 0;
-  /** Retries in the log. */
+  /** The number of retries of an already applied write that were found in the log. */
   retryCount = 0;
 
   constructor(history: AppliedHistory) {

@@ -5,17 +5,17 @@ import type { LeaseLoss, LockHolding } from "../../observation/client-events.ts"
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
 
 /**
- * A lease lives at least its full TTL after it was granted or kept alive, even when the leader changes. So a lock never
- * has two holders. A change of leader does not start its TTL again.
+ * Checks that a lease lives at least its full TTL after it was granted or kept alive, even when the leader changes, so
+ * that a lock never has two holders. A change of leader must not restart the TTL either.
  */
 export class LeaseSafety implements ClusterObserver {
   readonly name = "lease-safety";
   readonly #holdings = new Map<string, LockHolding[]>();
   #checked: LogIndex = 0;
   holdingCount = 0;
-  /** Leases that expired. */
+  /** The number of leases that expired. */
   expiredCount = 0;
-  /** Keep-alives, and the log entries that they took. Several keep-alives may share an entry. */
+  /** The number of lease renewals. Several may share a log entry, and `keepAliveEntryCount` counts those entries. */
   keptAliveCount = 0;
   keepAliveEntryCount = 0;
 

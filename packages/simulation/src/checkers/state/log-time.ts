@@ -8,7 +8,7 @@ interface LeaderTerm {
   readonly term: Term;
   /** When the leader had applied all entries of earlier terms. */
   caughtUpUs: number | undefined;
-  /** The first entry that the leader wrote after that. */
+  /** The first entry that the leader wrote after it had applied all entries of earlier terms. */
   firstUpToDateIndex: LogIndex | undefined;
   /** The latest log time of earlier terms. Known from the first applied entry of this term on. */
   earlierLogTimeMs: number | undefined;
@@ -16,9 +16,10 @@ interface LeaderTerm {
 }
 
 /**
- * Log time advances while there is a leader. A new leader may not know the latest log time yet and stamp its commands
- * with earlier times. State machines then keep the latest time, and no lease ends. This must be over once the leader
- * has applied the entries of earlier terms.
+ * Checks that log time, the clock that the leader stamps on commands, advances while there is a leader. A new leader
+ * may not know the latest log time yet, and may stamp its commands with earlier times. The state machines then keep the
+ * latest time, and no lease ends. That standstill must be over once the leader has applied the entries of earlier
+ * terms.
  */
 export class LogTime implements ClusterObserver {
   readonly name = "log-time";
@@ -28,7 +29,7 @@ export class LogTime implements ClusterObserver {
   readonly #currentTerms = new Map<NodeId, LeaderTerm>();
   #checked: LogIndex = 0;
   #latestMs = 0;
-  /** The longest time for which the stamps of a leader were behind. */
+  /** The longest time for which a new leader stamped its commands with times before the latest log time. */
   behindMsMax = 0;
 
   constructor(history: AppliedHistory, nowUs: () => number) {
@@ -54,7 +55,10 @@ export class LogTime implements ClusterObserver {
     this.#currentTerms.set(nodeId, leaderTerm);
   }
 
-  /** A leader passes commands to its log one turn after it has stamped them. */
+  /**
+   * Notes the first entry that a leader must have stamped with an up-to-date log time. It allows for one turn of the
+   * event loop after the leader has caught up, because commands reach the log one turn after they are stamped.
+   */
   onLogWrite(nodeId: NodeId, { entries: [first] }: LogWriteBatch): void {
     const current = this.#currentTerms.get(nodeId);
     if (first === undefined || current?.caughtUpUs === undefined) return;

@@ -5,8 +5,9 @@ import type { AppliedHistory } from "./applied-history.ts";
 import type { AppliedCommand } from "./shadow-state.ts";
 
 /**
- * The id of a session is the index of the entry that opens it, so no two share one. A session ends when it was unused for the
- * maximal idle time, and not before. No run reaches the limit of open sessions.
+ * Checks the lifetime of client sessions. A session's id must be the index of the entry that opens it, so that ids are
+ * unique. A session must end when it was unused for the maximal idle time, and not before. Eviction is not modelled,
+ * because no run reaches the limit of open sessions.
  */
 export class SessionLifetime implements ClusterObserver {
   readonly name = "session-life";
@@ -16,7 +17,7 @@ export class SessionLifetime implements ClusterObserver {
   readonly #usedAtMs = new Map<number, number>();
   #checked: LogIndex = 0;
   #logTimeMs = 0;
-  /** Sessions that a client tried to use after they had expired. */
+  /** The number of sessions that a client tried to use after they had expired. */
   expiredCount = 0;
 
   constructor(history: AppliedHistory, idleMsMax: number) {

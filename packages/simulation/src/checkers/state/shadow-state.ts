@@ -1,9 +1,11 @@
 /**
- * A state machine shows its state only between log entries, but checkers need it after each write of a batch. So they keep a
- * replica of their own, which takes every command as an entry of its own and never runs the code that applies a batch.
+ * A reference state machine for the checkers. A node shows its state only between log entries, but the checkers need it
+ * after each write of a batch. So this one applies every command as an entry of its own, and never runs the code that
+ * applies a batch.
  *
- * The ids of leases depend on the index of the entry, so all commands of a batch must get the same index. A replica accepts
- * each index once. Before each further command it is therefore restored from its saved state, with the index set back.
+ * The ids of leases depend on the index of the entry, so all commands of a batch must get the same index. But a state
+ * machine accepts each index only once. Before each further command it is therefore restored from its saved state, with
+ * the index set back.
  */
 import { SYSTEM_KEY_PREFIX, type CommandResult, type KeyValueEntry, type LogEntry, type Revision } from "@aspenjs/api";
 import type { LogCommand } from "@aspenjs/protocol";
@@ -26,7 +28,7 @@ export class ShadowState {
   #state: ReplicaState;
 
   constructor(sessionIdleMsMax: number) {
-    // No result depends on the history of changes, and a short one is restored quickly.
+    // Only one revision of change history is kept, because no result depends on it and restoring is then quick.
     this.#limits = { ...stateMachineLimits, sessionIdleMsMax, historyRevisionsMax: 1 };
     this.#state = new ReplicaState(undefined, [], this.#limits);
   }
@@ -36,7 +38,7 @@ export class ShadowState {
     return this.#table.heldEntries().filter(({ key }) => !key.startsWith(SYSTEM_KEY_PREFIX));
   }
 
-  /** Pauses after each command, so that the caller can read the entries. */
+  /** Applies the entry, and yields after each of its commands so that the caller can inspect `entries`. */
   *apply(entry: LogEntry): Generator<AppliedCommand> {
     if (entry.payload.kind !== "command") return void this.#state.apply(decode(entry), this.#table);
     const { lastApplied } = this.#state;

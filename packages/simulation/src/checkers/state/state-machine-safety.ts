@@ -14,7 +14,7 @@ export interface StateMachineSafetyOptions {
   readonly onMismatch: (message: string) => void;
 }
 
-/** The state of a replica depends on the log alone: results, revisions and checksums are equal at equal indexes. */
+/** Checks that a node's state depends on the log alone: results, revisions and checksums agree at equal indexes. */
 export class StateMachineSafety implements ClusterObserver {
   readonly name = "state-machine-safety";
   readonly #options: StateMachineSafetyOptions;
@@ -52,7 +52,10 @@ export class StateMachineSafety implements ClusterObserver {
     if (this.#options.checksumInterval !== undefined) this.compare(nodeId, machine);
   }
 
-  /** The checksum is that of the current state, although it is ready later. */
+  /**
+   * Compares the node's checksum with that of other nodes at the same index. The checksum arrives asynchronously, but
+   * describes the state at the time of this call.
+   */
   compare(nodeId: NodeId, machine: KeyValueStateMachine): void {
     const { index } = machine.appliedState.lastApplied;
     void machine.checksum().then((checksum) => {

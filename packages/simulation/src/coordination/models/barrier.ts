@@ -5,9 +5,9 @@ import type { Program } from "../program.ts";
 const PARTIES = 3;
 const PASSED = "barrier/a/passed/";
 
-/** A round lets exactly its parties pass, each once, and none before the last has arrived. */
+/** Checks a barrier: each round lets exactly its parties pass, each once, and none before the last has arrived. */
 export function barrierModel({ ledger, expect, count }: ModelTools): Model {
-  /** For each round, the programs whose calls have not returned it yet. */
+  /** For each completed round of the barrier, the programs whose `arrive` has not returned that round yet. */
   const rounds = new Map<number, string[]>();
   const arrive = async (program: Program): Promise<boolean> => {
     const before = ledger.revision;

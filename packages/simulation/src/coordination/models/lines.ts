@@ -1,4 +1,7 @@
-/** Locks, semaphores and elections. Their model is a line: a claim may hold once all earlier claims leave room for it. */
+/**
+ * The models of locks, semaphores and elections. Each is a waiting line of claims (requests for the primitive) in the
+ * order of their commits. A claim may be granted once all earlier claims leave room for it.
+ */
 import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
 import { textOf, type Change } from "../ledger.ts";
@@ -7,7 +10,7 @@ import type { Program } from "../program.ts";
 
 const WORK_MS_MAX = 100;
 const PERMITS = 3;
-/** More than there are ever shared holders. */
+/** The weight of an exclusive claim, and the capacity of a lock. It exceeds any number of shared holders in a run. */
 const EXCLUSIVE = 1_000;
 const LOCK_NAMES = ["a", "b"];
 
@@ -23,22 +26,22 @@ const CONCURRENT_SITUATIONS = [...SITUATIONS, "waits behind its own process", "h
 
 interface Claim {
   readonly weight: number;
-  /** The name of its program. */
+  /** The name of the program that made the claim. */
   readonly label: string;
   readonly leaseId: number | undefined;
 }
 
 class Line {
   readonly prefixes: readonly string[];
-  /** The tokens of all claims that have had room at some revision. */
+  /** The fencing tokens of all claims that could rightly be granted at some revision, as earlier ones left room. */
   readonly entitled = new Set<number>();
   readonly #tools: ModelTools;
   readonly #fence: string;
   readonly #limit: number;
-  /** By token, in the order of arrival. */
+  /** The claims that hold or wait, by fencing token, in the order of arrival. */
   readonly #claims = new Map<number, Claim>();
   readonly #granted = new Set<number>();
-  /** The tokens whose guarded writes are committed. */
+  /** The fencing tokens of the holders whose guarded writes (conditional on still holding) have been committed. */
   readonly #written = new Set<number>();
 
   constructor(tools: ModelTools, path: string, limit: number) {
@@ -60,7 +63,10 @@ class Line {
     if (!this.entitled.has(this.#tools.ledger.revision)) this.#countWaiter();
   };
 
-  /** Works as a careless holder does: it writes even if it has lost the hold. */
+  /**
+   * Checks a granted hold, and then acts as a careless holder: it attempts a guarded write even if it has lost the
+   * hold.
+   */
   async use(program: Program, hold: Hold): Promise<void> {
     const { expect, count, riskFault, linger } = this.#tools;
     const { token } = hold;
@@ -69,7 +75,7 @@ class Line {
     expect(!this.#granted.has(token), `token ${token} is granted twice`);
     if (this.#holders().includes(program.name)) count("held twice in one process", token);
     this.#granted.add(token);
-    // Only a hold that ends at once is handed over within its process.
+    // Some holds end at once, because only such a hold is handed directly to a waiter of the same process.
     if (program.random.below(4) === 0) return;
     riskFault(program, ["pause", "pause", "pause", "cut"]);
     if (program.random.below(3) > 0) await linger(program);
@@ -124,7 +130,7 @@ class Line {
     this.#claims.delete(token);
   }
 
-  /** Counts whom the claim of this revision waits for. */
+  /** Counts whether the claim that has just arrived waits behind its own process or behind another one. */
   #countWaiter(): void {
     const { ledger, count } = this.#tools;
     const claim = this.#claims.get(ledger.revision);

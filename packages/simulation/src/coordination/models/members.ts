@@ -1,4 +1,4 @@
-/** The service registry and partitions. */
+/** The models of the service registry and of partitions. */
 import type { Mirror } from "@aspenjs/api/views";
 import type { Hold, PartitionMember } from "@aspenjs/coordination";
 import { textOf } from "../ledger.ts";
@@ -13,7 +13,10 @@ function listed(pairs: Iterable<readonly [string, unknown]>): string {
   return String(Array.from(pairs, ([id, value]) => `${id}=${String(value)}`).toSorted());
 }
 
-/** A mirror is the committed state at its revision. In the end it lists the live programs with their latest values. */
+/**
+ * Checks the service registry. Each program's mirror (its local list of instances) must equal the committed state at
+ * the mirror's revision, and must finally list the live programs with their latest values.
+ */
 export function serviceModel({ ledger, expect, count, riskFault }: ModelTools): Model {
   const mirrors = new Map<Program, Mirror<number>>();
   const values = new Map<Program, number>();
@@ -64,7 +67,10 @@ export function serviceModel({ ledger, expect, count, riskFault }: ModelTools): 
   };
 }
 
-/** Two handlers of a partition overlap only if the lease of the first has ended. In the end the shares are even. */
+/**
+ * Checks partitions. Two handlers of one partition may overlap only if the lease of the first has ended, and the
+ * partitions must finally be spread evenly over the programs.
+ */
 export function partitionsModel({ ledger, expect, count, riskFault }: ModelTools): Model {
   const members = new Map<Program, PartitionMember>();
   const running = new Set<{ readonly partition: number; readonly leaseId: number }>();

@@ -1,4 +1,4 @@
-/** Counters, sequences and rate limits. */
+/** The models of counters, sequences and rate limits. */
 import { textOf } from "../ledger.ts";
 import type { Model, ModelTools } from "../model.ts";
 import { isNotApplied } from "../program.ts";
@@ -9,11 +9,11 @@ const RATE = { limit: 2, perMs: 1_000, burst: 2 };
 const CALL_MS = RATE.perMs / RATE.limit;
 const SITUATIONS = ["counted", "refused", "outcome unknown"];
 
-/** Pairs committed changes with calls: each answer has a change of its own, and each change has a call. */
+/** Pairs committed changes with calls: each reported effect needs a committed change of its own, and vice versa. */
 class Effects {
   readonly #tools: ModelTools;
   readonly #unclaimed: { readonly revision: number; readonly effect: string }[] = [];
-  /** Calls without an answer that may have taken effect. */
+  /** The number of calls that have no answer and may have taken effect. */
   #openCount = 0;
 
   constructor(tools: ModelTools) {
@@ -24,7 +24,10 @@ class Effects {
     this.#unclaimed.push({ revision: this.#tools.ledger.revision, effect });
   }
 
-  /** @param call returns the effect that it was told of, or `undefined` if it was refused */
+  /**
+   * Runs a call, and checks that the effect which it reports was committed while it ran.
+   * @param call returns the reported effect, or `undefined` if it was refused
+   */
   async match(call: () => Promise<string | undefined>): Promise<boolean> {
     const { ledger, expect, count } = this.#tools;
     const before = ledger.revision;
@@ -102,7 +105,7 @@ export function sequenceModel({ expect, count }: ModelTools): Model {
   };
 }
 
-/** The model is a token bucket on log time. */
+/** Checks a rate limit against a token bucket that runs on log time, the clock that the leader stamps on commands. */
 export function rateLimitModel(tools: ModelTools): Model {
   const { ledger, expect } = tools;
   const effects = new Effects(tools);

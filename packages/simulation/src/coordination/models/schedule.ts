@@ -4,7 +4,7 @@ import type { Program } from "../program.ts";
 
 const PERIOD_MS = 2_000;
 
-/** Every occurrence gets one job, whatever the wall clocks say and however often the schedule is defined. */
+/** Checks that every occurrence of a schedule gets one job, despite skewed clocks and repeated definitions. */
 export function scheduleModel({ expect, count }: ModelTools): Model {
   const users = new Set<Program>();
   let lastMs: number | undefined;

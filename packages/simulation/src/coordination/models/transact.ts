@@ -1,6 +1,6 @@
 /**
- * Each transaction that writes also stores what it has read, which must be the state just before its commit. What an
- * audit reads must be the state at one revision during the call.
+ * The model of `transact`. Each transaction that writes also stores what it has read, which must be the state just
+ * before its commit. What a read-only transaction (an audit) reads must be the state at one revision during the call.
  */
 import type { Transaction } from "@aspenjs/coordination";
 import { textOf } from "../ledger.ts";
@@ -9,7 +9,7 @@ import { isNotApplied, type Program } from "../program.ts";
 
 const ACCOUNTS = ["accounts/a", "accounts/b", "accounts/c"];
 const ON_CALL = "on-call/";
-/** In reads, the first key of the range alone. */
+/** The name under which a transaction records a scan that read only the first key with the prefix `ON_CALL`. */
 const FIRST_ON_CALL = "first on call";
 const ON_CALL_MAX = 3;
 const RECEIPT = "receipt";
@@ -22,7 +22,7 @@ const SITUATIONS = [
   "conflict with a new key in its range",
 ];
 
-/** Values by key or prefix. The value of a prefix lists its keys. */
+/** What a transaction has read, by key or by scanned prefix. For a prefix, the value lists the keys that were found. */
 type Reads = Record<string, string>;
 
 async function readAccounts(program: Program, tx: Transaction, keys: readonly string[]): Promise<Reads> {
@@ -41,7 +41,9 @@ async function transfer(program: Program, tx: Transaction): Promise<Reads> {
   return reads;
 }
 
-/** Write skew: two such transactions change different keys, so only the scanned range tells of their conflict. */
+/**
+ * Provokes write skew: two such transactions change different keys, so only the scanned range reveals their conflict.
+ */
 async function changeShift(program: Program, tx: Transaction): Promise<Reads> {
   const { random } = program;
   const isWhole = random.below(4) > 0;
@@ -52,7 +54,7 @@ async function changeShift(program: Program, tx: Transaction): Promise<Reads> {
   return { [isWhole ? ON_CALL : FIRST_ON_CALL]: keys.join() };
 }
 
-/** How a read has become stale. */
+/** Names the kind of conflict that has made a read stale, for the counts of tested situations. */
 function conflictOf(key: string, read: string, current: string): string {
   if (key !== ON_CALL && key !== FIRST_ON_CALL) return "conflict with a changed key";
   const isSubset = current === "" || current.split(",").every((each) => read.split(",").includes(each));

@@ -1,4 +1,7 @@
-/** Calls that add, change and read jobs. An answer must have been true at some revision during its call. */
+/**
+ * Makes the calls that add, change and read jobs, and checks that each answer was true at some revision during its
+ * call.
+ */
 import { AspenError, type Revision } from "@aspenjs/api";
 import type { AddOptions, Queue } from "@aspenjs/coordination";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -33,7 +36,7 @@ export function drawJob(random: SeededRandom, number: number): Job {
   };
 }
 
-/** Those of one program. */
+/** The queue calls of one program, with the checks of their answers. */
 export class Calls {
   static readonly situations = [
     ...["id is taken", "replaced", "cancel: true", "cancel: false", "remove: true", "remove: false", "cleared"],
@@ -82,7 +85,7 @@ export class Calls {
       if (life !== undefined) life.id ??= id;
       if (isAdded && options.replace !== undefined && this.#wasRemoved(id, since)) count("replaced", number);
       if (isAdded) return;
-      // A job that was claimed may have started, as far as a producer can tell.
+      // A producer cannot tell whether a claimed job has started, so any claim may block `replace: "waiting"`.
       const wasClaimed = this.#history.where((other) => other.id === id).some(({ claims }) => claims.length > 0);
       const blocks = (state: State): boolean => {
         if (options.replace !== undefined) return options.replace === "waiting" && wasClaimed && isLive(state);
@@ -105,7 +108,7 @@ export class Calls {
     await this.#remove("cancel", "last");
   }
 
-  /** One random call that concerns the job, or the whole queue. */
+  /** Makes one random call that concerns the job, or the whole queue. */
   async interfere(life: Life): Promise<void> {
     const { random } = this.#program;
     const { id, state } = life;
@@ -115,7 +118,7 @@ export class Calls {
     const wake = () => this.wake(life);
     const revoke = () => this.#revokeLease(life);
     const rare = [() => this.#remove("remove", id), () => this.#pause(), () => this.#clear()];
-    // Only a third crash can make a job dead.
+    // A job that has lost its worker before often loses it again here, because only a third crash makes a job dead.
     if (state === "active" && life.crashCount > 0 && random.below(2) === 0) return revoke();
     const ofDead = [
       () => this.#call({ kind: "retry", id }, (how) => this.queue.dead.retry(id, how)),
@@ -128,7 +131,7 @@ export class Calls {
     ])();
   }
 
-  /** After an answer no client has to wake the job again, so a lost wake-up leaves it asleep. */
+  /** Wakes the job. Once the call is answered it is not repeated, so a lost wake-up shows as a job that never ends. */
   async wake(life: Life): Promise<void> {
     const { expect, count, ledger } = this.#tools;
     const { id = "", name } = life;
@@ -167,7 +170,7 @@ export class Calls {
     await this.queue.resume();
   }
 
-  /** A run has time for few leases to expire, so others are ended by hand. */
+  /** Revokes the lease of the job's worker, to imitate a crash. A run is too short for many leases to expire. */
   async #revokeLease({ claim }: Life): Promise<void> {
     const leaseId = this.#tools.ledger.entries.get(`${this.#history.prefix}workers/${claim?.worker}`)?.leaseId;
     if (leaseId !== undefined) await this.#program.store.write({ kind: "leaseRevoke", leaseId });
@@ -218,7 +221,7 @@ export class Calls {
       .some(({ end, state }) => end !== undefined && end.revision > since && end.run === undefined && state !== "dead");
   }
 
-  /** Whether no job with the id was live at some time, and one of them was not kept either. */
+  /** Whether, at some revision from `since` on, no job with this id was waiting or active, and one was not stored. */
   #wasUnknown(id: string, since: Revision): boolean {
     return this.#held(id, since, (states) => !states.some(isLive) && states.includes("gone"));
   }

@@ -1,4 +1,7 @@
-/** Follows every job through the committed history. Each change needs a cause: a handler's outcome, a call or a lost lease. */
+/**
+ * Follows every job of a queue through the committed history. Each change of a job needs a cause: the outcome of a
+ * handler, a call, or a worker's lost lease.
+ */
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -10,7 +13,7 @@ import type { RetentionCheck } from "./retention.ts";
 /** A call that changes jobs. Without an answer, it may take effect at any later time. */
 export interface Call {
   readonly kind: "cancel" | "remove" | "replace" | "clear" | "wake" | "retry" | "remove dead";
-  /** `undefined`: all jobs. */
+  /** The id of the job that the call concerns, or `undefined` if it concerns all jobs. */
   readonly id: string | undefined;
   readonly takesActive?: boolean;
   answeredAt?: Revision;
@@ -39,11 +42,11 @@ export class JobHistory {
   ];
   readonly prefix: string;
   readonly effects: string;
-  /** By number, in the order in which they joined the line. */
+  /** The record of each job, by job number, in the order in which the jobs joined the queue. */
   readonly lives = new Map<number, Life>();
   readonly runs: Run[] = [];
   readonly calls: Call[] = [];
-  /** By worker, those that no handler has used yet. */
+  /** For each worker, the number of rate-limit permits that it has taken and no handler has used yet. */
   readonly permits = new Map<string | undefined, number>();
   readonly #tools: ModelTools;
   readonly #retention: RetentionCheck;
@@ -90,7 +93,7 @@ export class JobHistory {
     }
   }
 
-  /** Whether the key belongs to a job that has ended and is kept. */
+  /** Whether the key may remain when all jobs have ended: it holds the settings, or belongs to a job that is kept. */
   isKept(entry: KeyValueEntry): boolean {
     if (entry.key === `${this.prefix}settings`) return true;
     const id = this.#nameIn("ended-ids/", entry);
@@ -100,7 +103,10 @@ export class JobHistory {
     return this.#tools.ledger.under(`${this.prefix}dead/`).some((dead) => textOf(dead).includes(origin));
   }
 
-  /** The bucket holds the log time, in microseconds, at which it will be empty. */
+  /**
+   * Checks and records the rate-limit permits that a worker has taken in this change. The key is a leaky bucket, whose
+   * value is the log time, in microseconds, at which it will be empty.
+   */
   #takePermits({ before, after }: Change, worker: string | undefined): void {
     const { expect, count, ledger } = this.#tools;
     if (after === undefined) return;
@@ -116,7 +122,7 @@ export class JobHistory {
     count("permit taken", worker);
   }
 
-  /** In the order of the steps that have appended their keys. */
+  /** Pairs each job's entry before a commit with its entry after it, in the order in which the commit appended them. */
   #movesIn(changes: readonly Change[]): Move[] {
     const moves = new Map<number, Move>();
     for (const side of ["before", "after"] as const) {
@@ -176,7 +182,8 @@ export class JobHistory {
         expect(life.crashCount > 1, `${name} is isolated after ${life.crashCount} crashes`);
         count("isolated trial", name);
       }
-      // A worker that has not heard of its own claim cannot tell the job from that of a crashed worker.
+      // If no handler has run, the worker may have missed the answer to its own claim. It then cannot tell the job from
+      // that of a crashed worker, and may count one more attempt.
       if (claim.lastRun === undefined) claim.attemptMax = attemptMax;
       else count("taken back by its worker", name);
       return;
@@ -187,13 +194,14 @@ export class JobHistory {
     expect(!this.isPaused, `${name} is claimed while the queue is paused`);
     const [first] = this.where((other) => other.job.options.group === job.options.group && isLive(other.state));
     expect(job.options.group === undefined || first === life, `${name} is claimed before ${first?.name} of its group`);
-    // A worker claims the next job of a group at once, but only to put it in line.
+    // A job may be claimed before it is due if it is the next of its group (`/!/` in the key), because the worker only
+    // moves it into the queue and does not run it.
     if (ledger.logTimeMs >= due.atMs || entry?.key.includes("/!/")) return;
     expect(this.#isCalled(life, "wake", due.sinceRevision), `${name} is claimed before its delay or snooze has ended`);
     count("woken early", name);
   }
 
-  /** The worker has written what became of its claim. */
+  /** Checks the outcome that a worker has stored for its claimed job against what the handler really did. */
   #record(life: Life, hasKeptPlace: boolean): void {
     const { expect, count, ledger } = this.#tools;
     const { name, state, claim, job } = life;

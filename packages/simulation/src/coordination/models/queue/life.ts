@@ -1,4 +1,6 @@
-/** What the model knows of a job. It counts attempts and delays itself, and does not trust the stored header. */
+/**
+ * What the queue model knows of a job. The model counts attempts and delays itself, and does not trust the stored job.
+ */
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import type { AddOptions } from "@aspenjs/coordination";
 import { textOf } from "../../ledger.ts";
@@ -8,18 +10,21 @@ export const HUGE_STEP = "huge";
 export const RATE = { limit: 40, perMs: 1_000, burst: 2 };
 export const SNOOZE_MS = { briefly: 150, "until woken": 3_600_000 };
 
-/** The script of its handler. */
+/** The payload of a job, which is the script that tells its handler how to behave. */
 export interface Job {
   readonly number: number;
-  /** It throws in this many attempts, or calls `fail`. */
+  /** The number of attempts in which the handler throws. With `"fatal"`, it calls `fail` instead. */
   readonly failures: number | "fatal";
   readonly steps: readonly string[];
   readonly snoozes: keyof typeof SNOOZE_MS | "never";
-  /** A transaction that reads may have a conflict, after which the handler runs again. A read in a step must be refused. */
+  /**
+   * How the handler uses `context.tx`. Reads may cause a conflict, after which the handler runs again. A read inside a
+   * step must be refused.
+   */
   readonly tx: "unused" | "writes" | "reads" | "reads in a step";
-  /** Its last step has a result for which the store has no room, however long it waits. */
+  /** Whether the job's last step has a result for which the store never has room. */
   readonly hasHugeStep: boolean;
-  /** Its first attempt outlasts a timeout, and ignores the signal. */
+  /** Whether the job's first attempt outlasts the worker's timeout and ignores the abort signal. */
   readonly isSlow: boolean;
   readonly options: AddOptions;
 }
@@ -27,7 +32,7 @@ export interface Job {
 /** `waiting` includes delayed jobs, and those that wait for their group. */
 export type State = "waiting" | "active" | "completed" | "cancelled" | "dead" | "gone";
 
-/** One call of a handler. Its number is its result, its effect and the result of its steps. */
+/** One call of a job's handler. It uses its `number` as its result, its written effect and the result of its steps. */
 export interface Run {
   readonly number: number;
   readonly life: Life;
@@ -50,18 +55,18 @@ export interface Claim {
 export class Life {
   readonly job: Job;
   readonly name: string;
-  /** Unknown for a generated id, until `add` or a handler tells it. */
+  /** The job's id. A generated id is unknown until `add` returns it or a handler receives it. */
   id: string | undefined;
   readonly claims: Claim[] = [];
   claim: Claim | undefined;
   readonly steps = new Map<string, Run>();
   usedAttempts = 0;
-  /** How often it was returned from a worker without a lease since `usedAttempts` was known. */
+  /** How often the job was taken back from a worker that had lost its lease, since `usedAttempts` was last set. */
   crashCount = 0;
   hasSnoozed = false;
-  /** In log time. Only `wake` lets it start earlier. */
+  /** When the job may start, in log time, and the revision at which it was added. Only `wake` lets it start earlier. */
   due = { atMs: 0, sinceRevision: 0 };
-  /** A job that snoozes until it is woken goes on once this is set. */
+  /** Whether `wake` was called (`given`) or also answered (`told`). A job that snoozes until woken then goes on. */
   approval: "given" | "told" | undefined;
   end: { readonly revision: Revision; readonly atMs: number; readonly run: Run | undefined } | undefined;
   readonly #states: { readonly revision: Revision; readonly state: State }[] = [];

@@ -13,7 +13,7 @@ import { Workers } from "./workers.ts";
 const CALL_DELAY_MS_MAX = 80;
 const LATE_ACKNOWLEDGEMENT = "acknowledgement refused after the job has ended";
 
-/** Each program adds jobs to one queue, works on them, and interferes with them. */
+/** The model of a job queue. Each program adds jobs, runs a worker, and makes random calls such as `cancel` on them. */
 export class QueueModel implements Model {
   readonly prefixes: readonly string[];
   readonly situations: readonly string[];
@@ -24,7 +24,7 @@ export class QueueModel implements Model {
   readonly #history: JobHistory;
   readonly #workers: Workers;
   readonly #calls = new Map<Program, Calls>();
-  /** Calls that no round waits for. */
+  /** The calls that run in the background, which no `round` waits for. */
   readonly #tasks = new Set<{ readonly program: Program; readonly name: string }>();
   #jobCount = 0;
   #isEnding = false;
@@ -76,14 +76,14 @@ export class QueueModel implements Model {
     this.#isEnding = true;
     const [helper] = programs;
     if (helper === undefined) return "no program runs";
-    // It makes up for the calls that faults have ended.
+    // One program repeats the `resume` and `wake` calls that faults have interrupted.
     if (history.isPaused) this.#spawn(helper, "resume", ({ queue }) => queue.resume());
     for (const life of live) if (life.hasSnoozed) this.#approve(helper, life);
     if (live.length > 0) return `these never end: ${live.map(({ name, state }) => `${name} (${state})`).join(", ")}`;
     const task = [...this.#tasks].find(({ program }) => programs.includes(program));
     if (task !== undefined) return `${task.name} gets no answer`;
     const excess = this.#retention.excess(history.lives);
-    // A cancellation that meets an outage leaves the trimming to the next one.
+    // If an outage interrupts a cancellation, only the next one deletes the surplus cancelled jobs, so one is made.
     if (excess === "cancelled" && this.#keep.completed?.ageMs === undefined) {
       this.#spawn(helper, "a last cancellation", (calls) => calls.addAndCancel(this.#drawJob(helper)));
     }
@@ -103,7 +103,9 @@ export class QueueModel implements Model {
     return drawJob(random, (this.#jobCount += 1));
   }
 
-  /** Calls matter most while a job runs, and just after. */
+  /**
+   * Starts calls for a job whose handler has just begun, because races are likeliest during a run and just after it.
+   */
   #onRun(program: Program, life: Life): void {
     this.#approve(program, life);
     if (life.crashCount > 0 || program.random.below(3) === 0) this.#interfere(program, life);
@@ -128,7 +130,9 @@ export class QueueModel implements Model {
     });
   }
 
-  /** Some workers have a coordination of their own, so that it can be closed as in a deploy. */
+  /**
+   * Starts a worker. Half of the workers get a `Coordination` of their own, so that it can be closed as in a deploy.
+   */
   #startWorker(program: Program) {
     const co = program.random.below(2) === 0 ? program.co : program.coordinate(storesHugeStep);
     const worker = this.#workers.start(program, co, this.#queueOf(program, co));
@@ -146,14 +150,14 @@ export class QueueModel implements Model {
     return calls;
   }
 
-  /** Once a worker has stored `keep`, it must also hold for those that do not have the option. */
+  /** Opens the queue. Once a worker has stored the option `keep`, it is often omitted, as it must still apply then. */
   #queueOf(program: Program, co: Coordination = program.co): Queue<Job, number> {
     const isStored = this.#tools.ledger.entries.has(`${this.#history.prefix}settings`);
     const keep = isStored && program.random.below(3) > 0 ? {} : this.#keep;
     return co.queue(this.#name, { attempts: ATTEMPTS, backoff: { delayMs: 50 }, keep });
   }
 
-  /** The jobs whose effects are among the steps. */
+  /** Returns the jobs whose effects (the writes of their handlers) are among these steps of a transaction. */
   #effectsIn(steps: readonly TransactionOperation[]): Life[] {
     const { effects, lives } = this.#history;
     return steps.flatMap((step) => {

@@ -10,7 +10,7 @@ export function drawKeep(random: SeededRandom): KeepOptions {
   return { completed: random.pick(RETENTIONS), dead: random.pick(RETENTIONS) };
 }
 
-/** A job that has ended stays until it is too old or one too many, and not for ever after that. */
+/** Checks the option `keep`: an ended job stays until it exceeds the age or count limit, and is then deleted. */
 export class RetentionCheck {
   readonly situations: readonly string[];
   readonly #tools: ModelTools;
@@ -36,19 +36,21 @@ export class RetentionCheck {
     count(`${state} job deleted by ${isOld ? "age" : "count"}`, name);
     if (isOld) return;
     this.#trimmed.add(life);
-    // Those that have made it one too many may have expired, or been removed by hand, since they were counted.
+    // The count limit is checked against all jobs that were in this state at any time since this job ended, because
+    // some may have expired or been removed by hand after the queue counted them.
     const others = [...lives.values()].filter(
       (other) => !this.#trimmed.has(other) && ledger.heldSince(end?.revision ?? 0, (at) => other.stateAt(at) === state),
     );
     expect(others.length >= countMax, `${name} is ${state}, and is deleted too early`);
-    // Jobs that ran at the same time have no order, and a cancellation counts from the start of its call.
+    // Older jobs must be deleted first. But jobs that ran at the same time have no order, and cancelled jobs are not
+    // compared, because a cancellation is dated from the start of its call.
     const since = state === "completed" ? claims.at(-1)?.revision : state === "dead" ? end?.revision : 0;
     const left = [...lives.values()].filter((other) => other.state === state);
     const older = left.find((other) => (other.end?.revision ?? 0) < (since ?? 0));
     expect(older === undefined, `${name} is ${state}, and is deleted before ${older?.name}, which is older`);
   }
 
-  /** A state with jobs that have yet to be deleted. */
+  /** Returns a final state in which jobs are kept that have yet to be deleted, or `undefined` if there is none. */
   excess(lives: ReadonlyMap<number, Life>): State | undefined {
     return ENDS.find((state) => {
       const { ageMs, count = Infinity } = this.#of(state) ?? {};

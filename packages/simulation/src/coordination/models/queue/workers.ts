@@ -1,4 +1,7 @@
-/** Runs the scripts of jobs, and compares what their handlers see with the history. */
+/**
+ * The workers of the queue model. Their handlers act out each job's script, and check what they see against the
+ * history.
+ */
 import { AspenError } from "@aspenjs/api";
 import type { Coordination, JobContext, JobInfo, Queue, Worker } from "@aspenjs/coordination";
 import type { ModelTools } from "../../model.ts";
@@ -10,7 +13,10 @@ const CONCURRENCY = 2;
 const WORK_MS_MAX = 60;
 const TIMEOUT_MS = 250;
 const TOTAL = "effects/total";
-/** The stack is stored with the job. A real one differs between machines, and so would the run. */
+/**
+ * The error of failing handlers. Its stack is empty, because it is stored with the job, and a real stack would make the
+ * run differ between machines.
+ */
 const FAILURE = Object.assign(new Error("the job fails"), { stack: "" });
 
 interface Seat {
@@ -50,7 +56,7 @@ export class Workers {
       onStart: ({ worker }) => void (seat.workerId = worker),
       onComplete: (info) => this.#onComplete(info),
       onError: (error, failure) => {
-        // A timeout without a job says that handlers which ignore their signals take all slots.
+        // A timeout that names no job is right only if all slots are taken by handlers that ignore their signals.
         const mayTimeOut = failure !== undefined || seat.running.size === CONCURRENCY;
         if (error === FULL) return this.#tools.count("step kept in memory");
         const isMisread = failure !== undefined && AspenError.isCode(error, "invalid_request");
@@ -135,7 +141,7 @@ export class Workers {
     const { life, attempt } = run;
     const { number, failures, steps, snoozes, tx, isSlow, hasHugeStep } = life.job;
     const { signal } = context;
-    // Decided first, so that a wake-up can arrive between the decision and the snooze.
+    // Whether to snooze is decided first, so that a wake-up can arrive between the decision and the snooze.
     const isReady = snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined;
     if (tx === "reads in a step") return this.#readInStep(run, context);
     if (tx === "reads") await context.tx.get(TOTAL);
@@ -170,7 +176,7 @@ export class Workers {
     }
     if (attempt <= failures) throw FAILURE;
     if (hasHugeStep) await context.step(HUGE_STEP, () => run.number);
-    // The worker sends the acknowledgement next, and the network may deliver it after the lease has ended.
+    // A fault here delays the worker's acknowledgement, which is sent next, possibly until its lease has ended.
     riskFault(program, ["cut"]);
   }
 
@@ -192,7 +198,7 @@ export class Workers {
     const name = `step ${step} of ${life.name}`;
     const work = async (): Promise<number> => {
       const earlier = life.steps.get(step);
-      // Only a worker that has lost the job may not know of a step: one that a later worker has stored.
+      // A stored step may run again only in a worker that has lost the job, and only if a later worker stored it.
       expect(earlier === undefined || earlier.claim.revision > claim.revision, `${name} was stored, and runs again`);
       await program.idle(WORK_MS_MAX / 3);
       if (program.random.below(6) === 0) riskFault(program, ["cut", "lose-answers"]);
