@@ -3,7 +3,9 @@ export interface NamedImport {
   readonly name: string;
 }
 
-/** Patterns instead of a parser, because they also find the imports in Markdown and in programs that tests keep as text. */
+/**
+ * Imports are found by patterns, not by a parser, so that those in Markdown and in the strings of tests are found too.
+ */
 const IMPORTS = [
   /\b(?:import|export)(?: type)? \{(?<names>[^{}]*)\} from "(?<specifier>[^"]+)"/g,
   /\{(?<names>[^{}]*)\} =\s+await import\("(?<specifier>[^"]+)"\)/g,

@@ -36,7 +36,10 @@ function isPublicAtHome(declared: Declared, entries: readonly Entry[]): boolean 
   return home.flatMap(publicNames).some((name) => name.declared === declared);
 }
 
-/** A change of one of these changes a public type as well. Each is in the report of the package that declares it. */
+/**
+ * Returns the types that public signatures use but no entry point exports. They are reported too, by the package that
+ * declares them, because changing one changes a public type.
+ */
 function unexportedTypes(folder: string, entries: readonly Entry[]): Declared[] {
   const exported = new Set(entries.flatMap(publicNames).map(({ declared }) => declared));
   const reached = new Set(exported);

@@ -48,7 +48,7 @@ function undocumentedNames(entry: Entry): string[] {
 }
 
 function importProblems(path: string, text: string, entries: readonly Entry[]): string[] {
-  // These files keep old names, whatever has become of them.
+  // A `deprecated.ts` exists to keep old names exported, so it may import deprecated ones.
   if (path.endsWith("/deprecated.ts")) return [];
   return namedImports(text).flatMap(({ specifier, name }) => {
     const entry = importedEntry(path, specifier, entries);
@@ -66,12 +66,14 @@ function importedEntry(path: string, specifier: string, entries: readonly Entry[
     const source = posix.join(posix.dirname(path), specifier);
     return entries.find((entry) => entry.source === source);
   }
-  // The names of an installation from git.
+  // An installation from git is imported as `aspen` or `aspen/NAME`, which map to the scoped packages.
   const scoped = specifier === "aspen" ? "@aspenjs/embedded" : specifier.replace(/^aspen\//, "@aspenjs/");
   return entries.find((entry) => entry.specifier === scoped);
 }
 
-/** A package without public names is documented for contributors. */
+/**
+ * Whether this is the README of a package without public names, which is for contributors and may show internal ones.
+ */
 function isReadmeOfInternalPackage(path: string, { folder }: Entry, entries: readonly Entry[]): boolean {
   const own = entries.filter((entry) => entry.folder === folder);
   return path === `${folder}/README.md` && own.flatMap(publicNames).length === 0;

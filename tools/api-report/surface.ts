@@ -10,7 +10,7 @@ export interface Declared {
   readonly name: string;
   /** The folder of the package that declares it: `packages/api`. */
   readonly folder: string;
-  /** Without comments, and without members that are private or marked `@internal`. */
+  /** The text of the declaration, without comments, and without members that are private or marked `@internal`. */
   readonly signature: string;
   readonly isDocumented: boolean;
   /** The declarations of the workspace that the signature names. */
@@ -24,10 +24,12 @@ export interface ExportedName {
 }
 
 export interface Entry {
-  /** `@aspenjs/api/views`. What pages get in place of an entry point ends with `FOR_BROWSERS`. */
+  /**
+   * The import path, such as `@aspenjs/api/views`. For the browser variant of an entry, it ends with `FOR_BROWSERS`.
+   */
   readonly specifier: string;
   readonly folder: string;
-  /** Relative to the root. */
+  /** The source file of the entry point, relative to the repository's root. */
   readonly source: string;
   readonly names: readonly ExportedName[];
 }
@@ -64,12 +66,12 @@ function declarationFile(source: string): string {
   return source.replace(/\.tsx?$/, ".d.ts");
 }
 
-/** The native compiler infers the types in a fraction of the time that the one with an API takes. */
+/** Writes the declaration files with the native TypeScript compiler, which is much faster than the one with an API. */
 async function emitDeclarations(root: string, entries: readonly Omit<Entry, "names">[], outDir: string): Promise<void> {
   const compilerOptions = {
     ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
     ...{ rootDir: root, outDir, typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")] },
-    // The compiler writes nothing for a file that it has found through `node_modules`.
+    // Packages are mapped to their sources, because the compiler emits nothing for files found through `node_modules`.
     paths: Object.fromEntries(entries.map(({ specifier, source }) => [specifier, [join(root, source)]])),
   };
   const files = entries.map(({ source }) => join(root, source));
@@ -82,7 +84,7 @@ async function emitDeclarations(root: string, entries: readonly Omit<Entry, "nam
   ]);
 }
 
-/** Only names are resolved, so the program needs neither the standard library nor the types of dependencies. */
+/** Loads the declarations. Only names are resolved, so neither the standard library nor dependencies are needed. */
 function linkDeclarations(entryFiles: ReadonlyMap<string, string>): ts.Program {
   const options = { noLib: true, types: [], module: ts.ModuleKind.Preserve };
   const host = ts.createCompilerHost(options, true);
@@ -122,7 +124,7 @@ function exportReader(checker: ts.TypeChecker, output: string): (file: ts.Source
     ts.forEachChild(node, (child) => void found.push(...referencesIn(child)));
     return found;
   };
-  /** A mark anywhere between the entry point and the declaration shows in an editor. */
+  /** Whether any re-export on the way to the declaration is marked as deprecated, which is what an editor shows. */
   const isDeprecated = (symbol: ts.Symbol): boolean => {
     if (symbol.declarations?.every((node) => ts.getJSDocDeprecatedTag(node) !== undefined) === true) return true;
     const next = (symbol.flags & ts.SymbolFlags.Alias) === 0 ? undefined : checker.getImmediateAliasedSymbol(symbol);
@@ -141,7 +143,7 @@ function exportReader(checker: ts.TypeChecker, output: string): (file: ts.Source
   };
 }
 
-/** Empty for what is only a part of a statement, such as a member or a parameter. */
+/** Returns the top-level statement that makes the declaration, or nothing for a member, a parameter or the like. */
 function topLevelStatement(declaration: ts.Declaration): ts.Node[] {
   const node = ts.isVariableDeclaration(declaration) ? declaration.parent.parent : declaration;
   return ts.isSourceFile(node) || !ts.isSourceFile(node.parent) ? [] : [node];
@@ -168,7 +170,7 @@ function signatureOf(statement: ts.Node): string {
     .replaceAll(/^ +/gm, (indent) => indent.slice(indent.length / 2));
 }
 
-/** The same order in every locale. */
+/** Compares names by their code units, so that the order is the same in every locale. */
 export function byName(left: { readonly name: string }, right: { readonly name: string }): number {
   return Number(left.name > right.name) - Number(left.name < right.name);
 }

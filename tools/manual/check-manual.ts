@@ -11,19 +11,22 @@ import { copyExamples, NODE_WITH_SOURCES, type Command, type Installation } from
 import { pagePrograms } from "./page-programs.ts";
 
 interface Program {
-  /** The page and the line. */
+  /** The page and the line where the program starts, as `PAGE:LINE`. */
   readonly title: string;
   readonly file: string;
-  /** `undefined` for a program of a web page, which is not run. */
+  /** The command that runs the program. It is `undefined` for a browser program, which is only type-checked. */
   readonly node: Command | undefined;
 }
 
 const RUNNING_MAX = 2;
-/** These pages describe tools of a checkout, which are not built. */
+/** Matches the pages for contributors. Their programs use tools that are never built, so they run on the sources. */
 const FOR_CONTRIBUTORS = /^(tools\/|CONTRIBUTING\.md$)/;
 const NEEDS_NODE_24 = /^\s*(await )?using \w+ =/m;
 
-/** @param chosen paths of pages or folders, from the root; everything if there is none */
+/**
+ * Type-checks and runs the manual's programs.
+ * @param chosen the pages or folders to check, relative to the repository's root; all of them if it is empty
+ */
 export async function checkManual(installation: Installation, chosen: readonly string[] = []): Promise<void> {
   const directory = join(installation.directory, "manual");
   const isChosen = (path: string): boolean => chosen.length === 0 || chosen.some((start) => path.startsWith(start));
@@ -47,7 +50,7 @@ export async function checkManual(installation: Installation, chosen: readonly s
   }
 }
 
-/** The blocks of an API report are declarations, which the step `api` checks. */
+/** Lists the Markdown pages. API reports are left out, because their code blocks are declarations, not programs. */
 async function listPages(): Promise<string[]> {
   const list = ["ls-files", "-z", "-co", "--exclude-standard", "--deduplicate", "*.md", ":!*/api-report.md"];
   const paths = (await requireCommand("git", list, { cwd: ROOT_DIRECTORY })).split("\0");
@@ -75,7 +78,10 @@ async function writePrograms(pages: readonly string[], directory: string, { node
   return programs;
 }
 
-/** With the settings that the guides advise. An installed package has no sources, so the condition changes nothing there. */
+/**
+ * Type-checks the programs with the compiler settings that the guides advise. The export condition for sources is
+ * always set, and has no effect on an installed package, which has none.
+ */
 async function checkTypes(directory: string, programCount: number, installation: Installation): Promise<void> {
   const compilerOptions = {
     ...{ strict: true, module: "nodenext", noEmit: true, allowJs: true, checkJs: true, skipLibCheck: true },
@@ -87,7 +93,7 @@ async function checkTypes(directory: string, programCount: number, installation:
   await check(`types of ${programCount} programs of the manual`, "tsc", ["--pretty", "false"], { cwd: directory });
 }
 
-/** It has to end by itself. */
+/** Runs one program of the manual, which must exit by itself before the timeout. */
 async function run({ title, file, node: command }: Program, ticket: string): Promise<void> {
   if (command === undefined) return;
   const [node, ...flags] = command;

@@ -15,7 +15,7 @@ interface Leader {
   readonly addresses: readonly string[];
 }
 
-/** Empty lines and comments count too. */
+/** The most lines that each example may have, including empty lines and comments. */
 const LINES_MAX: Readonly<Record<string, number>> = {
   "live-configuration.ts": 8,
   "service-registry.ts": 10,
@@ -24,10 +24,10 @@ const LINES_MAX: Readonly<Record<string, number>> = {
   "replicated-counter.ts": 20,
 };
 const UPDATES_OF_A_COPY = 500;
-/** A limit for what hangs, not for what is slow. */
+/** The timeout of each wait. It is generous, because it is meant to catch hangs, not slowness. */
 const WAIT_MS_MAX = 120_000;
 
-/** @param directory has a copy of the examples, which can import `aspen` */
+/** Runs all examples. @param directory holds a copy of the examples' files, from which `aspen` can be imported */
 export async function checkExamples(directory: string, node: Command, cluster: TrialCluster): Promise<void> {
   record("lengths of the examples", lengthProblems(directory));
   const command = node.map((word) => `"${word}"`).join(" ");
@@ -71,7 +71,7 @@ class Terminal {
     return this.#shell.start(`exec ${this.#node} --no-warnings ${programArguments}`);
   }
 
-  /** @param expression uses the client `aspen`, and has no single quotes */
+  /** Evaluates an expression in a new process. @param expression may use the client `aspen`, but no single quotes */
   async evaluate(expression: string, ticketFile?: string): Promise<unknown> {
     const program = `import { connect } from "aspen"; const aspen = await connect();
       console.log(JSON.stringify((await ${expression}) ?? null)); await aspen.close();`;
@@ -126,7 +126,10 @@ interface Copy {
 
 type FindLeader = (copies: readonly Copy[], terminal: Terminal) => Promise<Copy | undefined>;
 
-/** Three copies add to one counter, and print each result. The killed one returns at the end. */
+/**
+ * Runs three instances of an example that add to one counter and print each result. The leader is killed and later
+ * restarted, and no addition may be lost or applied twice.
+ */
 async function countingCopies(terminal: Terminal, example: string, findLeader: FindLeader): Promise<void> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const peers = ports.map((port) => `127.0.0.1:${port}`).join(" ");
@@ -140,7 +143,7 @@ async function countingCopies(terminal: Terminal, example: string, findLeader: F
 
   await leader.job.kill();
 
-  // The first two results may be from before the kill.
+  // Each survivor must print four more results, because the first two may be from before the kill.
   await Promise.all(copies.filter((copy) => copy !== leader).map(({ job }) => moreCounts(job, 4)));
   const returned = start(leader.port);
   await moreCounts(returned.job, 1);
@@ -151,7 +154,7 @@ async function countingCopies(terminal: Terminal, example: string, findLeader: F
   }
   const counts = sorted(jobs.flatMap(numbersOf).filter((count) => count <= latest));
   assert.equal(new Set(counts).size, counts.length, `a result came twice: ${counts.join(" ")}`);
-  // The leader may have died between its own addition and the print.
+  // One result may be missing, because the leader may have died between its own addition and printing it.
   assert.ok(counts.length >= latest - 1, `an addition was applied twice: ${counts.join(" ")}`);
 }
 
@@ -168,7 +171,7 @@ async function moreCounts(job: Job, more: number): Promise<void> {
   await job.waitFor(new RegExp(`^(\\d+.*\\n){${numbersOf(job).length + more}}`));
 }
 
-/** The numbers with which the complete lines of its output start. */
+/** Returns the numbers with which the complete lines of the job's output start. */
 function numbersOf(job: Job): number[] {
   return (job.output.match(/^\d+(?=.*\n)/gm) ?? []).map(Number);
 }

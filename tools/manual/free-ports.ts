@@ -1,6 +1,6 @@
 import { freePort } from "../workspace/free-ports.ts";
 
-/** The ports of a page may be in use on this machine. */
+/** Replaces the local ports in a page's code with free ones, because they may be in use on this machine. */
 export async function onFreePorts(code: string): Promise<string> {
   let changed = code;
   for (const address of new Set(code.match(/127\.0\.0\.1:7\d{3}\b/g))) {

@@ -6,13 +6,13 @@ import { installedName } from "../workspace/installed-names.ts";
 import { entryPoints, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 export interface Installation {
-  /** Programs in and below it can import `aspen`, and each package by its own name. */
+  /** The project's directory. Programs in and below it can import `aspen`, and each package by its own name. */
   readonly directory: string;
-  /** The main file of `aspen`, after any flags of Node.js. */
+  /** The arguments for Node.js that run the command `aspen`: any flags, and then its main file. */
   readonly aspen: readonly string[];
   /** The `node` for programs of users, and its flags. */
   readonly node: Command;
-  /** What it needs besides the settings of a user. */
+  /** TypeScript options that this installation needs in addition to those of a user. */
   readonly compilerOptions?: Readonly<Record<string, boolean>>;
 }
 
@@ -20,7 +20,7 @@ export type Command = readonly [string, ...string[]];
 
 export const NODE_WITH_SOURCES: Command = [process.execPath, `--conditions=${SOURCE_CONDITION}`];
 
-/** What the pages tell readers to install besides, and the tools of a checkout, with the folder that has each. */
+/** Further packages that the manual's programs import, each with the folder in whose `node_modules` it is found. */
 const ADDITIONS = {
   yjs: "packages/docs-crdt",
   "@types/react": ".",
@@ -52,12 +52,12 @@ const ADDITIONS = {
   "@aspenjs/canary": ".",
   "@aspenjs/fuzz": ".",
 };
-/** npm installs them next to `aspen`, which depends on them. */
+/** Packages that programs may import because npm installs them next to `aspen`, which depends on them. */
 const LIBP2P_PACKAGES = ["libp2p", "@libp2p/identify", "@libp2p/noise", "@libp2p/tcp", "@libp2p/yamux"];
 
 /**
- * Programs run on the oldest Node.js that is supported.
- * @param directory a project with the installation from git
+ * Prepares a project for the manual's programs, which then run on the oldest supported Node.js.
+ * @param directory a project in which `aspen` was installed from git
  */
 export function useInstallation(directory: string): Installation {
   for (const { manifest } of readWorkspace()) {

@@ -1,4 +1,4 @@
-/** Runs `examples/notes` as users do: as a copy in a project that can import `aspen`. */
+/** Runs `examples/notes` as users do: its files are copied into a project that can import `aspen`. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { copyExamples, linkSources, type Command, type Installation } from "./in
 
 export interface NotesCopy {
   readonly directory: string;
-  /** Starts its server. */
+  /** The command that starts the example's server. */
   readonly command: Command;
 }
 
@@ -24,7 +24,7 @@ export interface NotesServer {
 const CONFIG_FOR_SOURCES = `import { defaultClientConditions } from "vite";
 export default { resolve: { conditions: ["${SOURCE_CONDITION}", ...defaultClientConditions] } };
 `;
-/** A limit for what hangs, not for what is slow. */
+/** The timeout for starting or stopping the server. It is generous, as it is meant to catch hangs, not slowness. */
 const START_MS_MAX = 180_000;
 
 export function copyNotes(installation: Installation): NotesCopy {
@@ -33,14 +33,14 @@ export function copyNotes(installation: Installation): NotesCopy {
   return { directory, command: [...installation.node, join(directory, "server.ts")] };
 }
 
-/** A copy in an empty folder, which imports the sources of this checkout. */
+/** Copies the notes example into an empty folder, where it imports `aspen` from the sources of this checkout. */
 export function copyNotesOnSources(project: string): NotesCopy {
   const copy = copyNotes(linkSources(project));
   writeFileSync(join(copy.directory, "vite.config.js"), CONFIG_FOR_SOURCES);
   return copy;
 }
 
-/** The flags of a server that does not disturb another one. */
+/** Returns flags that give the example's server free ports, so that it does not collide with another one. */
 export async function freePortFlags(): Promise<string[]> {
   const [port, nodePort] = await Promise.all([freePort(), freePort()]);
   return ["--port", String(port), "--node-port", String(nodePort)];

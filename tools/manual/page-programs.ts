@@ -8,7 +8,7 @@ export interface PageProgram {
   readonly line: number;
   readonly language: "ts" | "js";
   readonly isForBrowser?: true;
-  /** Empty lines stand for the rest of the page, so that errors have the line numbers of the page. */
+  /** The program's text. Empty lines replace the rest of the page, so that errors have the page's line numbers. */
   readonly code: string;
 }
 
@@ -21,7 +21,7 @@ interface Block {
 const FENCE = /^(?<margin>[\s>]*)(?<fence>`{3,}|~{3,})\s*(?<info>[^`]*?)\s*$/;
 const SCRIPT_LANGUAGE = /^([cm]?[jt]sx?|typescript|javascript|node)\b/i;
 
-/** @throws Error for a block of code that would not be checked */
+/** Extracts the programs of a Markdown page. @throws Error for a block of code that would not be checked */
 export function pagePrograms(page: string): PageProgram[] {
   const programs: PageProgram[] = [];
   for (const { line, info, lines } of blocksOf(page)) {

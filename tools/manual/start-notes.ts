@@ -11,7 +11,7 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { copyNotesOnSources } from "./notes-example.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "aspen-notes-"));
-// The server gets Ctrl-C too. This process waits for its end, and then removes the copy.
+// Ctrl-C is ignored here: the server gets it too, and this process must outlive it to remove the copied files.
 process.on("SIGINT", () => {});
 try {
   const [node, ...start] = copyNotesOnSources(scratch).command;

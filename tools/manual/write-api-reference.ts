@@ -12,7 +12,7 @@ import { FOR_BROWSERS, publicNames, readEntries } from "../api-report/surface.ts
 import { installedName } from "../workspace/installed-names.ts";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
-/** `docs:site` gives the folder that the reference has in the site. */
+/** The output folder inside the site, which `pnpm docs:site` passes as an argument. */
 const FOLDER_IN_SITE = process.argv[2];
 const OUTPUT = FOLDER_IN_SITE ?? join(ROOT_DIRECTORY, "docs/api");
 
@@ -46,7 +46,7 @@ async function createApplication(): Promise<Application> {
   const options = {
     ...{ name: "Aspen", entryPoints: files, tsconfig, readme: "none", disableSources: true, excludeInternal: true },
     navigationLinks: FOLDER_IN_SITE === undefined ? {} : { Manual: "/" },
-    // The step `types` has checked them, with a faster compiler.
+    // The sources are not type-checked again, because `pnpm verify` does that with a faster compiler.
     skipErrorChecking: true,
     // Types that a public signature names without exporting them get a page too.
     plugin: ["typedoc-plugin-missing-exports"],
@@ -55,7 +55,10 @@ async function createApplication(): Promise<Application> {
   return Application.bootstrapWithPlugins(options, [new TSConfigReader()]);
 }
 
-/** TypeDoc misses the marks on deprecated exports, so it gets a module with the description and the public names only. */
+/**
+ * Writes a module with an entry's description and its public names only, because TypeDoc would not notice that a
+ * re-export is deprecated.
+ */
 function writePublicModule(entry: (typeof entries)[number], position: number): string {
   const description = /^\/\*\*(.*?)@packageDocumentation/s.exec(readFileSync(entry.file, "utf8"))?.[1] ?? "";
   const names = publicNames(entry).map(({ name }) => name);

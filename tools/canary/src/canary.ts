@@ -3,9 +3,9 @@ import { fileURLToPath } from "node:url";
 /** A bug planted on purpose: a process with this canary loads the source with one replacement. */
 export interface Canary {
   readonly name: string;
-  /** Relative to the repository's root. */
+  /** The source file that gets the bug, relative to the repository's root. */
   readonly file: string;
-  /** Occurs exactly once in the file. */
+  /** The text that `replace` replaces. It must occur exactly once in the file. */
   readonly find: string;
   readonly replace: string;
 }

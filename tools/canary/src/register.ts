@@ -1,4 +1,7 @@
-/** Given to `node --import`: plants the canary of the environment in the one module that it is for. */
+/**
+ * A module for `node --import`. It reads a canary (a deliberate bug) from the environment, and plants it as its file
+ * loads.
+ */
 import { registerHooks } from "node:module";
 import { CANARY_VARIABLE, plant, type Canary } from "./canary.ts";
 

@@ -16,13 +16,13 @@ export function memoryNow(): MemoryFigures {
   return { usedHeapSize, externalMemory };
 }
 
-/** Heap and external memory separately: one may shrink while the other grows. */
+/** Returns the growth of memory. Heap and external memory count separately, so that one's shrinking hides no growth. */
 export function growthBytes(before: MemoryFigures, after: MemoryFigures): number {
   const heapBytes = Math.max(0, after.usedHeapSize - before.usedHeapSize);
   return heapBytes + Math.max(0, after.externalMemory - before.externalMemory);
 }
 
-/** Number of collections during the call. Without a collection, `growthBytes` alone is exact. */
+/** Counts the garbage collections during the call. Without a collection, `growthBytes` alone is exact. */
 export function collectionCount(run: () => void): number {
   const profiler = new GCProfiler();
   profiler.start();

@@ -1,8 +1,8 @@
 import { textOf } from "./text-bytes.ts";
 
 /**
- * Builds typed values from any bytes, for decoders that take values: each question uses some bytes, and when none are
- * left the answers are the smallest ones.
+ * Builds typed values from arbitrary bytes, for fuzzing functions that take values. Each method consumes some bytes.
+ * When none are left, the methods return their smallest results.
  */
 export class ByteSource {
   readonly #bytes: Uint8Array;
@@ -54,7 +54,9 @@ export class ByteSource {
     return Array.from({ length }, () => readItem(this));
   }
 
-  /** Below 128 the length itself; from 128 on, with a second byte, up to the length of a long key. */
+  /**
+   * Reads a length. A first byte below 128 is the length. Otherwise a second byte follows, for lengths up to 32,767.
+   */
   #byteLength(): number {
     const first = this.byte();
     return first < 128 ? first : (first - 128) * 256 + this.byte();

@@ -1,6 +1,6 @@
 /**
- * One search through the inputs of one target: seeds and regressions first, then mutations of every input that reached
- * new code, and in between, one by one, inputs of the largest size.
+ * A fuzzing campaign for one target. It runs the seeds and regressions first, and then mutations of every input that
+ * reached new code. Now and then it runs one input of the largest size.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { sample } from "fast-check";
@@ -17,9 +17,9 @@ export interface CampaignOptions {
   readonly seed: number;
   readonly durationMs: number;
   readonly regressions: readonly Uint8Array[];
-  /** Without it, inputs that reach new code are not recognised and do not join the corpus. */
+  /** The coverage that guides the search. Without it, inputs that reach new code do not join the corpus. */
   readonly coverage: Coverage | undefined;
-  /** Whether an input also hangs without coverage, which makes a decoder many times slower. */
+  /** Tells whether an input also hangs without coverage counting, which makes a decoder many times slower. */
   readonly hangsUncounted?: (input: Uint8Array) => boolean;
   readonly isMinimizing: boolean;
   readonly findingsMax: number;
@@ -38,7 +38,7 @@ export interface Progress {
 }
 
 const BATCH_INPUTS = 256;
-/** An input of full size takes as long as many small ones, which find more. */
+/** One full-size input runs per this many batches, because it takes as long as many small ones, which find more. */
 const BATCHES_PER_EXTREME = 4;
 const SAMPLED_VALUES = 48;
 const PROGRESS_MS = 2_000;
@@ -122,7 +122,7 @@ class Campaign {
     const findings = this.#examine(batch);
     if (coverage === undefined || this.#isOver()) return;
     const taken = coverage.take();
-    // The hang would repeat in each half of the batch.
+    // A batch with a hang is not bisected for its new inputs, because the hang would repeat at every step.
     if (findings.some(({ kind }) => kind === "hang")) coverage.add(taken);
     else if (coverage.isNew(taken)) this.#keepNew(batch, coverage);
   }
@@ -149,7 +149,7 @@ class Campaign {
     return findings;
   }
 
-  /** Keeps the first finding of each failure, minimized. */
+  /** Records a finding, minimized if so configured, unless the same failure is known already. */
   #note(finding: Finding): void {
     if (this.#findings.some((known) => isSameFailure(known, finding))) return;
     if (finding.kind === "hang" && this.#options.hangsUncounted?.(finding.input) === false) return;

@@ -26,8 +26,8 @@ export interface HuntOptions {
 
 const HUNTER = fileURLToPath(new URL("./hunter.ts", import.meta.url));
 /**
- * As in the script `fuzz` of the root: a large young generation, so that little garbage is collected between two
- * inputs.
+ * The Node.js flags of the root's script `fuzz`. They make V8's young generation large, so that garbage collections
+ * rarely disturb the measurement of an input.
  */
 const FUZZ_FLAGS = ["--conditions=@aspenjs/source", "--min-semi-space-size=16", "--max-semi-space-size=16"];
 /** Time to load a target and to stop a decoder that hangs. */

@@ -7,12 +7,12 @@
  */
 import { Session, type Profiler } from "node:inspector";
 
-/** Only the project's own scripts. */
+/** Matches the project's own source files, the only ones whose coverage counts. */
 const SOURCES = /\/(packages|apps)\/[^/]+\/src\//;
 
 interface CoveredSource {
   hasRun: Uint8Array;
-  /** Known borders of blocks. */
+  /** The offsets at which V8 has reported a block to start or end. */
   readonly boundaries: Set<number>;
 }
 
@@ -31,7 +31,7 @@ export class Coverage {
     this.#session.disconnect();
   }
 
-  /** What has run since the last take, not added yet. */
+  /** Returns what has run since the last call. It counts as covered only once it is passed to `add`. */
   take(): readonly Profiler.ScriptCoverage[] {
     let scripts: readonly Profiler.ScriptCoverage[] = [];
     this.#session.post("Profiler.takePreciseCoverage", (error, taken) => {
@@ -41,7 +41,7 @@ export class Coverage {
     return scripts;
   }
 
-  /** Whether some of it had never run before. */
+  /** Whether the result of `take` includes code that had never run before. */
   isNew(taken: readonly Profiler.ScriptCoverage[]): boolean {
     return taken.some(({ url, functions }) => {
       const { hasRun } = this.#sourceOf(url);
@@ -80,7 +80,10 @@ export class Coverage {
   }
 }
 
-/** Ranges are nested, functions too: the innermost range around a character tells whether it ran. */
+/**
+ * Returns 1 for each character that ran, else 0. V8's ranges are nested, and the innermost one around a character
+ * counts.
+ */
 function painted(functions: readonly Profiler.FunctionCoverage[]): Uint8Array {
   const ranges = functions
     .flatMap((covered) => covered.ranges)

@@ -8,11 +8,11 @@ export const ROOT_DIRECTORY = fileURLToPath(new URL("../../../", import.meta.url
 const SUFFIX = ".fuzz.ts";
 const TARGET_FILES = `{packages,apps}/*/test/fuzz/*${SUFFIX}`;
 
-/** The place of a target, known before it is loaded: coverage must be started first. */
+/** Where a fuzz target is. This is known without loading it, because coverage must be started before that. */
 export interface TargetPlace {
-  /** `raft/message` */
+  /** The package and the file's name, such as `raft/message`. */
   readonly name: string;
-  /** Relative to the root. */
+  /** The target's file, relative to the repository's root. */
   readonly file: string;
   /** The package that owns it: `packages/raft`. */
   readonly folder: string;

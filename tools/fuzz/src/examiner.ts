@@ -15,16 +15,16 @@ import { Intrinsics } from "./intrinsics.ts";
 import type { AnyTarget, Decoded } from "./target.ts";
 import { runWithin } from "./time-box.ts";
 
-/** CPU time of one input. */
+/** The most CPU time that one input may take. */
 const INPUT_MS_MAX = 100;
-/** Wall-clock time from which an input is measured again. */
+/** An input that takes longer than this in wall-clock time is run again, to measure its CPU time. */
 const SUSPICIOUS_MS = INPUT_MS_MAX / 2;
-/** A decoder that runs longer is stopped. */
+/** The wall-clock time after which a running decoder is stopped. */
 const STOP_MS = 1_000;
-/** A busy machine gives every thread some time within this. */
+/** The limit to which the stop time is doubled. Even a busy machine gives a thread some CPU time within it. */
 const STOP_MS_MAX = 64_000;
 const TRIES = 3;
-/** What the JavaScript engine allocates for the smallest input: an error with its stack, the closures of a call. */
+/** The allocation that every input is allowed for the engine's overhead, such as closures and an error's stack. */
 const ALLOWANCE_BYTES = 2 * 1_048_576;
 const FRAME_TIMES = 2;
 
@@ -32,7 +32,7 @@ const NOTHING = new Uint8Array();
 
 type Outcome = Decoded<unknown> | { readonly kind: "thrown"; readonly error: unknown };
 
-/** Inputs to be measured by themselves. */
+/** The inputs of a batch that seemed too slow or to allocate too much, and must be measured again one by one. */
 interface Suspects {
   readonly slow: Set<Uint8Array>;
   readonly greedy: Set<Uint8Array>;
@@ -51,12 +51,12 @@ export class Examiner {
     this.#allocationBytesMax = (target.amplification?.times ?? FRAME_TIMES) * target.frameBytesMax + ALLOWANCE_BYTES;
   }
 
-  /** Decoded inputs, repetitions included. */
+  /** How many times the decoder has run, including repetitions of an input. */
   get executions(): number {
     return this.#executions;
   }
 
-  /** All findings, at most one for each input; inputs after one that hangs are not examined. */
+  /** Runs the inputs and returns the findings, at most one per input. Inputs after one that hangs are not examined. */
   examine(inputs: readonly Uint8Array[]): Finding[] {
     const findings = new Map<Uint8Array, Finding>();
     const suspects: Suspects = { slow: new Set(), greedy: new Set() };
@@ -67,7 +67,7 @@ export class Examiner {
     while (done < inputs.length && ![...findings.values()].some(({ kind }) => kind === "hang")) {
       const first = done;
       const collections = collectionCount(() => void runWithin(STOP_MS, look));
-      // A collection hides allocations, so every input of the batch has to be measured by itself.
+      // A garbage collection hides allocations, so every input of the batch has to be measured by itself.
       if (collections > 0) for (const input of inputs.slice(first, done)) suspects.greedy.add(input);
       const stoppedAt = inputs[done];
       if (stoppedAt !== undefined) suspects.slow.add(stoppedAt);
@@ -79,7 +79,7 @@ export class Examiner {
     return [...findings.values()];
   }
 
-  /** A value must survive encoding and decoding, and have only one encoding. */
+  /** Checks that a value survives encoding and decoding, and has only one encoding. */
   examineValue(value: unknown): Finding | undefined {
     const { encode } = this.#target;
     if (encode === undefined) return undefined;
@@ -157,7 +157,7 @@ export class Examiner {
       const { cpuMs, problem } = this.#leastCpuMs(input);
       if (cpuMs <= INPUT_MS_MAX) {
         greedy.add(input);
-        // The time of its batch ended before it was judged.
+        // The batch may have been stopped before this input was judged, so a problem from this run is recorded now.
         if (problem !== undefined && !findings.has(input)) findings.set(input, problem);
       } else {
         findings.set(input, finding("hang", `takes ${Math.round(cpuMs)} ms or more`, input));
@@ -175,7 +175,10 @@ export class Examiner {
     greedy.clear();
   }
 
-  /** Tries that were stopped before they had the time of an input tell nothing: the machine was busy. */
+  /**
+   * Returns the least CPU time of several runs of the input. A run that was stopped before it had used the allowed CPU
+   * time only shows that the machine was busy, so it is repeated with a longer limit.
+   */
   #leastCpuMs(input: Uint8Array): { readonly cpuMs: number; readonly problem: Finding | undefined } {
     let cpuMs = Infinity;
     let problem: Finding | undefined;
@@ -222,7 +225,7 @@ export class Examiner {
       findings.set(input, finding("prototype", `changes ${difference}`, input));
     }
     if (isRepeated) return;
-    // It happened once in the process, and no input repeats it: any of the batch may have caused it.
+    // No input repeats the change of the built-in object, so any input of the batch may have caused it.
     const message = `changes ${changed}, once in a process: this input or one of the ${inputs.length - 1} after it`;
     const first = Uint8Array.from(inputs[0] ?? NOTHING);
     findings.set(first, finding("prototype", message, first));

@@ -1,7 +1,7 @@
 /** Inputs of the largest allowed size, and one byte more, which random mutation does not reach. */
 import { LIST, rowHead } from "./row-tree.ts";
 
-/** Cells that cost much for their bytes, and text and JSON that repeats: each fills an input. */
+/** Byte patterns that are repeated to fill an input: CBOR items that are costly for their size, text and JSON. */
 const FILLINGS: readonly (readonly number[])[] = [
   [0x80],
   [0x60],
@@ -22,8 +22,8 @@ const FILLINGS: readonly (readonly number[])[] = [
 ];
 
 /**
- * Yields them one by one, since each may be as large as the limit. Some start like the seed, to get beyond the first
- * check.
+ * Yields inputs of the maximal size, one at a time because each may be large. Some start like the seed, so that they
+ * get past the decoder's first check.
  */
 export function* extremes(frameBytesMax: number, seed: Uint8Array): Generator<Uint8Array, undefined, void> {
   for (const filling of FILLINGS) {
@@ -42,7 +42,7 @@ function filled(filling: readonly number[], byteLength: number): Uint8Array {
   return new Uint8Array(Buffer.alloc(byteLength, Uint8Array.from(filling)));
 }
 
-/** A valid row: a list of this many cells. */
+/** Returns a valid CBOR list that repeats the filling as often as fits into `frameBytesMax`. */
 function listOf(filling: readonly number[], frameBytesMax: number): Uint8Array {
   const count = Math.max(0, Math.floor((frameBytesMax - 9) / filling.length));
   return new Uint8Array(Buffer.concat([rowHead(LIST, count), filled(filling, count * filling.length)]));

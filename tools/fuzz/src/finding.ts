@@ -3,7 +3,7 @@
  * - `crash`: the decoder throws something other than its refusal, or cannot encode again what it accepted
  * - `form`: two inputs give one value, a value does not survive encoding and decoding, or a check of the target fails
  * - `hang`: takes more CPU time than any input may
- * - `allocation`: allocates more than its frame allows
+ * - `allocation`: allocates more than the target's size limit allows
  * - `prototype`: changes a built-in object
  */
 export type FindingKind = "crash" | "form" | "hang" | "allocation" | "prototype";

@@ -1,6 +1,6 @@
 /**
- * A separate program: searches one target, in which a bug may be planted, until the first finding, and prints the
- * result. Keeps no file, since the finding is planted.
+ * A separate program that fuzzes one target, in which a bug may be planted, until the first finding, and prints the
+ * result. It saves no regression file, because the bug is not real.
  */
 import { runCampaign } from "./campaign.ts";
 import type { HuntOutcome } from "./canary-hunt.ts";

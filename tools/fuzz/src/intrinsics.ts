@@ -40,9 +40,7 @@ const OBJECTS: readonly (readonly [string, object])[] = [
   ["Reflect", Reflect],
 ];
 
-/**
- * RegExp keeps the last match in legacy accessors of its constructor; their values change, their descriptors do not.
- */
+/** Records descriptors instead of values, because the values of RegExp's legacy accessors change with every match. */
 function descriptorsOf(object: object): Descriptors {
   return new Map(
     Reflect.ownKeys(object).map((key) => [key, Reflect.getOwnPropertyDescriptor(object, key) ?? { value: undefined }]),

@@ -2,10 +2,10 @@ import type { Examiner } from "./examiner.ts";
 import { isSameFailure, type Finding } from "./finding.ts";
 
 const ATTEMPTS_MAX = 2_000;
-/** Hangs and large allocations are slow to examine: these inputs are minimized less. */
+/** The time limit for minimizing. Hangs and large allocations are slow to examine, so they are minimized less. */
 const DURATION_MS_MAX = 10_000;
 
-/** The same failure from fewer and simpler bytes: removes pieces, from large to small, then sets bytes to zero. */
+/** Shrinks the input of a finding while it fails in the same way: removes ever smaller pieces, then zeroes bytes. */
 export function minimized(found: Finding, examiner: Examiner): Finding {
   let best = found;
   let attemptsLeft = ATTEMPTS_MAX;

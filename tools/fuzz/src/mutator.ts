@@ -1,4 +1,4 @@
-/** Makes inputs that are almost like earlier ones, with knowledge of bytes and of the heads of rows. */
+/** Mutates inputs of the fuzzer, either as plain bytes or as rows (CBOR lists) whose items are called cells. */
 import { LIST, rowCells, rowHead, type RowCell } from "./row-tree.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 
@@ -10,7 +10,7 @@ export interface MutatorOptions {
 type Mutation = (bytes: Uint8Array, random: SeededRandom, other: Uint8Array) => Uint8Array;
 type CellMutation = (cell: RowCell, ...rest: Parameters<Mutation>) => Uint8Array;
 
-/** Half of all inputs are one step away from a known one, which finds single forgotten checks. */
+/** Bounds the number of mutations per input. Half of all inputs get just one, which finds single forgotten checks. */
 const STEPS_MAX = 5;
 const CHUNK_BYTES_MAX = 16;
 const NUMBERS = [0, 1, 23, 24, 127, 128, 255, 256, 65_535, 65_536, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 53 - 1, 2 ** 53];
@@ -50,7 +50,7 @@ export function mutated(
     bytes = step(bytes, other, random, dictionary);
     if (bytes.byteLength > bytesMax) bytes = bytes.subarray(0, bytesMax);
   }
-  // A copy of its own, so that a decoder that changes its input does not change the corpus.
+  // The bytes are copied, so that a decoder that changes its input does not change the corpus.
   return Uint8Array.from(bytes);
 }
 
@@ -151,7 +151,9 @@ function copyFromOther(bytes: Uint8Array, random: SeededRandom, other: Uint8Arra
   return replaced(bytes, at, random.isOneIn(2) ? at : at + end - start, other.subarray(start, end));
 }
 
-/** Little-endian and big-endian, over what was there: lengths of formats that have no heads. */
+/**
+ * Overwrites bytes with a boundary number in either byte order, to hit the length fields of formats other than CBOR.
+ */
 function writeNumber(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   const width = random.pick(ARGUMENT_BYTES);
   const number = rowHead(0, NUMBERS[random.below(NUMBERS.length)] ?? 0, width).subarray(1);
@@ -159,14 +161,14 @@ function writeNumber(bytes: Uint8Array, random: SeededRandom): Uint8Array {
   return replaced(bytes, at, at + width, random.isOneIn(2) ? number : number.toReversed());
 }
 
-/** The same cell with another number, length or count, and everything after it as it was. */
+/** Changes the number, length or count in the head of a CBOR item, and leaves the bytes after the head as they were. */
 function changeArgument(cell: RowCell, bytes: Uint8Array, random: SeededRandom): Uint8Array {
   const near = cell.argument + random.pick([1, -1, 2, 256]);
   const argument = random.isOneIn(2) ? near : (NUMBERS[random.below(NUMBERS.length)] ?? 0);
   return replaced(bytes, cell.start, cell.bodyAt, rowHead(cell.major, Math.max(0, argument)));
 }
 
-/** A second encoding of the same cell. */
+/** Encodes the head of a CBOR item with another width, to test whether a second encoding of a value is accepted. */
 function padArgument(cell: RowCell, bytes: Uint8Array, random: SeededRandom): Uint8Array {
   return replaced(bytes, cell.start, cell.bodyAt, rowHead(cell.major, cell.argument, random.pick(ARGUMENT_BYTES)));
 }
@@ -197,7 +199,7 @@ function changeHead(cell: RowCell, bytes: Uint8Array, random: SeededRandom): Uin
   return changedAt(bytes, cell.start, (head) => (random.below(8) << 5) | (head & 31));
 }
 
-/** The list that the cell is in says how many cells it has: a list that lies is refused before anything else. */
+/** Corrects the count of the list that contains the cell, because a decoder would refuse a wrong count at once. */
 function withCount({ parent }: RowCell, change: number, bytes: Uint8Array): Uint8Array {
   if (parent === undefined) return bytes;
   return replaced(bytes, parent.start, parent.bodyAt, rowHead(LIST, Math.max(0, parent.argument + change)));

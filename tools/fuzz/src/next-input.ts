@@ -2,9 +2,9 @@ import { mutated } from "./mutator.ts";
 import type { SeededRandom } from "./seeded-random.ts";
 import type { AnyTarget } from "./target.ts";
 
-/** Mutations start from inputs of moderate size: many small ones find more than a few large ones. */
+/** The largest input that mutation produces, because many small inputs find more than a few large ones. */
 const INPUT_BYTES_MAX = 65_536;
-/** The last so many inputs that found something count as new. */
+/** How many of the latest inputs that reached new code count as the newest, which are mutated more often. */
 const NEWEST = 16;
 const REPAIR_ONE_IN = 2;
 const INNER_ONE_IN = 2;
@@ -31,8 +31,8 @@ export function nextInput(target: AnyTarget, corpus: Corpus, random: SeededRando
 }
 
 /**
- * Chooses in equal shares from the valid inputs, the newest, and all: otherwise the few valid ones would be rare among
- * many that are refused in new ways.
+ * Picks an input to mutate, equally often from the seeds, the newest finds and the whole corpus. Otherwise the few
+ * valid seeds would be rare among the many inputs that are merely refused in new ways.
  */
 function pick({ seeds, found }: Corpus, random: SeededRandom): Uint8Array {
   const newest = found.slice(-NEWEST);

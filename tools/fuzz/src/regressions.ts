@@ -9,7 +9,7 @@ import type { Finding } from "./finding.ts";
 const FILE_BYTES_MAX = 65_536;
 
 export interface Regression {
-  /** Relative to the root. */
+  /** The file of the input, relative to the repository's root. */
   readonly file: string;
   readonly bytes: Uint8Array;
 }
@@ -26,8 +26,8 @@ export function regressionsOf(place: TargetPlace): readonly Regression[] {
 }
 
 /**
- * Writes the input to a file, named by the kind of finding and a hash of the bytes. Returns `undefined` for a large
- * input: every run makes full frames again (extremes.ts).
+ * Writes the input to a file, named by the kind of finding and a hash of the bytes. A large input is not kept, and
+ * `undefined` is returned, because every run generates the full-size inputs again (extremes.ts).
  */
 export function keepRegression(place: TargetPlace, { kind, input }: Finding): string | undefined {
   if (input.byteLength > FILE_BYTES_MAX) return undefined;

@@ -1,4 +1,4 @@
-/** The positions of a row's cells, read leniently, because the bytes may be mutated already. */
+/** Finds the cells (items) of a row (a CBOR list). It parses leniently, because the bytes may be mutated already. */
 const BYTES = 2;
 const TEXT = 3;
 export const LIST = 4;
@@ -6,21 +6,21 @@ const CELLS_MAX = 512;
 const DEPTH_MAX = 64;
 
 export interface RowCell {
-  /** Offset of its first byte; the head ends at `bodyAt`, and the cell with its content at `end`. */
+  /** The offset of the cell's first byte. Its CBOR head ends at `bodyAt`, and its content at `end`. */
   readonly start: number;
   readonly bodyAt: number;
   readonly end: number;
   readonly major: number;
   /** The number, length or count in the head. */
   readonly argument: number;
-  /** The list that contains it. */
+  /** The list that contains this cell, or `undefined` for the outermost list. */
   readonly parent: RowCell | undefined;
 }
 
 /** A row starts at the first byte, after a version byte, or after a length of four bytes. */
 const ROW_OFFSETS = [0, 1, 4];
 
-/** All cells that can be recognised, from the offset that gives most of them. */
+/** Returns all CBOR items that can be recognised in the bytes, from the start offset that yields most of them. */
 export function rowCells(bytes: Uint8Array): readonly RowCell[] {
   let best: readonly RowCell[] = [];
   for (const offset of ROW_OFFSETS) {
@@ -32,7 +32,7 @@ export function rowCells(bytes: Uint8Array): readonly RowCell[] {
   return best;
 }
 
-/** @returns the offset after the cell. Containers are added after their content. */
+/** Adds the CBOR item at `start` to `cells`, a list after its items. Returns the offset after the item. */
 function readCell(
   bytes: Uint8Array,
   start: number,
@@ -64,7 +64,7 @@ function readHead(bytes: Uint8Array, start: number): { readonly argument: number
   return { argument, bodyAt };
 }
 
-/** The head of a cell; longer than necessary when `argumentBytes` says so. */
+/** Encodes the head of a CBOR item. With `argumentBytes`, it can be made longer than necessary. */
 export function rowHead(major: number, argument: number, argumentBytes = shortestArgument(argument)): Uint8Array {
   if (argumentBytes === 0) return Uint8Array.of((major << 5) | (argument & 31));
   const head = new Uint8Array(1 + argumentBytes);

@@ -1,4 +1,4 @@
-/** Columns as wide as their widest cell; the first to the left, numbers to the right. */
+/** Formats a table whose columns are as wide as their widest cell. Numbers are aligned right, and text left. */
 export function renderTable(head: readonly string[], rows: readonly (readonly (string | number)[])[]): string {
   const cells = [head, ...rows.map((row) => row.map(String))];
   const widths = head.map((_, column) => Math.max(...cells.map((row) => row[column]?.length ?? 0)));

@@ -6,8 +6,8 @@ import type { Canary } from "@aspenjs/canary";
 import type { Arbitrary } from "fast-check";
 
 /**
- * The result for an input: a value, or the refusal that the decoder documents. Any other error is thrown, and a
- * finding.
+ * What a decoder returns for an input: a value, or the refusal that it documents. Any other error must be thrown, and
+ * counts as a finding.
  */
 export type Decoded<Value> = { readonly kind: "value"; readonly value: Value } | { readonly kind: "refused" };
 
@@ -20,15 +20,17 @@ export interface FuzzTarget<Value> {
   readonly covers: readonly string[];
   /** The size limit of one input. */
   readonly frameBytesMax: number;
-  /** Why the decoder may allocate more than twice its size limit, and how many times; two when left out. */
+  /** Lets the decoder allocate `times` its size limit instead of the default of twice, and gives the reason. */
   readonly amplification?: { readonly times: number; readonly reason: string };
   /** Valid inputs, made by the encoders. */
   seeds(): readonly Uint8Array[];
-  /** Byte sequences with a meaning for the decoder, besides numbers and heads of rows. */
+  /**
+   * Byte sequences that mean something to the decoder, for mutations to insert. Numbers and CBOR heads are built in.
+   */
   readonly dictionary?: readonly Uint8Array[];
   /** Random values that must survive `encode` and `decode`. Needs `encode`. */
   readonly values?: Arbitrary<Value>;
-  /** Runs only the decoder, since everything in it is measured. */
+  /** Runs the decoder. It should do nothing else, because its time and allocations are measured. */
   decode(bytes: Uint8Array): Decoded<Value>;
   /**
    * Encodes what `decode` returned.
@@ -38,7 +40,7 @@ export interface FuzzTarget<Value> {
   readonly encode?: { readonly form: "canonical" | "normal"; write(value: Value): Uint8Array };
   /** Further conditions for an accepted input. Throws when one is broken. */
   check?(value: Value, bytes: Uint8Array): void;
-  /** The row or other content inside text or checksums, so that mutations reach it. */
+  /** Unwraps and rewraps content that is inside a text encoding or a checksum, so that mutations can reach it. */
   readonly inner?: { open(bytes: Uint8Array): Uint8Array | undefined; close(inner: Uint8Array): Uint8Array };
   /** Corrects checksums and lengths after a mutation, so that the decoder gets beyond them. */
   repair?(bytes: Uint8Array): Uint8Array;
@@ -55,7 +57,7 @@ export function defineTarget<Value>(target: FuzzTarget<Value>): FuzzTarget<Value
 
 type ErrorClass = abstract new (...values: never[]) => Error;
 
-/** For decoders that throw: errors of these classes are refusals. */
+/** Adapts a decoder that refuses by throwing. Errors of the given classes count as refusals, and others as crashes. */
 export function throwing<Value>(
   decode: (bytes: Uint8Array) => Value,
   ...refusals: readonly ErrorClass[]
@@ -70,7 +72,7 @@ export function throwing<Value>(
   };
 }
 
-/** For decoders that return `undefined` when they refuse. */
+/** Adapts a decoder that refuses by returning `undefined`. */
 export function optional<Value>(
   decode: (bytes: Uint8Array) => Value | undefined,
 ): (bytes: Uint8Array) => Decoded<Value> {

@@ -3,12 +3,12 @@
  * surrogates included, has bytes: UTF-8 with surrogates encoded like other code points (WTF-8); bytes that do not fit
  * become the code points with their own numbers.
  */
-/** By the length of the sequence. */
+/** The smallest code point that needs a UTF-8 sequence of each length, indexed by that length. */
 const CODE_POINT_MIN = [0, 0, 0x80, 0x800, 0x1_0000];
 
 const textEncoder = new TextEncoder();
 
-/** Allocates only four bytes for each input byte, so that measured allocations are the decoder's. */
+/** Decodes any bytes as text. It allocates only four bytes per input byte, so that it hardly affects measurements. */
 export function textOf(bytes: Uint8Array): string {
   const units = new Uint16Array(bytes.byteLength);
   let length = 0;
@@ -33,7 +33,7 @@ export function bytesOf(text: string): Uint8Array {
   );
 }
 
-/** Length of the code point that starts here; 1 also for a byte that starts none. */
+/** Returns the length of the UTF-8 sequence that starts at `at`, or 1 if no valid sequence starts there. */
 function sequenceLength(bytes: Uint8Array, at: number): number {
   const lead = bytes[at] ?? 0;
   const byteLength = lead < 0xc2 ? 1 : lead < 0xe0 ? 2 : lead < 0xf0 ? 3 : lead < 0xf5 ? 4 : 1;
@@ -42,7 +42,7 @@ function sequenceLength(bytes: Uint8Array, at: number): number {
   }
   if (byteLength === 1) return 1;
   const codePoint = codePointOf(bytes, at, byteLength);
-  // An overlong form would be a second spelling of text that ASCII decoders accept.
+  // Overlong sequences count as invalid, because they would give an ASCII text a second byte form.
   const isShortest = codePoint >= (CODE_POINT_MIN[byteLength] ?? 0);
   return isShortest && codePoint <= 0x10_ff_ff ? byteLength : 1;
 }

@@ -19,7 +19,7 @@ export function runWithin(timeoutMs: number, run: () => void): "ended" | "stoppe
   }
 }
 
-/** The error comes from the other context, and is not an instance of this context's `Error`. */
+/** Recognises a timeout by its code, because the error comes from the `vm` context and fails `instanceof Error`. */
 function isTimeout(error: unknown): boolean {
   return (
     typeof error === "object" && error !== null && "code" in error && error.code === "ERR_SCRIPT_EXECUTION_TIMEOUT"

@@ -3,9 +3,9 @@ import { fileURLToPath } from "node:url";
 import type { TargetPlace } from "./discovery.ts";
 
 const PROGRAM = fileURLToPath(new URL("uncounted-look.ts", import.meta.url));
-/** Not those of this process, which a test runner may have started. */
+/** The flags that the child process always needs. This process may lack them if a test runner has started it. */
 const FLAGS = ["--conditions=@aspenjs/source"];
-/** Far more than the program needs to examine an input that hangs. */
+/** The time limit of the child process, far more than it needs to examine an input that hangs. */
 const LOOK_MS_MAX = 60_000;
 
 /**

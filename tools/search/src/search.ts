@@ -1,20 +1,20 @@
 /**
- * Searches try one seed after another until their time is over. `pnpm test:search` runs them all; a
- * failure names the command that repeats it.
+ * Support for randomized tests, called searches, which try one seed after another until their time is over. `pnpm
+ * test:search` runs them all, and a failure names the command that repeats it.
  */
 
-/** Milliseconds that each search may take. */
+/** The environment variable with the milliseconds that each search may take. */
 export const SEARCH_TIME_VARIABLE = "ASPEN_SEARCH_MS";
-/** The first seed of every search. */
+/** The environment variable with the first seed of every search. */
 export const SEARCH_SEED_VARIABLE = "ASPEN_SEARCH_SEED";
 
 const SEARCH_MS_DEFAULT = 5_000;
 const SEED_BOUND = 2 ** 31;
 
-/** For suites that spend their time in another way than `searchSeeds` does. */
+/** The time that a search may take. It is exported for tests that do not loop with `searchSeeds`. */
 export const searchMs = numberOf(SEARCH_TIME_VARIABLE) ?? SEARCH_MS_DEFAULT;
 
-/** The seed is new in every run, unless one is given. */
+/** The first seed of a search. It differs from run to run, unless the environment gives one. */
 export const searchSeed = numberOf(SEARCH_SEED_VARIABLE) ?? Date.now() % SEED_BOUND;
 
 export interface SearchReport {
@@ -43,7 +43,7 @@ export async function searchSeeds(round: (seed: number) => unknown, durationMs =
   return report;
 }
 
-/** One round of this search alone: the time is over at once. */
+/** Returns the command that repeats just this seed. With a time of 0 seconds, a search runs one round. */
 export function repeatCommand(seed: number): string {
   return `pnpm test:search FILE --seed ${seed} --seconds 0`;
 }

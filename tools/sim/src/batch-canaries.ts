@@ -1,4 +1,4 @@
-/** Bugs in batches of writes, on their way from the client through the log to its subscribers. */
+/** Bugs to plant into the handling of write batches, from the client through the log to its subscribers. */
 import type { Canary } from "@aspenjs/canary";
 
 const BATCHER = "packages/cluster/src/replication/write-batcher.ts";

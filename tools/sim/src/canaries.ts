@@ -14,9 +14,9 @@ export interface SimulationCanary extends Canary {
   readonly why: string;
   /** Where the nodes keep their state. Default: memory. */
   readonly stateKind?: StateKind;
-  /** The kind of run that finds it. Default: the general one. */
+  /** The kind of simulation that finds the bug. Default: the general one, `simulateRun`. */
   readonly suite?: SuiteName;
-  /** Narrows the general run, if only a few of its faults can show the bug. */
+  /** Narrows the options of the general simulation, if only a few of its faults can show the bug. */
   readonly choices?: RunChoices;
 }
 

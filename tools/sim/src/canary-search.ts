@@ -4,14 +4,14 @@ import type { SeedResult } from "./worker-message.ts";
 
 export interface CanarySearch {
   readonly canary: SimulationCanary;
-  /** Seeds that were simulated. */
+  /** The number of seeds that were simulated. */
   readonly seedCount: number;
   /** The first result with a violation. `undefined`: the bug was not found. */
   readonly found: SeedResult | undefined;
 }
 
 export interface CanarySearchOptions {
-  /** Default: 1. */
+  /** The seed with which each search starts. Default: 1. */
   readonly firstSeed?: number;
   readonly seedsMax: number;
   readonly workerCount: number;
@@ -55,7 +55,7 @@ async function searchCanary(
   return { canary, seedCount, found };
 }
 
-/** A Markdown table. */
+/** Formats the results as a Markdown table, with one row for each planted bug. */
 export function canaryTable(searches: readonly CanarySearch[]): string {
   const rows = searches.map(({ canary, seedCount, found }) => {
     const result =

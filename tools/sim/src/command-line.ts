@@ -44,7 +44,7 @@ const EXIT_CODES = `
 Exit code: 0 if all runs passed, 1 if one failed, 2 for wrong arguments, 130 if interrupted.
 With --replay: 0 if the result is as recorded, also for a recorded failure; 1 otherwise.`;
 
-/** Throws `CommanderError` for wrong arguments. Its actions set the exit code. */
+/** Creates the command line of `pnpm sim`. It throws `CommanderError` for wrong arguments, and sets the exit code. */
 export function createCommandLine(): Command {
   const program = new Command("sim")
     .description("Simulates whole clusters. A seed decides everything that happens.")
@@ -66,7 +66,7 @@ export function createCommandLine(): Command {
     .option("--keep", "with --seed: write an artifact and a timeline even if the run passes", false)
     .addHelpText("after", `\nFaults: ${FAULTS.map(({ name }) => name).join(", ")}, ${FAULT_POINTS}\n${EXIT_CODES}`)
     .action(async (flags: RunFlags) => {
-      // An interrupt has set its exit code already.
+      // `??=` keeps the exit code that Ctrl-C may have set already.
       if (!(await simulate(flags, program))) process.exitCode ??= FAILED_EXIT_CODE;
     });
   for (const suite of Object.keys(SUITES) as SuiteName[]) {
@@ -123,7 +123,7 @@ async function simulate(flags: RunFlags, program: Command): Promise<boolean> {
       isKept: flags.keep,
     });
   }
-  // If the last seed is valid, all are.
+  // The options are validated with the last seed only: if that is in range, all earlier ones are.
   validArgument(program, () => drawRunOptions(from + seeds - 1, choices));
   return searchSeeds({
     seeds: Array.from({ length: seeds }, (_, position) => from + position),
@@ -147,7 +147,7 @@ function simulateSuite(suite: SuiteName, { seed, from, seeds, workers, twice, tr
   });
 }
 
-/** Aborts on Ctrl-C, and sets the exit code then. */
+/** Returns a signal that aborts on Ctrl-C, which also sets the exit code. */
 function interruption(): AbortSignal {
   const stopping = new AbortController();
   process.once("SIGINT", () => {
@@ -157,7 +157,9 @@ function interruption(): AbortSignal {
   return stopping.signal;
 }
 
-/** Errors with a code are caused by the arguments. Their message is printed without a stack. */
+/**
+ * Calls `read`. An error with a `code` stems from the arguments, so it is printed as a usage error, without a stack.
+ */
 function validArgument<Value>(program: Command, read: () => Value): Value {
   try {
     return read();

@@ -1,4 +1,6 @@
-/** At least one bug for each primitive besides queues. A name starts with that of the checker that finds it. */
+/**
+ * Bugs to plant, at least one for each primitive besides queues. A bug's name starts with the checker that finds it.
+ */
 import type { Canary } from "@aspenjs/canary";
 
 const SOURCES = "packages/coordination/src";

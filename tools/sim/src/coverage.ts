@@ -1,4 +1,7 @@
-/** Prints how many functions of each folder of `cluster` run in the first seeds. Counting starts before they load. */
+/**
+ * Prints how many functions in each folder of `packages/cluster` the first seeds run. The simulation is imported
+ * dynamically, so that coverage counting starts before its code loads.
+ */
 import { Session } from "node:inspector/promises";
 
 const GENERAL_SEEDS = 5;

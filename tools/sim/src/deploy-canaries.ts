@@ -1,4 +1,4 @@
-/** Bugs in the features of a node, which the runs of deploys find. */
+/** Bugs to plant into the features of a node. The simulation of deploys must find them. */
 import type { Canary } from "@aspenjs/canary";
 
 const CLUSTER = "packages/cluster/src";

@@ -5,7 +5,8 @@ import { REPORT_FOLDER, traceRun } from "./failure-report.ts";
 import type { StateKind } from "./state-directory.ts";
 
 /**
- * Runs a seed twice and writes both traces. Such runs cannot be shrunk, because neither of them fails.
+ * Runs a seed twice and writes both traces, after its runs have differed. That cannot be shrunk like a failure, because
+ * neither run fails by itself.
  * @returns the paths of the traces
  */
 export async function reportDifference(options: RunOptions, stateKind: StateKind): Promise<string> {

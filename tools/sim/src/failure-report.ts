@@ -15,7 +15,7 @@ import {
 } from "@aspenjs/simulation";
 import { withStateDisks, type StateKind } from "./state-directory.ts";
 
-/** Holds artifacts, timelines and traces. */
+/** The folder for the artifacts, timelines and traces of runs. */
 export const REPORT_FOLDER = "docs/simulations";
 const SHRINK_RUNS_MAX = 150;
 

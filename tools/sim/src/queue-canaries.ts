@@ -1,4 +1,4 @@
-/** Bugs of job queues. The checkers `queue` and `kept-queue` find them. */
+/** Bugs to plant into job queues. The checkers `queue` and `kept-queue` must find them. */
 import type { Canary } from "@aspenjs/canary";
 
 const SOURCES = "packages/coordination/src/queue";

@@ -59,7 +59,7 @@ export async function searchSeeds(options: SeedSearchOptions): Promise<boolean> 
 }
 
 async function reportFirst({ seed, violation }: SeedResult, choices: RunChoices, stateKind: StateKind): Promise<void> {
-  // A simulation in this process leaves no turn to a listener, so the system ends it on Ctrl-C.
+  // Ctrl-C gets its default action back, which ends the process, because shrinking here would starve a listener.
   process.removeAllListeners("SIGINT");
   const isDeterminism = violation?.checker === DETERMINISM;
   console.log(isDeterminism ? `comparing two runs of seed ${seed}` : `shrinking seed ${seed}`);
@@ -106,7 +106,7 @@ class Progress {
     process.stderr.write(process.stderr.isTTY ? `\r${text}\u001b[K` : `${text}\n`);
   }
 
-  /** Must be called before other output. */
+  /** Erases the progress bar. It must be called before any other output. */
   clear(): void {
     if (this.#isShown && process.stderr.isTTY) process.stderr.write("\r\u001b[K");
     this.#isShown = false;

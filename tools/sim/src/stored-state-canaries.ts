@@ -1,4 +1,4 @@
-/** Bugs in what a node stores of its state, on real files. */
+/** Bugs to plant into the SQLite state machine. Only runs that keep their state in real files can find them. */
 import type { Canary } from "@aspenjs/canary";
 
 const SQLITE = "packages/state-machine/src/sqlite";

@@ -1,7 +1,7 @@
 import { simulateCoordination, simulateDeploys } from "@aspenjs/simulation/internal";
 import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
 
-/** The kinds of run besides the general one. A seed is their only option. */
+/** The simulations other than the general one (`simulateRun`). A seed is their only option. */
 export const SUITES = {
   coordination: {
     simulate: simulateCoordination,

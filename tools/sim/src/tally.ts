@@ -1,4 +1,4 @@
-/** From this many seeds on, a search must have reached every event that its runs name. */
+/** A search with at least this many seeds fails if an event that its runs count has never happened. */
 export const COVERING_SEEDS_MIN = 100;
 
 /** How often each event has happened in the runs of a search. */

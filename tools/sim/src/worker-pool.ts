@@ -10,7 +10,7 @@ import type { SeedCrash, SeedRequest, SeedResult, WorkerMessage } from "./worker
 export interface WorkerOptions {
   /** A bug to plant into the code of the worker. */
   readonly canary?: Canary | undefined;
-  /** Default: the Node.js that runs this process. */
+  /** The Node.js executable for the worker. Default: the one that runs this process. */
   readonly nodePath?: string | undefined;
 }
 
@@ -20,12 +20,12 @@ export interface SimulateSeedsOptions extends WorkerOptions {
   /** Simulate each seed twice and compare the traces. */
   readonly isTwice: boolean;
   readonly choices?: RunChoices | undefined;
-  /** Default: memory. */
+  /** Where the nodes keep their state. Default: memory. */
   readonly stateKind?: StateKind | undefined;
-  /** Run the primitives of coordination instead of the general workload. */
+  /** Runs this simulation, such as `coordination` or `deploys`, instead of the general one. */
   readonly suite?: SuiteName | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** @returns false to stop */
+  /** Receives the result of each seed, and returns `false` to stop the search. */
   readonly onResult: (result: SeedResult) => boolean;
   /** Called if the simulation itself fails. Default: `simulateSeeds` throws after all other seeds. */
   readonly onCrash?: ((crash: SeedCrash) => void) | undefined;
@@ -35,7 +35,10 @@ const WORKER = fileURLToPath(new URL("worker.ts", import.meta.url));
 /** There is one worker for each core, so helper threads of V8 would only compete with other workers. */
 const WORKER_FLAGS = ["--single-threaded"];
 
-/** Node.js never frees a signal of `AbortSignal.any` that has a listener. A killed node leaves some, and with them its run. */
+/**
+ * A worker process is replaced after this many seeds, because it leaks memory: Node.js never frees a signal of
+ * `AbortSignal.any` that has a listener, and a killed node leaves such signals, which keep its whole run alive.
+ */
 const SEEDS_PER_PROCESS = 40;
 
 /** A child process that simulates one seed at a time. */
@@ -56,14 +59,14 @@ export class SimulationWorker {
         reject(new Error(`a simulation worker ended with ${signal ?? `exit code ${code}`}`));
       });
     });
-    // Without a request under way the end of the process is not an error.
+    // This prevents an unhandled rejection, because the end of the process is an error only during a request.
     this.#failed.catch(() => {});
   }
 
-  /** @throws Error if the process ends before it has answered */
+  /** Has the worker simulate one seed. @throws Error if the process ends before it has answered */
   async simulate(request: SeedRequest): Promise<WorkerMessage> {
     const answer = once(this.#process, "message") as Promise<[WorkerMessage]>;
-    // A request can only fail to be sent because the process has ended, which rejects the race below.
+    // A send error is ignored, because it means that the process has ended, which rejects the race below.
     this.#process.send(request, () => {});
     const [message] = await Promise.race([answer, this.#failed]);
     return message;

@@ -12,7 +12,7 @@ const STACK_FRAMES = 50;
 // Creating stacks is slow, and the errors of a healthy run need none.
 Error.stackTraceLimit = 0;
 
-// Ctrl-C reaches all processes of the terminal. The pool ends its workers itself.
+// Ctrl-C is ignored here. It reaches all processes of the terminal, but the parent ends its workers itself.
 process.on("SIGINT", () => {});
 
 process.on("message", (request: SeedRequest) => {
@@ -41,7 +41,7 @@ async function simulate({ seed, choices, isTwice, stateKind, suite }: SeedReques
   return { ...first, seed, violation, cpuMs: (user + system) / 1_000 };
 }
 
-/** Repeats the seed, because the first error has no stack. */
+/** Runs the seed again with stack traces enabled, because the first error was created without a stack. */
 async function errorWithStack(error: unknown, request: SeedRequest): Promise<string> {
   Error.stackTraceLimit = STACK_FRAMES;
   try {

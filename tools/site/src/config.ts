@@ -1,4 +1,4 @@
-/** The settings of VitePress. It works on a copy of the pages, so paths here are relative to that. */
+/** The settings of VitePress. It builds from a copy of the pages' files, so paths here are relative to that folder. */
 import type { DefaultTheme, UserConfig } from "vitepress";
 import { isPage, resolveLink, slugify } from "./links.ts";
 
@@ -6,21 +6,21 @@ export const CONTENTS = "docs/README.md";
 export const isImage = (file: string): boolean => /\.(png|svg)$/.test(file);
 
 /**
- * The index has `data-dir` both whole and in parts, and a query keeps it whole. VitePress sends the source text of these
- * functions to the browser, so they cannot use outer variables.
+ * The tokenizers of the site's search. A word like `data-dir` is indexed both whole and in parts, and a query keeps it
+ * whole. VitePress sends the source text of these functions to the browser, so they cannot use outer variables.
  */
 const SEARCH = {
   options: { tokenize: (text: string) => [/[\p{L}\d]+/gu, /\w+([_-]\w+)+/g].flatMap((word) => text.match(word) ?? []) },
   searchOptions: { tokenize: (text: string) => text.match(/[\p{L}\d]+([_-]\w+)*/gu) ?? [] },
 };
 
-/** Source files are shown as plain text. */
+/** Returns a file's path in the site. A README becomes an index page, and a source file is served as plain text. */
 export function sitePath(file: string): string {
   if (isPage(file)) return file.replace(/README\.md$/, "index.md");
   return isImage(file) ? file : `${file.replaceAll(/(^|\/)\./g, "$1_")}.txt`;
 }
 
-/** @param contents the text of the table of contents, whose sections become the sidebar */
+/** Returns the VitePress settings. @param contents the table of contents, whose sections become the sidebar */
 export function siteConfig(files: readonly string[], contents: string): UserConfig<DefaultTheme.Config> {
   const address = (page: string, link: string): string => {
     const target = resolveLink(page, link, files);
@@ -40,7 +40,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
   return {
     title: "Aspen",
     description: "A replicated key-value store that runs inside your Node.js service",
-    // The manual has wide tables and diagrams. The empty icon saves browsers a request that would fail.
+    // The styles make room for wide tables and diagrams. The empty icon saves browsers a request that would fail.
     head: [
       ["style", {}, ".VPDoc .content-container { max-width: none !important }"],
       ["style", {}, ".diagram { background: white; overflow-x: auto } .diagram .flowchart { min-width: 900px }"],
@@ -56,7 +56,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
       outline: [2, 3],
       search: { provider: "local", options: { detailedView: true, miniSearch: SEARCH } },
     },
-    // The index for searching is one large file, which loads on demand.
+    // The warning limit is raised because the search index is one large file, which loads only on demand.
     vite: { build: { chunkSizeWarningLimit: 2_000 } },
     markdown: {
       linkify: false,

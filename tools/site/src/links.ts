@@ -1,4 +1,7 @@
-/** Links are written as a git host shows them. VitePress checks neither their anchors nor links to source files. */
+/**
+ * Resolves and checks the links of the pages, which are written to work on a git host. VitePress itself checks neither
+ * their anchors nor links to source files.
+ */
 import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 import MarkdownIt from "markdown-it";
@@ -14,7 +17,7 @@ export const slugify = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
     .replaceAll(" ", "-");
 
-/** A folder stands for its README. Returns `undefined` for a link to another site. */
+/** Returns the file and anchor that a link points to, or `undefined` for another site. A folder means its README. */
 export function resolveLink(
   page: string,
   link: string,

@@ -1,18 +1,18 @@
 /** Finds the commands of a program, and their examples, in its help texts. */
 
 export interface Example {
-  /** A line for the shell. */
+  /** The example's command line, as it would be typed into a shell. */
   readonly line: string;
   readonly remark: string;
 }
 
 export interface CommandHelp {
-  /** As in `aspen kv get`. */
+  /** The whole command, such as `aspen kv get`. */
   readonly command: string;
   readonly examples: readonly Example[];
 }
 
-/** The command, then all commands below it, in the order of the help. */
+/** Returns the examples of the command and then of all its subcommands, in the order of the help text. */
 export async function commandTree(
   command: string,
   helpOf: (command: string) => Promise<string>,
@@ -20,7 +20,7 @@ export async function commandTree(
   const help = await helpOf(command);
   const [wide] = /.{81,}/.exec(help) ?? [];
   if (wide !== undefined) throw new Error(`the help of ${command} is wider than 80 columns: ${wide}`);
-  // A remark is beside its command or above it, and a long command continues after a backslash.
+  // An example's `#` remark is beside its command or above it, and a long command continues after a backslash.
   const text = (help.split(/^Examples:\n/m)[1] ?? "").replaceAll(/\\\n +/g, "");
   const examples = [...text.matchAll(/((?:^ +# .*\n)*)^ +(\S.*)/gm)].map(([, above = "", example = ""]) => {
     const [line = "", remark = above.replaceAll(/\s+# /g, " ").trim()] = example.split(/ {2,}# /);
@@ -39,7 +39,7 @@ export function withoutExample(tree: readonly CommandHelp[]): string[] {
     .map(({ command }) => command);
 }
 
-/** An example that several help texts show is there once, at its first place. */
+/** Returns the examples of all commands. One that several help texts show is kept only at its first place. */
 export function distinctExamples(tree: readonly CommandHelp[]): Example[] {
   const all = tree.flatMap(({ examples }) => examples);
   return all.filter(({ line }, position) => all.findIndex((other) => other.line === line) === position);

@@ -1,5 +1,5 @@
 /**
- * The walk for daily work, on the build that the tests use. `pnpm verify` walks an installation from git.
+ * Runs the examples of the help texts on the build that the tests use. `pnpm verify` uses an installation from git.
  *
  *     pnpm walk [--oldest] [scene…]
  */

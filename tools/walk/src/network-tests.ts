@@ -4,7 +4,7 @@ import { runCommand } from "../../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../../workspace/workspace.ts";
 import { oldestNodeDirectory } from "./oldest-node.ts";
 
-/** Parts of the paths of test files. */
+/** The filters for Vitest, each a part of the paths of test files. */
 const NETWORK_TESTS = [
   "packages/transport/test/libp2p/",
   "packages/client/test/connect-over-libp2p.",
@@ -12,7 +12,7 @@ const NETWORK_TESTS = [
   "packages/docs-crdt/test/gossipsub-network.",
   "packages/docs-crdt/test/libp2p-sync.",
   "packages/prometheus/src/http/",
-  // Its `crc32` differs too.
+  // This is no network test, but `crc32` of the oldest Node.js differs from later ones too.
   "packages/state-machine/src/sqlite/database/checksums.",
 ];
 

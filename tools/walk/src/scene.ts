@@ -2,45 +2,45 @@ import { freeClusterPort } from "../../workspace/free-ports.ts";
 import type { Example } from "./help-tree.ts";
 import type { Job, Shell } from "./shell.ts";
 
-/** What a reader of an example knows without being told. An example without a note runs as printed, and must succeed. */
+/** How to run some examples of the help texts. An example without a note runs as printed, and must succeed. */
 export interface Note {
   /**
-   * The examples that it is for. With several notes, all `before` and `replace` apply, and the last of each other
-   * field.
+   * Matches the examples that this note applies to. If several notes match, every `before` and `replace` applies, and
+   * for each other field the last note wins.
    */
   readonly when: RegExp;
-  /** A line that makes what the example needs. */
+  /** A shell line or a function that prepares what the example needs. */
   readonly before?: string | ((shell: Shell) => Promise<void>);
-  /** Placeholders, and what stands for them. `$PORT` is a free port. */
+  /** Pairs of a placeholder in the example and its replacement, in which `$PORT` stands for a free port. */
   readonly replace?: readonly (readonly [string | RegExp, string])[];
   readonly input?: string;
   readonly prints?: RegExp;
-  /** It keeps running after it has printed `prints`, until Ctrl-C. */
+  /** Whether the example keeps running after it has printed `prints`, so that it must be ended with Ctrl-C. */
   readonly isEndless?: boolean;
-  /** A line that is repeated until it has printed `prints`. */
+  /** A shell line that provokes the output. It is repeated until the example has printed `prints`. */
   readonly poke?: string;
-  /** It runs in a terminal, and ends with these keys after it has printed `prints`. */
+  /** If set, the example runs in a terminal, and these keys are typed to end it after it has printed `prints`. */
   readonly keys?: string;
-  /** A line that checks what the example has done. */
+  /** A shell line that runs afterwards and checks what the example has done. */
   readonly after?: string;
 }
 
 /** A directory, and the clusters in it, in which examples run one after the other. */
 export interface Scene {
   readonly name: string;
-  /** Its examples. The first scene that takes an example gets it. */
+  /** Matches the examples that run in this scene. An example runs only in the first scene that matches it. */
   readonly takes: RegExp;
-  /** Makes the files and starts the clusters. */
+  /** Creates the scene's files, starts its clusters, and returns the notes on how to run its examples. */
   readonly open: (shell: Shell) => Promise<readonly Note[]>;
 }
 
-/** Node.js reports deprecated and experimental features, and errors that nothing has handled. */
+/** Matches what Node.js prints about deprecated or experimental features and unhandled errors. It fails an example. */
 const REPORT_OF_NODE = /^\(node:\d+\) .*|^ +at .*:\d+:\d+\)?$|Cannot find (module|package)/m;
-/** Another machine, or a path outside the scene. */
+/** Matches the address of another machine, or an absolute path outside the scene's directory. */
 const ELSEWHERE =
   /\b(?!127\.)\d+\.\d+\.\d+\.\d+\b|\w+:\/\/(?!127\.)|(?<= )[a-z][\w.-]*:\d+\b|(?<=^|[\s=<>"'])\/(?!ip4\/|dev\/(null|std))\w+/;
 
-/** The line that is run for an example. @throws Error if it would reach beyond the scene */
+/** Returns the shell line to run for an example. @throws Error if it names another machine or an outside path */
 export function lineOf({ line, remark }: Example, notes: readonly Note[]): string {
   let replaced = line.replaceAll(/(?<= )(?=\/(tmp|var|etc)\/)/g, ".");
   for (const [from, to] of notes.flatMap(({ replace = [] }) => replace)) replaced = replaced.replace(from, () => to);
@@ -49,7 +49,7 @@ export function lineOf({ line, remark }: Example, notes: readonly Note[]): strin
   return remark.startsWith("in the other cluster") ? `cd other; ${replaced}` : replaced;
 }
 
-/** @throws Error with the output of what has failed */
+/** Runs one example as its notes say. @throws Error with the output of the command that has failed */
 export async function runExample(shell: Shell, example: Example, notes: readonly Note[]): Promise<void> {
   const line = lineOf(example, notes);
   const note = notes.reduce<Partial<Note>>((all, each) => ({ ...all, ...each }), {});

@@ -1,16 +1,16 @@
-/** Runs lines with bash, each in a process group of its own, and ends all that it has started. */
+/** Runs command lines with bash, each in its own process group, so that all processes they start can be ended. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
 
-/** A limit for what hangs, not for what is slow. */
+/** The timeout of each wait. It is generous, because it is meant to catch hangs, not slowness. */
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 50;
 const SHOWN_CHARACTERS_MAX = 1_500;
 
 const running = new Set<Job>();
-// Ctrl-C in the terminal does not reach other process groups.
+// The jobs are killed explicitly, because Ctrl-C in the terminal does not reach their process groups.
 for (const signal of ["SIGINT", "SIGTERM"] as const) {
   process.once(signal, () => {
     for (const job of running) job.signal("SIGKILL");
@@ -30,7 +30,7 @@ export class Job {
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream.setEncoding("utf8").on("data", (text: string) => (this.#output += text));
     }
-    // A command need not read its input.
+    // Write errors are ignored, because a command may exit without reading its input.
     this.#child.stdin.on("error", () => {});
     running.add(this);
     this.#closed = once(this.#child, "close").then(() => running.delete(this));
@@ -49,7 +49,7 @@ export class Job {
     this.#child.stdin.end(text);
   }
 
-  /** @param poke is called again and again, and causes the output */
+  /** Waits until the output matches. @param poke is called repeatedly meanwhile, to provoke that output */
   async waitFor(pattern: RegExp, poke?: () => Promise<unknown>): Promise<void> {
     const endMs = performance.now() + WAIT_MS_MAX;
     while (!pattern.test(this.output)) {
@@ -59,7 +59,7 @@ export class Job {
     }
   }
 
-  /** @throws Error if it ends with another code */
+  /** Waits for the job to exit. @throws Error if it ends with another exit code than `expected` */
   async expectExit(expected = 0): Promise<void> {
     const timer = setTimeout(() => this.signal("SIGKILL"), WAIT_MS_MAX);
     await this.#closed;
@@ -68,7 +68,7 @@ export class Job {
     if (exitCode !== expected) throw this.failure(`ended with ${exitCode ?? signalCode}`);
   }
 
-  /** Presses Ctrl-C. */
+  /** Sends SIGINT, as Ctrl-C does, and expects the job to exit with code 0. */
   async interrupt(): Promise<void> {
     this.signal("SIGINT");
     await this.expectExit();
@@ -84,7 +84,7 @@ export class Job {
     try {
       process.kill(-this.#child.pid, name);
     } catch (error) {
-      // The group has ended a moment ago.
+      // `ESRCH` is ignored, because it means that the process group has just ended.
       if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
     }
   }
@@ -96,7 +96,7 @@ export class Job {
 
 export class Shell {
   readonly directory: string;
-  /** The environment of later lines. */
+  /** The environment variables for the command lines that are started from now on. */
   readonly variables: NodeJS.ProcessEnv;
   readonly #jobs: Job[] = [];
 
@@ -111,7 +111,7 @@ export class Shell {
     return job;
   }
 
-  /** @returns the output of a line that succeeds */
+  /** Runs a command line to its end and returns its output. Rejects if it fails. */
   async run(line: string): Promise<string> {
     const job = this.start(line);
     job.endInput();

@@ -17,7 +17,7 @@ export interface Installation {
 }
 
 const PROGRAMS = ["aspen", "aspen-node", "aspen-tui"];
-/** The nodes of the first scene stop cleanly, and so leave their compiled code for the second. */
+/** The order matters: the first scene's nodes stop cleanly, and so leave a compile cache for the second scene. */
 const SCENES = [stoppedNodesScene, membershipScene, dataScene];
 
 export async function listCommands(installation: Installation): Promise<CommandHelp[]> {
@@ -28,7 +28,7 @@ export async function listCommands(installation: Installation): Promise<CommandH
   });
 }
 
-/** @returns a description of each failure */
+/** Runs the examples of the chosen scenes, and returns a description of each failure. */
 export async function walkCommands(
   installation: Installation,
   tree: readonly CommandHelp[],
@@ -38,7 +38,8 @@ export async function walkCommands(
   const byScene = Map.groupBy(distinctExamples(tree), ({ line }) => SCENES.find(({ takes }) => takes.test(line)));
   await inHome(installation, async (home, variables) => {
     for (const scene of SCENES.filter(({ name }) => sceneNames.includes(name))) {
-      // A node compiles for a third of its start. The last scene starts few, and lets `aspen` use its own cache.
+      // Scenes share a compile cache, because compiling takes a third of a node's start. The data scene starts few
+      // nodes, so it lets `aspen` use its own cache.
       const cache = scene === dataScene ? {} : { NODE_COMPILE_CACHE: join(home, "compiled") };
       const shell = new Shell(join(home, scene.name), { ...variables, ...cache });
       mkdirSync(shell.directory);
@@ -65,7 +66,10 @@ async function play(scene: Scene, shell: Shell, examples: readonly Example[]): P
   return problems;
 }
 
-/** Isolates the commands from the checkout and its user. They keep only the PATH to the system's tools. */
+/**
+ * Calls `use` with a temporary home directory and a clean environment, which isolates the commands from the checkout
+ * and its user. Only the PATH to the system's tools is kept.
+ */
 async function inHome<Result>(
   { binDirectory, nodeDirectory }: Installation,
   use: (home: string, variables: NodeJS.ProcessEnv) => Promise<Result>,
@@ -76,7 +80,7 @@ async function inHome<Result>(
   try {
     return await use(home, { PATH, HOME: home, TMPDIR: home, LC_ALL: "C.UTF-8", TERM: "xterm", SHELL: "/bin/sh" });
   } finally {
-    // The nodes of a killed `aspen up` stop by themselves, and write while they do.
+    // Removal is retried, because the nodes of a killed `aspen up` still write files while they stop by themselves.
     rmSync(home, { recursive: true, force: true, maxRetries: 10 });
   }
 }

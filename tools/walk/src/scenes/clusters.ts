@@ -18,7 +18,7 @@ export async function startNode(shell: Shell, directory: string, id: number): Pr
   const flags = `--node-id ${id} --secret-file cluster.secret --listen 127.0.0.1:0 --exit-with-parent`;
   const job = shell.start(`aspen-node --data-dir ${directory} ${flags}`);
   await job.waitFor(NODE_STARTED);
-  // The node writes this file after that message.
+  // The node writes `node.json` only after it has logged that it started, so this waits for the file.
   await shell.run(`until [ -s ${directory}/node.json ]; do sleep 0.05; done`);
   return job;
 }

@@ -1,4 +1,7 @@
-/** A cluster of `aspen up` with some data, a second one in `other`, and the files that the examples name. */
+/**
+ * The scene for examples that work with data: a cluster of `aspen up` with some keys, a second cluster in the folder
+ * `other`, and the files that the examples name.
+ */
 import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +14,7 @@ const ETCD_DUMP = JSON.stringify({
   kvs: [{ key: btoa("etcd"), value: btoa("1"), create_revision: 2, mod_revision: 2, version: 1 }],
   count: 1,
 });
-/** Larger than a value in the log, and than a value inside a document. */
+/** The film is too large for a value in the log, and the photo too large for a value inside a document. */
 const FILM_BYTES = 1_500_000;
 const PHOTO_BYTES = 200_000;
 
@@ -31,7 +34,7 @@ const FILES = {
   "report.sql": "SELECT count(*) FROM kv;\n",
 };
 
-/** They stand in for the programs of others. */
+/** Shell scripts that stand in for the third-party programs that examples call. */
 const PROGRAMS = {
   etcdctl: `echo '${ETCD_DUMP}'`,
   pg_dump: "echo 'CREATE TABLE trees;'",
@@ -44,7 +47,7 @@ const endless = (when: RegExp, prints: RegExp, poke?: string): Note => {
 };
 
 const KEY_NOTES: readonly Note[] = [
-  // The third column is the revision of the last change.
+  // The example's revision is replaced by that of the key's last change, which is the third column of `kv get`.
   { when: /revision (41|17)/, replace: [[/revision \d+/, "revision $(aspen kv get config | awk 'END { print $3 }')"]] },
   { when: /kv get photo/, before: "aspen kv put photo < photo.jpg; cp photo.jpg sent", after: "cmp sent photo.jpg" },
   { when: /kv get film/, before: "aspen kv put film < film.mkv; mv film.mkv sent", after: "cmp sent film.mkv" },
@@ -96,18 +99,18 @@ const DOCUMENT_NOTES: readonly Note[] = [
 const OPERATOR_NOTES: readonly Note[] = [
   { when: /^aspen[ -]tui/, prints: /leader/i, keys: "q" },
   { when: /queue show/, before: "aspen queue add emails hello --id welcome-ada --delay 1h", prints: /delayed/ },
-  // Only programs define schedules.
+  // No command defines a schedule, so its key is written directly.
   {
     when: /queue unschedule/,
     before: "aspen kv put coordination/queue/reports/schedules/nightly x",
     prints: /stopped/,
   },
   { when: /ticket --revoke/, replace: [[/\b[\da-f]{32}\b/, "$(aspen cluster ticket -o raw)"]] },
-  // Later commands need a ticket of the new secret.
+  // The new ticket is installed afterwards, because later examples need a ticket made with the new secret.
   { when: /--finish-after/, replace: [["10m", "100ms"]], after: "cat new.ticket > .aspen/ticket" },
   { when: /--finish --ticket-file/, after: "cat new.ticket > .aspen/ticket" },
   { when: /--serve 9464/, replace: [["9464", "$PORT"]], prints: /http:/, isEndless: true },
-  // A busy machine may need longer.
+  // The example's deadline is extended, because a busy machine may need longer.
   { when: /--deadline 2s/, replace: [["2s", "20s"]] },
 ];
 

@@ -1,6 +1,6 @@
 /**
- * Nodes that are started one by one, and whose cluster changes its members. A removed node cannot return, so later
- * examples get other IDs than they print.
+ * The scene for examples that change the membership, on nodes that are started one by one. A removed node cannot
+ * return, so later examples run with other node IDs than the help text shows.
  */
 import type { Note, Scene } from "../scene.ts";
 import type { Job, Shell } from "../shell.ts";
@@ -40,7 +40,7 @@ export const membershipScene: Scene = {
   },
 };
 
-/** The first cluster is initialized with the files of its nodes, this one with their addresses. */
+/** Starts the nodes of a second cluster, for the example that initializes by addresses instead of node files. */
 async function secondCluster(shell: Shell): Promise<Note> {
   await Promise.all([1, 2].map((id) => startNode(shell, `second/${id}`, id)));
   const members = [1, 2].map((id) => {
