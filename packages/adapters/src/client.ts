@@ -3,7 +3,7 @@ import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
-import { inLine } from "./call-line.ts";
+import { enqueueCall } from "./call-queue.ts";
 import { Lazy } from "./lazy.ts";
 
 /** The result of `open`, `connect` or `openMemory`, or one of its namespaces. No adapter closes it. */
@@ -48,7 +48,7 @@ export function lazyNamespaceOf(
  * which a library may start any number at once.
  */
 export function queuedNamespaceOf(...given: Parameters<typeof lazyNamespaceOf>): Lazy<ClientNamespace> {
-  return lazyNamespaceOf(...given).through(inLine);
+  return lazyNamespaceOf(...given).through(enqueueCall);
 }
 
 /** Turns any accepted form of a client into a lazy client. @throws AspenError `invalid_request` */

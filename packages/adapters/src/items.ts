@@ -26,7 +26,8 @@ export function keyOf(name: string): string {
 }
 
 export function pairOf(name: string, content: string | Uint8Array): KeyValuePair {
-  const [key, value] = [keyOf(name), Buffer.from(content)];
+  const key = keyOf(name);
+  const value = Buffer.from(content);
   return { key, value: key === name ? value : Buffer.concat([Buffer.from(`${JSON.stringify(name)}\n`), value]) };
 }
 

@@ -52,7 +52,8 @@ export class PayloadIterator<Payload> implements AsyncIterableIterator<Payload> 
   }
 
   async return(): Promise<IteratorResult<Payload>> {
-    [this.#arrived, this.#unread] = [[], []];
+    this.#arrived = [];
+    this.#unread = [];
     this.#end();
     return DONE;
   }

@@ -38,7 +38,8 @@ export function matches(pattern: string, trigger: string): boolean {
     } else {
       // After a mismatch, backtrack: the last `*` consumes one more character of the trigger.
       star.end += 1;
-      [position, at] = [star.position, star.end];
+      position = star.position;
+      at = star.end;
     }
   }
   return /^\**$/.test(pattern.slice(position));

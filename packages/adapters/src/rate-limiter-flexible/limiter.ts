@@ -51,7 +51,8 @@ export class RateLimiterAspen extends StoreLimiter {
     durationMs: number,
     isReplaced = false,
   ): Promise<CounterState> {
-    const [name, points] = [String(key), Number(given)];
+    const name = String(key);
+    const points = Number(given);
     if (!Number.isSafeInteger(points)) throw new AspenError("invalid_request", "points must be an integer");
     const ttlMs = durationMs > 0 ? lifetimeOf(durationMs) : Infinity;
     if (!isReplaced) return this.#call(name, "add", (keys) => addPoints(windowOf(keys, name, ttlMs), points));

@@ -19,20 +19,23 @@ interface Waiter {
 }
 
 /** The queue of each client. The key is the client's environment, which all namespaces of that client share. */
-const LINES = new WeakMap<object, CallLine>();
+const QUEUES = new WeakMap<object, CallQueue>();
 
 /**
  * Runs the call at once if there is room, and otherwise after the earlier calls have started. The call must not wait
  * for another call in this queue, because that could deadlock.
  */
-export function inLine<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
+export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
   const environment = environmentOf(keys);
-  let line = LINES.get(environment);
-  if (line === undefined) LINES.set(environment, (line = new CallLine()));
-  return line.add(call);
+  let queue = QUEUES.get(environment);
+  if (queue === undefined) {
+    queue = new CallQueue();
+    QUEUES.set(environment, queue);
+  }
+  return queue.add(call);
 }
 
-class CallLine {
+class CallQueue {
   #runningCount = 0;
   /** The waiters form a queue of two stacks, because `shift` takes linear time in a long array. */
   #arrived: Waiter[] = [];
