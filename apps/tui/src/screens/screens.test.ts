@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MemoryDashboard } from "../../test/memory-dashboard.ts";
-import { tabsOf } from "../state/dashboard-model.ts";
+import { TAB_KEYS, tabsOf } from "../state/dashboard-model.ts";
 import { SCREENS } from "./screens.ts";
 
 const NAMES = tabsOf(SCREENS).map(({ name }) => name);
@@ -25,7 +25,7 @@ test.each(NAMES)("US3: one Esc leads back to %s from every screen, however it wa
   const { send } = await start();
   for (const [at, to] of NAMES.entries()) {
     if (to === from) continue;
-    const ways = [command(to), command(`${to} a/b/`), ...(at < 9 ? [[String(at + 1)]] : [])];
+    const ways = [command(to), command(`${to} a/b/`), TAB_KEYS.slice(at, at + 1)];
     for (const way of ways) {
       expect([send(command(from)), send(way), send(["esc"]), send(["-"]), send(["esc"])]).toEqual([
         from,
@@ -59,6 +59,25 @@ test.each(NAMES)("US3: whatever is open on %s, Esc ends at the first screen", as
     await memory.press(...command(name), ...keys, "esc", "esc", "esc", "esc", "esc");
     expect(memory.dashboard.model).toMatchObject({ screen: "cluster", layer: { kind: "none" } });
   }
+});
+
+test("each tab shows a key of its own, which no screen binds", async () => {
+  const { memory } = await start();
+  expect(new Set(TAB_KEYS).size).toBe(NAMES.length);
+  const bound = SCREENS.flatMap(({ bindings }) => bindings.flatMap(({ keys }) => keys));
+  expect(bound.filter((key) => TAB_KEYS.includes(key))).toEqual([]);
+  expect(memory.lines.slice(1, 3).join(" ")).toMatch(/9 Docs +H Locks +J Queues +K Services/);
+});
+
+test("0 opens the last three tabs in turn", async () => {
+  const { send } = await start();
+  expect([send(["0"]), send(["0"]), send(["0"]), send(["0"])]).toEqual(["locks", "queues", "services", "locks"]);
+});
+
+test("within a query, the key of a tab is text", async () => {
+  const { memory } = await start();
+  await memory.press("4", "S", "H", "J", "K");
+  expect(memory.text).toContain("sql> SHJK");
 });
 
 test("d, Ctrl-D, x and Delete are the same key on every screen that deletes", () => {

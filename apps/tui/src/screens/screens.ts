@@ -1,4 +1,4 @@
-/** All screens, in the order of their numbers. A new screen is a file and a line here. */
+/** All screens, in the order of their tabs. A new screen needs a line here, and its tab needs a key in `TAB_KEYS`. */
 import type { Screens } from "../state/dashboard-model.ts";
 import { activityScreen } from "./activity.ts";
 import { blobsScreen } from "./blobs.ts";

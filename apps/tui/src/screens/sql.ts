@@ -68,8 +68,8 @@ export const sqlScreen: Screen<SqlState> = {
   ],
   opened: (state) => ({ state: { ...state, hasLeftResult: false } }),
   back: escape,
-  // No query starts with a digit or a sign: in an empty prompt, these keys do what they do elsewhere.
-  isTyping: ({ field, isInResult }, press) => !isInResult && (field.text !== "" || /^[a-pr-zA-Z( ]$/.test(press)),
+  // No query starts with a digit, a sign, q, H, J or K, so in an empty prompt these keys work as on other screens.
+  isTyping: ({ field, isInResult }, press) => !isInResult && (field.text !== "" || /^[a-pr-zA-GIL-Z( ]$/.test(press)),
   typed: (state, press) => {
     if (state.isInResult) return { state };
     const field = editField(state.field, press);

@@ -95,7 +95,7 @@ export function initialModel(
     mayWrite: false,
     cluster: CLUSTER_UNKNOWN,
     screen: screens[0]?.name ?? "",
-    tabs: tabsOf(screens).map(({ title }, at) => `${at < NUMBERED_SCREENS ? at + 1 : 0} ${title}`),
+    tabs: tabsOf(screens).map(({ title }, at) => `${TAB_KEYS[at]} ${title}`),
     trail: [],
     previous: undefined,
     states: Object.fromEntries(screens.map(({ name, initial }) => [name, initial])),
@@ -146,8 +146,12 @@ export function updateDashboard(model: DashboardModel, event: DashboardEvent, sc
   }
 }
 
-/** The screens with the keys 1 to 9. Those after them share the key 0. */
-const NUMBERED_SCREENS = 9;
+const DIGIT_KEYS = ["1", "2", "3", "4", "5", "6", "7", "8", "9"];
+/**
+ * The keys that open the tabs, in the order of the tabs. No screen binds these letters, no SQL query starts with one of
+ * them, and without Shift they only move the selection.
+ */
+export const TAB_KEYS: readonly KeyPress[] = [...DIGIT_KEYS, "H", "J", "K"];
 
 /** The screens that have a tab and a command. */
 export function tabsOf(screens: Screens): Screens {
@@ -252,11 +256,11 @@ function runBinding(model: DashboardModel, { screen, binding, key }: BoundPress,
 }
 
 function pressGlobal(model: DashboardModel, key: KeyPress, screens: Screens): Transition | undefined {
-  const numbered = /^[1-9]$/.test(key) ? screens[Number(key) - 1] : undefined;
-  if (numbered !== undefined) return open(model, { screen: numbered.name }, screens);
+  const tab = tabsOf(screens)[TAB_KEYS.indexOf(key)];
+  if (tab !== undefined) return open(model, { screen: tab.name }, screens);
   switch (key) {
     case "0": {
-      const others = tabsOf(screens).slice(NUMBERED_SCREENS);
+      const others = tabsOf(screens).slice(DIGIT_KEYS.length);
       const next = others[(others.findIndex(({ name }) => name === model.screen) + 1) % others.length];
       return next && open(model, { screen: next.name }, screens);
     }

@@ -79,7 +79,7 @@ function tabLines(model: DashboardModel, screens: Screens): readonly Line[] {
   const selected = model.tabs[tabsOf(screens).findIndex(({ name }) => name === shown)];
   const isRoomy = model.tabs.join("  ").length + 2 <= model.columns;
   return tabRowsOf(model, selected).map((row) =>
-    row.split(/ (?=\d)/).flatMap((label): readonly Part[] => {
+    row.split(/ (?=\S )/).flatMap((label): readonly Part[] => {
       const text = isRoomy ? ` ${label} ` : label;
       return [label === selected ? { text, isSelected: true } : toned("faint", text), isRoomy ? "" : " "];
     }),

@@ -3,7 +3,7 @@ import { toned, wrapText, type Line } from "./line.ts";
 
 /** Keys that work on every screen. */
 const GLOBAL_KEYS: readonly (readonly [string, string])[] = [
-  ["1-9", "open a screen"],
+  ["1-9, H, J, K", "open the screen whose tab shows the key"],
   ["0", "open Locks, Queues and Services in turn"],
   [":", "go to a screen by its name, as in :keys user/"],
   ["?", "show the keys of this screen"],
