@@ -1,16 +1,37 @@
 /** The words that users of other stores type: they work here, or are answered with the command that does it. */
 /** The commands of `kv` work without it, too. */
 export const KV_COMMANDS: ReadonlySet<string> = new Set([
-  ...["get", "put", "set", "del", "rm", "delete", "scan", "ls", "list", "keys"],
-  ...["cas", "txn", "watch", "history", "import", "export"],
+  "get",
+  "put",
+  "set",
+  "del",
+  "rm",
+  "delete",
+  "scan",
+  "ls",
+  "list",
+  "keys",
+  "cas",
+  "txn",
+  "watch",
+  "history",
+  "import",
+  "export",
 ]);
 
 /** Global options that are followed by a value. */
 const OPTIONS_WITH_VALUE: ReadonlySet<string> = new Set([
-  ...["-o", "--output", "--ticket", "--ticket-file", "--endpoint", "--deadline"],
+  "-o",
+  "--output",
+  "--ticket",
+  "--ticket-file",
+  "--endpoint",
+  "--deadline",
 ]);
 
-const [STATUS, MEMBERS, HEALTH] = ["aspen cluster status", "aspen cluster members", "aspen health --cluster"];
+const STATUS = "aspen cluster status";
+const MEMBERS = "aspen cluster members";
+const HEALTH = "aspen health --cluster";
 const CREATE = "aspen kv cas KEY --expect-absent --value VALUE";
 const COMPACTION = 'the cluster compacts its log by itself; "aspen-node compact" shrinks the files of a stopped node';
 const ACCESS = "aspen cluster ticket --access read --prefix PREFIX";

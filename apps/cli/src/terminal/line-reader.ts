@@ -36,7 +36,10 @@ export async function* readLines(
       const bytes = pendingBytes === 0 ? tail : Buffer.concat([...pending, tail]);
       endOffset += bytes.byteLength + 1;
       yield { kind: "line", number, bytes, endOffset };
-      [pending, pendingBytes, number, start] = [[], 0, number + 1, end + 1];
+      pending = [];
+      pendingBytes = 0;
+      number += 1;
+      start = end + 1;
     }
     const rest = chunk.subarray(start);
     pendingBytes += rest.byteLength;

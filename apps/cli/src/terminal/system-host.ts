@@ -24,7 +24,8 @@ interface SystemHost extends Host {
 /** @param onConnected called when a command has connected to the cluster */
 export function createSystemHost(onConnected: () => void = () => {}): SystemHost {
   const interrupts = new Interrupts();
-  const [output, errors] = [new StreamWriter(process.stdout), new StreamWriter(process.stderr)];
+  const output = new StreamWriter(process.stdout);
+  const errors = new StreamWriter(process.stderr);
   return {
     flush: async () => {
       const flushed = Promise.all([output.flush(), errors.flush()]);

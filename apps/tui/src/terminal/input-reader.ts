@@ -16,8 +16,20 @@ const SEQUENCE_MS = 20;
 
 /** By the last letter of a sequence, or by its number. Terminals differ in what they send for Home and End. */
 const SEQUENCES: Readonly<Record<string, KeyPress>> = {
-  ...{ A: "up", B: "down", C: "right", D: "left", H: "home", F: "end", Z: "shift-tab" },
-  ...{ 1: "home", 3: "delete", 4: "end", 5: "pageup", 6: "pagedown", 7: "home", 8: "end" },
+  A: "up",
+  B: "down",
+  C: "right",
+  D: "left",
+  H: "home",
+  F: "end",
+  Z: "shift-tab",
+  1: "home",
+  3: "delete",
+  4: "end",
+  5: "pageup",
+  6: "pagedown",
+  7: "home",
+  8: "end",
 };
 const CONTROLS: Readonly<Record<string, KeyPress>> = {
   "\r": "enter",

@@ -29,7 +29,8 @@ const ENTER = `${CSI}?1049h${CSI}?25l${CSI}?2004h${CSI}?7l`;
 /** Erases the screen first: after a change of its size, tmux lets long lines spill into the screen that returns. */
 const LEAVE = `${CSI}2J${CSI}?7h${CSI}?2004l${CSI}?25h${CSI}?1049l`;
 /** A terminal shows what is between these two at once. */
-const [FRAME_START, FRAME_END] = [`${CSI}?2026h`, `${CSI}?2026l`];
+const FRAME_START = `${CSI}?2026h`;
+const FRAME_END = `${CSI}?2026l`;
 
 export function openTerminal(user: TerminalUser, host = process): TerminalHandle {
   const { stdin, stdout, stderr } = host;

@@ -19,7 +19,8 @@ export function splitAtCommand(command: Command, countMax: number): { names: str
     // Otherwise an unset variable in place of the name would turn the command into the name.
     if (behind[0]?.startsWith("-") !== true) throw new UsageError("specify a name before --");
     const second = behind.indexOf("--");
-    [names, behind] = second === -1 ? [[...behind], undefined] : [behind.slice(0, second), behind.slice(second + 1)];
+    names = second === -1 ? [...behind] : behind.slice(0, second);
+    behind = second === -1 ? undefined : behind.slice(second + 1);
   }
   if (names.length > countMax) throw new UsageError(`put -- before the command to run: -- ${names[countMax]} …`);
   if (behind === undefined) return { names, words: undefined };

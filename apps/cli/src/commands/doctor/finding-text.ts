@@ -44,8 +44,16 @@ const NO_ACTION = ["nothing: the next start repairs it"];
 
 /** What the only voter repairs with a recovery. */
 const RECOVERED: ReadonlySet<DoctorFinding["kind"]> = new Set([
-  ...(["identityMissing", "identityDamaged", "logMissing", "logDamaged", "logBehindState", "entriesMissing"] as const),
-  ...(["stateDamaged", "blobsDamaged", "blobCatalogDamaged", "documentDamaged"] as const),
+  "identityMissing",
+  "identityDamaged",
+  "logMissing",
+  "logDamaged",
+  "logBehindState",
+  "entriesMissing",
+  "stateDamaged",
+  "blobsDamaged",
+  "blobCatalogDamaged",
+  "documentDamaged",
 ]);
 
 const REPAIRED_BY_NODE = [

@@ -8,8 +8,14 @@ import { commandWord } from "../../terminal/command-word.ts";
 
 /** A node with such a finding must not rejoin its cluster with its data. */
 const LOSSES: ReadonlySet<DoctorFinding["kind"]> = new Set([
-  ...(["dataMissing", "identityMissing", "identityDamaged", "logMissing", "logDamaged", "logOfAnotherNode"] as const),
-  ...(["entriesMissing", "logBehindState"] as const),
+  "dataMissing",
+  "identityMissing",
+  "identityDamaged",
+  "logMissing",
+  "logDamaged",
+  "logOfAnotherNode",
+  "entriesMissing",
+  "logBehindState",
 ]);
 
 export interface LostMajority {

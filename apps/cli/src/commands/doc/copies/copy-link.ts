@@ -21,7 +21,7 @@ export interface LinkOptions {
 }
 
 /** How a synchronization with one peer has ended. */
-export interface Meeting {
+export interface SyncResult {
   /** Why entries still differ. */
   readonly heldBack: readonly string[];
   /** Which large values are still on one side only. */
@@ -43,7 +43,7 @@ export class CopyLink {
   /** What was lacking after the last round, and for which peer and state of the copy. */
   #surveyed: { readonly name: string; readonly lacking: Lacking } | undefined;
   /** The position of the copy when it was last compared with a peer that has connected to it. */
-  readonly #guests = new Map<PeerId, number | "running">();
+  readonly #inboundPeers = new Map<PeerId, number | "running">();
   readonly #dialled = new Set<PeerId>();
 
   private constructor(parts: Parts) {
@@ -102,11 +102,11 @@ export class CopyLink {
    * @param patienceMs how long to wait for large values without any progress
    * @throws AspenError `unavailable` if no peer answers; why they refuse the ticket
    */
-  async synchronize(dialMs: number, patienceMs: number): Promise<Meeting> {
+  async synchronize(dialMs: number, patienceMs: number): Promise<SyncResult> {
     let failure: AspenError | undefined;
     for (const peer of await this.#peers()) {
       try {
-        return await this.#meet(await this.#connect(peer, dialMs), patienceMs);
+        return await this.#synchronizeWith(await this.#connect(peer, dialMs), patienceMs);
       } catch (error) {
         if (!(error instanceof AspenError) || this.isOwnFault(error)) throw error;
         // A refusal says more than silence.
@@ -123,27 +123,26 @@ export class CopyLink {
   }
 
   /** One round for the peers that have connected to this copy: they get its changes, and it gets their large values. */
-  async serveGuests(onMeeting: (meeting: Meeting) => void, onFailure: (error: unknown) => void): Promise<void> {
+  async serveInboundPeers(onResult: (result: SyncResult) => void, onFailure: (error: unknown) => void): Promise<void> {
     const { sync, lender, values } = this.#parts;
-    const guests = sync.readers.filter((peerId) => !this.#dialled.has(peerId));
-    for (const peerId of this.#guests.keys()) if (!guests.includes(peerId)) this.#guests.delete(peerId);
-    if (guests.length === 0) return;
+    const inboundPeers = sync.readers.filter((peerId) => !this.#dialled.has(peerId));
+    for (const peerId of this.#inboundPeers.keys()) {
+      if (!inboundPeers.includes(peerId)) this.#inboundPeers.delete(peerId);
+    }
+    if (inboundPeers.length === 0) return;
     const { position, missing } = await lender.borrow(({ replica }) =>
       Promise.resolve({ position: replica.durablePosition, missing: Array.from(replica.set.missingValues()) }),
     );
-    for (const peerId of guests) {
-      if ([position, "running"].includes(this.#guests.get(peerId) ?? "")) continue;
-      this.#guests.set(peerId, "running");
+    for (const peerId of inboundPeers) {
+      if ([position, "running"].includes(this.#inboundPeers.get(peerId) ?? "")) continue;
+      this.#inboundPeers.set(peerId, "running");
       // One guest that does not answer must not hold up the others.
       void sync
         .synchronize(peerId)
-        .then(
-          ({ heldBack = [], redatedEntries = 0 }) => onMeeting({ heldBack, redatedEntries, lacking: [] }),
-          onFailure,
-        )
-        .finally(() => this.#guests.set(peerId, position));
+        .then(({ heldBack = [], redatedEntries = 0 }) => onResult({ heldBack, redatedEntries, lacking: [] }), onFailure)
+        .finally(() => this.#inboundPeers.set(peerId, position));
     }
-    if (missing.length > 0) await values.fetch(guests, missing);
+    if (missing.length > 0) await values.fetch(inboundPeers, missing);
   }
 
   /** A peer that is connected comes first. */
@@ -165,7 +164,7 @@ export class CopyLink {
     return peerId;
   }
 
-  async #meet(peerId: PeerId, patienceMs: number): Promise<Meeting> {
+  async #synchronizeWith(peerId: PeerId, patienceMs: number): Promise<SyncResult> {
     const { lender, values } = this.#parts;
     const first = await this.#exchangeEntries(peerId);
     let { heldBack = [] } = first;

@@ -16,7 +16,7 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 import { withCopy, withTicketRemedy } from "./copy-file.ts";
-import { CopyLink, type LinkOptions, type Meeting } from "./copy-link.ts";
+import { CopyLink, type LinkOptions, type SyncResult } from "./copy-link.ts";
 
 interface CopyState {
   readonly kind: "listening" | "equal" | "different" | "failed";
@@ -178,20 +178,20 @@ export class DocumentCopy implements ClusterDocument {
       // Otherwise the guest has left, which is what it does after each synchronization.
       else if (!error.retryable) onState({ kind: "failed", text: `not synchronized with a peer: ${error.message}` });
     };
-    const onMeeting = (meeting: Meeting): void => {
-      if (this.#noteRedating(meeting).heldBack.length > 0) onState(stateOf(meeting));
+    const onResult = (result: SyncResult): void => {
+      if (this.#noteRedating(result).heldBack.length > 0) onState(stateOf(result));
     };
     for (; !signal.aborted; await pause(limits.copyPauseMs, signal)) {
-      await link.serveGuests(onMeeting, onFailure).catch(onFailure);
+      await link.serveInboundPeers(onResult, onFailure).catch(onFailure);
       if (failures.length > 0) throw failures[0];
     }
   }
 
-  #noteRedating(meeting: Meeting): Meeting {
-    const { redatedEntries: count } = meeting;
+  #noteRedating(result: SyncResult): SyncResult {
+    const { redatedEntries: count } = result;
     const changes = count === 1 ? "1 change that was" : `${count} changes that were`;
     if (count > 0) this.#onNotice(`corrected the time of ${changes} dated by a clock that was ahead`);
-    return meeting;
+    return result;
   }
 
   async #write(write: (copy: SharedDocument) => Promise<void>): Promise<void> {
@@ -203,7 +203,7 @@ export class DocumentCopy implements ClusterDocument {
   }
 }
 
-function stateOf({ heldBack, lacking }: Meeting): CopyState {
+function stateOf({ heldBack, lacking }: SyncResult): CopyState {
   const reasons = [...heldBack, ...lacking];
   if (reasons.length > 0) return { kind: "different", text: `differs from its peer: ${reasons.join("; ")}` };
   return { kind: "equal", text: "synchronized; other commands can change the copy" };

@@ -118,7 +118,10 @@ export class ValueTransfer {
       );
       // Falls with each value that is complete, and with each part of one.
       const left = here.length + there.length + 1 / (2 + groups);
-      if (left < least) [least, endMs] = [left, performance.now() + patienceMs];
+      if (left < least) {
+        least = left;
+        endMs = performance.now() + patienceMs;
+      }
       if (performance.now() >= endMs) return { here, there };
     }
   }

@@ -25,7 +25,7 @@ async function printHistory(invocation: Invocation, key: string): Promise<void> 
   using interruption = watchForInterruption(invocation.host);
   const history = await invocation.withClient(({ store }) => readKeyHistory(store, key, interruption.signal));
   const { current, firstRevision } = history;
-  const changes = withPresent(history);
+  const changes = withEarliestValue(history);
   if (changes.length === 0) {
     throw new AspenError(
       "not_found",
@@ -38,7 +38,7 @@ async function printHistory(invocation: Invocation, key: string): Promise<void> 
 }
 
 /** With the value that the key had before the first change, which may be older than the history. */
-function withPresent({ changes, current }: KeyHistory): readonly PastChange[] {
+function withEarliestValue({ changes, current }: KeyHistory): readonly PastChange[] {
   const before = changes.length === 0 ? current : changes[0]?.change.previous;
   if (before === undefined) return changes;
   return [{ revision: before.modRevision, change: { kind: "put", entry: before } }, ...changes];

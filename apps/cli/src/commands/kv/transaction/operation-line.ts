@@ -131,7 +131,8 @@ function putOperation({ scanner, positionals, flags }: OperationLine): Transacti
 }
 
 function leaseBinding(scanner: LineScanner, flags: ReadonlyMap<string, Word>): LeaseBinding {
-  const [lease, ttl] = [flags.get("--lease"), flags.get("--ttl")];
+  const lease = flags.get("--lease");
+  const ttl = flags.get("--ttl");
   if (lease !== undefined && ttl !== undefined) {
     const at = Math.max(lease.at, ttl.at);
     throw scanner.error(at, "--lease and --ttl exclude each other");

@@ -40,7 +40,8 @@ export async function checkRecords(
 ): Promise<SourceCheck> {
   const problems: Problem[] = [];
   const repeats = new KeyRepeats();
-  let [pairs, tally] = [0, NOTHING_LOST];
+  let pairs = 0;
+  let tally = NOTHING_LOST;
   const iterator = records[Symbol.asyncIterator]();
   // The lines of a large value are taken from the same iterator.
   for await (const record of { [Symbol.asyncIterator]: () => iterator }) {

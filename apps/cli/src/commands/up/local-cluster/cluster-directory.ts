@@ -88,7 +88,7 @@ export class ClusterDirectory {
    * Returns the secret that the nodes use after `aspen cluster rotate-secret` has retired this one, and stores it. Any other
    * secret is returned unchanged: an operator may have replaced the file.
    */
-  async presentSecret(secret: ClusterSecret, nodes: readonly PlannedNode[]): Promise<ClusterSecret> {
+  async currentSecret(secret: ClusterSecret, nodes: readonly PlannedNode[]): Promise<ClusterSecret> {
     for (const { nodeId } of nodes) {
       const text = await readIfPresent(join(this.nodeDirectory(nodeId), "secrets.json"));
       const present = text === undefined ? undefined : successorOf(secret, text);

@@ -87,7 +87,7 @@ export class LocalCluster {
       const plan = await updatePlan(options);
       await directory.hideFromGit();
       const stored = await readOrCreateSecretFile(directory.secretPath, createSystemRandom());
-      const secret = await directory.presentSecret(stored, plan);
+      const secret = await directory.currentSecret(stored, plan);
       return new LocalCluster(options, plan, secret, unlock);
     } catch (error) {
       await unlock();
@@ -131,7 +131,7 @@ export class LocalCluster {
   /** Returns a new ticket if the cluster has retired the secret of the old one. */
   async renewTicket(ticket: string): Promise<string> {
     const { directory } = this.#options;
-    const secret = await directory.presentSecret(this.#secret, this.#plan);
+    const secret = await directory.currentSecret(this.#secret, this.#plan);
     if (secret.name() === this.#secret.name()) return ticket;
     this.#secret = secret;
     return this.#writeTicket(this.#runningFiles.map(recordOf));

@@ -98,7 +98,10 @@ async function rowFinder(head: Uint8Array): Promise<RowFinder> {
         record_delimiter: LINE_ENDS,
         relax_column_count: true,
         to: rowsMax,
-        on_record: (cells: string[], { bytes }) => (rows.push({ cells, end: start + bytes }), cells),
+        on_record: (cells: string[], { bytes }) => {
+          rows.push({ cells, end: start + bytes });
+          return cells;
+        },
       });
       return { rows, isValid: true };
     } catch (error) {
@@ -121,8 +124,10 @@ function namedLayout(table: Table, columns: CsvColumns, attempt: Attempt): reado
   const start = table.lineStarts[line - 1];
   const header = start === undefined ? undefined : table.rowsAt(start, delimiter, 1).rows[0];
   if (header === undefined) return [];
-  const [keys, values] = [columnsNamed(header.cells, columns.key), columnsNamed(header.cells, columns.value)];
-  const [keyColumn, valueColumn] = [keys[0], values[0]];
+  const keys = columnsNamed(header.cells, columns.key);
+  const values = columnsNamed(header.cells, columns.value);
+  const keyColumn = keys[0];
+  const valueColumn = values[0];
   if (keyColumn === undefined || valueColumn === undefined) return [];
   if (keys.length > 1 || values.length > 1) {
     const choice = `--columns ${keyColumn + 1},${valueColumn + 1} --header-line ${line}`;

@@ -3,7 +3,8 @@ import { NOT_UTF8 } from "../record-line.ts";
 import { isNamed, LINE_ENDS, type CsvLayout } from "./csv-layout.ts";
 import { badOutcome, pairOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 
-const [LINE_FEED, RETURN] = [0x0a, 0x0d];
+const LINE_FEED = 0x0a;
+const RETURN = 0x0d;
 const QUOTING = 'put the text in double quotes, and write each quote inside it twice: "a ""b"" c"';
 
 export async function* csvRecords(
@@ -14,7 +15,9 @@ export async function* csvRecords(
   const { parse, CsvError } = await import("csv-parse");
   // Rows are taken as they are parsed: as a stream, the parser would drop those before an error.
   const records: ImportRecord[] = [];
-  let [line, endOffset, isUnended] = [layout.linesBefore + 1, layout.bytesBefore, false];
+  let line = layout.linesBefore + 1;
+  let endOffset = layout.bytesBefore;
+  let isUnended = false;
   const parser = parse({
     delimiter: layout.delimiter,
     encoding: null,
@@ -24,16 +27,19 @@ export async function* csvRecords(
     relax_column_count: true,
     on_record: (cells: readonly unknown[], { bytes }) => {
       const row = cells as readonly Buffer[];
-      const [lastLine, end] = [row.reduce((sum, cell) => sum + lineEndCount(cell), line), layout.bytesBefore + bytes];
+      const lastLine = row.reduce((sum, cell) => sum + lineEndCount(cell), line);
+      const end = layout.bytesBefore + bytes;
       const outcome = rowOutcome(row, layout, isUnended);
       records.push({ line, lastLine, byteLength: end - endOffset, endOffset: end, outcome });
-      [line, endOffset] = [lastLine + 1, end];
+      line = lastLine + 1;
+      endOffset = end;
       return null;
     },
   });
   // The callback of each write gets its error.
   parser.on("error", () => {}).resume();
-  let [offset, lastByte] = [0, LINE_FEED];
+  let offset = 0;
+  let lastByte = LINE_FEED;
   let error: unknown;
   for await (const chunk of chunks) {
     const data = chunk.subarray(Math.max(0, layout.bytesBefore - offset));
@@ -75,12 +81,14 @@ function rowOutcome(row: readonly Buffer[], layout: CsvLayout, isUnended: boolea
       `the row has ${row.length} columns, and the table ${columnCount}; a text with the separator needs double quotes`,
     );
   }
-  const [key, value] = [row[keyColumn], row[valueColumn]];
+  const key = row[keyColumn];
+  const value = row[valueColumn];
   if (key === undefined || value === undefined || (isUnended && row.length < columnCount)) {
     const cause = isUnended ? "the file is incomplete: its last row" : "the row";
     return badOutcome(`${cause} has only ${row.length} of ${columnCount} columns`);
   }
-  const [name, text] = [decodeText(key), decodeText(value)];
+  const name = decodeText(key);
+  const text = decodeText(value);
   if (name === undefined || text === undefined) return badOutcome(`the row is ${NOT_UTF8}`);
   if (guessedNames !== undefined && isNamed(name, guessedNames.key) && isNamed(text, guessedNames.value)) {
     return badOutcome(

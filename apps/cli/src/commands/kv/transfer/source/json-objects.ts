@@ -26,7 +26,13 @@ interface ObjectOptions {
 
 /** The fields around the records are a few numbers. */
 const ENVELOPE_BYTES_MAX = 65_536;
-const [TAB, LINE_FEED, RETURN, SPACE, BACKSLASH, UNDERSCORE, DELETE] = [0x09, 0x0a, 0x0d, 0x20, 0x5c, 0x5f, 0x7f];
+const TAB = 0x09;
+const LINE_FEED = 0x0a;
+const RETURN = 0x0d;
+const SPACE = 0x20;
+const BACKSLASH = 0x5c;
+const UNDERSCORE = 0x5f;
+const DELETE = 0x7f;
 const CUT = "the file is incomplete: it ends inside a JSON object or list";
 
 export async function* jsonObjectRecords(
@@ -153,7 +159,8 @@ class ObjectFinder {
   #cut(offset: number): Uint8Array {
     const bytes = (this.#uncut.length === 1 ? this.#uncut[0] : undefined) ?? Buffer.concat(this.#uncut);
     const byteLength = offset - this.#cutOffset;
-    [this.#uncut, this.#cutOffset] = [[bytes.subarray(byteLength)], offset];
+    this.#uncut = [bytes.subarray(byteLength)];
+    this.#cutOffset = offset;
     return bytes.subarray(0, byteLength);
   }
 

@@ -36,7 +36,8 @@ export interface OpenedRecords {
 }
 
 const HEAD_BYTES = 65_536;
-const [LINE_FEED, RETURN] = [0x0a, 0x0d];
+const LINE_FEED = 0x0a;
+const RETURN = 0x0d;
 
 /** Recognises the format, and reads the pairs. */
 export async function openRecords(chunks: AsyncIterable<Uint8Array>, options: SourceOptions): Promise<OpenedRecords> {
@@ -99,11 +100,14 @@ async function* counted(
   records: AsyncIterable<ImportRecord>,
   expected: number,
 ): AsyncGenerator<ImportRecord, void, void> {
-  let [count, line, endOffset] = [0, 1, 0];
+  let count = 0;
+  let line = 1;
+  let endOffset = 0;
   for await (const record of records) {
     const { outcome } = record;
     if (outcome.kind === "part" ? outcome.part.offset === 0 : outcome.kind !== "empty") count += 1;
-    [line, endOffset] = [record.lastLine, record.endOffset];
+    line = record.lastLine;
+    endOffset = record.endOffset;
     yield record;
   }
   if (count === expected) return;

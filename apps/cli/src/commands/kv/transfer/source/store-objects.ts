@@ -19,7 +19,8 @@ export const CONSUL_FIELDS: ReadonlySet<string> = new Set(
 const REDIS_FIELDS: ReadonlySet<string> = new Set(["db", "key", "ttl", "type", "value", "size"]);
 const REDIS_TYPES: ReadonlySet<unknown> = new Set(["string", "list", "set", "zset", "hash", "stream", "none"]);
 /** What the command TTL answers. */
-const [TTL_NEVER, TTL_GONE] = [-1, -2];
+const TTL_NEVER = -1;
+const TTL_GONE = -2;
 
 /** An element of `consul kv export`, or of the answer of Consul's HTTP interface. */
 export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
