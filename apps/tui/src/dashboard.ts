@@ -81,7 +81,7 @@ export class Dashboard {
     const transition = updateDashboard(model, event, this.#deps.screens);
     this.#model = transition.model;
     for (const request of transition.requests) this.#carryOut(request);
-    // News of the cluster come in groups. What the user does is shown at once.
+    // Updates from the nodes arrive in bursts, so they wait briefly to share a frame. User input is drawn at once.
     this.#drawWithin(event.kind === "clusterChanged" || event.kind === "ticked" ? limits.newsMs : 0);
   }
 
@@ -92,7 +92,7 @@ export class Dashboard {
     });
   }
 
-  /** UR1 */
+  /** Schedules a redraw after `delayMs`, but never sooner than `frameMs` after the previous one (UR1). */
   #drawWithin(delayMs: number): void {
     const { clock } = this.#deps.host;
     const atMs = Math.max(clock.nowMs() + delayMs, this.#drawnAtMs + limits.frameMs);
@@ -142,7 +142,7 @@ export class Dashboard {
     const context: EffectContext<unknown> = {
       ...this.#resources(signal),
       apply: (update) => {
-        // UR2
+        // An effect that was replaced, or whose screen was left, must not change the state any more (UR2).
         if (!signal.aborted) this.dispatch({ kind: "screenChanged", screen, update });
       },
     };
@@ -150,7 +150,7 @@ export class Dashboard {
       await effect.run(context);
     } catch (error) {
       const problem = problemOf(error);
-      // The screen is opened again once there is a connection.
+      // A failure without a connection is not reported, because the screen reloads once the connection is back.
       const isExpected = this.#model.cluster.connection.kind !== "connected";
       if (!signal.aborted && !isExpected) this.#showProblem(problem);
     }
@@ -224,7 +224,9 @@ export class Dashboard {
   }
 }
 
-/** Refusals of the cluster and wrong input are shown. Everything else is a bug. */
+/**
+ * Returns an error that can be shown to the user: a refusal or wrong input. Any other error is a bug, and is rethrown.
+ */
 function problemOf(error: unknown): Error {
   if (error instanceof AspenError || error instanceof UsageError) return error;
   throw error;

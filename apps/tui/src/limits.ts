@@ -5,41 +5,41 @@ const MEBIBYTE = 1_048_576;
 
 /** Limits and waits of the dashboard. */
 export const limits = {
-  /** Between two frames. */
+  /** The shortest time between two redraws of the screen. */
   frameMs: 100,
-  /** How long news of the cluster may wait for others. */
+  /** How long an update from the cluster may wait, so that it is drawn together with those that follow. */
   newsMs: 150,
-  /** The clock of what is shown. */
+  /** The period of the timer that updates the ages on the screen and adds a sample to the charts. */
   tickMs: 1_000,
   /** How often each node is asked for its metrics, and how often while no leader is known. */
   pollMs: 1_000,
   pollWithoutLeaderMs: 250,
-  /** A node is asked for its disk and the clocks of the others only in one of this many polls. */
+  /** A node is asked for its free disk space and its peers' clocks only once in this many polls. */
   pollsPerObservation: 5,
-  /** For one answer of one node. */
+  /** How long a poll waits for one answer from one node. */
   pollDeadlineMs: 2_000,
-  /** How often the membership is read, and the registry of nodes. */
+  /** How often the membership and the registry of nodes are read. */
   statePollMs: 2_000,
-  /** Between attempts to connect. */
+  /** The pause between two attempts to connect to the cluster. */
   reconnectMs: 1_000,
-  /** What is older than this is shown as old. */
+  /** Data that was read longer ago than this is marked as out of date. */
   freshMs: 3_000,
   callDeadlineMs: 10_000,
-  /** For what may wait for a node that catches up. */
+  /** The deadline of a membership change or another slow action, which may have to wait for a node to catch up. */
   changeDeadlineMs: 60_000,
-  /** Samples of the charts: one for each tick. */
+  /** How many samples the charts keep. One sample is taken every `tickMs`. */
   historySamples: 300,
   noticeMs: 8_000,
-  /** Text that is loaded for one page of a list. */
+  /** How many rows (keys and folders) one page of the keys screen has. */
   levelPageRows: 200,
-  /** Keys of one scan while folders are listed. */
+  /** How many keys one scan reads while a folder is listed. */
   levelScanKeys: 100,
   searchRows: 200,
-  /** Between a key press and the search for what was typed. */
+  /** How long the key search waits after a key press, so that fast typing starts only one search. */
   searchDelayMs: 150,
-  /** Between moving to a key and reading its value. */
+  /** How long the selection must rest on a key before its value is read. */
   previewDelayMs: 60,
-  /** Bytes of a value that are shown. */
+  /** How many bytes of a value are shown at most. */
   previewBytes: 64 * 1_024,
   /** After a reading, a screen pauses this many times as long as the reading took, up to the maximum. */
   refreshPauseFactor: 10,
@@ -48,32 +48,34 @@ export const limits = {
   rateWindowMs: 10_000,
   jobPageRows: 500,
   documentPageRows: 1_000,
-  /** Screens that Esc can return to. */
+  /** How many earlier screens are remembered for Esc to return to. */
   trailScreens: 100,
   leasePageRows: 1_000,
   leaseKeysShown: 100,
   blobPageRows: 500,
   documentValuesShown: 50,
-  /** Tags that are read to show those of each blob. */
+  /** How many tags are read at most to label the blobs of a page. */
   blobTagsRead: 1_000,
-  /** Changes of followed keys that are kept. */
+  /** How many changes are kept while the user watches a key or a folder. */
   changesMax: 1_000,
-  /** Entries of the log that are read at once. */
+  /** How many entries of the replicated log are read at once. */
   logPageEntries: 200,
   logPollMs: 500,
-  /** Log lines that are kept of all nodes together, and the end of each file that is read at first. */
+  /**
+   * How many lines of the nodes' logs are kept in all, and how many bytes at the end of each file are read at first.
+   */
   eventsMax: 5_000,
   eventTailBytes: MEBIBYTE,
   eventPollMs: 500,
   eventLineUnitsMax: 16 * 1_024,
   sqlDeadlineMs: apiLimits.sqlDeadlineMsMax,
-  /** A key with a time to live of its own keeps at least this much when it is edited. */
+  /** When a key with its own time to live is edited, the new value lives at least this long. */
   leaseRestMsMin: apiLimits.leaseTtlMsMin,
-  /** Statements and commands that are remembered. */
+  /** How many SQL statements the history of the prompt keeps. */
   historyLines: 100,
-  /** A larger deletion is done in parts. */
+  /** The most keys that one write deletes. A folder with more keys is deleted in several writes. */
   deleteAtOnceKeys: apiLimits.changedKeysMax,
-  /** Keys of each part of a large deletion. */
+  /** How many keys each write deletes when a large folder is deleted in parts. */
   deletePartKeys: 1_000,
   editedFileBytesMax: 2 * MEBIBYTE,
 } as const;

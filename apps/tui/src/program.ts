@@ -22,7 +22,7 @@ Press ? in the dashboard for its keys. It changes nothing before you press w.
 Examples:
   aspen-tui  # in the directory of "aspen up", or with a ticket`;
 
-/** @returns the exit code */
+/** Parses the arguments, runs the dashboard until the user quits, and returns the exit code. */
 export async function runProgram(userArguments: readonly string[]): Promise<number> {
   const shown = (text: string): string => withoutSecrets(withoutToken(text), secretsIn(userArguments));
   const program = new Command("aspen-tui")

@@ -1,4 +1,4 @@
-/** Puts the parts together: the cluster, the screens and the terminal of this process. */
+/** Builds the dashboard from its connection to the cluster, its screens and the terminal of this process. */
 import { stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
@@ -25,7 +25,7 @@ export interface DashboardOptions {
   /** The text of a client ticket. Without a ticket, the usual places are searched. */
   readonly ticket?: string | undefined;
   readonly ticketFile?: string | undefined;
-  /** In place of a ticket: a directory that a program has opened. */
+  /** A data directory that a running program has open. The dashboard connects to its node, and needs no ticket. */
   readonly dataDir?: string | undefined;
   /** Uses ASCII characters only. */
   readonly isAscii?: boolean;
@@ -39,7 +39,7 @@ export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = fals
     dataDir !== undefined
       ? ticketOfDirectory(dataDir)
       : findTicket({ ticket, ticketFile }, { variables, workingDirectory });
-  // Without a ticket there is nothing to show.
+  // A missing ticket fails here, before the dashboard takes over the terminal.
   await find();
   const clock = createSystemClock();
   const quitting = Promise.withResolvers<void>();
@@ -76,7 +76,7 @@ export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = fals
     onResize: (width, height) => dashboard.dispatch({ kind: "resized", columns: width, rows: height }),
     onEnd: quitting.resolve,
   });
-  // The report of a bug must not be lost with the screen.
+  // An uncaught error first restores the terminal, because leaving the alternate screen would erase its stack trace.
   process.once("uncaughtException", quitting.reject);
   link.start();
   dashboard.start();
@@ -89,7 +89,7 @@ export async function runDashboard({ ticket, ticketFile, dataDir, isAscii = fals
   await link.stop();
 }
 
-/** A little more than the period in which the leader is asked: an answer that is late may mean that it is gone. */
+/** The age from which the leader's last answer suggests that the leader is gone: a little more than one poll period. */
 const LEADER_LATE_MS = limits.pollMs * 1.3;
 
 function hasRecentLeader({ model }: Dashboard): boolean {
@@ -97,7 +97,10 @@ function hasRecentLeader({ model }: Dashboard): boolean {
   return reading !== undefined && model.nowMs - reading.atMs <= LEADER_LATE_MS;
 }
 
-/** The directory of the ticket file if `aspen up` has made it, else the default one. */
+/**
+ * Finds the directory of a local `aspen up`: that of the ticket file, or else the default one, if it has a
+ * cluster.json.
+ */
 async function findUpDirectory(workingDirectory: string, ticketFile: string | undefined): Promise<string | undefined> {
   const candidates = [
     ...(ticketFile === undefined ? [] : [dirname(resolve(workingDirectory, ticketFile))]),
@@ -114,7 +117,10 @@ async function findUpDirectory(workingDirectory: string, ticketFile: string | un
   return undefined;
 }
 
-/** @throws UsageError */
+/**
+ * Creates a new file that only its owner may read, and returns its path.
+ * @throws UsageError if the file exists or cannot be written
+ */
 async function createPrivateFile(path: string, content: string | Uint8Array): Promise<string> {
   try {
     await makeDirectory(dirname(path));

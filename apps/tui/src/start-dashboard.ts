@@ -4,8 +4,8 @@ import { UsageError } from "@aspenjs/operator/internal";
 import type { DashboardOptions } from "./run-dashboard.ts";
 
 /**
- * V8 keeps tens of megabytes ready for programs that allocate more than this one, and its optimizing compilers need more
- * memory and CPU time than they save here.
+ * V8 flags that keep the dashboard small. By default V8 reserves tens of megabytes for programs that allocate more than
+ * this one, and its optimizing compilers cost more memory and CPU time than they save here.
  */
 const MEMORY_FLAGS = ["--optimize-for-size", "--max-lazy", "--no-opt", "--no-maglev"];
 

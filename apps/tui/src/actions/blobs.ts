@@ -1,4 +1,4 @@
-/** Names blobs, and removes what nothing names. */
+/** The dialogs that tag and untag blobs, and that remove blobs to which no tag or key refers. */
 import { AspenError } from "@aspenjs/api";
 import { formatBytes, formatCount, UsageError } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
@@ -6,7 +6,7 @@ import type { Dialog } from "../state/dialog.ts";
 
 const UNNAMED = "A blob that no tag and no key names is removed after a few minutes.";
 
-/** The digits that the list shows. */
+/** Returns the first digits of a hash, as the list of blobs shows them. */
 function shortHash(hash: string): string {
   return hash.slice(0, 12);
 }

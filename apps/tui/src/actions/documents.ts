@@ -1,4 +1,4 @@
-/** Creates, shares and removes documents, and controls imports of keys. */
+/** The dialogs that create, share and remove documents, and that stop or continue the import of their keys. */
 import { DOCUMENT_ACCESSES, type DocumentStatus } from "@aspenjs/api";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";

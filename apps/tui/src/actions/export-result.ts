@@ -21,7 +21,10 @@ export function exportDialog(table: SqlTable): Dialog {
   };
 }
 
-/** @throws UsageError if the name does not tell the format */
+/**
+ * Formats a query result as CSV, JSON or JSON Lines, by the extension of `path`.
+ * @throws UsageError for any other extension
+ */
 export function fileText({ columns, rows }: SqlTable, path: string): string {
   const records = (): readonly string[] => sqlRecords({ columns, rows }).map((record) => JSON.stringify(record));
   const format = /\.(csv|json|jsonl)$/.exec(path)?.[1];
@@ -39,13 +42,17 @@ export function fileText({ columns, rows }: SqlTable, path: string): string {
   }
 }
 
-/** RFC 4180. In some languages, spreadsheets divide unquoted text at semicolons or tabs. */
+/**
+ * Quotes a cell as in RFC 4180, and also for a semicolon or tab, because spreadsheets split at those in some locales.
+ */
 function csvCell(cell: SqlCell): string {
   const text = `${looksLikeFormula(cell) ? "'" : ""}${csvText(cell)}`;
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
-/** Quotes do not stop a spreadsheet from running such text. A negative number is only a number. */
+/**
+ * Whether a spreadsheet would run the cell as a formula, which quoting does not prevent. A negative number is harmless.
+ */
 function looksLikeFormula(cell: SqlCell): boolean {
   const text = csvText(cell);
   return /^([\t\r\n]|\s*[=+\-@＝＋－＠])/.test(text) && !/^-\d+(\.\d+)?(e[+-]?\d+)?$/i.test(text);

@@ -1,4 +1,6 @@
-/** Changes of keys. None of them overwrites a change that the user has not seen. */
+/**
+ * The dialogs that create, edit and delete keys. A single key is written only if it is still as the user has seen it.
+ */
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
@@ -61,7 +63,7 @@ export function deleteKeyDialog(key: string, modRevision: Revision): Dialog {
   };
 }
 
-/** Shows how many keys there are, and deletes them all. */
+/** The dialog that shows how many keys start with the prefix, and then deletes them all. */
 export function deleteFolderDialog(prefix: string): Dialog {
   const range: KeyRange = { kind: "prefix", prefix };
   const count = async ({ cluster, options }: Resources): Promise<number> => {
@@ -108,7 +110,9 @@ function deletedText(count: number) {
 
 export type EditOutcome =
   | { readonly kind: "saved" | "unchanged" | "gone" }
-  /** The key has changed meanwhile. The text of the user is kept in the file. */
+  /**
+   * The key changed while it was being edited. The user's text is in a file, and the dialog offers to write it anyway.
+   */
   | { readonly kind: "conflict"; readonly dialog: Dialog };
 
 /** Opens the value in the user's editor, and saves it if the key has not changed meanwhile. */
@@ -156,7 +160,7 @@ function overwriteDialog(key: string, value: Uint8Array, path: string): Dialog {
   };
 }
 
-/** Most editors end the last line of a file, and values often have no line end. */
+/** Removes the final newline that most editors add to a file, if the value was text and had none before the edit. */
 function withoutAddedLineEnd(before: Uint8Array, after: Uint8Array): Uint8Array {
   const [lineEnd] = encodeText("\n");
   const isAdded = before.at(-1) !== lineEnd && after.at(-1) === lineEnd && decodeText(before) !== undefined;
@@ -168,7 +172,10 @@ interface EditedEntry {
   readonly value: Uint8Array;
 }
 
-/** A write without a binding would detach the key from its lease. @returns false if the key has changed */
+/**
+ * Writes the edited value with the key's lease, because a write that names no lease would detach the key from it.
+ * @returns false if the key has changed since it was read
+ */
 async function setKeepingLease(
   client: ClusterClient,
   { entry, value }: EditedEntry,
@@ -181,7 +188,8 @@ async function setKeepingLease(
   } catch (error) {
     if (!AspenError.isCode(error, "not_found")) throw error;
   }
-  // The lease belongs to the key alone: the new value gets one for the rest of its time.
+  // A lease that was made for one key's time to live cannot be named in a write, so the new value gets a time to live
+  // of its own, for the time that is left.
   const { lease } = await client.store.getLease({ leaseId }, options);
   if (lease === undefined) return false;
   const ttlMs = Math.max(limits.leaseRestMsMin, Math.floor(lease.remainingMs));
@@ -192,7 +200,7 @@ interface ConditionalSet {
   readonly key: string;
   readonly value: Uint8Array;
   readonly binding: LeaseBinding;
-  /** The revision of the last change; 0: the key must not exist. */
+  /** The revision at which the key must have been changed last, or 0 if the key must not exist. */
   readonly expected: Revision;
 }
 

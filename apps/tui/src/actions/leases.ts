@@ -1,4 +1,4 @@
-/** Ends, renews and grants leases. */
+/** The dialogs that revoke and grant leases. */
 import type { LeaseId } from "@aspenjs/api";
 import { formatCount, formatDuration, parseDuration } from "@aspenjs/operator/internal";
 import type { Dialog } from "../state/dialog.ts";

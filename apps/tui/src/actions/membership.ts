@@ -1,4 +1,4 @@
-/** Changes of the members, and of the leader. */
+/** The dialogs that change the members of the cluster, or transfer its leadership. */
 import { resolve } from "node:path";
 import type { ClusterState, NodeId, NodeRecord } from "@aspenjs/api";
 import {
@@ -193,9 +193,9 @@ interface Voters {
 }
 
 /**
- * Asks the cluster: what the screen shows may be older than the last change, and decides what must be typed (UD2).
- *
- * @throws UsageError if the node to change has left
+ * Reads the current voters from the cluster, because the screen may be older than the last membership change. The
+ * voters decide whether a change risks the quorum, in which case the user must type the node's ID to confirm (UD2).
+ * @throws UsageError if the node to change is no longer a member
  */
 async function readVoters(changed: NodeId, view: ClusterView, { cluster, host, signal }: Resources): Promise<Voters> {
   const state = await cluster.client.cluster.currentState({ deadlineMs, signal });

@@ -4,11 +4,14 @@ import { isFresh, type ClusterView } from "../state/cluster-view.ts";
 
 export interface QuorumReview {
   readonly text: string;
-  /** Writes continue if one more voter stops. */
+  /** Whether writes would continue if one more voter stopped. */
   readonly isSafe: boolean;
 }
 
-/** What it means that these nodes vote. One that gets its vote now has caught up, and so it answers. */
+/**
+ * Describes how many failures the cluster would survive with these voters. `joining` is the node that is being
+ * promoted. It counts as reachable, because only a node that has caught up is promoted.
+ */
 export function reviewQuorum(
   cluster: ClusterView,
   voters: readonly NodeId[],

@@ -45,7 +45,10 @@ export function rotateSecretDialog(): Dialog {
   };
 }
 
-/** Repeated until every member has the new secret: the leader that made it may fail before others have it. */
+/**
+ * Asks the cluster to begin the rotation until every member has stored the new secret. The request is repeated because
+ * the leader that made the secret may fail before the others have it.
+ */
 async function share({ cluster, host, signal, options, report }: ActionContext, secretName: string): Promise<void> {
   while (!signal.aborted) {
     const { rotation, missing } = await cluster.client.rotateSecret({ step: "begin", secretName }, options);
@@ -56,7 +59,10 @@ async function share({ cluster, host, signal, options, report }: ActionContext, 
   throw new AspenError("timeout", "the rotation continues in the cluster", { retryable: false });
 }
 
-/** The old secret can be retired only with a ticket that was made with the new one. */
+/**
+ * Retires the old secret. The dashboard first reconnects with a new admin ticket, because only a ticket that was made
+ * with the new secret may retire the old one.
+ */
 async function retire({ cluster, host, signal, options, report }: ActionContext, secretName: string) {
   const ticket = await cluster.client.issueTicket({ access: "admin", ...options });
   const before = cluster.client;

@@ -1,4 +1,4 @@
-/** Issues and revokes tickets. */
+/** The dialogs that issue and revoke tickets. */
 import { parseDuration, UsageError } from "@aspenjs/operator/internal";
 import { TICKET_ACCESSES, type TicketAccess } from "@aspenjs/protocol";
 import type { Dialog } from "../state/dialog.ts";

@@ -7,7 +7,7 @@ export interface BlobRow extends StoredBlob {
   readonly tags: readonly string[];
 }
 
-/** @param start the last blob of the page before */
+/** Reads one page of blobs with their tags. `start` is the hash of the last blob of the previous page, or empty. */
 export async function readBlobPage(
   { blobs }: ClusterClient,
   { start, rows: limit }: { readonly start: string; readonly rows: number },
@@ -31,7 +31,7 @@ async function tagsByHash(
     const { items } = await tags.list({ limit: limits.blobTagsRead }, options);
     for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
   } catch (error) {
-    // The ticket may be for other keys. The blobs are shown without tags.
+    // The ticket may not allow reading the keys that store the tags. The blobs are then shown without tags.
     if (!(error instanceof AspenError)) throw error;
   }
   return byHash;

@@ -23,7 +23,7 @@ export interface ClusterLinkDeps {
   readonly findTicket: () => Promise<FoundTicket>;
   readonly connect: (options: ConnectOptions) => Promise<ClusterClient>;
   readonly updateView: (update: (view: ClusterView, nowMs: number) => ClusterView) => void;
-  /** The leader's last answer is recent. While it is not, nodes are asked more often. */
+  /** Whether the leader has answered recently. While it has not, the nodes are polled more often. */
   readonly hasLeader: () => boolean;
 }
 
@@ -31,13 +31,13 @@ export class ClusterLink implements ClusterAccess {
   readonly #deps: ClusterLinkDeps;
   readonly #stopping = new AbortController();
   readonly #pollers = new Map<NodeId, NodePoller>();
-  /** Ends the wait before the members are read again. */
+  /** Aborting this controller ends the pause between two reads of the membership. */
   #waiting = new AbortController();
-  /** Ends one connection, to begin another with a new ticket. */
+  /** Aborting this controller ends the current connection, so that the next one can use a new ticket. */
   #reconnecting = new AbortController();
   #ended: Promise<void> = Promise.resolve();
   #client: ClusterClient | undefined;
-  /** A ticket that an action has supplied. It replaces the one from the usual sources. */
+  /** A ticket that a dialog has issued. It takes the place of the ticket that `findTicket` returns. */
   #newTicket: string | undefined;
   #ticket = "";
 
@@ -92,7 +92,7 @@ export class ClusterLink implements ClusterAccess {
         if (!(error instanceof AspenError || error instanceof UsageError)) throw error;
         const problem = error.message;
         if (!signal.aborted) updateView((view) => ({ ...view, connection: { kind: "connecting", problem } }));
-        // UC2
+        // After a ticket is refused, the next attempt reads the ticket again from its usual source (UC2).
         if (AspenError.isCode(error, "unauthorized")) this.#newTicket = undefined;
       }
       await this.#disconnect();
@@ -108,7 +108,7 @@ export class ClusterLink implements ClusterAccess {
     this.#client = await connect({ ticket: this.#ticket, deadlineMs: limits.callDeadlineMs, signal });
   }
 
-  /** Returns only when the ticket is refused or the signal is aborted. */
+  /** Polls the membership and the registry of nodes, until the ticket is refused or the signal is aborted. */
   async #followState(signal: AbortSignal): Promise<void> {
     const { clock, updateView } = this.#deps;
     const { client } = this;
@@ -127,7 +127,8 @@ export class ClusterLink implements ClusterAccess {
         if (error.code === "not_initialized") {
           updateView((view) => ({ ...view, clusterId: client.clusterId, connection: { kind: "noCluster" } }));
         } else if (error.details["silentPid"] !== undefined) {
-          // The other nodes may be well, but the dashboard reaches them only through this process.
+          // The process that has the data directory open does not answer. The other nodes may be healthy, but the
+          // dashboard reaches them only through that process.
           const problem = `process ${error.details["silentPid"]} has the directory and does not answer`;
           updateView((view) => ({ ...view, connection: { kind: "connecting", problem } }));
         }
@@ -136,7 +137,7 @@ export class ClusterLink implements ClusterAccess {
     }
   }
 
-  /** One poller for each member, at its current addresses. */
+  /** Starts and stops pollers so that each member has exactly one, which uses the member's current addresses. */
   #adjustPollers(members: readonly Member[]): void {
     for (const [nodeId, poller] of this.#pollers) {
       const member = members.find((candidate) => candidate.nodeId === nodeId);

@@ -1,6 +1,9 @@
 /**
- * Reads one level of the tree that the slashes in keys make. A folder costs one or two small scans, however many keys it
- * holds: the scan jumps after it.
+ * Lists one level of the tree that the slashes in keys form, as `ls` lists one directory.
+ *
+ * The store has only a flat, sorted range of keys, and scanning all of them would be slow when a folder holds millions.
+ * So when a scan ends inside a folder, the next scan starts after that folder's last possible key. A folder then costs
+ * one or two small scans, however many keys it holds.
  */
 import type { CallOptions, ReadLabel, Revision } from "@aspenjs/api";
 import type { CheckedEntry, CheckedStore } from "@aspenjs/operator/internal";
@@ -8,7 +11,7 @@ import { limits } from "../limits.ts";
 import type { ListPage } from "../state/paged-list.ts";
 
 export type KeyRow =
-  /** Ends with a slash. */
+  /** A folder, whose `key` is the prefix that its keys share and ends with a slash. */
   | { readonly kind: "folder"; readonly key: string }
   | { readonly kind: "key"; readonly key: string; readonly modRevision: Revision; readonly version: number };
 
@@ -17,16 +20,16 @@ export interface LevelPage extends ListPage<KeyRow> {
 }
 
 export interface LevelRequest {
-  /** The folder; empty for the whole store. */
+  /** The folder to list, or an empty string for the top level. */
   readonly folder: string;
-  /** `next` of the page before, or an empty text. */
+  /** The `next` of the previous page, or an empty string for the first page. */
   readonly start: string;
   readonly rows: number;
 }
 
-/** Behind every key that people use. */
+/** A key that sorts after every key in practical use. It ends the range of the top level. */
 const LAST = "\u{10ffff}\u{10ffff}";
-/** The character after the slash. */
+/** The character that follows the slash in sort order. */
 const AFTER_SLASH = "0";
 
 export async function readLevel(
@@ -57,12 +60,16 @@ export async function readLevel(
     const latest = rows.at(-1);
     const last = page.entries.at(-1)?.key ?? from;
     from = latest?.kind === "folder" ? behindFolder(latest.key) : `${last}\u0000`;
-    // A large folder fills a page with keys that are not shown. Two keys tell whether another folder follows.
+    // A large folder fills a whole scan with keys that are not shown. After a scan that added at most one row, the next
+    // one reads only two keys, which is enough to tell whether another large folder follows.
     limit = rows.length - before > 1 ? limits.levelScanKeys : 2;
   }
 }
 
-/** A start from which this row is preceded by some others, if there are any. */
+/**
+ * Returns where a listing should start so that it shows some rows before `key`. An empty string means the start of the
+ * folder.
+ */
 export async function startBefore(
   store: Pick<CheckedStore, "scan">,
   { folder, key }: { readonly folder: string; readonly key: string },
@@ -86,7 +93,7 @@ export function endOfFolder(folder: string): string {
   return folder === "" ? LAST : behindFolder(folder);
 }
 
-/** The first key that can come after all keys of the folder. */
+/** Returns the first key that sorts after all keys of the folder. */
 function behindFolder(folder: string): string {
   return folder.slice(0, -1) + AFTER_SLASH;
 }

@@ -12,7 +12,9 @@ export interface KeySearch {
 const STATEMENT = `SELECT key, mod_revision, version FROM kv
   WHERE key >= ? AND key < ? AND instr(lower(key), lower(?)) > 0 ORDER BY key LIMIT ?`;
 
-/** Quick, also among millions of keys. */
+/**
+ * Finds the keys of the folder that start with the text. This is a range scan, so it is fast among millions of keys.
+ */
 export async function searchByPrefix(
   { store }: ClusterClient,
   { folder, text }: KeySearch,
@@ -23,7 +25,10 @@ export async function searchByPrefix(
   return entries.map(({ key, modRevision, version }) => ({ kind: "key", key, modRevision, version }));
 }
 
-/** Looks at every key. The node does that in a process of its own, and stops when the signal is aborted. */
+/**
+ * Finds the keys of the folder that contain the text, with an SQL query that reads every key. The node runs the query
+ * in a separate process, and stops it when the signal is aborted.
+ */
 export async function searchAnywhere(
   { sql }: ClusterClient,
   { folder, text }: KeySearch,
@@ -36,7 +41,7 @@ export async function searchAnywhere(
       typeof key !== "string" ? [] : [{ kind: "key", key, modRevision: Number(modRevision), version: Number(version) }],
     );
   } catch (error) {
-    // A node without SQL finds keys by their start only.
+    // A node without SQL cannot search inside keys, so the user gets only the matches by prefix.
     if (AspenError.isCode(error, "unsupported")) return [];
     throw error;
   }

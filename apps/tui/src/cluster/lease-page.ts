@@ -3,13 +3,15 @@ import type { ListPage } from "../state/paged-list.ts";
 import type { ClusterClient } from "./resources.ts";
 
 export interface LeaseRow extends LeaseStatus {
-  /** `undefined` if the node cannot tell for all leases at once. */
+  /** The number of keys that are attached to the lease, or `undefined` if the SQL query that counts them has failed. */
   readonly keyCount: number | undefined;
 }
 
 const COUNTS = "SELECT lease_id, key_count FROM leases WHERE lease_id > ? ORDER BY lease_id LIMIT ?";
 
-/** @param start the last lease of the page before, as text */
+/**
+ * Reads one page of leases with their key counts. `start` is the ID of the last lease of the previous page, or empty.
+ */
 export async function readLeasePage(
   { store, sql }: ClusterClient,
   { start, rows: limit }: { readonly start: string; readonly rows: number },
@@ -32,7 +34,7 @@ async function keyCounts(
     const { rows } = await query();
     return new Map(rows.map(([leaseId, count]) => [Number(leaseId), Number(count)]));
   } catch (error) {
-    // The leases are shown without the numbers.
+    // If the query fails, the leases are shown without their key counts.
     if (error instanceof AspenError) return new Map();
     throw error;
   }

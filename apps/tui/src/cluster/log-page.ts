@@ -2,7 +2,7 @@
 import { AspenError, type CallOptions, type LogIndex, type LogRecord } from "@aspenjs/api";
 import type { ClusterClient } from "./resources.ts";
 
-/** An entry with several writes is shown by its first one. */
+/** A log entry as it is listed. An entry with several writes is shown as its first write and a count of the others. */
 export type ShownRecord = LogRecord & { readonly laterWriteCount?: number };
 
 export interface LogPage {
@@ -11,12 +11,12 @@ export interface LogPage {
 }
 
 export interface LogPageRequest {
-  /** If it was removed from the log, the page starts with the oldest entry. */
+  /** The index of the first entry to read. If compaction has removed it, the page starts with the oldest entry. */
   readonly from: LogIndex;
   readonly count: number;
 }
 
-/** How long a node without an entry waits before it says so. */
+/** How long the node waits, when it has no entry to send, before it reports its progress instead. */
 const PROGRESS_MS = 100;
 
 export async function readLogPage(

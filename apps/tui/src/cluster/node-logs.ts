@@ -15,11 +15,11 @@ export interface NodeEvent {
   readonly wallMs: number | undefined;
   readonly level: LogLevelName;
   readonly message: string;
-  /** The other fields, as text. */
+  /** The fields of the log line other than level, time and message, as `name=value` pairs. */
   readonly fields: string;
 }
 
-/** Where the reading of each file continues. */
+/** For each node ID, the byte offset at which the next read of the node's log file starts. */
 export type LogOffsets = Readonly<Record<number, number>>;
 
 export interface LogReading {
@@ -30,7 +30,7 @@ export interface LogReading {
 /** The numbers that pino uses for the log levels. */
 const LEVEL_NUMBERS: Readonly<Record<LogLevelName, number>> = { debug: 20, info: 30, warn: 40, error: 50 };
 
-/** The clusters whose nodes have their data in this directory. */
+/** Returns the ID of the cluster whose nodes keep their data in this directory of `aspen up`. */
 export async function clusterIdIn(directory: string): Promise<string | undefined> {
   for (const nodeId of await nodeIdsIn(directory)) {
     try {
@@ -43,7 +43,7 @@ export async function clusterIdIn(directory: string): Promise<string | undefined
   return undefined;
 }
 
-/** Reads what was written since the last call, or the end of each file at first. */
+/** Reads the lines that the nodes have logged since `offsets`. The first call reads only the end of each file. */
 export async function readNodeLogs(directory: string, offsets: LogOffsets): Promise<LogReading> {
   const readings = await Promise.all(
     (await nodeIdsIn(directory)).map((nodeId) => readNodeLog(directory, nodeId, offsets[nodeId])),
@@ -65,14 +65,14 @@ async function readNodeLog(directory: string, nodeId: number, offset: number | u
   try {
     await using file = await open(join(directory, String(nodeId), "node.log"), "r");
     const { size } = await file.stat();
-    // A file that is shorter than before is a new one.
+    // A file that is shorter than the last offset has been replaced, so the offset no longer applies.
     const isContinued = offset !== undefined && offset <= size;
     const from = Math.max(isContinued ? offset : 0, size - limits.eventTailBytes);
     const { buffer, bytesRead } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
     const text = buffer.subarray(0, bytesRead);
     const end = text.lastIndexOf("\n") + 1;
     const lines = text.subarray(0, end).toString().split("\n").slice(0, -1);
-    // Unless the reading continues, the first line may lack its start.
+    // A read that starts at an arbitrary offset may start in the middle of a line, so its first line is dropped.
     const whole = from === 0 || (isContinued && from === offset) ? lines : lines.slice(1);
     return { nodeId, events: whole.map((line) => eventOf(nodeId, line)), offset: from + end };
   } catch (error) {

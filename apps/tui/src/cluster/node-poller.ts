@@ -18,7 +18,7 @@ import type { NodeAnswer } from "../state/cluster-view.ts";
 import type { ClusterClient } from "./resources.ts";
 
 export interface NodeConnectOptions {
-  /** Connect to this address only. */
+  /** If set, the client connects to this address only. */
   readonly endpoint?: string;
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
@@ -38,9 +38,12 @@ export class NodePoller {
   readonly #stopping = new AbortController();
   readonly #ended: Promise<void>;
   #client: ClusterClient | undefined;
-  /** Requests that the node's release does not know. */
+  /**
+   * The names of the requests that the node has refused because its release does not know them. They are not sent
+   * again.
+   */
   readonly #unknownRequests = new Set<string>();
-  /** What changes slowly, and is read less often. */
+  /** The node's last report on its disk and its peers. It changes slowly, so it is not read in every poll. */
   #observation: NodeObservation | undefined;
   #check: StateCheck | undefined;
   #pollCount = 0;
@@ -74,13 +77,16 @@ export class NodePoller {
         if (!signal.aborted) onFailure(nodeId, unreachableAfter(error));
         if (error.code === "unavailable") await this.#forget();
       }
-      // All nodes are asked at the same time, so that their answers make one frame.
+      // Sleeping until the next multiple of the period makes all pollers ask at once, so their answers need one redraw.
       const period = periodMs();
       await sleep(clock, period - (clock.nowMs() % period), signal);
     }
   }
 
-  /** The node may come back at another of its addresses, or with a later release. */
+  /**
+   * Closes the connection and forgets which requests the node does not know, because the node may come back at another
+   * of its addresses, or with a later release.
+   */
   async #forget(): Promise<void> {
     const client = this.#client;
     this.#client = undefined;
@@ -88,10 +94,13 @@ export class NodePoller {
     await client?.close();
   }
 
-  /** Tries all addresses. @throws AspenError of the first address */
+  /**
+   * Tries all addresses of the member, and keeps the first connection that works.
+   * @throws AspenError the error of the first address, if none works
+   */
   async #connect(): Promise<ClusterClient> {
     const { addresses } = this.member;
-    // A lone node that does not listen answers through its directory.
+    // A single node that does not listen on the network has no address, and is reached through its data directory.
     if (addresses.length === 0) return this.#connectTo(undefined, limits.pollDeadlineMs);
     const attempts = attemptAddresses(
       { addresses, clock: this.#deps.clock, deadlineMs: limits.pollDeadlineMs },
@@ -150,7 +159,10 @@ export class NodePoller {
     this.#check = check;
   }
 
-  /** Nodes of earlier releases refuse requests that they do not know. */
+  /**
+   * Sends an optional request, and returns `undefined` if it fails. A request that a node of an earlier release refuses
+   * as unknown is not sent again.
+   */
   async #readIfKnown<Result>(request: string, read: () => Promise<Result>): Promise<Result | undefined> {
     if (this.#unknownRequests.has(request)) return undefined;
     try {

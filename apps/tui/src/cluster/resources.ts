@@ -3,19 +3,28 @@ import type { CallOptions, Clock, NodeId } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 
-/** A client whose entries have a `value` only where it is not a large one, so that none is taken for empty. */
+/**
+ * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large
+ * value that was not fetched for an empty one.
+ */
 export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
   readonly store: CheckedStore;
 };
 
 export interface ClusterAccess {
-  /** Finds the leader, and survives the loss of nodes. @throws AspenError `unavailable` while there is no connection */
+  /**
+   * The client that finds the leader, and keeps working when nodes fail.
+   * @throws AspenError `unavailable` while there is no connection
+   */
   readonly client: ClusterClient;
-  /** The keys that the ticket is limited to; none: all keys. */
+  /** The key prefixes that the ticket is limited to. The list is empty if the ticket covers all keys. */
   readonly keyPrefixes: readonly string[];
-  /** Reaches one node only. @throws AspenError `unavailable` while there is no connection to it */
+  /**
+   * Returns a client that talks to this node only.
+   * @throws AspenError `unavailable` while there is no connection to the node
+   */
   clientOf(nodeId: NodeId): ClusterClient;
-  /** Reads the members again now, after a change. */
+  /** Reads the membership again at once, so that the screen shows a change without waiting for the next poll. */
   refresh(): void;
   /** Uses this ticket from now on. */
   useTicket(ticket: string): void;
@@ -24,11 +33,14 @@ export interface ClusterAccess {
 export interface Host {
   readonly clock: Clock;
   readonly workingDirectory: string;
-  /** The data directory of an `aspen up` whose cluster this is; `undefined` for other clusters. */
+  /** The data directory of a local `aspen up`, which holds the logs of its nodes, or `undefined` if none was found. */
   readonly upDirectory: string | undefined;
   /** Hands the terminal to the user's editor. Resolves with the edited content. @throws UsageError */
   edit(content: Uint8Array, fileName: string): Promise<Uint8Array>;
-  /** Only its owner may read the file. @returns its path @throws UsageError if it exists or cannot be written */
+  /**
+   * Creates a file that only its owner may read, and returns its path.
+   * @throws UsageError if the file exists or cannot be written
+   */
   createFile(path: string, content: string | Uint8Array): Promise<string>;
 }
 
@@ -36,6 +48,6 @@ export interface Resources {
   readonly cluster: ClusterAccess;
   readonly host: Host;
   readonly signal: AbortSignal;
-  /** For an ordinary call: its deadline, and the signal. */
+  /** The default options for a call to the cluster: the usual deadline, and `signal`. */
   readonly options: CallOptions;
 }

@@ -9,11 +9,11 @@ import type { Screen, ScreenContext } from "./screen.ts";
 interface Chart {
   readonly title: string;
   readonly values: (sample: Sample) => number | undefined;
-  /** Drawn as dots above the values. */
+  /** Selects a second series, such as the 99th percentile, which is drawn as dots above the filled values. */
   readonly peaks?: (sample: Sample) => number | undefined;
-  /** A value with its unit, for the scale. */
+  /** Formats a value with its unit, for the label of the vertical axis. */
   readonly unit: (value: number) => string;
-  /** The current numbers. */
+  /** Formats the latest sample for the heading of the chart. */
   readonly text: (sample: Sample) => string;
 }
 
@@ -69,7 +69,8 @@ export const activityScreen: Screen<undefined> = {
   bindings: [],
   lines: (_state, context) => {
     const { columns, rows, cluster } = context;
-    // Charts always cover the same time. The time before the dashboard started is blank.
+    // The samples are padded so that a chart always spans the same time. The time before the dashboard started is
+    // blank.
     const missing = Array.from({ length: limits.historySamples - cluster.samples.length }, () => undefined);
     const samples = [...missing, ...cluster.samples];
     const width = Math.floor((columns - GAP.length) / COLUMNS_OF_CHARTS);

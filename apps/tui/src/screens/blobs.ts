@@ -90,7 +90,7 @@ export const blobsScreen: Screen<BlobsState> = {
   opened: (state, _context, target) => {
     const start = target === undefined ? undefined : hashBefore(target);
     if (start === undefined) return { state, effects: [readPageEffect(state, selectedPage(state))] };
-    // The list starts at this blob.
+    // A blob was asked for by its hash, so the list is read anew, with that blob as its first row.
     const next = { ...state, list: emptyList<BlobRow>(limits.blobPageRows, start), position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
   },
@@ -98,7 +98,10 @@ export const blobsScreen: Screen<BlobsState> = {
   lines: blobLines,
 };
 
-/** @returns `undefined` if the text is not a hash */
+/**
+ * Returns the hash that is one less than `text`, so that a listing which starts after it begins with that blob.
+ * @returns `undefined` if the text is not a hash
+ */
 function hashBefore(text: string): string | undefined {
   if (!/^[0-9a-f]{64}$/.test(text)) return undefined;
   const number = BigInt(`0x${text}`);
@@ -140,7 +143,9 @@ function readPageEffect({ list, position }: BlobsState, page: number): Effect<Bl
   );
 }
 
-/** Asks the members for the blobs that have come into view, and forgets those that are out of it. */
+/**
+ * Reads which members store the blobs that have scrolled into view, and drops the statuses of blobs that have left it.
+ */
 function readStatusesEffect(shown: readonly string[], unknown: readonly string[]): Effect<BlobsState> {
   return callEffect(
     "copies",

@@ -96,12 +96,12 @@ export const clusterScreen: Screen<ClusterScreenState> = {
   },
 };
 
-/** A large cluster leaves room for what is wrong with it. */
+/** Returns how many rows the table of nodes may take, so that a large cluster leaves room for the health findings. */
 function nodeRowsOf({ rows }: ScreenContext): number {
   return Math.max(3, Math.floor(rows * 0.6));
 }
 
-/** `undefined` while no member is known. */
+/** Returns the member in the selected row, or `undefined` while no member is known. */
 function selectedMember({ list }: ClusterScreenState, { cluster: { nodes } }: ScreenContext): Member | undefined {
   return nodes[Math.min(list.selected, nodes.length - 1)]?.member;
 }
@@ -146,7 +146,7 @@ function nodeCells({ member, reading, failure }: NodeView, context: ScreenContex
     release,
     address,
   ];
-  // The role says how old the rest is.
+  // The numbers of a node that no longer answers are dimmed. Its role cell stays bright, because it shows their age.
   return isOld ? cells.map((cell, at) => (at === 1 || typeof cell !== "string" ? cell : toned("faint", cell))) : cells;
 }
 
@@ -155,7 +155,9 @@ function rolePart(role: string): Part {
   return role === "candidate" || role === "preCandidate" ? toned("warning", "candidate") : role;
 }
 
-/** The time since the leader last heard from the node; for the leader, from a quorum. */
+/**
+ * Returns the time since the leader last heard from the node, or for the leader itself, since a quorum last answered.
+ */
 function heartbeatText(nodeId: number, { cluster, nowMs }: ScreenContext): string {
   const metrics = leaderReading(cluster, nowMs)?.answer.metrics;
   const ageMs =
@@ -174,7 +176,7 @@ function clockText(nodeId: number, { cluster, nowMs }: ScreenContext): Part {
   return { text: offsetText(clock.offsetMs), tone: tones[clock.standing] };
 }
 
-/** Small differences come and go with every comparison, and mean nothing. */
+/** Formats a clock offset in steps of 10 ms, because smaller differences are noise of the measurement. */
 function offsetText(offsetMs: number): string {
   const distanceMs = Math.abs(offsetMs);
   if (distanceMs < CLOCK_STEP_MS) return `<${CLOCK_STEP_MS}ms`;
@@ -183,7 +185,9 @@ function offsetText(offsetMs: number): string {
   return `${sign}${Math.round(distanceMs / CLOCK_STEP_MS) * CLOCK_STEP_MS}ms`;
 }
 
-/** Only for a cluster that has a relay. */
+/**
+ * Returns the lines that say how each node reaches the others, or none unless a member has an iroh or relay address.
+ */
 function linkLines({ nodes }: ClusterView): readonly Line[] {
   const addresses = nodes.flatMap(({ member }) => member.addresses);
   if (!addresses.some((address) => isIrohAddress(address) || relayNodeOf(address) !== undefined)) return [];
@@ -211,7 +215,7 @@ function findingLines({ nodeId, finding }: NodeFinding, columns: number): readon
   ];
 }
 
-/** The node that has seen the most tells about elections. */
+/** Lists the last elections as the node with the longest uptime reports them, because it has seen the most. */
 function electionLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
   const [witness] = cluster.nodes
     .flatMap(({ reading }) => (reading?.activity === undefined ? [] : [{ reading, activity: reading.activity }]))
@@ -227,7 +231,10 @@ function electionLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
   ];
 }
 
-/** Newest first. */
+/**
+ * Returns the elections that a node has seen, newest first, each with the time that the cluster had no leader before
+ * it.
+ */
 function electionsIn({ leaderChanges }: NodeActivity, sinceMs: number) {
   const elections = leaderChanges.flatMap(({ term, leader, ageMs }, at) => {
     if (leader === undefined) return [];

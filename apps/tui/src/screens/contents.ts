@@ -1,4 +1,4 @@
-/** What Enter opens on the screens of blobs and documents. */
+/** The screens that Enter opens on a blob or a document: the content of the blob, and the values of the document. */
 import { AspenError, type DocumentValue } from "@aspenjs/api";
 import { formatBytes, printableValue } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
@@ -42,7 +42,7 @@ function blobPage(hash: string): Page {
     isFixed: true,
     read: async ({ cluster, options }) => {
       const { blobs } = cluster.client;
-      // A range that ends behind the blob is refused.
+      // The size is read first, because the node refuses a byte range that goes past the end of the blob.
       const isLarge = ((await blobs.status(hash, options))?.byteLength ?? 0) > limits.previewBytes;
       const content = await blobs.get(hash, isLarge ? { end: limits.previewBytes } : {}, options);
       const chunks: Uint8Array[] = [];
@@ -56,7 +56,9 @@ function blobPage(hash: string): Page {
   };
 }
 
-/** Text that ends within a character would be taken for binary data. */
+/**
+ * Drops the last UTF-8 character of a preview, because text that is cut inside a character would be shown as binary.
+ */
 function withoutLastCharacter(bytes: Uint8Array): Uint8Array {
   const start = bytes.findLastIndex((byte) => byte >> 6 !== 0b10);
   return bytes.subarray(0, Math.max(start, bytes.byteLength - 4));

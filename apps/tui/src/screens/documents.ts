@@ -25,10 +25,10 @@ import {
 } from "./screen.ts";
 
 export interface DocumentsState {
-  /** `undefined` until they were read. */
+  /** The documents of the cluster, or `undefined` until they have been read. */
   readonly documents: readonly DocumentStatus[] | undefined;
   readonly position: ListPosition;
-  /** The first values of a document, by its name. */
+  /** The name of the selected document and its first values, for the preview. */
   readonly values: { readonly name: string; readonly first: readonly DocumentValue[] };
 }
 
@@ -80,7 +80,10 @@ function selectedOf({ documents = [], position }: DocumentsState): DocumentStatu
   return documents[position.selected];
 }
 
-/** Reads only the documents near the selected one again. The list grows as the selection moves down. */
+/**
+ * Reloads the list of documents, reading only those near the selection. The rows far above it are kept as they are, and
+ * the list grows as the selection moves down.
+ */
 async function readAround(
   { documents }: Pick<AspenClient, "documents">,
   state: DocumentsState,

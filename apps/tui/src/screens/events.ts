@@ -15,20 +15,23 @@ import { selectedLine, toned, wrapText, type Line, type Tone } from "../view/lin
 import { listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export interface EventsState {
-  /** Oldest first. `undefined` before the first reading. */
+  /** The log lines of all nodes, oldest first, or `undefined` before the first read. */
   readonly events: readonly NodeEvent[] | undefined;
   /** Why there are no logs to read. */
   readonly problem: string | undefined;
   readonly offsets: LogOffsets;
   readonly levelMin: LogLevelName;
   readonly nodeId: number | undefined;
-  /** Every command of a user opens a connection. Those events would bury elections and changes of members. */
+  /**
+   * Whether lines about opened and closed connections are shown. They are hidden at first, because every command of a
+   * user causes some, which would bury elections and membership changes.
+   */
   readonly showsConnections: boolean;
   readonly text: TextField;
   readonly isTyping: boolean;
-  /** `undefined`: the newest events are shown as they come. */
+  /** The selected line, or `undefined` while the screen follows the newest events. */
   readonly position: ListPosition | undefined;
-  /** The selected event has the whole screen. */
+  /** Whether the details of the selected event fill the screen. */
   readonly isOpen: boolean;
 }
 
@@ -135,7 +138,7 @@ function followEffect(known: LogOffsets): Effect<EventsState> {
 function withEvents(state: EventsState, arrived: readonly NodeEvent[], offsets: LogOffsets): EventsState {
   if (arrived.length === 0 && state.events !== undefined) return state;
   const all = [...(state.events ?? []), ...arrived];
-  // Connections have a limit of their own, so that they never push out another event.
+  // Events about connections are limited separately, so that they never push another event out of the list.
   const dropped = new Set([
     ...all.filter(isConnection).slice(0, -limits.eventsMax),
     ...all.filter((event) => !isConnection(event)).slice(0, -limits.eventsMax),

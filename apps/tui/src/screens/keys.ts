@@ -1,4 +1,4 @@
-/** Keys as a tree, with their values: search, edit, follow. */
+/** The screen that shows keys as a tree of folders, where the user can search, edit and watch them. */
 import { createKeyDialog, deleteFolderDialog, deleteKeyDialog, editKey, type EditOutcome } from "../actions/keys.ts";
 import { parentOf } from "../cluster/key-level.ts";
 import type { Dialog } from "../state/dialog.ts";
@@ -80,7 +80,7 @@ export const keysScreen: Screen<KeysState> = {
   back: escape,
   ticked: (state, context) => {
     const { cluster } = context;
-    // Reads again only if the cluster has applied something since.
+    // The page is read again only if a node has applied a log entry since it was last read.
     const applied = Math.max(0, ...cluster.nodes.map(({ reading }) => reading?.answer.metrics.appliedIndex ?? 0));
     const isCurrent = state.label !== undefined && applied <= state.label.appliedIndex;
     return isCurrent || state.search !== undefined || state.follow !== undefined
@@ -133,7 +133,7 @@ function move(state: KeysState, context: ScreenContext, press: string): Step<Key
 function enter(state: KeysState, _context: ScreenContext, press: string): Step<KeysState> {
   const { search } = state;
   if (search?.isTyping === true) {
-    // An arrow moves the cursor of the text.
+    // While the user types a search, the right arrow moves the text cursor and opens nothing.
     if (press === "right") {
       return { state: { ...state, search: { ...search, field: editField(search.field, press) ?? search.field } } };
     }
@@ -165,7 +165,7 @@ function escape(state: KeysState, context: ScreenContext): Step<KeysState> | und
   if (search === undefined) {
     return state.entrance.startsWith(folder) ? undefined : openFolder(state, parentOf(folder), folder);
   }
-  // The key that was found stays selected, in its folder.
+  // When a search is closed, the key that was found stays selected, and its folder is opened.
   const row = search.isTyping ? undefined : selectedRow(state);
   return row === undefined
     ? settle({ ...state, search: undefined }, context)

@@ -34,7 +34,7 @@ const COLUMNS: readonly TableColumn[] = [
   { heading: "LIFETIME", align: "right" },
   { heading: "KEYS", align: "right" },
 ];
-/** The headings, and the line about watches. */
+/** The rows that are not part of the list: the column headings, and the line about watches. */
 const FRAME_ROWS = 2;
 const LIST_WIDTH_MAX = 50;
 
@@ -69,7 +69,7 @@ export const leasesScreen: Screen<LeasesState> = {
   opened: (state, _context, target) => {
     const leaseId = Number(target);
     if (target === undefined || !Number.isSafeInteger(leaseId)) return { state, effects: [readPageEffect(state, 0)] };
-    // The list starts at this lease.
+    // A lease was asked for by its ID, so the list is read anew, with that lease as its first row.
     const list = { ...emptyList<LeaseRow & { readAtMs: number }>(limits.leasePageRows), starts: [String(leaseId - 1)] };
     const next: LeasesState = { ...state, list, position: LIST_START };
     return { state: next, effects: [readPageEffect(next, 0)] };
@@ -174,7 +174,7 @@ function leaseCells(lease: LeaseRow & { readonly readAtMs: number }, nowMs: numb
   ];
 }
 
-/** Nodes count the watches of their clients, and do not tell whose they are. */
+/** Returns the line with the number of open watches on each node. Nodes do not report which clients own them. */
 function watchLine({ cluster }: ScreenContext): Line {
   const counts = cluster.nodes.flatMap(({ member, reading }) =>
     reading?.activity === undefined ? [] : [`node ${member.nodeId}: ${reading.activity.watchCount}`],

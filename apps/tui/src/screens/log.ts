@@ -10,12 +10,12 @@ import { selectedLine, toned, type Line } from "../view/line.ts";
 import { callEffect, listRowsOf, type Effect, type Screen, type ScreenContext, type Step } from "./screen.ts";
 
 export interface LogState {
-  /** Consecutive entries, as far as the ticket allows to see them. */
+  /** The loaded entries of the log, in order, without those that the ticket may not see. */
   readonly records: readonly ShownRecord[];
   readonly committedIndex: LogIndex;
-  /** `undefined`: the newest entries are shown as they come. */
+  /** The index of the selected entry, or `undefined` while the screen follows the newest entries. */
   readonly selected: LogIndex | undefined;
-  /** The index that is being entered. */
+  /** The text field in which the user is typing a log index to jump to, or `undefined` if it is closed. */
   readonly jump: TextField | undefined;
 }
 
@@ -49,7 +49,7 @@ export const logScreen: Screen<LogState> = {
   lines: logLines,
 };
 
-/** Reads the newest entries again and again. */
+/** Polls the commit index, and reads the newest entries whenever it has advanced. */
 function followEffect(): Effect<LogState> {
   return {
     slot: "log",
@@ -73,7 +73,7 @@ function takePage(state: LogState, { records, committedIndex }: LogPage): LogSta
   return { ...state, records, committedIndex };
 }
 
-/** Shows the entry in the middle of what is read. */
+/** Selects the log entry at `index`, and loads a page that has it in the middle. */
 function openIndex(state: LogState, index: LogIndex): Step<LogState> {
   const selected = Math.max(1, Math.min(index, Math.max(state.committedIndex, 1)));
   const from = Math.max(1, selected - Math.floor(limits.logPageEntries / 2));
@@ -100,7 +100,7 @@ function move(state: LogState, context: ScreenContext, press: string): Step<LogS
   const target = press === "home" ? 1 : (state.selected ?? last) + (steps[press] ?? 0);
   const selected = Math.max(1, Math.min(state.committedIndex, target));
   const isLoaded = selected >= (records[0]?.index ?? 1) && selected <= last;
-  // Stops following: the entry would move away.
+  // An empty effect in the same slot cancels the polling, which would otherwise scroll the selected entry away.
   const stopped = { slot: "log", run: async () => {} };
   return isLoaded ? { state: { ...state, selected }, effects: [stopped] } : openIndex(state, selected);
 }

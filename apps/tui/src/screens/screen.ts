@@ -10,9 +10,9 @@ import type { Appearance, Line, Tone } from "../view/line.ts";
 
 /** What a screen may read besides its own state. */
 export interface ScreenContext {
-  /** Monotonic. */
+  /** The current time of the monotonic clock. */
   readonly nowMs: number;
-  /** Room for the lines of the screen. */
+  /** The width and height that are available for the screen's own lines, in characters. */
   readonly columns: number;
   readonly rows: number;
   readonly appearance: Appearance;
@@ -30,7 +30,7 @@ export interface Destination {
   readonly target?: string;
 }
 
-/** The next state, and what else happens. */
+/** What a screen returns for an event: its next state, and any effects, notice, screen or dialog that should follow. */
 export interface Step<State> {
   readonly state: State;
   readonly effects?: readonly Effect<State>[];
@@ -39,37 +39,42 @@ export interface Step<State> {
   readonly dialog?: Dialog | undefined;
 }
 
-/** The signal is aborted when the screen starts another effect with the same slot, or is left. */
+/**
+ * What a running effect may use. Its signal is aborted when the screen starts another effect in the same slot, or when
+ * the user leaves the screen.
+ */
 export interface EffectContext<State> extends Resources {
   /** Updates the state of the screen. Does nothing once the signal is aborted. */
   apply(this: void, update: (state: State, context: ScreenContext) => Step<State>): void;
 }
 
 export interface Effect<State> {
-  /** An effect replaces the one before it in the same slot. */
+  /** Names the kind of work. Starting an effect cancels the screen's running effect that has the same slot. */
   readonly slot: string;
-  /** May reject with `AspenError`, which is shown as a notice. */
+  /** Does the work. If it rejects with an `AspenError`, the message is shown as a notice. */
   run(context: EffectContext<State>): Promise<void>;
 }
 
 export interface KeyBinding<State> {
   readonly keys: readonly KeyPress[];
-  /** For the help. */
+  /** Says what the key does, for the help page. */
   readonly does: string;
-  /** Needs writes to be allowed. */
+  /** Whether the key changes the cluster, and so works only after the user has allowed writes. */
   readonly isWrite?: boolean;
-  /** Shown in the last line, where the room is scarce. */
+  /** A word or two for the key in the bottom line. Without it, only the help page lists the key. */
   readonly hint?: string | undefined;
   run(state: State, context: ScreenContext, press: KeyPress): Step<State>;
 }
 
 export interface Screen<State> {
-  /** Its name for the command bar. */
+  /** The name by which the command bar opens the screen, as in `:keys`. */
   readonly name: string;
-  /** Other names. */
+  /** Other names that the command bar accepts for the screen. */
   readonly aliases?: readonly string[];
   readonly title: string;
-  /** The screen that opens this one, which has no tab and no command of its own. */
+  /**
+   * For a detail screen, which has no tab of its own: the name of the screen that opens it, whose tab stays selected.
+   */
   readonly partOf?: string;
   readonly initial: State;
   readonly bindings: readonly KeyBinding<State>[];
@@ -77,14 +82,17 @@ export interface Screen<State> {
   opened?(state: State, context: ScreenContext, target: string | undefined): Step<State>;
   /** Called about once a second while the screen is shown. */
   ticked?(state: State, context: ScreenContext): Step<State>;
-  /** What Esc closes on the screen. `undefined`: nothing is open, and Esc leads to the screen before. */
+  /**
+   * Handles Esc by closing what is open on the screen. Returns `undefined` if nothing is open, and Esc then leads to
+   * the previous screen.
+   */
   back?(state: State, context: ScreenContext): Step<State> | undefined;
   /** Whether a typed character goes to a text field, and not to the bindings. */
   isTyping?(state: State, press: KeyPress): boolean;
   /** Called for keys that no binding takes. */
   typed?(state: State, press: KeyPress, context: ScreenContext): Step<State>;
   pasted?(state: State, text: string, context: ScreenContext): Step<State>;
-  /** At most `rows` lines. */
+  /** Draws the screen, in at most `context.rows` lines. */
   lines(state: State, context: ScreenContext): readonly Line[];
 }
 
@@ -121,7 +129,9 @@ export function action<State>(
   return { keys, does, hint, isWrite: true, run: (state, context) => ({ state, dialog: dialogOf(state, context) }) };
 }
 
-/** As `action`, for the keys of a screen that act on its selected row. */
+/**
+ * Returns a variant of `action` whose dialogs act on the selected row, and which does nothing if no row is selected.
+ */
 export function rowActions<State, Row>(selectedOf: (state: State, context: ScreenContext) => Row | undefined) {
   return (keys: readonly KeyPress[], does: string, hint: string, dialogOf: (row: Row, view: ClusterView) => Dialog) =>
     action<State>(keys, does, hint, (state, context) => {

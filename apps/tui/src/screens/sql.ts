@@ -18,14 +18,16 @@ type Outcome =
 
 export interface SqlState {
   readonly field: TextField;
-  /** Oldest first. */
+  /** The statements that the user has run, oldest first. */
   readonly history: readonly string[];
-  /** The statement of the history that is shown; its length for the new one. */
+  /** The index in `history` of the statement in the prompt. It is `history.length` while the user types a new one. */
   readonly historyAt: number;
   readonly outcome: Outcome;
-  /** Keys scroll the result, and do not edit the statement. */
+  /** Whether the focus is in the result, where keys scroll, instead of in the prompt, where they edit the statement. */
   readonly isInResult: boolean;
-  /** Esc has led from the result to the query, so the next one leads to the screen before. */
+  /**
+   * Whether Esc has moved the focus from the result to the prompt, so that the next Esc leads to the previous screen.
+   */
   readonly hasLeftResult: boolean;
   readonly position: ListPosition;
   readonly firstColumn: number;
@@ -97,7 +99,7 @@ function enter(state: SqlState, { nowMs }: ScreenContext): Step<SqlState> {
   return { state: running, effects: [queryEffect(sql)] };
 }
 
-/** A refused query is a result too: it is shown where the table would be. */
+/** Runs the query. If the node refuses it, the error is shown in place of the table and not as a notice. */
 function queryEffect(sql: string): Effect<SqlState> {
   return callEffect(
     "query",
@@ -115,7 +117,7 @@ function queryEffect(sql: string): Effect<SqlState> {
   );
 }
 
-/** Rows that have a column with the name `key` lead to it. */
+/** Opens the keys screen at the key of the selected row, if the result has a column named `key`. */
 function openKey(state: SqlState): Step<SqlState> {
   const { outcome, position } = state;
   if (outcome.kind !== "table") return { state };
@@ -160,7 +162,7 @@ function moveAside(state: SqlState, _context: ScreenContext, press: string): Ste
 function escape(state: SqlState): Step<SqlState> | undefined {
   const { outcome, isInResult } = state;
   if (outcome.kind === "running") {
-    // Replacing the effect aborts the query on its node.
+    // An empty effect in the same slot cancels the running one, which aborts the query on its node.
     return {
       state: { ...state, outcome: { kind: "failed", problem: "stopped" } },
       effects: [{ slot: "query", run: async () => {} }],

@@ -21,10 +21,10 @@ import { limits } from "../limits.ts";
 /** The last answer of a node. */
 export interface NodeReading {
   readonly answer: Answered;
-  /** `undefined` for releases that do not count it. */
+  /** The node's request counters and latencies, or `undefined` if its release does not report them. */
   readonly activity: NodeActivity | undefined;
   readonly atMs: number;
-  /** Requests per second since the answer before. */
+  /** The rates of writes and reads between the node's previous answer and this one. */
   readonly writesPerSecond: number | undefined;
   readonly readsPerSecond: number | undefined;
 }
@@ -32,7 +32,7 @@ export interface NodeReading {
 export interface NodeView {
   readonly member: Member;
   readonly reading: NodeReading | undefined;
-  /** The last attempt, if it got no answer. */
+  /** Why the last poll of the node got no answer, or `undefined` if it got one. */
   readonly failure: Unreachable | undefined;
 }
 
@@ -63,12 +63,12 @@ export type Connection =
 export interface ClusterView {
   readonly connection: Connection;
   readonly clusterId: string | undefined;
-  /** Where the ticket comes from. */
+  /** Where the ticket was found, such as a file or a variable, to name in messages. */
   readonly ticketSource: string;
   readonly nodes: readonly NodeView[];
-  /** Members and former members. Empty if the release keeps no registry. */
+  /** The registered nodes: members and former members. The list is empty if the cluster's release keeps no registry. */
   readonly registry: readonly RegisteredNode[];
-  /** Oldest first. */
+  /** The samples for the charts, one per second, oldest first. */
   readonly samples: readonly Sample[];
 }
 
@@ -100,7 +100,7 @@ export function withAnswer(view: ClusterView, nodeId: NodeId, given: NodeAnswer,
     const elapsedMs = nowMs - (reading?.atMs ?? nowMs);
     const rate = (now: number | undefined, before: number | undefined): number | undefined => {
       if (now === undefined || before === undefined || elapsedMs <= 0) return undefined;
-      // The counters start again with the process.
+      // A node's counters restart at zero with its process, so a negative difference counts as zero.
       return (Math.max(0, now - before) * 1_000) / elapsedMs;
     };
     return {
@@ -124,7 +124,7 @@ function updateNode(view: ClusterView, nodeId: NodeId, update: (node: NodeView) 
   return { ...view, nodes: view.nodes.map((node) => (node.member.nodeId === nodeId ? update(node) : node)) };
 }
 
-/** Nodes whose last answer is recent. */
+/** Returns the last answer of each node that has answered recently. */
 function freshReadings({ nodes }: ClusterView, nowMs: number): readonly NodeReading[] {
   return nodes.flatMap(({ reading }) => (reading !== undefined && isFresh(reading, nowMs) ? [reading] : []));
 }
@@ -138,7 +138,10 @@ export interface Leadership {
   readonly term: Term;
 }
 
-/** The leader by its own word. A leader that was replaced may still claim to lead, in an earlier term. */
+/**
+ * Returns the node that claims to be the leader, and its term. If several do, the highest term wins, because a deposed
+ * leader may not know it yet.
+ */
 export function leadershipOf(view: ClusterView, nowMs: number): Leadership | undefined {
   const leaders = freshReadings(view, nowMs)
     .map(({ answer }) => answer.metrics)
@@ -186,12 +189,15 @@ function percentilesOf(latency: { readonly p50Ms: number; readonly p99Ms: number
 }
 
 export interface NodeFinding {
-  /** `undefined`: it is about the cluster. */
+  /** The node that the finding is about, or `undefined` if it is about the whole cluster. */
   readonly nodeId: NodeId | undefined;
   readonly finding: HealthFinding;
 }
 
-/** The members by their latest answers, or why they do not answer. Without either, a member is left out. */
+/**
+ * Returns the status of each member, from its recent answer or from the failure of its last poll. A member that has
+ * neither is left out.
+ */
 export function statusesOf({ nodes }: ClusterView, nowMs: number): readonly MemberStatus[] {
   const probed = nodes.flatMap(({ member, reading, failure }): readonly ProbedMember[] => {
     if (reading !== undefined && isFresh(reading, nowMs)) return [{ member, probe: reading.answer }];

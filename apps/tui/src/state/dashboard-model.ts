@@ -23,7 +23,7 @@ import { typedCharacter, type KeyPress } from "./key-press.ts";
 import { moveInList } from "./list-position.ts";
 import { editField, EMPTY_FIELD, pasteText, type TextField } from "./text-field.ts";
 
-/** What covers the screen. */
+/** What is open on top of the screen: nothing, the help, the command bar or a dialog. */
 export type Layer =
   | { readonly kind: "none" }
   | { readonly kind: "help"; readonly top: number }
@@ -41,7 +41,7 @@ export interface DashboardModel {
   readonly tabs: readonly string[];
   /** The name of the screen that is shown. */
   readonly screen: string;
-  /** Screens to return to with Escape, and the one before this one. */
+  /** The screens that Esc returns to, most recent last. `previous` is the screen that the `-` key switches to. */
   readonly trail: readonly string[];
   readonly previous: string | undefined;
   readonly states: Readonly<Record<string, unknown>>;
@@ -61,11 +61,11 @@ export type DashboardEvent =
       readonly update: (state: unknown, context: ScreenContext) => Step<unknown>;
     }
   | { readonly kind: "dialogChanged"; readonly update: (open: OpenDialog) => OpenDialog | undefined }
-  /** An action has changed the cluster. */
+  /** A dialog's action has ended and may have changed the cluster, so the screen reloads. */
   | { readonly kind: "acted" }
   | { readonly kind: "noticed"; readonly notice: Notice };
 
-/** What the program does next. */
+/** A side effect that the model asks the running dashboard to carry out. */
 export type DashboardRequest =
   | { readonly kind: "run"; readonly screen: string; readonly effect: Effect<unknown> }
   /** Ends all effects of the screen. */
@@ -82,7 +82,7 @@ export interface Transition {
 
 export type Screens = readonly Screen<unknown>[];
 
-/** The header and the footer. */
+/** The rows that the header and the footer take. */
 const FRAME_ROWS = 2;
 const ALL_TABS_ROWS_MIN = 16;
 
@@ -104,7 +104,9 @@ export function initialModel(
   };
 }
 
-/** Tabs take the rows that they need. A low terminal shows only the row of the selected one. */
+/**
+ * Wraps the tab labels into as many rows as they need. A terminal with few rows gets only the row of the selected tab.
+ */
 export function tabRowsOf({ tabs, columns, rows }: DashboardModel, selected = ""): readonly string[] {
   const all = wrapWords(tabs, columns - 1);
   return rows >= ALL_TABS_ROWS_MIN ? all : [all.find((row) => row.includes(selected)) ?? ""];
@@ -129,7 +131,7 @@ export function updateDashboard(model: DashboardModel, event: DashboardEvent, sc
     case "clusterChanged": {
       const cluster = event.update(model.cluster, model.nowMs);
       const isNowConnected = cluster.connection.kind === "connected" && model.cluster.connection.kind !== "connected";
-      // What the screen could not read before.
+      // Once connected, the screen is reopened so that it loads what it could not read without a connection.
       return isNowConnected ? reopen({ ...model, cluster }, screens, undefined) : only({ ...model, cluster });
     }
     case "screenChanged":
@@ -221,7 +223,7 @@ function pressInScreen(model: DashboardModel, key: KeyPress, screens: Screens): 
   const isTyping = screen.isTyping?.(state, key) === true;
   if (!isTyping || typedCharacter(key) === undefined) {
     const binding = screen.bindings.find(({ keys }) => keys.includes(key));
-    // In a text field, Delete and Ctrl-D are for the text.
+    // While the user types in a text field, Delete and Ctrl-D edit the text and do not delete the selected row.
     if (binding !== undefined && !(isTyping && binding.isWrite === true)) {
       return runBinding(model, { screen, binding, key }, screens);
     }
@@ -234,7 +236,7 @@ function pressInScreen(model: DashboardModel, key: KeyPress, screens: Screens): 
   return step === undefined ? only(model) : takeStep(model, screen.name, step, screens);
 }
 
-/** US3 */
+/** Returns to the previous screen, however this one was reached, or else to the first screen (US3). */
 function goBack(model: DashboardModel, screens: Screens): Transition {
   const screen = model.trail.at(-1) ?? screens[0]?.name ?? model.screen;
   const isAtStart = model.trail.length === 0 && screen === model.screen;
@@ -247,7 +249,7 @@ interface BoundPress {
   readonly key: KeyPress;
 }
 
-/** US2 */
+/** Runs the binding of a key, but refuses one that writes until the user has allowed writes (US2). */
 function runBinding(model: DashboardModel, { screen, binding, key }: BoundPress, screens: Screens): Transition {
   if (binding.isWrite === true && !model.mayWrite) {
     return only(withNotice(model, { text: "read-only: press w to allow writes", tone: "warning" }));
@@ -318,7 +320,7 @@ function paste(model: DashboardModel, text: string, screens: Screens): Transitio
     case "none": {
       const screen = screenNamed(screens, model.screen);
       const state = model.states[model.screen];
-      // Outside of a text field, pasted text would be a row of commands.
+      // Text that is pasted outside a text field is ignored, because each of its characters would act as a key press.
       if (screen?.isTyping?.(state, text.slice(0, 1)) !== true) return only(model);
       const step = screen.pasted?.(state, text, contextOf(model));
       return step === undefined ? only(model) : takeStep(model, screen.name, step, screens);
@@ -330,7 +332,7 @@ function trailTo({ trail, screen }: DashboardModel, to: Destination): readonly s
   return to.screen === screen ? trail : [...trail, screen].slice(-limits.trailScreens);
 }
 
-/** Opens another screen. Effects of the one before end. */
+/** Opens another screen, and cancels the effects of the screen that is left. */
 function open(model: DashboardModel, to: Destination, screens: Screens, trail = trailTo(model, to)): Transition {
   const { screen: before } = model;
   const opened: DashboardModel = {

@@ -16,24 +16,27 @@ export interface DialogField {
   readonly name: string;
   readonly label: string;
   readonly initial?: string;
-  /** What may be entered. */
+  /** Explains what may be entered. It is shown below the field while the field has the focus. */
   readonly hint?: string;
 }
 
-/** What will happen. */
+/** The description of what an action will do, which the user has to confirm. */
 export interface Review {
   readonly lines: readonly string[];
-  /** Must be typed to confirm (UD2). */
+  /**
+   * The text that the user must type to confirm a dangerous action, such as a node's ID (UD2). Without it, `y`
+   * confirms.
+   */
   readonly proof?: string;
 }
 
-/** The signal is aborted when the user stops waiting. */
+/** What an action may use. Its signal is aborted when the user stops waiting for the action. */
 export interface ActionContext extends Resources {
-  /** Shows how far the action is. */
+  /** Shows a line of progress in the dialog. */
   readonly report: (progress: string) => void;
 }
 
-/** A result to read or copy. */
+/** A result that stays on the screen for the user to read or copy, such as a new ticket. */
 export interface ResultPage {
   readonly title: string;
   readonly notes: readonly string[];
@@ -49,9 +52,15 @@ export type ActionResult =
 export interface Dialog {
   readonly title: string;
   readonly fields?: readonly DialogField[];
-  /** Checks the fields. @throws UsageError to have them corrected; AspenError */
+  /**
+   * Checks the fields, and describes what the action will do.
+   * @throws UsageError to let the user correct the fields, or AspenError to close the dialog with its message
+   */
   review(values: FieldValues, resources: Resources): Promise<Review> | Review;
-  /** @throws AspenError */
+  /**
+   * Carries out the action after the user has confirmed it.
+   * @throws AspenError whose message is shown as a notice
+   */
   act(values: FieldValues, context: ActionContext): Promise<ActionResult>;
 }
 
@@ -176,18 +185,20 @@ function pressInPage(
   return { kind: "open", open: { ...open, stage: { ...stage, top } } };
 }
 
-/** After the review was prepared, or refused. */
+/** Moves the dialog to the stage in which the user reads what will happen, and confirms it. */
 export function withReview(open: OpenDialog, review: Review): OpenDialog {
   return { ...open, stage: { kind: "review", review, typed: EMPTY_FIELD } };
 }
 
-/** Back to the fields, if there is one to correct. */
+/**
+ * Returns the dialog to its fields with the error's message, or `undefined` if the user cannot correct the error there.
+ */
 export function withProblem(open: OpenDialog, error: Error): OpenDialog | undefined {
   if (!(error instanceof UsageError) || open.texts.length === 0) return undefined;
   return { ...open, stage: { kind: "fields", problem: error.message } };
 }
 
-/** The title, a blank line and the keys. */
+/** The rows of a result page that do not scroll: the title, a blank line and the line of keys. */
 const PAGE_FRAME_ROWS = 3;
 
 export function dialogLines(open: OpenDialog, size: DialogSize): readonly Line[] {
@@ -235,7 +246,7 @@ function pageLines({ notes, text, code }: ResultPage, { columns, rows, appearanc
   });
   if (code.length === 0 || appearance.isAscii) return [...shown, [], ...document];
   const codeColumns = spanOf(code[0]?.[0] ?? "").text.length;
-  // A code that is cut or has to be scrolled cannot be read.
+  // The QR code is shown only if it fits completely, because a partial code cannot be scanned.
   if (codeColumns <= columns && code.length <= rows - PAGE_FRAME_ROWS) return [...code, ...shown, ...document];
   const needed = `A terminal of ${codeColumns + 4}x${code.length + 7} also shows a QR code.`;
   return [...shown, [], ...document, [], [toned("faint", needed)]];

@@ -9,7 +9,7 @@ export interface ListPosition {
 
 export interface ListExtent {
   readonly count: number;
-  /** Rows of the list that fit the screen. */
+  /** How many rows of the list fit on the screen. */
   readonly rows: number;
 }
 

@@ -9,12 +9,12 @@ import type { ListPosition } from "./list-position.ts";
  */
 export interface PagedList<Row> {
   readonly pageRows: number;
-  /** Where each page starts, as far as they were reached. An empty text is the start of everything. */
+  /** The start key of each page that has been reached so far. An empty string is the start of the whole list. */
   readonly starts: readonly string[];
   readonly pages: ReadonlyMap<number, readonly Row[]>;
-  /** Rows that are known to exist. */
+  /** How many rows are known to exist so far. */
   readonly count: number;
-  /** The last page was reached. */
+  /** Whether the last page has been reached, so that `count` is the full length. */
   readonly isComplete: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface ListPage<Row> {
   readonly next: string | undefined;
 }
 
-/** Pages on each side of the last one that was read. */
+/** How many pages stay in memory on each side of the page that was read last. */
 const NEIGHBOURS_KEPT = 2;
 
 export function emptyList<Row>(pageRows: number, start = ""): PagedList<Row> {
@@ -52,16 +52,16 @@ export function withPage<Row>(list: PagedList<Row>, page: number, { rows, next }
   };
 }
 
-/** The first page that is needed to show these rows, and is not there. */
+/** Returns the first page that is needed to show `rows` rows from `top` on and is not loaded, if there is one. */
 export function missingPage<Row>(list: PagedList<Row>, top: number, rows: number): number | undefined {
   const first = Math.floor(top / list.pageRows);
-  // One row more than is shown, so that there is always a next one to move to.
+  // The range includes one row below the screen, so that the user can always move down to a loaded row.
   const last = Math.floor((top + rows) / list.pageRows);
   for (let page = first; page <= last && page < list.starts.length; page += 1) if (!list.pages.has(page)) return page;
   return undefined;
 }
 
-/** A list as a screen has it. */
+/** A paged list together with its selection and scroll position. */
 interface ShownList<Row> {
   readonly list: PagedList<Row>;
   readonly position: ListPosition;
@@ -75,7 +75,7 @@ export function selectedPage({ list, position }: ShownList<unknown>): number {
   return Math.floor(position.selected / list.pageRows);
 }
 
-/** `undefined` for rows whose page is not read yet. */
+/** Returns the visible rows, with `undefined` for each row whose page is not loaded yet. */
 export function shownRows<Row>({ list, position }: ShownList<Row>, rows: number): readonly (Row | undefined)[] {
   return Array.from({ length: Math.min(list.count - position.top, rows) }, (_, at) => rowAt(list, position.top + at));
 }

@@ -25,7 +25,7 @@ const WORDS = [
 
 export interface Completion {
   readonly field: TextField;
-  /** Several words that are possible. */
+  /** The words that could complete what the user has typed. */
   readonly candidates: readonly string[];
 }
 

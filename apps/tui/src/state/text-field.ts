@@ -4,7 +4,7 @@ import { typedCharacter, type KeyPress } from "./key-press.ts";
 
 export interface TextField {
   readonly text: string;
-  /** Position of the cursor, in characters as people count them. */
+  /** The position of the cursor, counted in grapheme clusters (characters as the user sees them). */
   readonly cursor: number;
 }
 
@@ -56,11 +56,11 @@ export function editField(field: TextField, press: KeyPress): TextField | undefi
 export function insertText(field: TextField, text: string): TextField {
   const characters = charactersOf(field.text);
   const before = characters.slice(0, field.cursor).join("") + text;
-  // A combining mark joins the character before it.
+  // The cursor position is counted anew, because an inserted combining mark merges with the character before it.
   return { text: before + characters.slice(field.cursor).join(""), cursor: charactersOf(before).length };
 }
 
-/** Text from the clipboard, on one line. */
+/** Inserts pasted text at the cursor, with its line breaks and tabs turned into spaces. */
 export function pasteText(field: TextField, text: string): TextField {
   return insertText(field, text.replace(/[\r\n]+$/, "").replaceAll(/[\r\n\t]+/g, " "));
 }

@@ -13,7 +13,10 @@ export interface EditorOptions {
   readonly fileName: string;
 }
 
-/** Resolves when the editor has ended. @throws UsageError if it failed: then nothing was changed */
+/**
+ * Opens the content in the user's editor, and resolves with the edited content when the editor exits.
+ * @throws UsageError if the editor fails
+ */
 export async function editContent({ variables, content, fileName }: EditorOptions): Promise<Uint8Array> {
   const directory = await mkdtemp(join(tmpdir(), "aspen-edit-"));
   try {
@@ -33,7 +36,8 @@ export async function editContent({ variables, content, fileName }: EditorOption
 
 function runEditor(variables: EditorOptions["variables"], path: string): Promise<void> {
   const editor = [variables["VISUAL"], variables["EDITOR"]].find((name) => name !== undefined && name !== "");
-  // The variable may hold arguments, as in "code --wait". The shell takes the path as it is.
+  // The editor runs through a shell because the variable may hold arguments, as in "code --wait". On Unix the path is
+  // passed as `$1`, so that the shell does not interpret it.
   return new Promise((resolve, reject) => {
     const options = { stdio: "inherit", env: variables } as const;
     const child =
@@ -48,7 +52,7 @@ function runEditor(variables: EditorOptions["variables"], path: string): Promise
   });
 }
 
-/** Editors choose their highlighting by the end of the name. */
+/** Makes a safe file name from the end of a key. It keeps the extension, by which editors choose their highlighting. */
 function safeFileName(name: string): string {
   const tail = name.slice(name.lastIndexOf("/") + 1);
   return (

@@ -6,15 +6,23 @@ interface InputListener {
   readonly onPaste: (text: string) => void;
 }
 
-/** The sequence of a key, or one character. There are no bindings with Alt, for which the terminal sends Escape and then the key. */
+/**
+ * Matches the next key: an escape sequence, or one character. Alt and a key arrive as Escape and then that key, and are
+ * read as two keys, because no binding uses Alt.
+ */
 const NEXT = /^(?:\u001b(?:\[\[?|O)(?<number>\d*)[0-?]*(?<last>[$@-~])|.)/su;
 const OPEN_SEQUENCE = /^\u001b(?:(?:\[\[?|O)[0-?]*)?$/;
 const PASTE_START = "\u001b[200~";
 const PASTE_END = "\u001b[201~";
-/** If nothing follows within this time, the user has pressed Escape. */
+/**
+ * How long to wait for the rest of an escape sequence. If nothing follows in time, the user has pressed Escape itself.
+ */
 const SEQUENCE_MS = 20;
 
-/** By the last letter of a sequence, or by its number. Terminals differ in what they send for Home and End. */
+/**
+ * The key for each escape sequence, by its last letter or its number. Terminals differ in what they send for Home and
+ * End.
+ */
 const SEQUENCES: Readonly<Record<string, KeyPress>> = {
   A: "up",
   B: "down",
@@ -43,7 +51,7 @@ const CONTROLS: Readonly<Record<string, KeyPress>> = {
 export class InputReader {
   readonly #listener: InputListener;
   #unread = "";
-  /** The start of a paste whose end has not arrived. */
+  /** The text of a paste so far, while its end mark has not arrived. It is `undefined` outside a paste. */
   #pasted: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
@@ -51,7 +59,7 @@ export class InputReader {
     this.#listener = listener;
   }
 
-  /** What is typed quickly arrives together, and a sequence may arrive in parts. */
+  /** Takes a chunk of input, which may hold several keys, or end in the middle of an escape sequence. */
   read(text: string): void {
     clearTimeout(this.#timer);
     this.#unread += text;
@@ -65,10 +73,14 @@ export class InputReader {
     }
   }
 
-  /** Searches only the new text, so that a long paste takes linear time. @returns whether the paste has ended */
+  /**
+   * Adds the unread input to the paste. Only the new text is searched for the end mark, so a long paste takes linear
+   * time.
+   * @returns whether the paste has ended
+   */
   #takePaste(earlier: string): boolean {
     const end = this.#unread.indexOf(PASTE_END);
-    // The last characters may be the start of the end mark.
+    // The last characters stay unread, because they may be the first part of the end mark.
     const length = end >= 0 ? end : Math.max(0, this.#unread.length - PASTE_END.length);
     const pasted = earlier + this.#unread.slice(0, length);
     this.#unread = this.#unread.slice(end >= 0 ? end + PASTE_END.length : length);
@@ -85,7 +97,8 @@ export class InputReader {
     const { 0: text = "", groups: { number = "", last } = {} } = NEXT.exec(this.#unread) ?? {};
     this.#unread = this.#unread.slice(text.length);
     if (text === PASTE_START) this.#pasted = "";
-    // The Linux console sends F1 to F5 as "[[A" to "[[E". Answers of the terminal have one of the other characters.
+    // These sequences are ignored: F1 to F5 of the Linux console ("[[A" to "[[E"), and the terminal's replies to
+    // queries, in which one of `<=>?` follows the bracket.
     if (last !== undefined && /\[[[<=>?]/.test(text)) return;
     const press = last === undefined ? pressOf(text) : SEQUENCES["~$^".includes(last) ? number : last];
     if (press !== undefined) this.#listener.onPress(press);

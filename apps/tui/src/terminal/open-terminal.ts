@@ -1,4 +1,4 @@
-/** Shows frames on a terminal and takes its keys. It decides nothing. */
+/** Draws frames on the terminal and reports its keys. All decisions are left to the `TerminalUser`. */
 import type { KeyPress } from "../state/key-press.ts";
 import { InputReader } from "./input-reader.ts";
 
@@ -8,7 +8,7 @@ export interface TerminalUser {
   readonly onPress: (press: KeyPress) => void;
   readonly onPaste: (text: string) => void;
   readonly onResize: (columns: number, rows: number) => void;
-  /** The terminal was closed, or the process is asked to end. */
+  /** Called when the terminal is closed, or when a signal asks the process to end. */
   readonly onEnd: () => void;
 }
 
@@ -16,19 +16,22 @@ export interface TerminalHandle {
   redraw(): void;
   /** Lends the terminal to another program, and draws everything again afterwards. */
   lend<Result>(use: () => Promise<Result>): Promise<Result>;
-  /** Leaves the screen as it was. */
+  /** Restores the terminal to what it showed before the dashboard started. */
   close(): void;
 }
 
 const CSI = "\u001b[";
 /**
- * The alternate screen, no cursor, and marks around pasted text. Wrapping is off: characters that a terminal draws wider
- * than expected would shift all lines below.
+ * Switches to the alternate screen, hides the cursor, turns bracketed paste on, and turns line wrapping off. With
+ * wrapping, a character that the terminal draws wider than expected would shift all lines below it.
  */
 const ENTER = `${CSI}?1049h${CSI}?25l${CSI}?2004h${CSI}?7l`;
-/** Erases the screen first: after a change of its size, tmux lets long lines spill into the screen that returns. */
+/**
+ * Undoes `ENTER`. It erases the screen first, because after a resize tmux lets long lines spill into the restored
+ * screen.
+ */
 const LEAVE = `${CSI}2J${CSI}?7h${CSI}?2004l${CSI}?25h${CSI}?1049l`;
-/** A terminal shows what is between these two at once. */
+/** Synchronized output: a terminal shows everything between these two sequences at once, without flicker. */
 const FRAME_START = `${CSI}?2026h`;
 const FRAME_END = `${CSI}?2026l`;
 
@@ -42,7 +45,7 @@ export function openTerminal(user: TerminalUser, host = process): TerminalHandle
 
   function draw(): void {
     if (state !== "shown") return;
-    // Until the next frame, one of a larger terminal is cut.
+    // Right after the terminal shrinks, the current frame has too many rows, so it is cut to the terminal's height.
     const lines = Array.from({ length: size().rows }, (_, row) => user.frame()[row] ?? "");
     const changes = lines.flatMap((line, row) => (line === drawn[row] ? [] : `${CSI}${row + 1}H${CSI}2K${line}`));
     drawn = lines;
@@ -70,7 +73,7 @@ export function openTerminal(user: TerminalUser, host = process): TerminalHandle
   }
 
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) host.on(signal, user.onEnd);
-  // A terminal that was closed fails every write, which must not become a stack trace.
+  // Every write to a closed terminal fails. That ends the dashboard quietly instead of with a stack trace.
   for (const stream of [stdin, stdout, stderr]) stream.on("error", user.onEnd);
   stdin.setEncoding("utf8").once("end", user.onEnd);
   stdout.on("resize", redraw);

@@ -1,6 +1,6 @@
 /**
- * Charts made of braille dots: two samples and four steps in each character. Terminals without Unicode get one sample
- * and three steps.
+ * Draws charts with braille characters, each of which shows two samples at four levels of height. In ASCII, a character
+ * shows one sample at three levels.
  */
 export interface ChartSize {
   readonly columns: number;
@@ -9,14 +9,14 @@ export interface ChartSize {
 }
 
 export interface ChartSeries {
-  /** Filled from the bottom. `undefined`: not known at that time. Oldest first. */
+  /** The samples, oldest first, which are drawn as bars. `undefined` marks a time without a sample. */
   readonly values: readonly (number | undefined)[];
-  /** Drawn as single dots above them. */
+  /** A second series, which is drawn as single dots above the bars. */
   readonly peaks?: readonly (number | undefined)[];
 }
 
 const BRAILLE_BLANK = 0x28_00;
-/** Bits of the dots of each half, from the bottom up. */
+/** The bits of the four dots in the left and in the right column of a braille character, from the bottom up. */
 const LEFT_DOTS = [0x40, 0x04, 0x02, 0x01];
 const RIGHT_DOTS = [0x80, 0x20, 0x10, 0x08];
 const ASCII_STEPS = [" ", ".", ":", "#"];
@@ -62,7 +62,8 @@ function brailleCell(
 }
 
 /**
- * Stretches or shrinks the series to this many samples. Each takes the highest value of its time, so that no peak is lost.
+ * Stretches or shrinks the series to `count` samples. Each new sample is the maximum of the samples that it covers, so
+ * that no peak is lost.
  */
 function resampled(values: readonly (number | undefined)[], count: number): readonly (number | undefined)[] {
   return Array.from({ length: count }, (_, at) => {

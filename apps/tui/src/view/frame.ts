@@ -1,4 +1,6 @@
-/** The whole screen: what is known of the cluster at the top, a screen or what covers it, and the keys at the bottom. */
+/**
+ * Composes a frame: a header with the state of the cluster, the tabs, the current screen or dialog, and a line of keys.
+ */
 import { formatDuration } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import { findingsOf, leadershipOf, type ClusterView } from "../state/cluster-view.ts";
@@ -18,14 +20,16 @@ import { fitLine, paintLine, toned, wrapText, type Line, type Part, type Span } 
 
 const COLUMNS_MIN = 40;
 const ROWS_MIN = 10;
-/** A long notice covers the end of the screen. */
+/** The most rows that the footer may take. A long notice wraps, and covers the last rows of the screen. */
 const FOOTER_ROWS_MAX = 4;
 const CLUSTER_ID_SHOWN = 8;
 const HELP_HINT = "? Help  ";
-/** A narrower terminal needs the room for the state of the cluster. */
+/**
+ * In a terminal narrower than this, the header omits the hint about help, to leave room for the state of the cluster.
+ */
 const HELP_HINT_COLUMNS_MIN = 70;
 
-/** Each line of the screen as text for the terminal, as many as it has rows. */
+/** Renders the whole dashboard as one string for each row of the terminal. */
 export function frameText(model: DashboardModel, screens: Screens): readonly string[] {
   const { columns, rows, appearance } = model;
   if (columns < COLUMNS_MIN || rows < ROWS_MIN) {

@@ -14,7 +14,7 @@ const GLOBAL_KEYS: readonly (readonly [string, string])[] = [
   ["q, Ctrl-C", "quit"],
 ];
 
-/** Longer lists of keys take several lines. */
+/** The largest width of the help's column of keys. A longer list of keys wraps onto further lines. */
 const KEYS_WIDTH_MAX = 23;
 
 export function helpLines({ title, bindings }: Screen<unknown>, columns: number): readonly Line[] {

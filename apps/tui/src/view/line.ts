@@ -36,7 +36,7 @@ const COLOURED: Readonly<Record<Tone, Format>> = {
   bad: "red",
   accent: "cyan",
 };
-/** For `NO_COLOR`: attributes are not colours. */
+/** The styles under `NO_COLOR`, which forbids colours but allows bold and dim text. */
 const COLOURLESS: Readonly<Record<Tone, Format | undefined>> = {
   faint: "dim",
   strong: "bold",
@@ -46,7 +46,10 @@ const COLOURLESS: Readonly<Record<Tone, Format | undefined>> = {
   accent: undefined,
 };
 
-/** UTF-16 units of a character with its marks. Marks without end are cut before they cost time. */
+/**
+ * How many UTF-16 units one column may take. Text is first cut to this many per column, so that an endless run of
+ * combining marks costs no time.
+ */
 const UNITS_PER_COLUMN_MAX = 8;
 
 export function toned(tone: Tone, text: string): Span {
@@ -107,7 +110,7 @@ function paintSpan({ text, tone, isSelected = false }: Span, { hasColour }: Appe
   if (format !== undefined && !(isSelected && tone === "faint")) formats.push(format);
   if (isSelected) formats.push("inverse");
   let painted = text;
-  // The terminal is known already: `styleText` must not look at the streams of this process.
+  // `appearance` has already decided about colours, so `styleText` must not check the streams of this process.
   for (const each of formats) painted = styleText(each, painted, { validateStream: false });
   return painted;
 }
@@ -118,7 +121,7 @@ export interface BesideOptions {
   readonly appearance: Appearance;
 }
 
-/** Between the blocks of `besideLines`. */
+/** The width of the separator that `besideLines` puts between its two blocks. */
 export const SEPARATOR_WIDTH = 3;
 
 /** Puts two blocks of lines side by side. */

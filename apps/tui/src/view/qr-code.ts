@@ -2,21 +2,21 @@
 import { encode } from "uqr";
 import type { Line } from "./line.ts";
 
-/** Modules of the quiet zone. Readers need a lighter border. */
+/** The width in modules of the quiet zone, the light border that a scanner needs around a QR code. */
 const BORDER = 2;
 /** The capacity of the largest QR code, in byte mode. */
 const CHARACTERS_MAX = 2_953;
 const BLOCKS = [" ", "▄", "▀", "█"];
 
-/**
- * A ticket in upper case, for which a QR code needs a third less. Dark on light on most terminals, because foreground and
- * background are swapped.
- */
+/** Draws a ticket as a QR code. The ticket is put in upper case, which a QR code stores in about a third fewer bits. */
 export function ticketCodeLines(ticket: string): readonly Line[] {
   return codeLines(ticket.toUpperCase());
 }
 
-/** @returns no lines for a text that is too long */
+/**
+ * Draws the text as a QR code, or returns no lines if it is too long. The lines are in inverse video, so that most
+ * terminals show them dark on light.
+ */
 export function codeLines(text: string): readonly Line[] {
   if (text.length > CHARACTERS_MAX) return [];
   const { data } = encode(text, { ecc: "L", border: BORDER });

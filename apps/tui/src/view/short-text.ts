@@ -1,13 +1,15 @@
-/** Quantities in a few characters, for columns and headings. They change as rarely as they can. */
+/**
+ * Formats quantities in a few characters, for columns and headings. They are rounded coarsely, so they rarely change.
+ */
 const BYTE_UNITS = ["B", "K", "M", "G", "T"];
 const COUNT_UNITS = ["", "k", "M", "G"];
 
-/** `81G`. */
+/** Formats a size in binary units, as in `81G`. */
 export function shortBytes(byteLength: number): string {
   return inUnits(byteLength, 1_024, BYTE_UNITS);
 }
 
-/** `950`, `1.2k`, `35M`. */
+/** Formats a count, as in `950`, `1.2k` or `35M`. */
 export function shortCount(count: number): string {
   return inUnits(count, 1_000, COUNT_UNITS);
 }
@@ -22,7 +24,7 @@ function inUnits(value: number, step: number, units: readonly string[]): string 
   return `${scaled < 10 && unit > 0 ? scaled.toFixed(1) : Math.round(scaled)}${units[unit] ?? ""}`;
 }
 
-/** One unit: `<1s`, `12s`, `3m`, `5h`, `9d`. */
+/** Formats an age in its largest unit, as in `<1s`, `12s`, `3m`, `5h` or `9d`. */
 export function shortAge(ageMs: number): string {
   const seconds = Math.floor(ageMs / 1_000);
   if (seconds < 1) return "<1s";
@@ -32,13 +34,13 @@ export function shortAge(ageMs: number): string {
   return `${Math.floor(seconds / 86_400)}d`;
 }
 
-/** `0.4 ms`, `12 ms`, `1.3 s`. */
+/** Formats a latency, as in `0.4 ms`, `12 ms` or `1.3 s`. */
 export function shortLatency(durationMs: number): string {
   if (durationMs >= 1_000) return `${(durationMs / 1_000).toFixed(1)} s`;
   return `${durationMs < 10 ? durationMs.toFixed(1) : Math.round(durationMs)} ms`;
 }
 
-/** `10.0.0.1:7600` for a multiaddr over TCP; others as they are, without the peer ID. */
+/** Shortens a TCP multiaddr to the form `10.0.0.1:7600`. Any other address only loses its peer ID or its iroh token. */
 export function shortAddress(address: string): string {
   const [, host, port] = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/(\d+)(?:\/p2p\/[^/]+)?$/.exec(address) ?? [];
   if (host === undefined) return address.replace(/(?<=\/iroh)\/token\/.*|\/p2p\/[^/]+$/, "");

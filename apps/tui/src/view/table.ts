@@ -18,7 +18,7 @@ export interface TableView {
 }
 
 const GAP = 1;
-/** Longer cells are cut before they are measured. */
+/** A cell is cut to this many UTF-16 units before its width is measured, so that huge cells cost no time. */
 const CELL_UNITS_MAX = 512;
 
 interface PlacedColumn extends TableColumn {
@@ -61,7 +61,7 @@ function placeColumns(
   });
   const kept = withoutSurplus(natural, room);
   let surplus = totalWidth(kept) - room;
-  // The last column that can be cut gives way first.
+  // If the table is still too wide, columns are narrowed from right to left, each down to its `widthMin` at most.
   const cut = kept.toReversed().map((column) => {
     const spare = Math.max(0, column.width - (column.widthMin ?? column.width));
     const taken = Math.min(Math.max(0, surplus), spare);

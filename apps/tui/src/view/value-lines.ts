@@ -1,4 +1,4 @@
-/** A value as text, as indented JSON, or as bytes. */
+/** Lays out a value for the screen as text, as indented JSON, or as a hex dump. */
 import { decodeText, parseJson, printableEntryValue, textWidth, type CheckedEntry } from "@aspenjs/operator/internal";
 import { limits } from "../limits.ts";
 import { shownText, type Appearance } from "./line.ts";
@@ -14,7 +14,7 @@ export interface ValueView {
 
 const graphemes = new Intl.Segmenter();
 
-/** The lines of the value that is shown, which are asked for with every frame. */
+/** Caches the last layout of each value, because every frame asks for the lines of the visible value again. */
 const latestLines = new WeakMap<object, { readonly view: string; readonly lines: readonly string[] }>();
 
 export function valueLines(entry: CheckedEntry, view: ValueView): readonly string[] {
@@ -46,7 +46,7 @@ function computeLines(value: Uint8Array, { form, columns, appearance }: ValueVie
   return isCut ? [...lines, `(the first ${limits.previewBytes / 1_024} KiB are shown)`] : lines;
 }
 
-/** Breaks a line where it is full, also within words. */
+/** Wraps a line at the width of the screen, even in the middle of a word. */
 function wrapLine(line: string, columns: number, appearance: Appearance): readonly string[] {
   const text = shownText(line, appearance);
   if (textWidth(text) <= columns) return [text];
@@ -70,8 +70,8 @@ const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 const INDENT = "  ";
 
 /**
- * Changes the spaces only: parsing and printing numbers would round the large ones. Returns `undefined` for text that is
- * no JSON object or array.
+ * Indents JSON by changing only its whitespace, because parsing and printing it would round large numbers. Returns
+ * `undefined` for text that is not a JSON object or array.
  */
 export function indentedJson(text: string): string | undefined {
   if (!/^\s*[{[]/.test(text) || parseJson(text) === undefined) return undefined;
@@ -92,7 +92,7 @@ export function indentedJson(text: string): string | undefined {
   return indented;
 }
 
-/** Offset, bytes, and the characters that they are in ASCII. */
+/** Formats a hex dump. Each line has the offset, the bytes in hex, and the same bytes as ASCII characters. */
 function hexLines(bytes: Uint8Array, columns: number): readonly string[] {
   const perLine = columns >= 75 ? 16 : columns >= 42 ? 8 : 4;
   return Array.from({ length: Math.ceil(bytes.byteLength / perLine) }, (_, line) => {

@@ -2,7 +2,7 @@
 import { ellipsisOf, shownWidth, spanOf, type Appearance, type Line, type Part } from "./line.ts";
 import { tableLines, type TableColumn, type TableView } from "./table.ts";
 
-/** Wider cells are cut. */
+/** The largest width of a cell. Longer text is cut, and ends with an ellipsis. */
 const CELL_WIDTH_MAX = 60;
 const COLUMN_WIDTH_MIN = 4;
 

@@ -41,7 +41,10 @@ export function jobTable(
   return { kind: "table", columns, rows, empty: `no ${state} jobs${advice}` };
 }
 
-/** Follows the job, unless it has ended and a later one has its id. */
+/**
+ * The page of one job, which keeps showing its latest state. For a job that was listed as ended, the page keeps the
+ * listed state if a later job has reused its id.
+ */
 function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
   let info = listed;
   let isFollowed = listed.endedAtMs === undefined;
@@ -55,7 +58,8 @@ function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
     const facts = jobFacts(info, workers, request.host.clock.wallMs(), (atMs) => new Date(atMs).toJSON());
     const sections = [
       facts.map(([name, value]) => name.padEnd(10) + printable(value)).join("\n"),
-      // The shortest comes first, so that neither a large job nor a long stack hides the other.
+      // The shortest section comes first, so that a large payload and a long stack trace do not push each other out of
+      // view.
       ...[
         ...section("JOB", job),
         ...section("RESULT", JSON.stringify(result)),

@@ -1,4 +1,4 @@
-/** Where the keys of locks, queues and services are. */
+/** Where the keys of locks, queues and services are stored: a store, and the prefix within it. */
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
 import type { Claimant } from "@aspenjs/coordination";
 import { coordinationPrefixOf } from "@aspenjs/coordination/internal";
@@ -13,16 +13,19 @@ export interface Place {
   readonly prefix: string;
 }
 
-/** The prefix that the user has named, if any. */
+/** The coordination prefix that the user has typed after the name of a screen, or `undefined` for the default. */
 export type GivenPrefix = string | undefined;
 
 export function placeOf({ cluster }: Resources, given: GivenPrefix): Place {
-  // The primitives read large values themselves, so they take the store without the checks of its type.
+  // Locks, queues and services handle large values themselves, so they take the plain store type, without its checks.
   const store = cluster.client.store as unknown as KeyValueStore;
   return { store, prefix: given ?? coordinationPrefixOf(cluster.keyPrefixes) };
 }
 
-/** `:queues billing/coordination/` names a prefix, and `:queues mail` a text to filter by. */
+/**
+ * Returns the function that picks a screen's first page from the text after its name. Text that ends with a slash is a
+ * key prefix (`:queues billing/coordination/`), and other text is a filter (`:queues mail`).
+ */
 export function startAt(pageOf: (given: GivenPrefix) => Page): PagesScreenOptions["start"] {
   return (target) => (target.endsWith("/") ? { page: pageOf(target) } : { page: pageOf(undefined), filter: target });
 }
@@ -49,7 +52,9 @@ export function placedPage(
   };
 }
 
-/** Locks and services have a key for each process that takes part. */
+/**
+ * The dialog that removes a lock's holder or waiter, or a service's instance, by deleting the key that represents it.
+ */
 export function deleteOwnKeyDialog(title: string, key: string, lines: readonly string[]): Dialog {
   return {
     title,
@@ -61,7 +66,9 @@ export function deleteOwnKeyDialog(title: string, key: string, lines: readonly s
   };
 }
 
-/** A name or a label in a sentence, so that the rest of the sentence stays on the screen. */
+/**
+ * Quotes a name or label for use in a sentence, and shortens a long one so that the rest of the sentence stays visible.
+ */
 export function quoted(text: string): string {
   const unitsMax = 60;
   return text.length > unitsMax ? `"${text.slice(0, unitsMax).toWellFormed()}..."` : `"${text}"`;
@@ -69,14 +76,14 @@ export function quoted(text: string): string {
 
 type Named = Pick<Claimant, "label" | "host" | "pid">;
 
-/** Two cells, so that a long host name is cut and the process ID is not. */
+/** Returns the host and the process ID as separate cells, so that cutting a long host name does not hide the ID. */
 export function processCells({ host = "-", pid }: Named): readonly string[] {
   return [host, String(pid ?? "-")];
 }
 
 const GENERATED_LABEL = /^[\da-f]{16}$/;
 
-/** A label that says no more than the process is left out. */
+/** Lists holders or workers by label and process. A label that is random, or only repeats the process, is left out. */
 export function namesOf(all: readonly Named[]): string {
   const nameOf = (one: Named): string => {
     if (one.host === undefined || one.label === processText(one)) return one.label;

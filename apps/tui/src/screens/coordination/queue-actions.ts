@@ -16,7 +16,10 @@ export interface QueueAddress {
 
 type QueueCall<Result> = (queue: Queue<string>, options: { readonly signal: AbortSignal }) => Promise<Result>;
 
-/** The codec of the queue is not known here, and of a large job only the start is kept. */
+/**
+ * A codec that shows any job as text, because the dashboard does not know the queue's real codec. Of a large job it
+ * keeps only the start.
+ */
 const AS_TEXT = {
   encode: (job: string): Uint8Array => new TextEncoder().encode(job),
   decode: (bytes: Uint8Array): string => {

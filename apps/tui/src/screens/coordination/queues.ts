@@ -25,7 +25,7 @@ interface Sample {
   readonly atMs: number;
 }
 
-/** The last readings of a queue, oldest first. Workers report once a second, so a rate needs several. */
+/** The last readings of a queue, oldest first. A rate needs several, because workers report only once a second. */
 type Samples = readonly Sample[];
 
 const QUEUE_COLUMNS: readonly TableColumn[] = [
@@ -78,7 +78,9 @@ export const queuesScreen = pagesScreen({
   ],
 });
 
-/** Counting takes the node time, so only the queues on the screen are counted. */
+/**
+ * The list of queues. Only the queues that are on the screen have their jobs counted, because counting loads the node.
+ */
 function queuesPage(given: GivenPrefix): Page {
   let names: readonly string[] = [];
   let known = new Map<string, Samples>();
@@ -139,7 +141,10 @@ function queueCells(samples: Samples): readonly Part[] {
   ];
 }
 
-/** Without a state, it starts with the dead jobs, or else with the first state that has jobs. */
+/**
+ * The page of a queue's jobs in the state `chosen`. By default it shows the dead jobs, or if there are none, the first
+ * state that has jobs.
+ */
 function queuePage(address: QueueAddress, earlier: Samples = [], chosen?: JobState, after?: string): Page {
   const { name, given } = address;
   let samples = earlier;

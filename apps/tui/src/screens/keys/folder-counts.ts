@@ -1,15 +1,15 @@
-/** How many keys the folders on the screen have. A count takes the node time, so a slow one is repeated rarely. */
+/** Counts the keys of the folders on the screen. Counting loads the node, so a slow count is repeated less often. */
 import type { Revision } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
 import type { Effect, Step } from "../screen.ts";
 
 interface FolderCount {
-  /** `undefined` until it is known. */
+  /** The number of keys in the folder, or `undefined` until the first count has arrived. */
   readonly count: number | undefined;
-  /** The revision of the list when it was counted. */
+  /** The store revision that the list showed when the folder was counted, or `undefined` while a count is pending. */
   readonly revision: Revision | undefined;
-  /** It is not asked for again before this time. */
+  /** The folder is not counted again before this time. */
   readonly dueAtMs: number;
 }
 
@@ -31,7 +31,7 @@ export function countFolders<State extends { readonly counts: FolderCounts }>(
     return known === undefined || (known.revision !== revision && nowMs >= known.dueAtMs);
   };
   if (!folders.some(isDue)) return { state };
-  // This effect replaces the one before, so it takes over what that has not counted yet.
+  // The new effect cancels the previous one, so it also counts the folders that the previous one has not finished.
   const wanted = folders.filter((folder) => isDue(folder) || state.counts.get(folder)?.revision === undefined);
   const asked = { revision: undefined, dueAtMs: nowMs + limits.callDeadlineMs };
   const counts = new Map(
@@ -43,7 +43,7 @@ export function countFolders<State extends { readonly counts: FolderCounts }>(
   const effect: Effect<State> = {
     slot: "counts",
     run: async ({ cluster, host, signal, options, apply }) => {
-      // The user may be on the way to other folders.
+      // A short pause avoids counting folders that the user only scrolls past.
       await sleep(host.clock, limits.previewDelayMs, signal);
       for (const prefix of wanted) {
         if (signal.aborted) return;

@@ -1,4 +1,4 @@
-/** What the screen of keys knows, and how it changes when the user moves, searches or follows. */
+/** The state of the keys screen, and how it changes when the user moves, searches or watches a key. */
 import { AspenError, type KeyChange, type LeaseStatus, type ReadLabel, type Revision } from "@aspenjs/api";
 import type { Checked, CheckedEntry } from "@aspenjs/operator/internal";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -23,7 +23,7 @@ import { countFolders, type FolderCounts } from "./folder-counts.ts";
 /** A key with its value, as it was read. */
 export interface ReadValue {
   readonly key: string;
-  /** `undefined`: the key does not exist. */
+  /** The stored entry, or `undefined` if the key does not exist. */
   readonly entry: CheckedEntry | undefined;
   readonly lease: LeaseStatus | undefined;
   readonly atMs: number;
@@ -33,7 +33,7 @@ export interface KeySearchState {
   readonly field: TextField;
   readonly isTyping: boolean;
   readonly rows: readonly KeyRow[];
-  /** All keys were looked at, not only those that start with the text. */
+  /** Whether the search inside all keys has finished. Until then, `rows` has only the keys that start with the text. */
   readonly isComplete: boolean;
   readonly position: ListPosition;
 }
@@ -46,17 +46,20 @@ export interface FollowedChange {
 export interface FollowState {
   readonly key: string;
   readonly isFolder: boolean;
-  /** Changes before the watch is open are not shown. */
+  /** Whether the watch has been established. Changes that happen before that are not shown. */
   readonly isOpen: boolean;
-  /** Newest last. */
+  /** The changes that the watch has reported, oldest first. */
   readonly changes: readonly FollowedChange[];
   readonly problem: string | undefined;
 }
 
 export interface KeysState {
-  /** Ends with a slash, or is empty. */
+  /** The folder that is shown: a prefix that ends with a slash, or an empty string for the top level. */
   readonly folder: string;
-  /** The folder that another screen or a command has opened. From there, Esc leads back and not further up. */
+  /**
+   * The folder at which another screen or a command has opened this screen. In it, Esc returns to the previous screen
+   * instead of going up a level.
+   */
   readonly entrance: string;
   readonly counts: FolderCounts;
   readonly list: PagedList<KeyRow>;
@@ -67,7 +70,7 @@ export interface KeysState {
   readonly value: ReadValue | undefined;
   readonly form: ValueForm;
   readonly valueTop: number;
-  /** The value has the whole screen. */
+  /** Whether the selected value fills the whole screen. */
   readonly isZoomed: boolean;
   readonly follow: FollowState | undefined;
 }
@@ -88,7 +91,7 @@ export const KEYS_START: KeysState = {
   follow: undefined,
 };
 
-/** The row that actions are about. */
+/** Returns the selected row: of the search results during a search, and otherwise of the folder. */
 export function selectedRow({ search, list, position }: KeysState): KeyRow | undefined {
   return search === undefined ? rowAt(list, position.selected) : search.rows[search.position.selected];
 }
@@ -102,7 +105,9 @@ export function withPosition(state: KeysState, position: ListPosition): KeysStat
   return search === undefined ? { ...state, position } : { ...state, search: { ...search, position } };
 }
 
-/** Reads what the screen now shows and does not have: a page of the list, the value of the selected key. */
+/**
+ * Starts reading what is now in view but not loaded: a page of the list, folder counts, and the selected key's value.
+ */
 export function settle(state: KeysState, context: ScreenContext): Step<KeysState> {
   const { search, list, position } = state;
   const page = search === undefined ? missingPage(list, position.top, listRowsOf(context)) : undefined;
@@ -126,7 +131,7 @@ export function countShownFolders(state: KeysState, context: ScreenContext): Ste
   return countFolders(state, { folders, revision: state.label?.revision, nowMs: context.nowMs });
 }
 
-/** Opens a folder, around this row if one is given. */
+/** Opens a folder. If `selected` is given, the list is loaded around that row, and selects it. */
 export function openFolder(state: KeysState, folder: string, selected?: string): Step<KeysState> {
   const opened: KeysState = {
     ...KEYS_START,
@@ -141,7 +146,7 @@ export function openFolder(state: KeysState, folder: string, selected?: string):
   };
 }
 
-/** The list starts a little before the row, however many there are. */
+/** Loads a page that starts a little before the row `selected`, so that a large folder is not read from its start. */
 function readAroundEffect(folder: string, selected: string): Effect<KeysState> {
   return callEffect(
     "page",
@@ -158,7 +163,7 @@ function readAroundEffect(folder: string, selected: string): Effect<KeysState> {
   );
 }
 
-/** Rows before the first one of the list, which may start in the middle of the folder. */
+/** Whether the list was loaded from the middle of the folder, so that there may be rows before its first one. */
 export function hasEarlierRows({ list, search }: KeysState): boolean {
   return search === undefined && list.starts[0] !== "";
 }
@@ -196,11 +201,11 @@ function readValueEffect(key: string): Effect<KeysState> {
   return callEffect(
     "value",
     async ({ cluster, host, signal, options }): Promise<Omit<ReadValue, "atMs"> | undefined> => {
-      // The user may be on the way to another key.
+      // A short pause avoids reading the values of keys that the user only scrolls past.
       await sleep(host.clock, limits.previewDelayMs, signal);
       if (signal.aborted) return undefined;
       const { store } = cluster.client;
-      // Unlike `get`, this does not read the content of a large value.
+      // `getMulti` is used with `omitLargeValues` so that the content of a large value is not downloaded.
       const [entry] = (await store.getMulti({ keys: [key], omitLargeValues: true, fallback: "local" }, options))
         .entries;
       const leaseId = entry?.leaseId;
@@ -248,7 +253,10 @@ export function goToKey(state: KeysState, key: string): Step<KeysState> {
   return openFolder(state, key.endsWith("/") ? key : parentOf(key), key);
 }
 
-/** Watches the key or folder until the user leaves. Changes are shown in groups, however many there are. */
+/**
+ * Watches the key or folder until the user leaves. Changes are collected for one frame and then shown together, so that
+ * a busy key does not flood the screen with updates.
+ */
 export function followEffect({ key, isFolder }: Pick<FollowState, "key" | "isFolder">): Effect<KeysState> {
   const filter = isFolder ? ({ kind: "prefix", prefix: key } as const) : ({ kind: "key", key } as const);
   return {

@@ -1,4 +1,4 @@
-/** The lines of the screen of keys. */
+/** Draws the keys screen: the list of a folder, the selected value, and the changes of a watch. */
 import { formatCount, formatDuration, printableEntryValue } from "@aspenjs/operator/internal";
 import { limits } from "../../limits.ts";
 import { rowAt } from "../../state/paged-list.ts";
@@ -96,7 +96,7 @@ function entryLines({ key, entry, lease, atMs }: ReadValue, { nowMs }: ScreenCon
   ];
 }
 
-/** The largest step of the value that still shows something. */
+/** Returns how many lines the value takes on the screen, which limits how far it can be scrolled. */
 export function valueRowsOf(state: KeysState, { columns, appearance }: ScreenContext): number {
   const entry = state.value?.entry;
   return entry === undefined ? 0 : valueLines(entry, { form: state.form, columns, appearance }).length;

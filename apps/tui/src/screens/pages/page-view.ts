@@ -1,4 +1,4 @@
-/** An open page: what was read, what of it is selected, and its lines. */
+/** The state of a page that is open (its content, selection and filter), and the functions that draw it. */
 import { limits } from "../../limits.ts";
 import { LIST_START, selectRow, type ListExtent, type ListPosition } from "../../state/list-position.ts";
 import { EMPTY_FIELD, fieldLine, type TextField } from "../../state/text-field.ts";
@@ -22,9 +22,9 @@ export interface OpenPage {
   readonly isTyping: boolean;
 }
 
-/** The title, and the headings of the table. */
+/** The rows above the content of a page: its title, and the headings of its table. */
 const FRAME_ROWS = 2;
-/** On a small terminal, lines above the table give way to this many of its rows. */
+/** On a small terminal, the lines above a table are cut so that at least this many table rows stay visible. */
 const TABLE_ROWS_MIN = 3;
 const TITLE_UNITS_MAX = 40;
 
@@ -42,14 +42,17 @@ export function selectedRowOf(open: OpenPage): Row | undefined {
   return matchingRows(open)[open.position.selected];
 }
 
-/** A value has no selection: its position is its first line. */
+/**
+ * Returns how many positions the page has, and how many rows fit the screen. On a page that shows a value instead of a
+ * table, a position is the first visible line.
+ */
 export function extentOf(open: OpenPage, context: ScreenContext): ListExtent {
   const rows = Math.max(1, context.rows - FRAME_ROWS - headOf(open, context).length);
   if (open.content?.kind !== "value") return { count: matchingRows(open).length, rows };
   return { count: Math.max(1, linesOfValue(open.content.value, context).length - rows), rows };
 }
 
-/** Where the selected row is among these rows, or else the row that has taken its place. */
+/** Finds the selected row in a new list of rows by its id. If the row is gone, the selection keeps its row number. */
 export function positionAmong(open: OpenPage, rows: readonly Row[], context: ScreenContext): ListPosition {
   const id = selectedRowOf(open)?.id;
   const found = rows.findIndex((row) => row.id === id);

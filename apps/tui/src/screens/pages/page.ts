@@ -1,4 +1,6 @@
-/** A page is a table or a text that reads itself. Its rows lead to further pages, and Esc leads back. */
+/**
+ * A page is a table or a value, with the function that loads it. Enter on a row opens another page, and Esc leads back.
+ */
 import type { Resources } from "../../cluster/resources.ts";
 import type { Dialog } from "../../state/dialog.ts";
 import type { Line, Part } from "../../view/line.ts";
@@ -7,17 +9,17 @@ import type { TableColumn } from "../../view/table.ts";
 export type PageAction = "open" | "workers" | "schedules" | "next" | "previous";
 export type DialogAction = "delete" | "retry" | "retryAll" | "retrySome" | "pause" | "clear";
 
-/** What the keys of a screen do with a row. */
+/** The pages and dialogs that key presses can open for a row, by the name of the action. */
 export type RowActions = { readonly [Name in PageAction]?: (() => Page) | undefined } & {
   readonly [Name in DialogAction]?: (() => Dialog) | undefined;
 };
 
 export interface Row extends RowActions {
-  /** The selection stays on this row when others come and go. */
+  /** Identifies the row, so that the selection stays on it when other rows appear or disappear. */
   readonly id: string;
-  /** What the filter searches. */
+  /** The text that the filter searches. */
   readonly text: string;
-  /** `undefined`: the row has only its text so far, and the page is read again when it comes into view. */
+  /** The cells, or `undefined` if they are not loaded yet. The page is read again when such a row scrolls into view. */
   readonly cells: readonly Part[] | undefined;
 }
 
@@ -29,7 +31,7 @@ export interface TableContent {
   readonly rows: readonly Row[];
   /** Shown when there are no rows. */
   readonly empty: string;
-  /** For keys that the selected row does not take. */
+  /** The actions of the page as a whole. A key press uses one if the selected row has no action of that name. */
   readonly actions?: RowActions;
 }
 
@@ -43,17 +45,20 @@ export interface ValueContent {
 export type Content = TableContent | ValueContent;
 
 export interface PageRequest extends Resources {
-  /** `false`: only rows without cells are wanted. */
+  /** Whether to read everything again. If `false`, only the visible rows that have no cells yet need to be loaded. */
   readonly isRefresh: boolean;
-  /** Those of the rows that would be on the screen. */
+  /** Returns those of the given rows that would be visible with the current filter and scroll position. */
   readonly shownOf: (rows: readonly Row[]) => readonly Row[];
 }
 
 export interface Page {
   readonly title: string;
-  /** It never changes, so it is read once. */
+  /** Whether the content never changes, so that the page is not refreshed periodically. */
   readonly isFixed?: boolean;
-  /** @throws AspenError, which is shown above what was read before */
+  /**
+   * Loads the content of the page.
+   * @throws AspenError whose message is shown above the content that was loaded before
+   */
   read(request: PageRequest): Promise<Content>;
 }
 

@@ -20,11 +20,11 @@ import {
 } from "./page-view.ts";
 import type { Content, DialogAction, Page, PageAction, RowActions } from "./page.ts";
 
-/** The last page is shown. */
+/** The stack of open pages. The last one is on the screen. */
 export type Pages = readonly OpenPage[];
 
 export interface PagesScreenOptions extends Pick<Screen<Pages>, "name" | "aliases" | "title" | "partOf"> {
-  /** The first page for what follows the name of the screen in the command bar, and a text to filter it by. */
+  /** Returns the first page and its filter. `target` is the text that follows the screen's name in the command bar. */
   readonly start: (target: string) => { readonly page: Page; readonly filter?: string };
   /** What Enter does, for the help. */
   readonly opens: string;
@@ -88,7 +88,7 @@ export function pagesScreen({ start, opens, bindings = [], ...names }: PagesScre
 
 type Label = Pick<KeyBinding<Pages>, "keys" | "does" | "hint">;
 
-/** A key that opens a page of the selected row. `next` and `previous` replace the page that is shown. */
+/** Binds a key that opens a page of the selected row. `next` and `previous` replace the current page instead. */
 export function pageBinding(name: PageAction, label: Label): KeyBinding<Pages> {
   return {
     ...label,
@@ -100,7 +100,10 @@ export function pageBinding(name: PageAction, label: Label): KeyBinding<Pages> {
   };
 }
 
-/** A key that changes the selected row. @param otherwise says which rows it works on */
+/**
+ * Binds a key that opens a dialog to change the selected row.
+ * @param otherwise the notice that is shown if the selected row has no such action
+ */
 export function rowBinding(name: DialogAction, label: Label, otherwise: string): KeyBinding<Pages> {
   return {
     ...label,
@@ -135,12 +138,12 @@ function move(pages: Pages, context: ScreenContext, press: string): Step<Pages> 
 function withFilter(pages: Pages, filter: TextField, context: ScreenContext): Step<Pages> {
   const top = pages.at(-1);
   if (top === undefined) return { state: pages };
-  // The row that was found stays selected when the filter ends.
+  // When the filter is cleared, the row that the user has found with it stays selected.
   const position = filter.text === "" ? positionAmong(top, matchingRows({ ...top, filter }), context) : LIST_START;
   return settle(withTop(pages, { filter, position }), context);
 }
 
-/** Reads the rows that have come into view. */
+/** Reads the page again if rows whose cells are not loaded have scrolled into view. */
 function settle(pages: Pages, context: ScreenContext): Step<Pages> {
   const top = pages.at(-1);
   if (top === undefined || top.isReading || top.problem !== undefined) return { state: pages };
@@ -169,13 +172,13 @@ function read(pages: Pages, context: ScreenContext, isRefresh: boolean): Step<Pa
 }
 
 interface Reading {
-  /** A text says why it has failed. */
+  /** The content that was read, or the error message if the read has failed. */
   readonly outcome: Content | string;
   readonly startMs: number;
   readonly isRefresh: boolean;
 }
 
-/** UP1 */
+/** Stores the result of a read in the top page, and schedules the next read: the slower this one, the later (UP1). */
 function take(pages: Pages, { outcome, startMs, isRefresh }: Reading, context: ScreenContext): Step<Pages> {
   const top = pages.at(-1);
   if (top === undefined) return { state: pages };
