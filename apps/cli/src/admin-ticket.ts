@@ -11,15 +11,17 @@ import {
 export interface AdminTicketOptions {
   readonly secret: ClusterSecret;
   readonly addresses: readonly string[];
-  /** Needed if the cluster has replaced its first secret. */
+  /**
+   * The ID of the cluster. By default it is derived from the secret, which is right only until the secret is rotated.
+   */
   readonly clusterId?: string;
-  /** Wall-clock milliseconds since 1970; without it the ticket does not expire. */
+  /** When the ticket expires, in milliseconds since 1970. Without it, the ticket does not expire. */
   readonly expiresAtMs?: number;
 }
 
 export interface TicketOptions extends AdminTicketOptions {
   readonly access: TicketAccess;
-  /** Without prefixes, the ticket is for every key. */
+  /** The key prefixes that the ticket is limited to. An empty list means all keys. */
   readonly keyPrefixes: readonly string[];
 }
 

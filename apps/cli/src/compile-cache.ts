@@ -6,19 +6,19 @@ import { dirname, isAbsolute, join } from "node:path";
 const OWNER_ONLY = 0o700;
 
 /**
- * Keeps the compiled program in the cache directory of the user. Where that cannot be written, each start compiles it
- * again.
+ * Enables Node.js's compile cache in the user's cache directory, so that later starts are faster. If that directory
+ * cannot be used, each start compiles the program again.
  */
 export function useCompileCache(): void {
-  // A checkout runs from its sources, which change.
+  // The cache is not used when the program runs from a checkout, because its sources keep changing.
   if (import.meta.url.endsWith(".ts")) return;
   const directory = ownCacheDirectory(process.env, homedir());
   if (directory !== undefined) module.enableCompileCache(directory);
 }
 
 /**
- * Creates the directory if it is missing. Returns `undefined` if it cannot be used: the program runs what it finds there,
- * so it must belong to the user, also under `sudo` with the home of another one.
+ * Returns the cache directory, which is created if it is missing, or `undefined` if it cannot be used. It must belong
+ * to the current user, because the program runs the code in it, and under `sudo` the home may be another user's.
  */
 export function ownCacheDirectory({ XDG_CACHE_HOME = "" }: NodeJS.ProcessEnv, home: string): string | undefined {
   const parent = isAbsolute(XDG_CACHE_HOME) ? XDG_CACHE_HOME : join(home, ".cache");

@@ -18,7 +18,10 @@ const TICKET_RELATED: ReadonlySet<ErrorCode> = new Set([
 
 const CAUSES_SHOWN_MAX = 5;
 
-/** `aspen: <code>: <message>`, then a line for each cause. Empty for errors that commander has already printed. */
+/**
+ * Formats an error as `aspen: <code>: <message>`, followed by its causes and by hints. Returns an empty string for an
+ * error that commander has already printed.
+ */
 export function errorMessage(error: unknown, ticketSource: string | undefined): string {
   if (error instanceof CommanderError) return "";
   if (error instanceof UsageError) return `aspen: invalid_request: ${printable(error.message)}\n`;

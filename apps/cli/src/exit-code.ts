@@ -3,17 +3,20 @@ import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { CommanderError } from "commander";
 
-/** Scripts rely on these numbers. docs/reference/command-line.md has the same table. */
+/** The exit codes of `aspen`, on which scripts rely. docs/reference/command-line.md has the same table. */
 export const EXIT_CODES = {
   ok: 0,
   failed: 1,
   /** The command line is invalid. */
   usage: 2,
-  /** Not found, or a condition that did not hold. */
+  /** Something was not found, or a condition did not hold. */
   negative: 3,
   /** No quorum, no answer, or a deadline exceeded: the same command may succeed later. */
   unavailable: 4,
-  /** The next four are for commands that run another command, and are far from the codes that it usually has. */
+  /**
+   * The next four codes are for commands such as `aspen lock`, which run another program and pass its exit code on.
+   * They are far from the codes that programs usually return.
+   */
   busy: 75,
   lost: 76,
   commandNotStarted: 126,
@@ -32,7 +35,10 @@ const UNAVAILABLE: ReadonlySet<ErrorCode> = new Set([
   "unavailable",
 ]);
 
-/** Errors of the operating system. Paths and ports come from the command line, so most of them are usage errors. */
+/**
+ * Maps errors of the operating system to Aspen's codes. Paths and ports come from the command line, so most of them are
+ * usage errors.
+ */
 const SYSTEM_CODES: Readonly<Record<string, ErrorCode>> = {
   EACCES: "invalid_request",
   EADDRINUSE: "unavailable",
@@ -63,7 +69,8 @@ export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT_CODES.ok : EXIT_CODES.usage;
   const code = errorCodeOf(error);
   if (NEGATIVE.has(code)) return EXIT_CODES.negative;
-  // A full cluster needs an operator, like a full disk.
+  // A cluster that has reached its size limit needs an operator, like a full disk, so the exit code must not suggest a
+  // retry.
   const isFull = AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
   if (isFull) return EXIT_CODES.failed;
   if (UNAVAILABLE.has(code)) return EXIT_CODES.unavailable;

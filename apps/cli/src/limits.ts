@@ -7,17 +7,20 @@ const MEBIBYTE = 1_048_576;
 export const limits = {
   deadlineMsDefault: 10_000,
   deadlineMsMax: 3_600_000,
-  /** A command that is connected for longer moves content. */
+  /** A command that stays connected longer than this is assumed to transfer much data, and V8 is tuned for that. */
   shortCommandMs: 1_000,
-  /** For commands that need the whole value at once. */
+  /** The largest value that is read from standard input by commands that need all of it in memory, such as `kv cas`. */
   valueInMemoryBytesMax: 64 * MEBIBYTE,
-  /** Messages that wait for a slow reader. Further ones are counted. */
+  /**
+   * How many bytes of messages may wait for a slow reader. Further messages are dropped, and only their number is
+   * reported.
+   */
   messagesWaitingBytesMax: MEBIBYTE,
   /** After Ctrl-C or SIGTERM, the time that a slow reader has for the rest of the output. */
   interruptedFlushMsMax: 2_000,
-  /** JSON may escape one byte of a key or value as six characters. */
+  /** The longest line of an import. It exceeds the largest value because JSON may escape one byte as six characters. */
   importLineBytesMax: 8 * MEBIBYTE,
-  /** Listed by `kv import --dry-run`. */
+  /** The most problems that `kv import --dry-run` lists. */
   importProblemsMax: 20,
   importBatchPairsDefault: 100,
   /** A batch is sent when it reaches this size, even if it has fewer pairs than allowed. */
@@ -26,81 +29,92 @@ export const limits = {
   importConcurrencyMax: 256,
   exportPageEntries: 5_000,
   scanPageEntries: 1_000,
-  /** Keys in each part of `kv del --in-parts`. */
+  /** How many keys each write of `kv del --in-parts` deletes. */
   deletePartKeys: 1_000,
   leasePageEntries: 1_000,
-  /** Blobs or tags that one call lists. */
+  /** How many blobs or tags one call lists. */
   blobPageItems: 1_000,
-  /** Values that one call lists. */
+  /** How many values of a document one call lists. */
   documentPageValues: 1_000,
-  /** How long a command waits for the file of a document that another one has open. */
+  /** How long a command waits for the file of a document while another command has it open. */
   copyPatienceMs: 10_000,
-  /** For each peer of a copy that is kept synchronized, and the pause between two rounds. */
+  /**
+   * While a document's file is kept synchronized: the deadline for connecting to a peer, and the pause between two
+   * rounds.
+   */
   copyDialMs: 3_000,
   copyPauseMs: 500,
   /** The pause between two attempts to open the file of a document. */
   copyRetryMs: 50,
-  /** A synchronization closes the file after this time without work, and for a moment after this time with work. */
+  /**
+   * A synchronization closes the document's file after `copyLingerMs` without work. Even when it is busy, it closes the
+   * file briefly after `copyTurnMs`, so that other commands can open it.
+   */
   copyLingerMs: 20,
   copyTurnMs: 1_000,
-  /** A peer whose copy differs asks back within this time. */
+  /** How long to wait for a peer whose replica differs to start an exchange of its own. */
   copyAskedBackMs: 1_500,
-  /** Commands that synchronize one copy at a time. */
+  /** How many commands may synchronize one document's file at the same time. */
   copySynchronizationsMax: 8,
-  /** Keys that a message about missing content names. */
+  /** How many keys a message about missing content names. */
   copyKeysNamed: 5,
-  /** Keys that `lease ttl --keys` lists. */
+  /** The most keys that `lease ttl --keys` lists. */
   leaseKeysMax: apiLimits.scanLimitMax,
   holdTtlMsDefault: 10_000,
-  /** Timers support no more. */
+  /** The longest timeout, because the timers of Node.js overflow at about 24.8 days. */
   timerMsMax: 24 * 86_400_000,
-  /** Between two looks at a process group that is ending. */
+  /** The pause between two checks of whether a process group has ended. */
   groupPollMs: 20,
   /** How long the error output of a process group is read after the group has ended. */
   groupOutputMsMax: 1_000,
-  /** `queue add` keeps all its jobs in memory. */
+  /** The largest input of `queue add`, which keeps all its jobs in memory. */
   jobSourceBytesMax: 256 * MEBIBYTE,
-  /** Jobs that are added, retried or removed at a time. */
+  /** How many jobs `queue add` adds in one call. */
   jobBatchItems: 1_000,
   jobsListedDefault: 100,
-  /** Each job has two processes and three pipes. */
+  /** The most jobs that `queue work` runs at once. Each job needs two processes and three pipes. */
   jobConcurrencyMax: 1_000,
-  /** The end of a command's error output that becomes the error of its attempt. */
+  /** How many bytes from the end of a command's error output are stored as the error of the job's attempt. */
   jobErrorBytesMax: 1_500,
   /** The longest pause before a failed renewal is repeated. */
   keepAliveRetryMsMax: 1_000,
-  /** Includes empty lines. */
+  /** The most lines in the text of a transaction, including empty ones. */
   transactionLinesMax: 2 * apiLimits.transactionItemsMax,
-  /** One byte of a value may be escaped as four characters. */
+  /**
+   * The largest text of a transaction. It exceeds the largest value because one byte may be escaped as four characters.
+   */
   transactionTextBytesMax: 8 * MEBIBYTE,
-  /** Larger than a statement may be, because a line can have comments, too. */
+  /** The longest line of SQL input. It is larger than a statement may be, because a line can also have comments. */
   sqlLineBytesMax: MEBIBYTE,
-  /** Bytes of a BLOB in a table. */
+  /** How many bytes of a BLOB the table of a query result shows. */
   sqlBlobBytesShown: 32,
   /** The deadline for probing one member. */
   statusProbeMs: 3_000,
-  /** The port for exporters without a port of their own in the list of the Prometheus project. */
+  /**
+   * The default port of `aspen metrics --serve`. It is the usual one for exporters that have no port of their own in
+   * the list of the Prometheus project.
+   */
   metricsPortDefault: 9_464,
   rotationPollMs: 500,
-  /** Between two looks at how far the members are with comparing their blobs. */
+  /** How often `blob verify` asks the members for their progress. */
   verificationPollMs: 500,
   /** The maximum of `cluster rotate-secret --finish-after`. */
   rotationClientsMsMax: 7 * 86_400_000,
   /** A second signal within this time belongs to the same press of Ctrl-C. */
   interruptEchoMs: 500,
-  /** Between updates of a status line on a terminal. */
+  /** The time between two updates of a status line on a terminal. */
   progressRedrawMs: 200,
-  /** Between status lines in a file or pipe. */
+  /** The time between two status lines in a file or pipe. */
   progressLineMs: 5_000,
   upNodesDefault: 3,
   upNodesMax: 9,
   upPortDefault: 7_600,
-  /** Ports that are tried, from the first one on. */
+  /** How many ports after the first one `aspen up` tries in its search for free ones. */
   upPortsTriedMax: 200,
   upStatusPollMs: 500,
-  /** From the start of a node until it listens. */
+  /** How long a node of `aspen up` may take from its start until it listens. */
   nodeStartMs: 60_000,
-  /** From SIGTERM to SIGKILL. */
+  /** How long a node of `aspen up` has to stop after SIGTERM, before it gets SIGKILL. */
   nodeStopMs: 10_000,
   clusterFormMs: 60_000,
   restartDelayMsMin: 250,
@@ -109,7 +123,7 @@ export const limits = {
   restartForgetMs: 30_000,
   /** A node log of this size is rotated at the next start. */
   nodeLogBytesMax: 16 * MEBIBYTE,
-  /** Read from the end of a node log to explain why the node has exited. */
+  /** How many bytes are read from the end of a node's log to explain why the node has exited. */
   nodeErrorBytesMax: 4_096,
 } as const;
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Import nothing else before the check, because older versions of Node.js cannot load the rest.
+// The rest of the program is imported only after the version check, because older versions of Node.js cannot load it.
 import { useCompileCache } from "./compile-cache.ts";
 import { nodeVersionProblem } from "@aspenjs/runtime/internal/node-version";
 

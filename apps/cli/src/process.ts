@@ -5,7 +5,8 @@ import { keepYoungGeneration } from "./young-generation.ts";
 
 /**
  * Runs the command line of this process, and exits.
- * @param keepCompiledCode called once when most of the program has run: commands without a connection use little of it
+ * @param keepCompiledCode saves V8's compiled code for later starts. It is called at most once, and only if the command
+ * has connected, because other commands compile too little of the program.
  */
 export async function runProcess(keepCompiledCode: () => void = () => {}): Promise<void> {
   let keepOnce = (): void => {};

@@ -14,7 +14,10 @@ import type { Host } from "./terminal/host.ts";
 const EXIT_CODE_HELP = `
 Exit codes: 0 success, 1 failure, 2 usage error, 3 not found or condition false, 4 unavailable or timeout`;
 
-/** In the order of the help. Each is loaded only when the command line names it, or needs all. */
+/**
+ * The loaders of all top-level commands, in the order of the help. For a fast start, only the command that the command
+ * line names is loaded, unless all are needed, as for the help.
+ */
 export const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   up: async () => (await import("./commands/up/up.ts")).upCommand(),
   tui: async () => (await import("./commands/tui/tui.ts")).tuiCommand(),
@@ -55,7 +58,10 @@ export async function runProgram(userArguments: readonly string[], given: Host):
   }
 }
 
-/** @throws UsageError */
+/**
+ * Refuses an argument that was not valid UTF-8, because Node.js has replaced its invalid bytes.
+ * @throws UsageError
+ */
 function assertUnchangedArguments(words: readonly string[]): void {
   const changed = findChangedArgument(words);
   if (changed === undefined) return;
@@ -77,14 +83,14 @@ async function defineProgram(program: Program, words: readonly string[]): Promis
     );
   addGlobalOptions(program);
   const name = commandNameOf(words) ?? "";
-  // Completion offers all commands.
+  // `aspen completion` loads all commands, because its script has to list them.
   const load = name === "completion" ? undefined : COMMANDS[name];
   const loading = load === undefined ? Object.values(COMMANDS).map((loadOther) => loadOther()) : [load()];
   program.subcommands(...(await Promise.all(loading)));
   configureOutput(program, program.host, words);
 }
 
-/** Applies to the command and all its subcommands. */
+/** Sends the help and the usage errors of the command and all its subcommands to the host's terminal. */
 function configureOutput(command: Command, host: Host, words: readonly string[]): void {
   const { output, errors } = host.terminal;
   command
@@ -103,7 +109,10 @@ function configureOutput(command: Command, host: Host, words: readonly string[])
   for (const child of command.commands) configureOutput(child, host, words);
 }
 
-/** The help wraps it at the width of the terminal, so only empty lines and indented ones keep their line breaks. */
+/**
+ * Joins the lines of a command's description, so that the help can wrap it at the width of the terminal. Only empty and
+ * indented lines keep their line breaks.
+ */
 function descriptionOf(command: Command): string {
   return command.description().replaceAll(/(?<!\n)\n(?=\S)/g, " ");
 }
@@ -114,7 +123,7 @@ function usageErrorText(text: string, command: Command, words: readonly string[]
   const group = pathOf(command).split(" ").slice(1).join(" ");
   const answer = unknown === "command" ? answerUnknownCommand(group, name, words) : answerUnknownOption(name);
   if (answer !== undefined) return `${message.split("\n")[0]}; use: ${answer}\n`;
-  // As in `kv put name -x`. Negative numbers are accepted.
+  // An unknown short option may be meant as a value, as in `kv put name -x`. Negative numbers need no `--`.
   return message.replace(/(unknown option '-[^-'][^']*')/, "$1; put -- before arguments that start with a dash");
 }
 

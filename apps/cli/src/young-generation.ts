@@ -1,8 +1,11 @@
 import { flushCompileCache } from "node:module";
 
 /**
- * Content is garbage as soon as it has passed, but V8 frees it only when its young generation is full. So that must not
- * grow. Called when the program is loaded: V8 uses compiled code only with the flags with which it was kept.
+ * Stops V8's young generation from growing, which keeps the memory of a large transfer small: each transferred piece is
+ * garbage at once, but V8 frees it only when the young generation is full.
+ *
+ * This must be called after the program has loaded, because V8 uses cached compiled code only under the flags with
+ * which that code was cached.
  */
 export async function keepYoungGeneration(): Promise<void> {
   const { setFlagsFromString } = await import("node:v8");

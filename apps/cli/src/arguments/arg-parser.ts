@@ -13,7 +13,7 @@ export function argParser<Value>(parse: (text: string) => Value): (text: string)
   };
 }
 
-/** For options that may be repeated. */
+/** Makes a parser for commander that collects the values of an option which may be repeated. */
 export function repeatableArgParser<Value>(
   parse: (text: string) => Value,
 ): (text: string, previous?: Value[]) => Value[] {
@@ -21,7 +21,10 @@ export function repeatableArgParser<Value>(
   return (text, previous = []) => [...previous, parseOne(text)];
 }
 
-/** @throws UsageError */
+/**
+ * Parses a decimal integer from `min` to `max`.
+ * @throws UsageError for any other text
+ */
 export function parseCount(text: string, min: number, max: number): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= min && count <= max) return count;
@@ -33,7 +36,10 @@ export function countParser(min: number, max = Number.MAX_SAFE_INTEGER): (text: 
   return argParser((text) => parseCount(text, min, max));
 }
 
-/** A parser for commander of a duration. @param what names it in an error */
+/**
+ * Makes a parser for commander of a duration with an upper limit.
+ * @param what the name of the duration in the error message, such as "deadline"
+ */
 export function durationParser(what: string, durationMsMax: number): (text: string) => number {
   return argParser((text) => {
     const durationMs = parseDuration(text);
@@ -42,7 +48,10 @@ export function durationParser(what: string, durationMsMax: number): (text: stri
   });
 }
 
-/** An empty prefix is more likely an unset variable in a script than a request for every key. */
+/**
+ * Makes a parser for repeated key prefixes. It refuses an empty prefix, because that is more likely an unset variable
+ * in a script than a request for every key.
+ */
 export function prefixParser(remedy?: string): (text: string, previous?: string[]) => string[] {
   return repeatableArgParser((text) => {
     if (text !== "") return text;

@@ -1,11 +1,14 @@
 import { UsageError } from "@aspenjs/operator/internal";
 
-/** Needs a time zone, so that a script means the same on every machine. @returns milliseconds since 1970 */
+/**
+ * Parses a date and time into milliseconds since 1970. The text must have a time zone, so that a script means the same
+ * on every machine.
+ */
 export function parseDate(text: string): number {
   const day = /^(\d{4}-\d\d-\d\d)[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:?\d\d)$/.exec(text)?.[1];
   const epochMs = Date.parse(text.replace(" ", "T"));
   const hasUsualYear = !(epochMs < 0 || epochMs >= Date.UTC(10_000));
-  // `Date` would take February 30 for a day in March.
+  // The day is formatted again and compared, because `Date` would silently turn February 30 into a day in March.
   if (day !== undefined && hasUsualYear && !Number.isNaN(epochMs) && new Date(day).toISOString().startsWith(day)) {
     return epochMs;
   }

@@ -1,7 +1,7 @@
 import { UsageError } from "@aspenjs/operator/internal";
 
 /**
- * An empty path would stand for the working directory. It is more likely an unset variable in a script.
+ * Refuses an empty path, which would mean the working directory but is more likely an unset variable in a script.
  * @throws UsageError
  */
 export function parsePath(text: string): string {

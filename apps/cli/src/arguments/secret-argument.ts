@@ -3,7 +3,10 @@ import { AspenError } from "@aspenjs/api";
 import { UsageError } from "@aspenjs/operator/internal";
 import type { ClusterSecret } from "@aspenjs/protocol";
 
-/** @throws UsageError when the file is missing */
+/**
+ * Reads the cluster secret from the file that an option names.
+ * @throws UsageError if the file is missing
+ */
 export async function readSecretArgument(file: string, workingDirectory: string): Promise<ClusterSecret> {
   const { readSecretFile } = await import("@aspenjs/data-directory/fs");
   try {

@@ -1,7 +1,7 @@
 import { takeTicket, type TicketEnvironment } from "@aspenjs/operator/internal/fs";
 import type { Host } from "../terminal/host.ts";
 
-/** For the help of each argument that takes a ticket. */
+/** The ways to pass a ticket, for the help text of each argument that takes one. */
 export const TICKET_FORMS = "its text, @FILE, env:VARIABLE, or - for standard input";
 
 /** The ticket that an argument holds or names. @throws UsageError */
@@ -12,7 +12,7 @@ export function readTicketOf({ host }: { readonly host: Host }, argument: string
 export function ticketEnvironment(host: Host): TicketEnvironment {
   return {
     variables: host.variables,
-    // Only a ticket in a file needs one.
+    // This is a getter because reading the working directory can fail, and only a ticket in a file needs it.
     get workingDirectory() {
       return host.workingDirectory;
     },

@@ -13,15 +13,18 @@ export interface DirectorySource {
   readonly isCollection: boolean;
   readonly byteLength: number;
   readonly omitted: readonly OmittedFile[];
-  /** @throws UsageError once a file has changed */
+  /**
+   * Yields the stream from byte `start` on.
+   * @throws UsageError if a file has changed since it was listed or first read
+   */
   readonly readFrom: (start: number) => AsyncGenerator<Uint8Array, undefined>;
 }
 
 interface DirectoryFile extends IndexedFile {
   readonly path: string;
-  /** Set by the first read of a large file. It knows which version was read. */
+  /** The reader of a large file, created at its first read. It notices if the file changes before a later read. */
   source?: RepeatableSource;
-  /** The same for a small file. */
+  /** The change time of a small file at its last read, by which a resumed read notices that the file has changed. */
   changedNs?: bigint;
 }
 
@@ -44,7 +47,7 @@ export async function openDirectorySource(root: string): Promise<DirectorySource
   };
 }
 
-/** Small files that follow each other share a piece. */
+/** Yields the index and then the files, from byte `start` on. Consecutive small files are joined into one piece. */
 async function* directoryPieces(
   index: Uint8Array,
   files: readonly DirectoryFile[],
@@ -73,7 +76,7 @@ async function* directoryPieces(
 }
 
 function readSmallFile(file: DirectoryFile, start: number): Uint8Array {
-  // The path may lead to a pipe by now, which would block.
+  // `O_NONBLOCK` is needed because the file may have been replaced by a named pipe, whose opening would block.
   const descriptor = openSync(file.path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
     const before = fstatSync(descriptor, { bigint: true });
@@ -97,7 +100,7 @@ async function* largeFilePieces(file: DirectoryFile, start: number): AsyncGenera
     if (position > file.byteLength) break;
     yield piece;
   }
-  // The index has the size that the file had when the directory was listed.
+  // The index was sent with the size that the file had when it was listed, so any other size is an error.
   if (position !== file.byteLength) throw changedError(file.name);
 }
 

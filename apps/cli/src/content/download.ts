@@ -15,13 +15,16 @@ import { systemPath } from "./system-path.ts";
 export interface Downloaded {
   readonly hash: string | undefined;
   readonly byteLength: number;
-  /** `undefined` for a single file. */
+  /** The number of files of a directory, or `undefined` if the content is a single file. */
   readonly fileCount: number | undefined;
 }
 
 export interface DownloadTarget {
   readonly file: string;
-  /** A value is written as it is, even if it is a directory that a program has stored under its key. */
+  /**
+   * Whether content in the format of a directory is unpacked. It is false for the value of a key, which is always
+   * written as one file.
+   */
   readonly mayBeDirectory: boolean;
 }
 
@@ -29,7 +32,7 @@ interface Download {
   readonly source: RemoteSource;
   readonly file: string;
   readonly mayBeDirectory: boolean;
-  /** Once it exists, what has arrived can be continued. */
+  /** The temporary file or directory, once it is open. From then on, an interrupted download can be resumed. */
   staged?: StagedContent;
 }
 
@@ -37,8 +40,8 @@ const LINE_FEED = 0x0a;
 const TAKEN_BYTES = 1_048_576;
 
 /**
- * Writes content to a file, or to a directory if it is one. After Ctrl-C or an error nothing has the final name, and what
- * has arrived is kept for the next run.
+ * Downloads content to a file, or to a directory if it is one. After Ctrl-C or an error, nothing appears under the
+ * final name, and the part that has arrived is kept so that the next run can resume.
  */
 export async function downloadTo(
   invocation: Invocation,
@@ -83,7 +86,7 @@ async function run(invocation: Invocation, download: Download, signal: AbortSign
       return { hash, byteLength, fileCount: undefined };
     }
     const directory = mayBeDirectory ? await readDirectoryIndex(reader, byteLength) : undefined;
-    // Loaded when needed: other commands start without the code of blobs.
+    // The import is dynamic so that other commands start without loading the code for blobs.
     const { StagedContent } = await import("./staged-content.ts");
     const staged = await StagedContent.open({ path, hash, byteLength, directory, isCollection: source.isCollection });
     download.staged = staged;
@@ -100,7 +103,10 @@ async function run(invocation: Invocation, download: Download, signal: AbortSign
   }
 }
 
-/** @returns `undefined` for content that is not a directory, all of which is in the reader again */
+/**
+ * Reads the index line with which the content of a directory starts.
+ * @returns `undefined` if the content is not a directory, after putting the bytes that were read back into the reader
+ */
 export async function readDirectoryIndex(
   reader: PieceReader,
   byteLength: number,

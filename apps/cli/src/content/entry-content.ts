@@ -1,4 +1,6 @@
-/** The bytes of the value that an entry has, which may be of a change or an earlier revision. */
+/**
+ * Reads and prints the value of an entry, which may come from a watch or an earlier revision and need not be current.
+ */
 import { AspenError, limits as apiLimits, type CallOptions } from "@aspenjs/api";
 import type { CheckedEntry } from "@aspenjs/operator/internal";
 import { freeBytes } from "@aspenjs/runtime/internal";
@@ -7,9 +9,9 @@ import type { Report } from "../output/report.ts";
 import type { ClusterClient } from "../terminal/host.ts";
 
 /**
- * A large value is read by its hash, so it is never a later value of the key. One that a single call cannot return comes
- * piece by piece.
- * @throws AspenError `compacted` when the nodes have removed the content
+ * Returns the value of an entry. A large value is read by its hash, so it is never a later value of the key. A value
+ * that is too large for one call is returned as a stream.
+ * @throws AspenError `compacted` if the nodes have removed the content
  */
 export async function contentOf(
   { store, blobs }: ClusterClient,
@@ -44,7 +46,10 @@ export async function printWithValue(
   await printPieces(invocation, content);
 }
 
-/** Prints content that comes from a node, and frees each piece: as garbage, they would cost more than their verification. */
+/**
+ * Writes downloaded pieces to standard output, and frees each at once, because leaving them to the garbage collector
+ * would cost more time than verifying their hashes.
+ */
 export async function printPieces({ host }: Invocation, pieces: AsyncIterable<Uint8Array>): Promise<void> {
   for await (const piece of pieces) {
     await host.terminal.output.write(piece);

@@ -8,27 +8,35 @@ import { systemPath } from "./system-path.ts";
 
 /** Content that a command sends: a file, a directory, or standard input. */
 export interface LocalSource {
-  /** As the user has named it. */
+  /** The path as the user has typed it, or "standard input", for messages. */
   readonly name: string;
-  /** Whether its files can become blobs of their own. A directory with very many files is one blob. */
+  /**
+   * Whether this is a directory whose files can be stored as separate blobs. One with too many files is a single blob.
+   */
   readonly isCollection: boolean;
-  /** `undefined` for a pipe. */
+  /** The size of the content, or `undefined` for a pipe. */
   readonly byteLength: number | undefined;
-  /** What is left out of a directory. */
+  /** The files of a directory that are not stored, such as symbolic links. */
   readonly omitted: readonly OmittedFile[];
   /**
-   * Files and directories can be read again from any byte on, so that an interrupted upload continues. Reading throws a
-   * `UsageError` once a file has changed.
+   * Returns the content. A file or directory can be read again from any offset, so that an interrupted upload can
+   * resume. Reading throws a `UsageError` if a file has changed.
    */
   pieces(): AsyncIterable<Uint8Array> | RepeatableSource;
 }
 
-/** @throws UsageError when there is no such file */
+/**
+ * Opens a file or a directory, or standard input for `-`.
+ * @throws UsageError if there is no such file
+ */
 export function openLocalSource(path: string, host: Host): Promise<LocalSource> {
   return openSource(path, host, openDirectory);
 }
 
-/** @throws UsageError when there is no such file; for a directory with this advice, before its files are listed */
+/**
+ * Opens a file, or standard input for `-`.
+ * @throws UsageError if there is no such file, or with `directoryAdvice` if the path is a directory
+ */
 export function openLocalFile(path: string, host: Host, directoryAdvice: string): Promise<LocalSource> {
   return openSource(path, host, () => {
     throw new UsageError(`${path} is a directory; ${directoryAdvice}`);
@@ -67,13 +75,16 @@ async function openSource(
 }
 
 async function openDirectory(name: string, root: string): Promise<LocalSource> {
-  // Loaded when needed: other commands start without the code of blobs.
+  // The import is dynamic so that other commands start without loading the code for blobs.
   const { openDirectorySource } = await import("./directory-source.ts");
   const { readFrom, ...directory } = await openDirectorySource(root);
   return { name, ...directory, pieces: () => repeatable(readFrom) };
 }
 
-/** The exit code of `conflict` would tell a script that a condition in the cluster did not hold. */
+/**
+ * Reads a file from `start` on. If the file changes meanwhile, `conflict` becomes a usage error, because the exit code
+ * of `conflict` would tell a script that a condition in the cluster did not hold.
+ */
 async function* filePieces(source: RepeatableSource, start: number): AsyncGenerator<Uint8Array, undefined> {
   try {
     yield* source.readFrom(start);

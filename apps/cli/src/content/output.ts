@@ -1,4 +1,4 @@
-/** Every command writes to a path that the user has named through this file. */
+/** Writes the output files that users name on the command line. All commands use this module for that. */
 import { fstatSync } from "node:fs";
 import { AspenError } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
@@ -11,8 +11,8 @@ const STANDARD_OUTPUT = 1;
 const STANDARD_ERROR = 2;
 
 /**
- * Writes what `fill` produces, as `writeOutputFile` does. If the path leads to standard output or standard error, the
- * command's report moves to the other one.
+ * Writes what `fill` produces to the file, as `writeOutputFile` does. If the path leads to standard output or standard
+ * error, as `/dev/stdout` does, the command prints its own messages on the other stream.
  * @throws AspenError `invalid_request`, `disk_full`
  */
 export async function writeOutput<Result>(
@@ -23,7 +23,7 @@ export async function writeOutput<Result>(
 ): Promise<Result> {
   const { workingDirectory, terminal } = invocation.host;
   const path = systemPath(workingDirectory, file);
-  // Loaded when needed: most commands write no file.
+  // The import is dynamic because most commands write no file.
   const { findOutputTarget, writeOutputFile } = await import("@aspenjs/runtime/internal/output");
   const target = await findOutputTarget(path);
   invocation.reserve({ output: leadsTo(target, STANDARD_OUTPUT), errors: leadsTo(target, STANDARD_ERROR) });
@@ -41,7 +41,10 @@ export async function writeOutput<Result>(
   }
 }
 
-/** Returns other errors as they are. An `AspenError` with this code is about the disk of a node. */
+/**
+ * Turns the system's error about a full local disk into one with advice, and returns any other error unchanged. An
+ * `AspenError` with the code `disk_full` is also unchanged, because it is about the disk of a node.
+ */
 export function explainFullDisk(error: unknown, file: string, neededSpace: string): unknown {
   if (error instanceof AspenError || errorCodeOf(error) !== "disk_full") return error;
   const message = `the disk of ${file} is full. Free ${neededSpace} there, and run the command again`;
@@ -50,7 +53,8 @@ export function explainFullDisk(error: unknown, file: string, neededSpace: strin
 
 function leadsTo(target: OutputTarget, descriptor: number): boolean {
   if (target.kind === "descriptor" && target.descriptor === descriptor) return true;
-  // A terminal or /dev/null takes both the data and the report. Pipes have no inode on Windows.
+  // A terminal or /dev/null can take both the data and the report, so it does not count. On Windows, pipes have no
+  // inode to compare.
   if (target.kind === "missing" || target.stats.isCharacterDevice() || target.stats.ino === 0) return false;
   const { dev, ino } = fstatSync(descriptor);
   return target.stats.dev === dev && target.stats.ino === ino;

@@ -7,7 +7,7 @@ export class PieceReader {
     this.#pieces = pieces[Symbol.asyncIterator]();
   }
 
-  /** The next bytes, at most this many; `undefined` at the end. */
+  /** Returns the next bytes, at most `byteLengthMax` of them, or `undefined` at the end of the stream. */
   async take(byteLengthMax: number): Promise<Uint8Array | undefined> {
     while (this.#rest.byteLength === 0) {
       const next = await this.#pieces.next();
@@ -19,7 +19,7 @@ export class PieceReader {
     return taken;
   }
 
-  /** This many bytes, or fewer at the end. */
+  /** Returns exactly `byteLength` bytes, or fewer if the stream ends first. */
   async takeAll(byteLength: number): Promise<Uint8Array> {
     const parts: Uint8Array[] = [];
     let takenBytes = 0;
@@ -32,7 +32,7 @@ export class PieceReader {
     return Buffer.concat(parts);
   }
 
-  /** Puts bytes back in front of the others. */
+  /** Puts bytes back, so that the next read returns them first. */
   putBack(bytes: Uint8Array): void {
     this.#rest = this.#rest.byteLength === 0 ? bytes : Buffer.concat([bytes, this.#rest]);
   }
@@ -43,7 +43,7 @@ export class PieceReader {
     }
   }
 
-  /** Gives up the rest of the stream. */
+  /** Closes the stream without reading the rest of it. */
   async close(): Promise<void> {
     await this.#pieces.return?.();
   }

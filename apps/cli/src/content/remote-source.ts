@@ -4,18 +4,21 @@ import type { CheckedStore } from "@aspenjs/operator/internal";
 
 /** A value or blob that is read from the cluster. */
 export interface RemoteSource {
-  /** `undefined` for a small value. */
+  /** The hash of the blob, or `undefined` for a small value, which is not stored as a blob. */
   readonly hash: string | undefined;
   readonly byteLength: number;
-  /** The content is a directory, and `hash` is the hash of its collection. */
+  /** Whether the content is a directory whose files are separate blobs. `hash` is then the hash of their list. */
   readonly isCollection: boolean;
   /** The whole content. */
   readonly pieces: AsyncIterable<Uint8Array>;
-  /** The content from this byte on. */
+  /** Requests the content again from byte `start` on, to resume a download. */
   readFrom(start: number): Promise<AsyncIterable<Uint8Array>>;
 }
 
-/** @throws AspenError `not_found` */
+/**
+ * Opens a blob or a stored directory for reading.
+ * @throws AspenError `not_found` if there is no such blob
+ */
 export async function openBlob(blobs: BlobClient, hash: string, options: TransferOptions): Promise<RemoteSource> {
   const directory = await blobs.getDirectory(hash, {}, options);
   if (directory !== undefined) {
@@ -36,7 +39,7 @@ export async function openBlob(blobs: BlobClient, hash: string, options: Transfe
   };
 }
 
-/** @returns `undefined` when the key does not exist */
+/** Opens the value of a key for reading, or returns `undefined` if the key does not exist. */
 export async function openValue(
   store: CheckedStore,
   request: GetStreamRequest,

@@ -21,7 +21,7 @@ export interface StagedContentOptions {
   readonly path: string;
   readonly hash: string;
   readonly byteLength: number;
-  /** The hash is that of a collection. */
+  /** Whether the content is a directory whose files are separate blobs, which changes how `hash` is computed. */
   readonly isCollection: boolean;
   /** For a directory: its index, and the bytes that the index was read from. */
   readonly directory: { readonly index: DirectoryIndex; readonly line: Uint8Array } | undefined;
@@ -29,14 +29,14 @@ export interface StagedContentOptions {
 
 interface StagedFile {
   readonly path: string;
-  /** Where its content begins in the blob. */
+  /** The offset at which the file's content begins in the downloaded stream. */
   readonly offset: number;
   readonly byteLength: number;
 }
 
 const HASH_DIGITS_SHOWN = 12;
 const WRITTEN_BYTES = 1_048_576;
-/** Nothing is cut off: another run may write the same content to the same file. */
+/** Opens a file without truncating it, because another run may be writing the same content to the same file. */
 const KEEPING_FLAG = "r+";
 const NO_BYTES = new Uint8Array(0);
 
@@ -44,7 +44,7 @@ export class StagedContent {
   readonly #output: StagedOutput;
   readonly #options: StagedContentOptions;
   readonly #files: readonly StagedFile[];
-  /** All bytes before this one are there. */
+  /** How many bytes of the content, counted from its start, have been written to the temporary files. */
   #presentBytes = 0;
   #isContinued = false;
 
@@ -64,7 +64,10 @@ export class StagedContent {
     });
   }
 
-  /** @throws AspenError `invalid_request` if the path does not allow the content */
+  /**
+   * Opens the temporary file or directory, and finds out how much an earlier run has written.
+   * @throws AspenError `invalid_request` if the content cannot be written to this path
+   */
   static async open(options: StagedContentOptions): Promise<StagedContent> {
     const { path, hash, directory } = options;
     const resumeKey = hash.slice(0, HASH_DIGITS_SHOWN);
@@ -77,12 +80,12 @@ export class StagedContent {
     return staged;
   }
 
-  /** An earlier run has written a part. */
+  /** Whether an earlier, interrupted run has already written a part of the content. */
   get isContinued(): boolean {
     return this.#isContinued;
   }
 
-  /** Content has arrived that the next run would find. */
+  /** Whether some content has been written from which the next run could resume. */
   get isWorthKeeping(): boolean {
     return this.#output.isResumable && this.#presentBytes > (this.#options.directory?.index.byteLength ?? 0);
   }
@@ -109,7 +112,11 @@ export class StagedContent {
     }
   }
 
-  /** Compares what an earlier run has written, and gives the content its name. @throws AspenError `corrupt` */
+  /**
+   * Gives the content its final name. If an earlier run has written a part, the whole is first checked against the
+   * hash.
+   * @throws AspenError `corrupt` if it does not match
+   */
   async finish(): Promise<void> {
     const { path, hash } = this.#options;
     if (this.#isContinued && (await this.#hash()) !== hash) {
@@ -155,7 +162,7 @@ export class StagedContent {
         if (piece === undefined) throw endedEarlyError();
         await writing;
         writing = write(piece, position);
-        // It is awaited before the next write, or at the end.
+        // A failure is not lost: `writing` is awaited before the next write, or in the `finally` block.
         writing.catch(() => {});
         position += piece.byteLength;
       }
@@ -170,7 +177,10 @@ export class StagedContent {
     return new AspenError("conflict", `another command has written ${this.#options.path} at the same time`);
   }
 
-  /** Files are written one after the other, so the first one that is too short ends what is there. */
+  /**
+   * Returns how many bytes an earlier run has written. Files are written in order, so the count ends in the first file
+   * that is too short.
+   */
   async #findPresent(): Promise<number> {
     let presentBytes = this.#options.directory?.index.byteLength ?? 0;
     for (const { path, offset, byteLength } of this.#files) {
@@ -178,7 +188,7 @@ export class StagedContent {
         (stats) => (stats.isFile() ? stats.size : 0),
         () => 0,
       );
-      // The hash covers no more than this.
+      // Surplus bytes are cut off, because the check of the hash would not notice them.
       if (size > byteLength) await truncate(path, byteLength);
       presentBytes = offset + Math.min(size, byteLength);
       if (size < byteLength) break;

@@ -6,7 +6,7 @@ import type { Host } from "../terminal/host.ts";
 import { globalOptionsOf } from "./global-options.ts";
 import { Invocation } from "./invocation.ts";
 
-/** A command line, or one with a remark. */
+/** An example for the help: a command line, or a command line and a remark about it. */
 type Example = string | readonly [line: string, remark: string];
 
 /** A command of commander, with the parts that all commands of `aspen` have. */
@@ -45,7 +45,7 @@ export class AspenCommand extends Command {
 /** The root of all commands. It keeps the invocation and the exit code of the one that has run. */
 export class Program extends AspenCommand {
   readonly host: Host;
-  /** The command line, with any `--`, which commander removes. */
+  /** The words of the command line, including any `--`, which commander removes from its own arguments. */
   words: readonly string[] = [];
   invocation: Invocation | undefined;
   exitCode: ExitCode = EXIT_CODES.ok;

@@ -1,5 +1,8 @@
-/** The words that users of other stores type: they work here, or are answered with the command that does it. */
-/** The commands of `kv` work without it, too. */
+/**
+ * Helps users who type the commands of other stores, such as etcdctl or redis-cli. Some of those commands work here
+ * too, and the others are answered with Aspen's equivalent.
+ */
+/** The subcommands of `kv`, which also work without the word `kv`, as in `aspen get KEY`. */
 export const KV_COMMANDS: ReadonlySet<string> = new Set([
   "get",
   "put",
@@ -38,7 +41,7 @@ const ACCESS = "aspen cluster ticket --access read --prefix PREFIX";
 const SERVICE = 'aspen up, for a cluster on this machine; "aspen-node" is the service';
 
 const ANSWERS: Readonly<Record<string, string>> = {
-  // etcdctl
+  // The commands of etcdctl.
   alarm: HEALTH,
   auth: ACCESS,
   compact: COMPACTION,
@@ -56,7 +59,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
   snapshot: "aspen cluster backup FILE",
   user: ACCESS,
   version: "aspen --version",
-  // consul, nats
+  // The commands of consul and nats.
   agent: SERVICE,
   "kv add": "aspen kv put BUCKET/KEY VALUE: a bucket is the first part of the keys",
   "kv create": CREATE,
@@ -65,7 +68,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
   operator: MEMBERS,
   server: SERVICE,
   start: SERVICE,
-  // redis-cli
+  // The commands of redis-cli.
   dbsize: "aspen kv scan --count",
   decr: "aspen kv cas KEY --expect VALUE --value NEW",
   exists: "aspen kv get KEY, which exits with 3 if the key does not exist",
@@ -82,7 +85,7 @@ const ANSWERS: Readonly<Record<string, string>> = {
   setnx: CREATE,
   subscribe: "aspen kv watch KEY",
   ttl: "aspen lease ttl ID",
-  // kubectl
+  // The commands of kubectl.
   apply: "aspen kv import FILE",
   "cluster-info": STATUS,
   create: CREATE,
@@ -105,7 +108,7 @@ const OPTION_ANSWERS: Readonly<Record<string, string>> = {
   "-w": "-o",
 };
 
-/** The words that name commands, and where they are. */
+/** Returns the words before `--` that are neither options nor values of global options, each with its position. */
 function operandsOf(words: readonly string[]): readonly (readonly [string, number])[] {
   const operands: (readonly [string, number])[] = [];
   for (let position = 0; position < words.length; position += 1) {
@@ -122,13 +125,16 @@ export function commandNameOf(words: readonly string[]): string | undefined {
   return operandsOf(words)[0]?.[0];
 }
 
-/** Puts `kv` before its commands. */
+/** Inserts the word `kv` where the user has left it out, so that `aspen get` becomes `aspen kv get`. */
 export function completeWords(words: readonly string[]): readonly string[] {
   const [name, position] = operandsOf(words)[0] ?? ["", 0];
   return KV_COMMANDS.has(name) ? [...words.slice(0, position), "kv", ...words.slice(position)] : words;
 }
 
-/** The command that does what other stores call by this name. `group` is empty, or as `kv`. */
+/**
+ * Returns Aspen's equivalent of another store's command, if one is known. `group` is the command under which the
+ * unknown `name` was typed, such as `kv`, or is empty.
+ */
 export function answerUnknownCommand(group: string, name: string, words: readonly string[]): string | undefined {
   const names = operandsOf(words).map(([word]) => word.toLowerCase());
   const next = names[names.indexOf(name.toLowerCase()) + 1];

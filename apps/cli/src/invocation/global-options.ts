@@ -13,7 +13,7 @@ export interface GlobalOptions {
   readonly ticketFile: string | undefined;
   readonly dataDir?: string | undefined;
   readonly endpoint: string | undefined;
-  /** For each call to the cluster. */
+  /** The deadline of each call to the cluster. */
   readonly deadlineMs: number;
 }
 

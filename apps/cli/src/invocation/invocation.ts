@@ -10,7 +10,7 @@ export class Invocation {
   readonly host: Host;
   readonly options: GlobalOptions;
   readonly #ticketEnvironment: TicketEnvironment;
-  /** Standard input and pipes can be read only once. */
+  /** The ticket, which is cached because standard input and pipes can be read only once. */
   #ticket: Promise<FoundTicket> | undefined;
   #ticketSource: string | undefined;
   #reportStream: OutputStream | undefined;
@@ -20,7 +20,8 @@ export class Invocation {
     this.host = options.ticket === "-" || options.ticketFile === "-" ? withoutInput(host) : host;
     const { dataDir } = options;
     if (dataDir !== undefined) {
-      // A command may also use another ticket, such as that of a blob in another cluster.
+      // Only connections with the command's own ticket go through `dataDir`. A command may also use another ticket,
+      // such as that of a blob in another cluster.
       const connect: Host["connect"] = async (to) =>
         host.connect(to.ticket === (await this.#ticket)?.text ? { ...to, dataDir } : to);
       this.host = Object.create(host, { connect: { value: connect } }) as Host;
@@ -31,7 +32,7 @@ export class Invocation {
     this.#hintStream = host.terminal.errors;
   }
 
-  /** The source of the ticket, if the command has used one. */
+  /** Where the ticket was found, such as a file or a variable, if the command has used one. */
   get ticketSource(): string | undefined {
     return this.#ticketSource;
   }
@@ -62,8 +63,8 @@ export class Invocation {
   }
 
   /**
-   * Names the streams that carry the content of an output file, such as `/dev/stdout`. The report and the hints move to
-   * the other stream. If both carry the content, the report is left out.
+   * Reserves standard output or standard error for the content of an output file, such as `/dev/stdout`. The report and
+   * the hints move to the other stream. If both streams are reserved, the report is left out.
    */
   reserve(isReserved: { readonly output: boolean; readonly errors: boolean }): void {
     const { output, errors } = this.host.terminal;
@@ -75,7 +76,7 @@ export class Invocation {
     if (this.#reportStream !== undefined) await printReport(this.#reportStream, this.options.output, report);
   }
 
-  /** Reports a change that has no result, so that `-o raw` prints nothing. */
+  /** Reports a change that has no result value. With `-o raw` it prints nothing. */
   printDone(json: JsonValue, text: string): Promise<void> {
     return this.print({ json, table: () => text, raw: () => "" });
   }
@@ -86,7 +87,7 @@ export class Invocation {
   }
 }
 
-/** Closes the client afterwards. */
+/** Connects to the cluster, runs `work` with the client, and closes the client afterwards. */
 export async function withConnection<Result>(
   host: Host,
   options: ConnectOptions,
@@ -100,7 +101,10 @@ export async function withConnection<Result>(
   }
 }
 
-/** After the ticket, standard input would look like an empty value. */
+/**
+ * Returns a host whose standard input throws a usage error. It is used when the ticket is read from standard input,
+ * because a second read would find it empty and take that for an empty value.
+ */
 function withoutInput(host: Host): Host {
   const chunks = (): never => {
     throw new UsageError("standard input cannot supply both the client ticket and other input; use a file for one");

@@ -1,4 +1,4 @@
-/** Entries, leases and read labels in the formats that several commands print. */
+/** Formats entries, leases, and the consistency and revision of a read, for the commands that print them. */
 import type { LeaseStatus, ReadLabel } from "@aspenjs/api";
 import { encodeValueBlob } from "@aspenjs/api/internal";
 import { entryValueFields, printable, printableEntryValue, type CheckedEntry } from "@aspenjs/operator/internal";
@@ -12,7 +12,7 @@ export interface EntryOptions {
 }
 
 export interface EntryTableOptions extends EntryOptions {
-  /** Whether the table has a column for leases. By default, if an entry is bound to a lease. */
+  /** Whether the table has a column for leases. By default it has one if any entry is bound to a lease. */
   readonly showsLeases?: boolean;
 }
 
@@ -28,7 +28,7 @@ export function entryJson(entry: CheckedEntry, { keysOnly = false }: EntryOption
   };
 }
 
-/** Rounds down: the lease has at least this much time left. */
+/** Converts a lease for JSON output. The remaining time is rounded down, so the lease has at least that much left. */
 export function leaseJson({ leaseId, ttlMs, remainingMs }: LeaseStatus): JsonObject {
   return { leaseId: String(leaseId), ttlMs, remainingMs: Math.floor(remainingMs) };
 }
@@ -67,7 +67,9 @@ export function entryLines(
   return Buffer.concat(entries.flatMap((entry) => [Buffer.from(`${entry.key}\t`), rawValue(entry), Buffer.from("\n")]));
 }
 
-/** A value within a line of the `raw` format. */
+/**
+ * Returns an entry's value for a line of the `raw` format: its bytes, or for a large value, the reference to its blob.
+ */
 export function rawValue(entry: CheckedEntry): Uint8Array {
   return entry.blob === undefined ? entry.value : encodeValueBlob(entry.blob);
 }

@@ -17,20 +17,20 @@ export type JsonValue =
 /** The result of a command in every output format. IDs are the same decimal text in all of them. */
 export interface Report {
   readonly json: JsonValue;
-  /** The lines of `jsonl`. Without them it is `json` on one line. */
+  /** The lines of the `jsonl` format. If they are not given, that format prints `json` on one line. */
   readonly jsonLines?: readonly JsonValue[];
   readonly table: (view: TableView) => string;
-  /** The bare value, byte for byte. */
+  /** Returns the output of the `raw` format: the bare value, byte for byte. */
   readonly raw: () => string | Uint8Array;
 }
 
 export interface TableView {
   readonly style: Style;
-  /** `undefined` when the output is not a terminal: lines are not cut. */
+  /** The width at which lines are cut, or `undefined` if the output is not a terminal and nothing is cut. */
   readonly widthMax: number | undefined;
 }
 
-/** Colours by meaning. Without colour, the functions return their text unchanged. */
+/** Functions that colour text by its meaning. If colours are off, they return their text unchanged. */
 export interface Style {
   heading(text: string): string;
   faint(text: string): string;
@@ -66,7 +66,9 @@ export async function printReport(output: OutputStream, format: OutputFormat, re
   }
 }
 
-/** The host has already decided about colour, so `styleText` must not look at the stream. */
+/**
+ * Creates the colour functions. `hasColor` has already been decided, so `styleText` is told not to check the stream.
+ */
 function createStyle(hasColor: boolean): Style {
   const paint = (format: Format) => (text: string) =>
     hasColor ? styleText(format, text, { validateStream: false }) : text;

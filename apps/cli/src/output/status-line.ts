@@ -7,7 +7,7 @@ const CLEAR_LINE = "\r\u001b[2K";
 /** The progress of a command on standard error: redrawn in place on a terminal, a new line every few seconds elsewhere. */
 export class StatusLine {
   readonly #host: Host;
-  /** Gets the width of the terminal. Nothing is printed while the text is empty. */
+  /** Returns the text of the line, given the width of the terminal if there is one. Empty text is not printed. */
   readonly #render: (columns: number | undefined) => string;
   readonly #timer: NodeJS.Timeout;
 

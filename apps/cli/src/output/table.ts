@@ -8,7 +8,7 @@ export interface Column {
 
 export interface TableOptions {
   readonly style?: Style;
-  /** Cells of the last column are cut to fit. */
+  /** The width of the terminal. Cells of the last column are cut to fit it. */
   readonly widthMax?: number | undefined;
 }
 
@@ -61,7 +61,7 @@ export function itemTable<Item>(
   return formatTable(list, rows, options);
 }
 
-/** One name and value on each line. */
+/** Formats names and values in two aligned columns, with one pair on each line. */
 export function formatFields(fields: readonly (readonly [string, string])[], style: Style = PLAIN_STYLE): string {
   const width = Math.max(...fields.map(([name]) => textWidth(name)));
   return fields.map(([name, value]) => `${style.faint(padToWidth(name, width))}${GAP}${value}`).join("\n");

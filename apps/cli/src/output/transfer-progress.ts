@@ -4,7 +4,7 @@ import { StatusLine } from "./status-line.ts";
 
 export interface Transferred {
   readonly pairs: number;
-  /** Only needed when the total size is known. */
+  /** How many bytes of the source have been processed. It is needed only if the total size is known. */
   readonly bytes?: number;
 }
 
@@ -28,20 +28,25 @@ export function showTransfer(host: Host, transferred: () => Transferred, bytesTo
 
 export interface BytesState {
   readonly doneBytes: number;
-  /** These were done before, and say nothing about the rate. */
+  /**
+   * The bytes that were already done when the measurement began, as in a resumed download. The rate leaves them out.
+   */
   readonly startBytes: number;
   readonly bytesTotal: number | undefined;
   readonly elapsedMs: number;
 }
 
 export interface ShownContent {
-  /** A function if it changes. */
+  /** The size of the content, a function that returns it if it can change, or `undefined` if it is unknown. */
   readonly bytesTotal: number | (() => number) | undefined;
-  /** The cluster stores it, which takes longer than sending it. */
+  /** Whether this is an upload. Once all bytes are sent, the line then says that the members are still storing them. */
   readonly isStored?: boolean;
 }
 
-/** Shows the progress of content, measured from now on. Only people at a terminal need it. */
+/**
+ * Shows the progress of an upload or download in bytes, measured from now on. Nothing is shown unless standard error is
+ * a terminal.
+ */
 export function showBytes(
   host: Host,
   doneBytes: () => number,
@@ -60,7 +65,7 @@ export function showBytes(
   });
 }
 
-/** Percentage, size, rate and remaining time. */
+/** Formats the progress in bytes: the percentage, the size, the rate and the remaining time. */
 export function bytesText({ doneBytes, startBytes, bytesTotal, elapsedMs }: BytesState): string {
   const rate = ratePerSecond(doneBytes - startBytes, elapsedMs);
   const share = shareOf(doneBytes, bytesTotal);
@@ -74,7 +79,7 @@ export function bytesText({ doneBytes, startBytes, bytesTotal, elapsedMs }: Byte
   return parts.join("  ");
 }
 
-/** Percentage, keys, rate and remaining time. */
+/** Formats the progress in keys: the percentage, the number of keys, the rate and the remaining time. */
 export function transferText({ pairs, bytes = 0, bytesTotal, elapsedMs }: TransferState): string {
   const parts = [`${formatCount(pairs)} keys`, `${formatCount(ratePerSecond(pairs, elapsedMs))}/s`];
   const share = shareOf(bytes, bytesTotal);
@@ -88,7 +93,7 @@ export function progressBar(state: TransferState, columns: number): string {
   return withBar(transferText(state), shareOf(state.bytes ?? 0, state.bytesTotal), columns);
 }
 
-/** The text after a bar that fills the rest of the line. */
+/** Puts a progress bar before the text, if the share is known and the line has room for a bar. */
 function withBar(text: string, share: number | undefined, columns: number): string {
   const width = Math.min(BAR_WIDTH_MAX, columns - text.length - 3);
   if (share === undefined || width < BAR_WIDTH_MIN) return text.slice(0, columns - 1);
@@ -96,7 +101,7 @@ function withBar(text: string, share: number | undefined, columns: number): stri
   return `${"━".repeat(filled)}${"╌".repeat(width - filled)}  ${text}`;
 }
 
-/** `undefined` if the size of the source is unknown. */
+/** Returns the fraction that is done, from 0 to 1, or `undefined` if the total size is unknown or zero. */
 function shareOf(bytes: number, bytesTotal: number | undefined): number | undefined {
   return bytesTotal === undefined || bytesTotal === 0 ? undefined : Math.min(1, bytes / bytesTotal);
 }

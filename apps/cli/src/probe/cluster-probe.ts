@@ -1,4 +1,7 @@
-/** Probes for `health`, `metrics` and `replace`: they end within the deadline in any state of the nodes. */
+/**
+ * Asks nodes for their status, for `health`, `metrics` and `cluster replace`. Each such probe ends within its deadline,
+ * whatever state the nodes are in.
+ */
 import { AspenError, type ClusterState } from "@aspenjs/api";
 import {
   membersOf,
@@ -74,7 +77,10 @@ function assertTicketAccepted(failure: Unreachable): Unreachable {
   throw new UsageError(`the node rejects the ticket: ${failure.reason}`);
 }
 
-/** Returns `undefined` when the time is over. Calls have deadlines of their own, but closing a connection has none. */
+/**
+ * Waits at most `durationMs` for the work, and returns `undefined` if it takes longer. Calls have deadlines of their
+ * own, but closing a connection has none.
+ */
 export async function within<Value>(host: Host, durationMs: number, work: Promise<Value>): Promise<Value | undefined> {
   const done = new AbortController();
   try {

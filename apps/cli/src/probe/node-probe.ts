@@ -19,7 +19,7 @@ export interface ProbeOptions {
 /** Probes all addresses of a member, since some may not be reachable from here. The first answer wins. */
 export function probeMember(host: Host, { nodeId, addresses }: Member, options: ProbeOptions): Promise<Probe> {
   if (addresses.length === 0) {
-    // A lone node that does not listen answers through its directory.
+    // A single node that does not listen on the network has no address, and is reached through its data directory.
     return probeEndpoint(host, undefined, options).then((probe) =>
       probe.kind === "answered" && probe.metrics.nodeId === nodeId ? probe : unreachable("it has no known address"),
     );
@@ -27,7 +27,7 @@ export function probeMember(host: Host, { nodeId, addresses }: Member, options: 
   const failures: Unreachable[] = [];
   const attempt = async (endpoint: string, deadlineMs: number): Promise<Probe> => {
     const probe = await probeEndpoint(host, endpoint, { ...options, deadlineMs });
-    // Another node may have taken the address of one that is gone.
+    // The ID is checked because another node may have taken over the address of a member that is gone.
     if (probe.kind === "answered" && probe.metrics.nodeId === nodeId) return probe;
     failures.push(probe.kind === "answered" ? unreachable("another node answers at its address") : probe);
     throw new AspenError("unavailable", "the member does not answer at this address");
@@ -74,7 +74,10 @@ export async function probeEndpoint(
   }
 }
 
-/** Returns `undefined` if the node's release does not observe its peers, or if another node has answered. */
+/**
+ * Returns what a node reports about its disk and its peers. Returns `undefined` if its release has no such report, or
+ * if another node has answered.
+ */
 export async function observationOf(
   client: ClusterClient,
   nodeId: NodeId,
@@ -84,7 +87,10 @@ export async function observationOf(
   return observation?.nodeId === nodeId ? observation : undefined;
 }
 
-/** A node refuses requests that its release does not know, and those that the ticket does not allow. */
+/**
+ * Turns an `AspenError` into `undefined`, for optional requests: a node refuses those that its release does not know,
+ * and those that the ticket does not allow.
+ */
 function ignoreRefusal(error: unknown): undefined {
   if (!(error instanceof AspenError)) throw error;
 }
@@ -96,7 +102,9 @@ function stuckAmong(documents: readonly DocumentStatus[]): readonly StuckDocumen
   });
 }
 
-/** A refused connection says more than silence, and silence says more than a failure without contact. */
+/**
+ * Picks the failure that tells the user most: a refused connection, then an address that stayed silent, then any other.
+ */
 function mostSpecific(failures: readonly Unreachable[]): Unreachable {
   const found = (["refused", "silent"] as const).map((kind) => failures.find(({ contact }) => contact === kind));
   return found.find((failure) => failure !== undefined) ?? failures[0] ?? unreachable("no address was tried");

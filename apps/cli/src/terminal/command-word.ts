@@ -1,9 +1,9 @@
 import { shellWord } from "@aspenjs/operator/internal";
 
 /**
- * Quotes a word of a printed command for the shells of this system. On Windows, PowerShell, cmd.exe and Git Bash all read
- * a usual path in double quotes. No form suits all three for other text, so that is quoted for PowerShell, which also
- * takes typographic quotes for quotes.
+ * Quotes a word of a printed command for the shells of this system. On Windows, PowerShell, cmd.exe and Git Bash all
+ * accept an ordinary path in double quotes. Other text has no form that suits all three, so it is quoted for
+ * PowerShell, which also treats typographic quotes as quotes.
  */
 export function commandWord(text: string, platform = process.platform): string {
   if (platform !== "win32") return shellWord(text);

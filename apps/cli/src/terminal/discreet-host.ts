@@ -2,8 +2,9 @@ import { secretsIn, withoutSecrets } from "@aspenjs/runtime/internal";
 import type { Host, OutputStream } from "./host.ts";
 
 /**
- * Errors and hints repeat the words of the command line, and standard error often ends up in a log. This host hides tickets
- * there, and the secrets among the words. Bytes pass unchanged: they are content, or the output of another program.
+ * Returns a host that hides tickets, and any secrets from the command line, in the text on standard error. Errors and
+ * hints repeat the user's words, and standard error often ends up in a log. Bytes pass unchanged, because they are
+ * content or the output of another program.
  */
 export function discreetHost(host: Host, words: readonly string[]): Host {
   const secrets = secretsIn(words);

@@ -8,9 +8,12 @@ export interface OutputStream {
   readonly columns: number;
   /** Resolves when the stream accepts more. The caller may free the bytes then. */
   write(chunk: string | Uint8Array): Promise<void>;
-  /** Writes text that the command can do without: it continues if a disk is full. */
+  /**
+   * Writes text that is not essential, such as progress. A failure to write it, as on a full disk, does not end the
+   * command.
+   */
   show(text: string): void;
-  /** If the output goes to a file, only its owner can read it from now on. */
+  /** If the stream is redirected to a file, makes that file readable only by its owner. */
   makePrivate?(): void;
 }
 
@@ -21,15 +24,15 @@ export interface InputStream {
 
 export type PromptLine =
   | { readonly kind: "line"; readonly text: string }
-  /** Ctrl-C: the typed text is discarded. */
+  /** The user has pressed Ctrl-C, which discards the typed text. */
   | { readonly kind: "interrupted" }
-  /** Ctrl-D. */
+  /** The user has pressed Ctrl-D, or the input has ended. */
   | { readonly kind: "ended" };
 
 /** An interactive prompt with a history. */
 export interface Prompt {
   read(prefix: string): Promise<PromptLine>;
-  /** Reports Ctrl-C while no line is being read. @returns removes the listener */
+  /** Calls the listener at Ctrl-C while no line is being read. Returns a function that removes the listener. */
   onInterrupt(listener: () => void): () => void;
   close(): void;
 }
@@ -43,25 +46,31 @@ export interface Terminal {
 }
 
 export interface ConnectOptions {
-  /** Connect through the node that runs there, in place of the ticket. */
+  /**
+   * A data directory that a running program has open. If it is set, the client connects to that node instead of using
+   * the ticket.
+   */
   readonly dataDir?: string;
   readonly ticket: string;
-  /** Connect to this address only. */
+  /** If set, the client connects to this address only. */
   readonly endpoint: string | undefined;
   readonly deadlineMs: number;
 }
 
-/** A client whose entries have a `value` only where it is not a large one, so that none is taken for empty. */
+/**
+ * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large
+ * value that was not fetched for an empty one.
+ */
 export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
   readonly store: CheckedStore;
 };
 
-/** A program to run, which shares the output of this one. */
+/** A program to run as a child process, which writes to the standard output and standard error of this process. */
 export interface ProgramCall {
   readonly words: readonly [string, ...string[]];
-  /** Added to the environment. */
+  /** The variables that are added to the program's environment. */
   readonly variables: Readonly<Record<string, string>>;
-  /** Its standard input. The program starts only when all pieces have arrived. */
+  /** The program's standard input. If it is a stream, the program starts only when all of it has arrived. */
   readonly input: Uint8Array | AsyncIterable<Uint8Array>;
 }
 
@@ -70,22 +79,25 @@ export interface Host {
   readonly terminal: Terminal;
   /** Environment variables. */
   readonly variables: Readonly<Record<string, string | undefined>>;
-  /** @throws UsageError if it has no usable path */
+  /**
+   * The working directory of the process.
+   * @throws UsageError when it is read, if the directory has no usable path
+   */
   readonly workingDirectory: string;
   connect(options: ConnectOptions): Promise<ClusterClient>;
   /**
    * Sends SIGINT, SIGTERM and SIGHUP to the listener instead of ending the process.
-   * @returns removes the listener
+   * @returns a function that removes the listener
    */
   onInterrupt(listener: (signal?: NodeJS.Signals) => void): () => void;
-  /** Only if the input is a terminal. */
+  /** Opens an interactive prompt. It may be called only if standard input is a terminal. */
   openPrompt(): Prompt;
   /**
-   * Resolves with the exit code when the program has ended, as a shell reports it: 128 and more for a signal.
+   * Runs a program, and resolves with its exit code as a shell reports it: 128 plus the number for a signal.
    * @throws UsageError if it cannot be started
    */
   runProgram(call: ProgramCall): Promise<number>;
-  /** Monotonic milliseconds. */
+  /** Returns the time of a monotonic clock, in milliseconds. */
   nowMs(): number;
   /** Resolves after this time, or when the signal is aborted. */
   wait(durationMs: number, signal: AbortSignal): Promise<void>;

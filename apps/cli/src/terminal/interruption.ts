@@ -22,8 +22,8 @@ export interface InterruptionWatch extends Disposable {
 }
 
 /**
- * Handles Ctrl-C and requests to terminate until it is disposed. The first one asks the command to stop; the second one
- * calls `onSecond`, which ends the process unless another function is given.
+ * Handles Ctrl-C and other termination signals until the result is disposed. The first signal asks the command to stop.
+ * A second one calls `onSecond`, which by default ends the process.
  */
 export function watchForInterruption(host: Host, onSecond = () => host.exitNow()): InterruptionWatch {
   const stopping = new AbortController();
@@ -36,7 +36,8 @@ export function watchForInterruption(host: Host, onSecond = () => host.exitNow()
       interrupted.resolve();
       return;
     }
-    // A parent process such as npx may forward the signal that the terminal has sent to both: one key press, two signals.
+    // A signal right after the first is ignored, because a parent such as npx may forward the Ctrl-C that the terminal
+    // has already sent to both processes.
     if (host.nowMs() - firstAtMs >= limits.interruptEchoMs) onSecond();
   });
   return {

@@ -1,10 +1,10 @@
 export interface Line {
   readonly kind: "line";
-  /** From 1. */
+  /** The number of the line, counted from 1. */
   readonly number: number;
-  /** Without the line feed. */
+  /** The content of the line, without the line feed. */
   readonly bytes: Uint8Array;
-  /** Bytes of the source up to the end of this line. */
+  /** The offset in the source at which the line ends, after its line feed. */
   readonly endOffset: number;
 }
 
@@ -62,7 +62,8 @@ export async function* untilAborted<Item>(
   const iterator = items[Symbol.asyncIterator]();
   try {
     while (!signal.aborted) {
-      // A race against one promise for all items would keep every item in memory until that promise settles.
+      // Each item gets a new promise, because `Promise.race` with one long-lived promise for the abort would keep every
+      // item in memory until that promise settles.
       const next = await new Promise<IteratorResult<Item, unknown> | undefined>((resolve, reject) => {
         stopWaiting = () => resolve(undefined);
         iterator.next().then(resolve, reject);

@@ -1,4 +1,10 @@
-/** Runs a command that must not outlive a lock or a job: neither it nor any process that it starts. */
+/**
+ * Runs a command that must not outlive a lock or a job, and neither must any process that the command starts.
+ *
+ * Killing only the child would leave its own children running, so the command gets a process group, and signals go to
+ * the whole group. That is not enough if this process is itself killed with SIGKILL. So a small shell, the watchdog,
+ * reads from a pipe of this process, and ends the group if the pipe closes before the command has ended.
+ */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { accessSync, existsSync, constants as fileConstants, readdirSync, readFileSync, statSync } from "node:fs";
@@ -12,7 +18,10 @@ import { limits } from "../limits.ts";
 
 const FORWARDED = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR1", "SIGUSR2", "SIGALRM", "SIGWINCH"] as const;
 
-/** Reads the ID of the group. If its input then ends without a second line, this process has died. */
+/**
+ * The script of the watchdog. It reads the ID of the process group. If its input then ends without a second line, this
+ * process has died, and the watchdog ends the group with SIGTERM and later SIGKILL.
+ */
 const WATCHDOG = `trap '' INT TERM HUP QUIT
 read group || exit
 read ended && exit
@@ -21,30 +30,36 @@ kill -s CONT -- "-$group"
 sleep "$1"
 kill -s KILL -- "-$group"`;
 
-/** The command starts only after the watchdog has been told its group, so this process may die at any moment. */
+/**
+ * The script that starts the command. It first sends its process ID, which is the ID of the group, to the watchdog, so
+ * that the command never runs unwatched, even if this process dies at once.
+ */
 const LAUNCHER = 'echo $$ >&3 && exec "$@" 3>&-';
 
 export interface GroupCall {
   readonly words: readonly [string, ...string[]];
   readonly variables: Readonly<Record<string, string | undefined>>;
-  /** From SIGTERM to SIGKILL. */
+  /** How long the group has to exit after SIGTERM, before it gets SIGKILL. */
   readonly graceMs: number;
-  /** Ends the group. */
+  /** Aborting this signal terminates the process group. */
   readonly signal: AbortSignal;
-  /** Without it, the command gets the standard input, the standard error and the signals of this process. */
+  /**
+   * The command's input, and a receiver for its error output. If they are not given, the command inherits the standard
+   * input and standard error of this process, and gets its signals.
+   */
   readonly pipes?: { readonly input: Uint8Array; readonly onErrorOutput: (chunk: Buffer) => Promise<void> };
 }
 
 export interface GroupEnd {
   /** The exit code of the command, as a shell reports it. */
   readonly exitCode: number;
-  /** Whether the signal came before the command had exited. */
+  /** Whether `signal` was aborted before the command had exited by itself. */
   readonly wasAborted: boolean;
 }
 
 export class StartFailure extends Error {
   override readonly name = "StartFailure";
-  /** As in a shell. */
+  /** The exit code that a shell would report: 127 if the command was not found, and otherwise 126. */
   readonly exitCode: number;
 
   constructor(command: string, error: unknown) {
@@ -60,20 +75,26 @@ export function exitCodeOfSignal(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }
 
-/** @throws AspenError `unsupported` */
+/**
+ * Checks that this system has process groups.
+ * @throws AspenError `unsupported` on Windows
+ */
 export function assertProcessGroups(): void {
   if (process.platform !== "win32") return;
   throw new AspenError("unsupported", "Windows has no process groups with which to end the command; use WSL");
 }
 
-/** Ctrl-Z would stop the renewals of the lease, but not the commands, which are in sessions of their own. */
+/**
+ * Ignores Ctrl-Z until the result is disposed. Suspending this process would stop the renewal of its lease, while its
+ * commands, which are in sessions of their own, would keep running.
+ */
 export function refuseSuspension(onRefused: () => void): Disposable {
   process.on("SIGTSTP", onRefused);
   return { [Symbol.dispose]: () => void process.off("SIGTSTP", onRefused) };
 }
 
 /**
- * Resolves when no process of the group is left.
+ * Runs the command in a new process group, and resolves when no process of the group is left.
  *
  * Node.js creates a group only together with a session. The command can therefore read and write a terminal that it
  * inherits, but cannot open `/dev/tty`, and gets the terminal's signals through this process.
@@ -90,7 +111,8 @@ export async function runInGroup(call: GroupCall): Promise<GroupEnd> {
     }),
   );
   if (watchdog.pid === undefined) throw await failureOf("/bin/sh", watchdog);
-  // Without the watchdog, this process still ends the group.
+  // An error on the pipe means that the watchdog has died. It is ignored, because this process still ends the group
+  // itself.
   const orders = watchdog.stdin?.on("error", () => {});
   try {
     const stdio = call.pipes === undefined ? "inherit" : "pipe";
@@ -110,7 +132,10 @@ export async function runInGroup(call: GroupCall): Promise<GroupEnd> {
   }
 }
 
-/** The exit code of the launcher would not tell a command that is missing from one that has failed. */
+/**
+ * Checks beforehand that the command exists and is executable, because the exit code of the shell that launches it
+ * would not tell a missing command from one that has failed.
+ */
 function assertExecutable(command: string, path = "/usr/local/bin:/usr/bin:/bin"): void {
   const files = command.includes("/") ? [command] : path.split(":").map((directory) => join(directory, command));
   let code = "ENOENT";
@@ -126,15 +151,21 @@ function assertExecutable(command: string, path = "/usr/local/bin:/usr/bin:/bin"
   throw new StartFailure(command, Object.assign(new Error(code), { code }));
 }
 
-/** Some shells drop variables whose names they cannot use, such as `log.level`. `env` sets them again. */
+/**
+ * Returns the words to run, wrapped in `env` if necessary. Some shells drop variables whose names are not identifiers,
+ * such as `log.level`, and `env` sets them again after the launching shell.
+ */
 function withUnusualVariables({ words, variables }: GroupCall): readonly string[] {
   const unusual = Object.entries(variables).filter(([name]) => !/^[a-z_]\w*$/i.test(name));
-  // `env` would take such a command for another variable.
+  // `env` is not used for a command whose name contains `=`, because it would take that name for another variable.
   if (unusual.length === 0 || words[0].includes("=")) return words;
   return ["/usr/bin/env", "--", ...unusual.map(([name, value = ""]) => `${name}=${value}`), ...words];
 }
 
-/** Node.js throws some failures to start, such as ENOTDIR and E2BIG, and emits the others. */
+/**
+ * Spawns a process, and wraps the errors that `spawn` throws, such as ENOTDIR and E2BIG. Node.js emits the other
+ * failures to start as an event, which `failureOf` handles.
+ */
 function start(command: string, spawnIt: () => ChildProcess): ChildProcess {
   try {
     return spawnIt();
@@ -167,15 +198,18 @@ async function attend(child: ChildProcess, group: number, { pipes, signal, grace
   return { exitCode: await exited, wasAborted };
 }
 
-/** @returns reads what is left when the group has ended */
+/**
+ * Writes the command's input and forwards its error output. Returns a function to call after the group has ended, which
+ * waits for the rest of that output.
+ */
 function connectPipes({ stdin, stderr }: ChildProcess, pipes: NonNullable<GroupCall["pipes"]>): () => Promise<void> {
-  // A command need not read its input.
+  // A broken pipe is ignored, because a command need not read its input.
   stdin?.on("error", () => {}).end(pipes.input);
   const copied = (async () => {
     for await (const chunk of stderr ?? []) await pipes.onErrorOutput(chunk as Buffer);
   })();
   return async () => {
-    // A daemon that has left the group may keep the pipe open.
+    // The wait is limited, because a daemon that has left the group may keep the pipe open.
     const timer = setTimeout(() => stderr?.destroy(), limits.groupOutputMsMax);
     await copied.catch((error: unknown) => {
       if (systemErrorCode(error) !== "ERR_STREAM_PREMATURE_CLOSE") throw error;
@@ -189,29 +223,33 @@ async function endGroup(group: number, graceMs: number): Promise<void> {
   if (!signalGroup(group, "SIGTERM")) return;
   signalGroup(group, "SIGCONT");
   const killAtMs = performance.now() + graceMs;
-  // No event tells when processes end that are not children of this one.
+  // The group is polled, because no event reports the end of processes that are not children of this one.
   while (isRunning(group) && performance.now() < killAtMs) await delay(limits.groupPollMs);
   while (signalGroup(group, "SIGKILL") && isRunning(group)) await delay(limits.groupPollMs);
 }
 
-/** @returns whether the group exists */
+/** Sends a signal to every process of the group, and returns whether the group still exists. */
 function signalGroup(group: number, signal: NodeJS.Signals | 0): boolean {
   try {
     return process.kill(-group, signal);
   } catch (error) {
-    // EPERM: its processes belong to another user, so all that is left is to wait for them.
+    // Only ESRCH means that the group is gone. With EPERM, its processes belong to another user, and must be waited
+    // for.
     return systemErrorCode(error) !== "ESRCH";
   }
 }
 
-/** In a container without an init process, nothing collects orphans, and they stay in their group as zombies. */
+/**
+ * Whether any process of the group is still alive. On Linux, zombies do not count, because in a container without an
+ * init process nothing reaps them, and they would stay in the group for ever.
+ */
 function isRunning(group: number): boolean {
   if (!signalGroup(group, 0)) return false;
   if (process.platform !== "linux") return true;
   const states = unlessGone(() => readdirSync("/proc"), [])
     .filter((name) => /^\d+$/.test(name))
     .map((pid) => unlessGone(() => readFileSync(`/proc/${pid}/stat`, "latin1"), ""))
-    // The state, the parent and the group follow the name, which is in parentheses.
+    // In /proc/PID/stat, the name in parentheses is followed by the state, the parent's ID and the group's ID.
     .map((line) => line.slice(line.lastIndexOf(")") + 2).split(" ", 3))
     .filter((fields) => fields[2] === String(group));
   return states.length === 0 || states.some(([state]) => state !== "Z");

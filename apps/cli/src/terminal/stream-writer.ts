@@ -8,11 +8,11 @@ export class StreamWriter {
 
   constructor(stream: Writable) {
     this.#stream = stream;
-    // Each write gets its own error.
+    // The error event is ignored, because the callback of each write receives the same error.
     stream.on("error", () => {});
   }
 
-  /** For results: nothing is lost. Resolves when the stream accepts more, and no longer needs the bytes. */
+  /** Writes a result, which is never dropped. Resolves when the stream accepts more, and no longer needs the bytes. */
   write(chunk: string | Uint8Array, onError: (error: Error) => void): Promise<void> {
     return new Promise((resolve) => {
       const acceptsMore = this.#stream.write(chunk, (error) => {
@@ -23,7 +23,10 @@ export class StreamWriter {
     });
   }
 
-  /** For messages, which nothing waits for. Beyond a limit they are counted, and the count follows those before them. */
+  /**
+   * Writes a message without ever blocking. If too much is waiting for a slow reader, the message is dropped, and the
+   * number of dropped messages is printed once the reader has caught up.
+   */
   writeOrCount(chunk: string | Uint8Array, onError: (error: Error) => void): Promise<void> {
     if (this.#stream.writableLength < limits.messagesWaitingBytesMax) return this.write(chunk, onError);
     this.#lostMessages += 1;

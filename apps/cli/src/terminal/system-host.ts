@@ -13,15 +13,18 @@ import type { ConnectOptions, Host, OutputStream } from "./host.ts";
 const COLUMNS_DEFAULT = 80;
 const INTERRUPTS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** The reader of a pipe has closed it, or the terminal is gone. */
+/** The error codes which mean that the reader of a pipe has closed it, or that the terminal is gone. */
 const READER_GONE_ERRORS: ReadonlySet<string> = new Set(["EPIPE", "EIO", "ENXIO", "ECONNRESET"]);
 
 interface SystemHost extends Host {
-  /** Waits until the output is read. A command that was asked to stop waits only a moment. */
+  /** Waits until all output has been read. After Ctrl-C or SIGTERM it waits at most `interruptedFlushMsMax`. */
   flush(): Promise<void>;
 }
 
-/** @param onConnected called when a command has connected to the cluster */
+/**
+ * Creates the host for this process.
+ * @param onConnected called each time a command has connected to the cluster
+ */
 export function createSystemHost(onConnected: () => void = () => {}): SystemHost {
   const interrupts = new Interrupts();
   const output = new StreamWriter(process.stdout);
@@ -34,7 +37,7 @@ export function createSystemHost(onConnected: () => void = () => {}): SystemHost
     terminal: {
       input: { isTty: process.stdin.isTTY, chunks: () => process.stdin },
       output: systemOutput(process.stdout, output, (error) => handleOutputError(error, interrupts)),
-      // Results do not depend on messages that cannot be written.
+      // A failure to write to standard error is ignored, so that a lost message cannot fail the command.
       errors: systemOutput(process.stderr, errors, () => {}),
     },
     variables: process.env,
@@ -82,7 +85,10 @@ class Interrupts {
     };
   }
 
-  /** Interrupts the command once. @returns false if no command handles interruptions */
+  /**
+   * Treats a closed output like Ctrl-C, unless the command has been interrupted already.
+   * @returns false if no command handles interruptions, so that the caller has to end the process
+   */
   readerGone(): boolean {
     if (this.#listeners.size === 0) return this.#wasInterrupted;
     if (!this.#wasInterrupted) this.#onSignal();
@@ -92,7 +98,7 @@ class Interrupts {
 
 function handleOutputError(error: Error, interrupts: Interrupts): void {
   if (READER_GONE_ERRORS.has(systemErrorCode(error))) {
-    // As in `aspen kv export | head`: not an error.
+    // A reader that stops early, as in `aspen kv export | head`, is not an error.
     if (!interrupts.readerGone()) process.exit();
     return;
   }
@@ -121,12 +127,16 @@ function makeFilePrivate(descriptor: number): void {
   try {
     if (fstatSync(descriptor).isFile()) fchmodSync(descriptor, PRIVATE_FILE_MODE);
   } catch (error) {
-    // The file belongs to another user, or its file system has no modes.
+    // The mode cannot be changed if the file belongs to another user or its file system has no modes, which is
+    // accepted.
     if (systemErrorCode(error) === "") throw error;
   }
 }
 
-/** NO_COLOR (no-color.org) has precedence. FORCE_COLOR enables colours for pipes and files. */
+/**
+ * Decides whether a stream gets colours. NO_COLOR (no-color.org) wins, and FORCE_COLOR enables them for pipes and
+ * files.
+ */
 function hasColor(stream: NodeJS.WriteStream): boolean {
   const { NO_COLOR, FORCE_COLOR, TERM } = process.env;
   if (NO_COLOR !== undefined && NO_COLOR !== "") return false;

@@ -9,7 +9,8 @@ import type { ProgramCall } from "./host.ts";
 const SIGNAL_EXIT_CODE = 128;
 
 /**
- * Input that comes in pieces goes to a file first: a program could not tell a transfer that fails from the end of its input.
+ * Runs a program, and returns its exit code. Streamed input is first saved to a temporary file, because in a pipe the
+ * program could not tell a failed download from the end of its input.
  * @throws UsageError if the program cannot be started
  */
 export async function runSystemProgram(call: ProgramCall): Promise<number> {
@@ -32,7 +33,10 @@ export async function runSystemProgram(call: ProgramCall): Promise<number> {
   }
 }
 
-/** @param input the bytes, or the descriptor of a file */
+/**
+ * Starts the program, and resolves with its exit code.
+ * @param input its standard input: the bytes, or the descriptor of a file
+ */
 function run({ words: [command, ...rest], variables }: ProgramCall, input: Uint8Array | number): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   const refuse = (error: unknown): void => {
@@ -53,7 +57,7 @@ function run({ words: [command, ...rest], variables }: ProgramCall, input: Uint8
   child.once("exit", (exitCode, signal) => {
     resolve(exitCode ?? SIGNAL_EXIT_CODE + (signal === null ? 0 : constants.signals[signal]));
   });
-  // A program need not read its input.
+  // A broken pipe is ignored, because a program need not read its input.
   if (typeof input !== "number") child.stdin?.on("error", () => {}).end(input);
   return promise;
 }

@@ -32,7 +32,7 @@ export function openSystemPrompt(): Prompt {
     process.stderr.write("^C\n");
     deliver({ kind: "interrupted" });
   });
-  // The terminal is gone, and the process ignores SIGHUP, as with `nohup`.
+  // Reading fails if the terminal is gone while the process ignores SIGHUP, as with `nohup`. That ends the prompt.
   process.stdin.on("error", () => readline.close());
   readline.on("close", () => {
     isEnded = true;

@@ -1,6 +1,6 @@
 type Decoder = InstanceType<typeof TextDecoder>;
 
-/** In UTF-8. */
+/** A byte that never occurs in valid UTF-8. */
 const INVALID_BYTE = 0xff;
 const UTF8_MARK = [0xef, 0xbb, 0xbf];
 const UTF16_MARKS = [
@@ -9,9 +9,9 @@ const UTF16_MARKS = [
 ] as const;
 
 /**
- * Returns the text as UTF-8 without a byte order mark, which editors and shells on Windows write. UTF-16 is converted, and
- * so is text without a mark if its encoding is given. What is invalid there becomes a byte that is invalid in UTF-8, so
- * that the reader refuses it instead of getting other text.
+ * Converts a stream of text to UTF-8 without a byte order mark, which editors and shells on Windows write. UTF-16 is
+ * detected, and any other encoding must be named. Input that is invalid in its encoding becomes a byte that is invalid
+ * in UTF-8, so that the reader refuses it instead of getting wrong text.
  */
 export async function* textChunks(
   chunks: AsyncIterable<Uint8Array>,
@@ -34,7 +34,10 @@ export async function* textChunks(
   if (start !== undefined && start.byteLength > 0) yield start;
 }
 
-/** Text has no NUL, but the Latin letters and brackets that files start with have one in UTF-16. */
+/**
+ * Returns a decoder if the text is UTF-16. Without a byte order mark, a zero in one of the first two bytes shows that,
+ * because files start with an ASCII character, and other text has no zero bytes.
+ */
 function utf16Decoder(bytes: Uint8Array): Decoder | undefined {
   const [first, second] = bytes;
   const unmarked = first !== 0 && second === 0 ? "utf-16le" : first === 0 && second !== 0 ? "utf-16be" : undefined;
@@ -45,7 +48,9 @@ function decoderOf(encoding: string | undefined): Decoder | undefined {
   return encoding === undefined ? undefined : new TextDecoder(encoding, { fatal: true });
 }
 
-/** Without bytes, ends the text. */
+/**
+ * Converts a chunk to UTF-8, or to one invalid byte if it cannot be decoded. Without `bytes`, it flushes the decoder.
+ */
 function decodeOrMark(decoder: Decoder, bytes?: Uint8Array): Uint8Array {
   try {
     return Buffer.from(decoder.decode(bytes, { stream: bytes !== undefined }));

@@ -55,7 +55,10 @@ async function* counted(
   }
 }
 
-/** @throws AspenError `corrupt`, `unsupported`, `invalid_request` */
+/**
+ * Reads a whole backup, which checks its checksums, and returns its header, size and digest.
+ * @throws AspenError `corrupt`, `unsupported`, `invalid_request`
+ */
 async function describe(source: AsyncIterable<Uint8Array>): Promise<DescribedBackup> {
   let head: BackupHead | undefined;
   let end: { readonly digest: string; readonly byteLength: number } | undefined;

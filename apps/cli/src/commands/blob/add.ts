@@ -50,7 +50,7 @@ file changes while it is read, the command fails.
         throw new UsageError("a tag names one blob; add the files one by one, or their directory");
       }
       const sources: LocalSource[] = [];
-      // Nothing is sent if one of them is missing.
+      // All paths are opened first, so that nothing is uploaded if one of them is missing.
       for (const path of paths) sources.push(await openLocalSource(path, invocation.host));
       return invocation.withClient(({ blobs }) => add(invocation, blobs, sources, options));
     });
@@ -70,7 +70,7 @@ async function add(
       const size = source.byteLength === undefined ? {} : { byteLength: source.byteLength };
       const options = { signal, onProgress, ...size, ...(tag === undefined ? {} : { tag }) };
       const blob = await addSource(blobs, source, options);
-      // The size of a directory is that of its files, not that of the list of their hashes.
+      // For a directory, the size of its files is reported, and not that of the blob that lists their hashes.
       const byteLength = source.isCollection ? (source.byteLength ?? 0) : blob.byteLength;
       added.push({ ...blob, byteLength, name: source.name });
     });
@@ -78,7 +78,7 @@ async function add(
     if (!signal.aborted) throw error;
   } finally {
     interruption.end();
-    // After an error, the hashes of the others are still useful.
+    // The blobs that were added are reported even after an error, because the user still needs their hashes.
     if (added.length > 0) await invocation.print(addReport(added, tag));
     for (const { name, omitted } of sources.slice(0, added.length)) {
       for (const line of omittedLines(name, omitted)) invocation.hint(line);
@@ -104,13 +104,13 @@ async function addSource(blobs: BlobClient, source: LocalSource, options: AddBlo
   try {
     return await blobs.add(source.pieces(), { ...options, isDirectory: true });
   } catch (error) {
-    // With a ticket for some keys, a directory is one blob.
+    // A ticket that is limited to some keys may not store each file as a blob, so the directory is stored as one blob.
     if (!AspenError.isCode(error, "forbidden")) throw error;
     return await blobs.add(source.pieces(), options);
   }
 }
 
-/** Sends one source after the other, and shows how far all of them are. */
+/** Uploads the sources one after the other, with one progress line for all of them. */
 async function send(
   { host }: Invocation,
   sources: readonly LocalSource[],
@@ -143,7 +143,10 @@ function addReport(added: readonly AddedSource[], tag: string | undefined): Repo
   };
 }
 
-/** Names every file that is left out for its name, because its content is stored nowhere. */
+/**
+ * Returns the warnings about files that were left out of a directory. Every file with an unusable name is listed,
+ * because its content is stored nowhere.
+ */
 function omittedLines(name: string, omitted: readonly OmittedFile[]): readonly string[] {
   const special = omitted.filter(({ kind }) => kind === "special").map((file) => file.name);
   const misnamed = omitted.filter(({ kind }) => kind === "name");

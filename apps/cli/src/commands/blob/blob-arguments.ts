@@ -2,7 +2,10 @@ import { AspenError, type CallOptions } from "@aspenjs/api";
 import type { BlobClient } from "@aspenjs/client";
 import { UsageError } from "@aspenjs/operator/internal";
 
-/** The hash that the text is, or that the tag of this name has. @throws AspenError `not_found` */
+/**
+ * Resolves an argument that is either the hash of a blob or the name of a tag, to a hash.
+ * @throws AspenError `not_found` if there is no such tag
+ */
 export async function resolveBlob(blobs: BlobClient, text: string, options: CallOptions = {}): Promise<string> {
   const hash = hashOf(text);
   if (hash !== undefined) return hash;
@@ -11,14 +14,20 @@ export async function resolveBlob(blobs: BlobClient, text: string, options: Call
   throw new AspenError("not_found", `no tag "${text}"; "aspen blob ls" lists blobs and their tags`);
 }
 
-/** @throws UsageError */
+/**
+ * Parses the hash of a blob, and returns it in lower case.
+ * @throws UsageError unless it has 64 hexadecimal digits
+ */
 export function parseHashArgument(text: string): string {
   const hash = hashOf(text);
   if (hash !== undefined) return hash;
   throw new UsageError(`"${text}" is not the hash of a blob, which has 64 hexadecimal digits`);
 }
 
-/** A tag that reads as a hash could never be used. @throws UsageError */
+/**
+ * Checks the name of a tag. A name that looks like a hash is refused, because commands would take it for a hash.
+ * @throws UsageError
+ */
 export function parseTagArgument(text: string): string {
   if (text === "") throw new UsageError("the name of a tag is empty; check whether a variable of the shell is unset");
   if (hashOf(text) !== undefined) throw new UsageError(`"${text}" looks like a hash; choose another name for the tag`);

@@ -39,13 +39,16 @@ export function blobFetchCommand(): AspenCommand {
     });
 }
 
-/** Whether a single argument is the ticket, and not the file. */
+/** Decides whether the only argument of `blob fetch` is the ticket, as opposed to the file to write. */
 function namesTicket({ options }: Invocation, argument: string): boolean {
   if (/^\s*aspen[\w-]{40}/i.test(argument)) return true;
   return options.ticket === undefined && options.ticketFile === undefined && /^(-$|@|env:)/.test(argument);
 }
 
-/** The ticket of a blob reaches one key, which names the blob. @throws UsageError */
+/**
+ * Returns the one key that the ticket of a blob may read. That key's value refers to the blob.
+ * @throws UsageError if the ticket is not for one blob
+ */
 function sharedKey(ticket: string): string {
   const outcome = decodeClientTicket(ticket);
   if (outcome.kind === "refused") throw ticketError(outcome.reason);

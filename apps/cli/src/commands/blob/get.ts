@@ -10,7 +10,7 @@ import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { resolveBlob } from "./blob-arguments.ts";
 
-/** More than a terminal shows at once. */
+/** The largest blob that is printed to a terminal. A larger one must be written to a file. */
 const SHOWN_BYTES_MAX = 65_536;
 const PIECE_BYTES = 1_048_576;
 
@@ -37,7 +37,7 @@ export function blobGetCommand(): AspenCommand {
     );
 }
 
-/** Writes to the file, or to standard output if there is none. */
+/** Downloads the content to the file, or to standard output if no file or `-` is given. */
 export function writeContent(
   invocation: Invocation,
   file: string | undefined,
@@ -62,7 +62,7 @@ async function writeToOutput(
   const { pieces, byteLength } = await open({});
   const reader = new PieceReader(pieces);
   try {
-    // `-` asks for the bytes as they are.
+    // A directory is refused only if no file is named. An explicit `-` asks for the raw bytes of any blob.
     if (file === undefined && (await readDirectoryIndex(reader, byteLength)) !== undefined) {
       throw new UsageError("the blob is a directory; name the directory to write");
     }
@@ -77,7 +77,10 @@ async function writeToOutput(
   }
 }
 
-/** @throws UsageError for what a terminal cannot show */
+/**
+ * Reads a blob as text that is safe to print on a terminal.
+ * @throws UsageError if it is too large or not UTF-8
+ */
 async function terminalText(reader: PieceReader, byteLength: number): Promise<string> {
   const text = byteLength > SHOWN_BYTES_MAX ? undefined : decodeText(await reader.takeAll(byteLength));
   if (text === undefined) {

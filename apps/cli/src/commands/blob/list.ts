@@ -44,7 +44,7 @@ unless it belongs to a directory.
     );
 }
 
-/** Reads page after page. */
+/** Reads a list page by page, until it ends or has `countMax` items. */
 async function readList<Item>(
   readPage: (after: { readonly after?: string }, limit: number) => Promise<BlobList<Item>>,
   nameOf: (item: Item) => string,
@@ -69,7 +69,7 @@ async function tagsByHash({ tags }: BlobClient): Promise<TagsByHash> {
     const { items } = await readList<BlobTag>(readPage, ({ name }) => name, Number.POSITIVE_INFINITY);
     for (const { name, hash } of items) byHash.set(hash, [...(byHash.get(hash) ?? []), name]);
   } catch (error) {
-    // The ticket may not cover the keys of tags.
+    // The ticket may not allow reading the keys that store the tags. The blobs are then listed without tags.
     if (!AspenError.isCode(error, "forbidden")) throw error;
   }
   return byHash;

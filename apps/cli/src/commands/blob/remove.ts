@@ -23,7 +23,7 @@ export function blobRemoveCommand(): AspenCommand {
     });
 }
 
-/** Tags and shared blobs are keys too, so this lists everything that names the blob. */
+/** Returns a command that lists everything that refers to the blob. Tags and blob tickets are stored as keys too. */
 function keysCommand(hash: string): string {
   return `aspen sql "SELECT key FROM kv WHERE value_text LIKE '%${hash}%'"`;
 }

@@ -51,7 +51,10 @@ async function verify(invocation: Invocation): Promise<ExitCode> {
   });
 }
 
-/** A node that has restarted has forgotten what it had compared, which must not read as a result. */
+/**
+ * Discards the result of a node that restarted during the verification, which shows in a byte count that has fallen.
+ * Such a node has lost its progress, and would otherwise look finished and undamaged.
+ */
 function withoutRestarted(members: Members, seenBytes: Map<NodeId, number>): Members {
   return members.map((member) => {
     const { nodeId, verification } = member;

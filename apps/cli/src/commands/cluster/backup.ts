@@ -51,7 +51,9 @@ for a copy of the keys.
     });
 }
 
-/** After Ctrl-C or an error, an existing file stays as it is, and nothing new is left. */
+/**
+ * Writes a backup to a file. After Ctrl-C or an error, an existing file stays as it is, and no partial file is left.
+ */
 async function backUpToFile(invocation: Invocation, file: string, flags: BackupFlags): Promise<ExitCode> {
   using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
@@ -113,7 +115,9 @@ async function copyBackup(
   return { head, byteLength, digest };
 }
 
-/** Revisions, version and lease of an entry, besides its key and value. */
+/**
+ * The estimated bytes of an entry's revisions, version and lease in a backup. It is used only for the progress line.
+ */
 const ENTRY_HEAD_BYTES = 14;
 
 class BackupProgress {

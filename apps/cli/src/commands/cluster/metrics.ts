@@ -85,7 +85,9 @@ function observationJson({ diskAvailableBytes, peers, reach }: NodeObservation):
   };
 }
 
-/** The names are also the keys of the `raw` format. */
+/**
+ * Returns the metrics as pairs of name and text. The `raw` format prints the same names, with underscores for spaces.
+ */
 function metricsFields(metrics: NodeMetrics): readonly (readonly [string, string])[] {
   return [
     ["node", String(metrics.nodeId)],
@@ -106,7 +108,7 @@ function metricsFields(metrics: NodeMetrics): readonly (readonly [string, string
   ];
 }
 
-/** Empty unless the node is the leader. */
+/** Returns the table of each follower's replication progress, or nothing if the node is not the leader. */
 function replicationTable({ peers }: NodeMetrics, view: TableView): readonly string[] {
   if (peers.length === 0) return [];
   const table = itemTable(peers, view, {
@@ -133,7 +135,7 @@ function observationTexts({ diskAvailableBytes, peers, reach }: NodeObservation,
   ];
 }
 
-/** Whether another member reaches the node at the addresses that it announces. */
+/** Returns a table that shows whether another member can reach this node at each address that it announces. */
 function reachTable({ nodeId, addresses }: OwnReach, view: TableView): string {
   return itemTable(addresses, view, {
     "OWN ADDRESS": ({ address }) => withoutToken(address),

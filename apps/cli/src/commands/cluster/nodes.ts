@@ -63,7 +63,10 @@ function nodeJson({ nodeId, status, peerId, software, lastSeenWallMs, addresses 
   };
 }
 
-/** A wall clock that is far off can report milliseconds beyond the range of `Date`. They are printed as a number. */
+/**
+ * Formats a time in ISO form. A node whose clock is far off can report a time that `Date` cannot hold, which is printed
+ * as a number.
+ */
 function timeText(wallMs: number): string {
   const date = new Date(wallMs);
   return Number.isNaN(date.getTime()) ? String(wallMs) : date.toISOString();

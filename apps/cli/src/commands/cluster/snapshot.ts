@@ -9,7 +9,8 @@ export function clusterSnapshotCommand(): AspenCommand {
     .examples("aspen cluster snapshot --endpoint 127.0.0.1:7601")
     .argument("[words...]")
     .run(async (invocation, words: readonly string[]) => {
-      // As for etcdctl and consul, whose snapshots are files.
+      // In etcdctl and consul, `snapshot` takes a file and writes a backup, so such a call is pointed to `cluster
+      // backup`.
       if (words.length > 0) {
         throw new UsageError(`to write a file, use: aspen cluster backup ${words.at(-1)}`);
       }

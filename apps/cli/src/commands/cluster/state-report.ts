@@ -4,7 +4,7 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import type { JsonValue, Report, TableView } from "../../output/report.ts";
 import { itemTable } from "../../output/table.ts";
 
-/** The members and the leader. Every command that changes the membership prints it. */
+/** Reports the members and the leader. Every command that changes the membership prints this report. */
 export function stateReport(state: ClusterState): Report {
   const members = membersOf(state);
   const leader = state.leader === undefined ? null : String(state.leader);
@@ -37,7 +37,7 @@ export function logIdJson({ term, index }: LogId): JsonValue {
   return { term, index };
 }
 
-/** Leaves out the peer ID at the end of an address, which has a column of its own. */
+/** Formats the addresses of a node without their tokens, and without the peer ID, which is the same in each of them. */
 export function addressText(addresses: readonly string[]): string {
   return printable(addresses.map((address) => withoutToken(address).replace(/\/p2p\/[^/]+$/, "")).join(" "));
 }

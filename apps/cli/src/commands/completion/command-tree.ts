@@ -1,9 +1,12 @@
 import type { Command, Option } from "commander";
 import { KV_COMMANDS } from "../../invocation/command-words.ts";
 
-/** What a shell can offer after the words of a command. */
+/** A command in the tree of commands, with the subcommands and options that a shell can complete after it. */
 export interface CommandPlace {
-  /** Each way to type it: a space before every word, as in ` kv get`. Empty for the program itself. */
+  /**
+   * Each way to type the command, with a space before every word, as in ` kv get`. The program itself has the empty
+   * path.
+   */
   readonly paths: readonly string[];
   readonly commands: readonly Suggestion[];
   readonly options: readonly SuggestedOption[];
@@ -18,7 +21,7 @@ export interface SuggestedOption {
   readonly flags: readonly string[];
   readonly summary: string;
   readonly takesValue: boolean;
-  /** Empty if the value is free text or a file. */
+  /** The values that the option accepts. The list is empty if the value is free text or a file. */
   readonly choices: readonly string[];
 }
 
@@ -37,7 +40,7 @@ export function commandPlaces(program: Command): readonly CommandPlace[] {
   return visit(program, [""]);
 }
 
-/** The commands of `kv` work without it. */
+/** Returns each way to type a subcommand. Those of `kv` can also be typed without `kv`, as in `aspen get`. */
 function childPaths(paths: readonly string[], child: Command): readonly string[] {
   const names = [child.name(), ...child.aliases()];
   const isShort = paths[0] === " kv";

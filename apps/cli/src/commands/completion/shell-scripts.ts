@@ -1,4 +1,6 @@
-/** Completion scripts. They contain all commands and options, so that a key press starts no program. */
+/**
+ * Generates the completion scripts. They list all commands and options, so that pressing Tab does not start Node.js.
+ */
 import { unreachable } from "@aspenjs/runtime/internal";
 import type { CommandPlace, SuggestedOption } from "./command-tree.ts";
 
@@ -113,7 +115,10 @@ function fishOption({ flags, summary, takesValue, choices }: SuggestedOption): s
   return [...names, ...value, "-d", quoted(summary)].join(" ");
 }
 
-/** After an option with a value: its choices, or files. */
+/**
+ * Generates the `case` branches that complete the value of an option: with its choices if it has any, otherwise with
+ * files.
+ */
 function valueCases(
   places: readonly CommandPlace[],
   offer: (choices: readonly string[]) => string,

@@ -16,7 +16,8 @@ export function splitAtCommand(command: Command, countMax: number): { names: str
   let behind = hasSeparator ? line.slice(line.indexOf("--") + 1) : undefined;
   let names = command.args.slice(0, command.args.length - (behind?.length ?? 0));
   if (names.length === 0 && behind !== undefined) {
-    // Otherwise an unset variable in place of the name would turn the command into the name.
+    // Only names that start with a dash may follow `--`. Otherwise, if a script's variable for the name were unset, the
+    // command to run would be taken for the name.
     if (behind[0]?.startsWith("-") !== true) throw new UsageError("specify a name before --");
     const second = behind.indexOf("--");
     names = second === -1 ? [...behind] : behind.slice(0, second);
@@ -30,7 +31,7 @@ export function splitAtCommand(command: Command, countMax: number): { names: str
   return { names, words: [program, ...rest] };
 }
 
-/** No environment variable can hold U+0000. */
+/** Escapes U+0000 in text for an environment variable, which cannot hold that character. */
 export function variableText(text: string): string {
   return text.replaceAll("\0", String.raw`\u0000`);
 }

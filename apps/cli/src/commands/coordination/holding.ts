@@ -1,4 +1,7 @@
-/** What `lock` and `elect` share: wait for a hold, keep it while a command runs or until Ctrl-C, and release it. */
+/**
+ * The code that `aspen lock` and `aspen elect` share. It waits for the lock or the leadership (a "hold"), keeps it
+ * while a command runs or until Ctrl-C, and releases it.
+ */
 import { AspenError } from "@aspenjs/api";
 import type { Hold } from "@aspenjs/coordination";
 import { parseDuration, printable, UsageError } from "@aspenjs/operator/internal";
@@ -26,14 +29,16 @@ export interface HoldingOptions extends LeaseOptions {
 }
 
 export interface Holding {
-  /** Such as `the lock "a"`. */
+  /** Names what is held, for messages, as in `the lock "a"`. */
   readonly what: string;
   readonly words: Words | undefined;
-  /** `undefined` means that it is busy. */
+  /**
+   * Acquires the lock or the leadership. Resolves with `undefined` if it is busy and the user does not want to wait.
+   */
   acquire(signal: AbortSignal): Promise<Hold | undefined>;
   holderLabel(signal: AbortSignal): Promise<string | undefined>;
   variables(hold: Hold): Readonly<Record<string, string>>;
-  /** Printed if there is no command. */
+  /** Returns what is printed once the lock or leadership is acquired, if there is no command to run. */
   report(hold: Hold): Report;
 }
 
@@ -96,7 +101,10 @@ async function acquire(
   }
 }
 
-/** A wait also times out during an outage, which this read tells from a busy lock. */
+/**
+ * Reports who holds the lock or leadership that this process did not get. A wait also times out while the cluster is
+ * down, so if the holder cannot be read either, the error is `unavailable` and not "busy".
+ */
 async function reportBusy(invocation: Invocation, holding: Holding): Promise<ExitCode> {
   const signal = AbortSignal.timeout(limits.statusProbeMs);
   const label = await holding.holderLabel(signal).catch((error: unknown) => {

@@ -1,4 +1,7 @@
-/** Where the commands find the keys of the primitives, and the lease with which they hold them. */
+/**
+ * What the commands for locks, elections, queues and services share: the namespace and prefix of their keys, and the
+ * options of the lease that holds them.
+ */
 import { hostname } from "node:os";
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
 import { createNamespace } from "@aspenjs/api/views";
@@ -23,12 +26,12 @@ export interface LeaseOptions {
 export interface Scope {
   readonly coordination: Coordination;
   readonly label: string;
-  /** For the listings. */
+  /** The store, and in `where` its key prefix, for functions such as `listQueues` that read the keys directly. */
   readonly store: KeyValueStore;
   readonly where: { readonly prefix?: string };
 }
 
-/** A command with the options of `ScopeOptions`. */
+/** Creates a command that has the options `--namespace` and `--prefix`. */
 export function scopedCommand(name: string): AspenCommand {
   return new AspenCommand(name)
     .option("--namespace <name>", "work in this namespace, such as app for a ticket with the prefix app/")
@@ -45,7 +48,10 @@ export function labelOption(): Option {
   return new Option("--label <text>", "names this process in listings (default: host name and process ID)");
 }
 
-/** A holder learns of its loss when a third of the time to live is left. SIGKILL must come well within that. */
+/**
+ * Returns the time between SIGTERM and SIGKILL for a command whose lock is lost. The holder learns of the loss when a
+ * third of the time to live is left, and the command must be dead before another process can get the lock.
+ */
 export function graceMsOf({ ttl }: LeaseOptions): number {
   return ttl / 5;
 }
@@ -57,7 +63,7 @@ export function withScope<Result>(
 ): Promise<Result> {
   const { namespace, prefix, ttl = limits.holdTtlMsDefault, label = `${hostname()}:${process.pid}` } = options;
   return invocation.withClient(async (client) => {
-    // The primitives read large values themselves.
+    // Locks, queues and services handle large values themselves, so they take the plain store type, without its checks.
     const root = client.store as unknown as KeyValueStore;
     const store = namespace === undefined ? root : createNamespace(root, namespace.replace(/(?<=.)\/$/, ""));
     const where = prefix === undefined ? {} : { prefix };

@@ -68,7 +68,7 @@ export function docJoinCommand(): AspenCommand {
     });
 }
 
-/** @returns the id of the document */
+/** Creates a replica in a file, of a new document or of the ticket's document, and returns the document's ID. */
 async function createCopy(invocation: Invocation, path: string, ticket: string | undefined): Promise<string> {
   const { copyExists, withNewCopy } = await import("./copies/copy-file.ts");
   const file = copyPath(invocation, { path });
@@ -76,7 +76,9 @@ async function createCopy(invocation: Invocation, path: string, ticket: string |
   return withNewCopy(file, ticket === undefined ? {} : { ticket }, (copy) => Promise.resolve(copy.id));
 }
 
-/** A copy that begins offline gets its content later. */
+/**
+ * Synchronizes a replica that has just joined. A failure is only a hint, because the replica can get its content later.
+ */
 async function synchronizeIfPossible(
   invocation: Invocation,
   { path }: { readonly kind: "copy"; readonly path: string },

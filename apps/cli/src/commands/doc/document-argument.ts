@@ -7,7 +7,7 @@ import { argParser } from "../../arguments/arg-parser.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { DocumentCopy } from "./copies/document-copy.ts";
 
-/** Ends the name of a copy in a file, so that it differs from the name of a document of the cluster. */
+/** The file extension that tells a replica in a file from the name of a document of the cluster. */
 const COPY_EXTENSION = ".aspendoc";
 
 export const DOCUMENT_ARGUMENT = [
@@ -20,7 +20,10 @@ export type DocumentArgument =
   | { readonly kind: "cluster"; readonly name: string }
   | { readonly kind: "copy"; readonly path: string };
 
-/** @throws UsageError */
+/**
+ * Decides whether an argument names a document of the cluster or a replica in a file.
+ * @throws UsageError if it is valid as neither
+ */
 export function parseDocument(text: string): DocumentArgument {
   if (text.startsWith("aspendoc") && text.length > 128) {
     throw new UsageError("this is a ticket; name the document first, as in: aspen doc join notes.aspendoc TICKET");
@@ -34,7 +37,9 @@ export function parseDocument(text: string): DocumentArgument {
   return { kind: "cluster", name: text };
 }
 
-/** Opens the document where it lies. A copy needs neither a ticket nor a connection. */
+/**
+ * Runs `work` on a document of the cluster, or on a replica in a file, which needs neither a ticket nor a connection.
+ */
 export async function withDocument<Result>(
   invocation: Invocation,
   document: DocumentArgument,
@@ -50,7 +55,10 @@ export async function openCopy(invocation: Invocation, document: { readonly path
   return new Copy(copyPath(invocation, document), invocation.options.deadlineMs, onNotice);
 }
 
-/** Follows a symbolic link, because the large values of a copy are next to its file. */
+/**
+ * Returns the absolute path of a replica's file. A symbolic link is resolved, because the directory of the replica's
+ * large values is next to the real file.
+ */
 export function copyPath({ host }: Invocation, { path }: { readonly path: string }): string {
   const absolute = resolve(host.workingDirectory, path);
   return existsSync(absolute) && lstatSync(absolute).isSymbolicLink() ? realpathSync.native(absolute) : absolute;

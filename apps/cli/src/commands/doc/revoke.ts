@@ -31,7 +31,11 @@ export function docRevokeCommand(): AspenCommand {
     });
 }
 
-/** For `aspen cluster ticket --revoke`, which gets no name. @throws AspenError `not_found` */
+/**
+ * Revokes a document's ticket for `aspen cluster ticket --revoke`, which is not told the document's name and so finds
+ * the document by the ID in the ticket.
+ * @throws AspenError `not_found` if the cluster does not have that document
+ */
 export async function revokeInCluster(invocation: Invocation, ticket: string): Promise<Report> {
   const { document } = (await import("@aspenjs/docs-crdt")).decodeDocumentTicket(ticket);
   return invocation.withClient(async ({ documents }) => {

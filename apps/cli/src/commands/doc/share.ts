@@ -38,7 +38,8 @@ export function docShareCommand(): AspenCommand {
         opened.createTicket({ grants, ...(ttl === undefined ? {} : { ttlMs: ttl }) }),
       );
       const { output } = invocation.host.terminal;
-      // As in `aspen doc share notes > FILE`, where the shell creates a file that all users can read.
+      // With `aspen doc share notes > FILE`, the shell creates a file that all users can read, so its mode is
+      // tightened.
       output.makePrivate?.();
       const code = (qr ?? output.isTty) ? await qrCode(invocation, ticket) : undefined;
       await invocation.print({
@@ -49,7 +50,10 @@ export function docShareCommand(): AspenCommand {
     });
 }
 
-/** Light modules are drawn, which suits dark terminals; readers accept both. */
+/**
+ * Renders the ticket as a QR code, or prints a hint and returns `undefined` if it does not fit. The light modules are
+ * drawn, which suits dark terminals; scanners accept the inverted code too.
+ */
 async function qrCode(invocation: Invocation, ticket: string): Promise<string | undefined> {
   const { renderUnicodeCompact } = await import("uqr");
   const { output } = invocation.host.terminal;

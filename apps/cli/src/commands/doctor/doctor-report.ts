@@ -45,13 +45,13 @@ function verdictOf(findings: readonly DoctorFinding[]): Verdict {
   if (findings.some(({ severity }) => severity === "damage")) return "damaged";
   const omissions = findings.filter(({ severity }) => severity === "omission");
   if (omissions.length === 0) return "healthy";
-  // The data was examined, but the node does not start.
+  // A full disk gets its own verdict: the data was examined, but the node cannot start.
   return omissions.every(({ kind }) => kind === "diskFull") ? "disk full" : "not examined";
 }
 
 /**
- * Pairs of nodes that have applied the same entries but have different states. Two nodes cannot tell which one is wrong; a
- * third one can.
+ * Returns the pairs of nodes that have applied the same entries but have different states. A pair does not show which
+ * of the two is wrong; that takes a third node.
  */
 function differingNodes(nodes: readonly ExaminedNode[]): readonly (readonly [ExaminedNode, ExaminedNode])[] {
   const firstAtEntry = new Map<string, ExaminedNode>();
@@ -124,7 +124,7 @@ function nameOf({ nodeId, directory }: ExaminedNode): string {
   return nodeId === undefined ? printable(directory) : `node ${nodeId} in ${printable(directory)}`;
 }
 
-/** The extent of the parts that are intact. */
+/** Returns a line about the size of each part that could be read: the log, the state, the blobs and the documents. */
 function contentLines({ examination: { log, state, blobs, documents } }: ExaminedNode): readonly string[] {
   const lines: string[] = [];
   if (log !== undefined) {

@@ -15,17 +15,20 @@ export interface ExamineNodesOptions {
   readonly data: string;
   readonly signal: AbortSignal;
   readonly onProgress: (directory: string, progress: ExaminationProgress) => void;
-  /** The list of the nodes is damaged or cannot be read. All directories that look like a node are examined. */
+  /**
+   * Called if `cluster.json`, the list of the nodes of `aspen up`, is damaged or unreadable. All directories that are
+   * named like a node are then examined.
+   */
   readonly onDamagedPlan: (code: "corrupt" | "forbidden", reason: string) => void;
   readonly examine?: typeof examineDataDirectory;
 }
 
 export interface ExaminedNode {
-  /** For messages: relative to the working directory if the data is below it. */
+  /** The node's data directory as messages show it: relative to the working directory if it is below it. */
   readonly directory: string;
   readonly nodeId: NodeId | undefined;
   readonly examination: NodeExamination;
-  /** The process that last listened with this directory. */
+  /** The ID of the process that last ran a node in this directory, from its `node.json`. */
   readonly pid: number | undefined;
   /** Whether `aspen up` starts this node. */
   readonly isRunByUp: boolean;
@@ -33,14 +36,15 @@ export interface ExaminedNode {
 
 interface NodeDirectory {
   readonly path: string;
-  /** From the plan of `aspen up`. The identity of the node has precedence. */
+  /**
+   * The node's ID according to `cluster.json` of `aspen up`. The ID in the node's own identity file takes precedence.
+   */
   readonly nodeId: NodeId | undefined;
 }
 
 /**
- * Examines one node after the other, since they share a disk. A node that cannot be examined does not keep the others from
- * it.
- * @throws UsageError when there is no data of a node; the reason of the signal, if that was aborted
+ * Examines the nodes one after the other, because they share a disk. If one cannot be examined, the others still are.
+ * @throws UsageError if the directory has no data of a node, or the signal's reason if it was aborted
  */
 export async function examineNodes(options: ExamineNodesOptions): Promise<readonly ExaminedNode[]> {
   const { workingDirectory, data, signal, onProgress, examine = examineDataDirectory } = options;
@@ -75,7 +79,8 @@ async function findNodes(root: string, options: ExamineNodesOptions): Promise<re
   } catch (error) {
     if (isMissingFile(error)) throw new UsageError(`directory ${data} not found`);
     if (systemErrorCode(error) === "ENOTDIR") throw new UsageError(`${data} is not a directory`);
-    // The examination reports missing permissions with a remedy.
+    // An unreadable directory is treated as one node, because its examination then reports the permissions with a
+    // remedy.
     if (systemErrorCode(error) === "EACCES") return single;
     throw error;
   }

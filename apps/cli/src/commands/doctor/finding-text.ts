@@ -5,22 +5,22 @@ import { commandWord } from "../../terminal/command-word.ts";
 
 export interface FindingText {
   readonly problem: string;
-  /** The consequences for the node. */
+  /** What the problem means for the node. */
   readonly meaning: string;
-  /** Steps in their order. */
+  /** The steps that repair the problem, in order. */
   readonly remedy: readonly string[];
 }
 
 export interface FindingContext {
   readonly directory: string;
   readonly nodeId: NodeId | undefined;
-  /** `undefined` if the state could not be read. */
+  /** Whether this node is the only voter of its cluster, or `undefined` if its membership could not be read. */
   readonly isOnlyVoter: boolean | undefined;
-  /** The process that last listened with this directory. */
+  /** The ID of the process that last ran a node in this directory, from its `node.json`. */
   readonly pid: number | undefined;
   /** Whether `aspen up` starts this node. */
   readonly isRunByUp: boolean;
-  /** Too few voters are left to replace a node. */
+  /** Whether so many voters have lost their data that the cluster has no quorum, and so cannot replace a node. */
   readonly isMajorityLost: boolean;
 }
 
@@ -42,7 +42,10 @@ const REFUSED_READS =
 const RESTORE_IDENTITY = "restore the file from a copy of this directory, which loses nothing; if there is none:";
 const NO_ACTION = ["nothing: the next start repairs it"];
 
-/** What the only voter repairs with a recovery. */
+/**
+ * The kinds of damage that a cluster's only voter repairs with `aspen-node recover`, because no other node has its
+ * data.
+ */
 const RECOVERED: ReadonlySet<DoctorFinding["kind"]> = new Set([
   "identityMissing",
   "identityDamaged",
@@ -280,12 +283,15 @@ function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean })
       : "start the node with an empty directory",
     `aspen cluster add-learner --node-file ${commandWord(`${directory}/node.json`)} --wait`,
     `aspen cluster promote ${id}`,
-    // The examination has seen all nodes of "aspen up".
+    // The advice about a lost majority is not needed for "aspen up", because all of its nodes have been examined.
     ...(isRunByUp ? [] : [IF_MAJORITY_LOST]),
   ];
 }
 
-/** A node fetches all blobs that keys name and that it lacks. */
+/**
+ * Returns the steps that repair a damaged blob store: a node that starts without it fetches again every blob that a key
+ * refers to.
+ */
 function refetchSteps(path: string): readonly string[] {
   return [
     `stop the node; move ${path} to another place, and keep it until all blobs are back`,

@@ -1,4 +1,4 @@
-/** Whether so many voters have lost their data that the cluster cannot work again. */
+/** Finds out whether so many voters have lost their data that the cluster can never reach a quorum again. */
 import type { Membership } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
 import type { Style } from "../../output/report.ts";
@@ -6,7 +6,7 @@ import type { ExaminedNode } from "./examine-nodes.ts";
 import type { DoctorFinding } from "./node-examination.ts";
 import { commandWord } from "../../terminal/command-word.ts";
 
-/** A node with such a finding must not rejoin its cluster with its data. */
+/** The findings that count as lost data: a node with one of them must not rejoin its cluster with what it has left. */
 const LOSSES: ReadonlySet<DoctorFinding["kind"]> = new Set([
   "dataMissing",
   "identityMissing",
@@ -22,17 +22,20 @@ export interface LostMajority {
   readonly lost: number;
   readonly voters: number;
   readonly needed: number;
-  /** The data directory of the node whose log ends with the highest entry. */
+  /** The data directory of the intact node with the most recent log, from which a new cluster should be made. */
   readonly directory: string;
 }
 
-/** Knows only the examined nodes: others may have lost their data too. */
+/**
+ * Returns the details if too few voters with data are left for a quorum. It counts only the examined nodes, so others
+ * may have lost their data too.
+ */
 export function findLostMajority(nodes: readonly ExaminedNode[]): LostMajority | undefined {
   const isLost = ({ examination }: ExaminedNode): boolean => examination.findings.some(({ kind }) => LOSSES.has(kind));
   const [best] = nodes.filter((node) => !isLost(node) && node.examination.state !== undefined).toSorted(compareLogs);
   const membership = best === undefined ? undefined : currentMembership(best);
   if (best === undefined || membership === undefined) return undefined;
-  // A joint membership needs a majority of both sets.
+  // During a membership change (joint consensus), a quorum needs a majority of both the new and the old voters.
   for (const voters of [membership.voters, membership.outgoingVoters].filter(({ length }) => length > 0)) {
     const lost = nodes.filter(
       (node) => node.nodeId !== undefined && voters.includes(node.nodeId) && isLost(node),
@@ -43,7 +46,10 @@ export function findLostMajority(nodes: readonly ExaminedNode[]): LostMajority |
   return undefined;
 }
 
-/** A membership takes effect when it is in the log, whether it is committed or not. */
+/**
+ * Returns the node's newest membership. The log comes first, because in Raft a membership takes effect as soon as it is
+ * in the log, committed or not.
+ */
 export function currentMembership({ examination }: Pick<ExaminedNode, "examination">): Membership | undefined {
   return examination.log?.membership ?? examination.state?.membership ?? examination.damagedMembership;
 }
@@ -60,7 +66,7 @@ export function lostMajorityText({ lost, voters, needed, directory }: LostMajori
   ].join("\n");
 }
 
-/** The highest last entry first. */
+/** Sorts nodes by the last entry of their log, the most recent first: by term, and then by index. */
 function compareLogs(left: ExaminedNode, right: ExaminedNode): number {
   const [first, second] = [left, right].map(({ examination }) => examination.log?.last ?? { term: 0, index: 0 });
   if (first === undefined || second === undefined) return 0;

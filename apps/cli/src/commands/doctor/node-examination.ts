@@ -1,4 +1,4 @@
-/** What `aspen doctor` finds: the findings about one directory, and those that need more than the directory. */
+/** The findings of `aspen doctor`: those from examining one data directory, and two that the command adds itself. */
 import type { NodeId } from "@aspenjs/api";
 import type { DirectoryExamination, Finding } from "@aspenjs/data-directory/fs";
 
@@ -10,18 +10,20 @@ export type DoctorFinding =
   | { readonly severity: "omission"; readonly kind: "examinationFailed"; readonly problem: string };
 
 export interface NodeExamination extends Omit<DirectoryExamination, "findings"> {
-  /** Findings of damage come first. */
+  /** The findings about the node, with damage first. */
   readonly findings: readonly DoctorFinding[];
 }
 
-/** Stands for an examination that has failed with this error, so that the other nodes are still examined. */
+/**
+ * Turns the error of a failed examination into a result, so that it is reported and the other nodes are still examined.
+ */
 export function failedExamination(directory: string, error: unknown): NodeExamination {
   const problem = error instanceof Error ? error.message : String(error);
   const findings = [{ severity: "omission", kind: "examinationFailed", problem }] as const;
   return { directory, nodeId: undefined, version: undefined, log: undefined, state: undefined, findings };
 }
 
-/** A directory that does not exist is new, unless another node has its node as a member. */
+/** Marks a node as having lost its data if its directory looks unused although another node lists it as a member. */
 export function withMissingData<
   Node extends { readonly nodeId: NodeId | undefined; readonly examination: NodeExamination },
 >(nodes: readonly Node[]): readonly Node[] {

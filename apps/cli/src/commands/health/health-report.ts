@@ -4,7 +4,7 @@ import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 
 export interface NodeHealth {
-  /** `undefined` if the node did not answer and was given by its address. */
+  /** The ID of the node, or `undefined` if no node answered, so that the ID is unknown. */
   readonly nodeId: string | undefined;
   readonly role: NodeRole | undefined;
   readonly findings: readonly HealthFinding[];

@@ -57,7 +57,10 @@ async function checkAndPrint(invocation: Invocation, { cluster = false, lagMax }
   return healthExitCode(health);
 }
 
-/** @throws UsageError when the node rejects the ticket */
+/**
+ * Checks the health of one node.
+ * @throws UsageError if the node rejects the ticket
+ */
 async function checkNode(host: Host, options: ConnectOptions, bounds: HealthBounds): Promise<Health> {
   const probe = await probeNode(host, options);
   if (probe.kind === "unreachable") return unreachableHealth(probe);
@@ -65,7 +68,10 @@ async function checkNode(host: Host, options: ConnectOptions, bounds: HealthBoun
   return { nodes: [{ nodeId: String(nodeId), role, findings: nodeFindings(probe, bounds) }], findings: [] };
 }
 
-/** @throws UsageError when a node rejects the ticket */
+/**
+ * Checks the health of every member, and of the cluster as a whole.
+ * @throws UsageError if a node rejects the ticket
+ */
 async function checkCluster(host: Host, options: ConnectOptions, bounds: HealthBounds): Promise<Health> {
   const probe = await probeCluster(host, options);
   if (probe.kind === "unreachable") return unreachableHealth(probe);
@@ -77,7 +83,7 @@ async function checkCluster(host: Host, options: ConnectOptions, bounds: HealthB
   return { nodes, findings: clusterFindings(probe.members, bounds) };
 }
 
-/** No node answered, so its ID is unknown. */
+/** Returns the result for a check that no node answered: one unreachable node, whose ID is unknown. */
 function unreachableHealth(probe: Unreachable): Health {
   const finding = unreachableFinding(probe, unreachableCause(probe.contact, []));
   return { nodes: [{ nodeId: undefined, role: undefined, findings: [finding] }], findings: [] };

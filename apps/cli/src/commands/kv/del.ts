@@ -56,7 +56,10 @@ and after Ctrl-C or an error the rest remains. Run the command again to delete i
     });
 }
 
-/** Returns `undefined` when the keys are given one by one. @throws UsageError */
+/**
+ * Returns the range of keys that the options select, or `undefined` if the keys are given one by one.
+ * @throws UsageError if the arguments conflict or select nothing
+ */
 function rangeOf({ keys, prefix }: KeysOrPrefix, options: DelOptions): KeyRange | undefined {
   const { start, end, all = false, inParts = false } = options;
   if (prefix === undefined && start === undefined && end === undefined && !all) {

@@ -37,7 +37,7 @@ interface GetArguments extends GetOptions {
   readonly prefix?: string | true;
   readonly keysOnly?: boolean;
   readonly revision?: Revision;
-  /** The same, as `etcdctl` names it. */
+  /** A hidden alias of `--revision`, under the name that `etcdctl` uses. */
   readonly rev?: Revision;
   readonly compatible?: string;
 }
@@ -136,7 +136,8 @@ async function getOne(
     await printWithValue(invocation, client, entry, getReport(result, entry, hasOldLines));
     return EXIT_CODES.ok;
   }
-  // The newest value, which needs no memory and whose first bytes come at once.
+  // A large value is streamed from the key, so it needs little memory and its first bytes appear at once. This reads
+  // the key again, so the value may be newer than the entry above.
   const stream = await client.store.getStream({ key, consistency, ...fallback });
   if (stream === undefined) throw new AspenError("not_found", notFoundText(key));
   await printPieces(invocation, stream);
@@ -179,7 +180,10 @@ function notFoundText(key: string): string {
   return `key "${key}" not found`;
 }
 
-/** A line of `jsonl` is an entry, as for several keys. Release 0.1.0 printed the whole result on one line. */
+/**
+ * Reports one key. In `jsonl`, the line is the entry alone, as for several keys. With `hasOldLines` it is the whole
+ * result, as release 0.1.0 printed it.
+ */
 function getReport(label: ReadLabel, entry: CheckedEntry, hasOldLines: boolean): Omit<Report, "raw"> {
   const json = { entry: entryJson(entry), ...labelJson(label) };
   return {

@@ -5,10 +5,13 @@ import { PieceReader } from "../../content/piece-reader.ts";
 import { limits } from "../../limits.ts";
 import type { Host } from "../../terminal/host.ts";
 
-/** Sorts after every key: it is longer than a key may be, and of the highest code point. */
+/** A string that sorts after every key: it repeats the highest code point, and is longer than a key may be. */
 const AFTER_ALL_KEYS = "\u{10FFFF}".repeat(Math.floor(apiLimits.keyBytesMax / 4) + 1);
 
-/** Without arguments, all keys. @throws UsageError */
+/**
+ * Builds a key range from a prefix, or from a start and an end. With none of them, the range has all keys.
+ * @throws UsageError if they conflict
+ */
 export function keyRangeOf(prefix: string | undefined, start: string | undefined, end: string | undefined): KeyRange {
   if (start === undefined && end === undefined) return { kind: "prefix", prefix: prefix ?? "" };
   if (prefix !== undefined) throw new UsageError("specify either a prefix or --start and --end");
@@ -24,7 +27,10 @@ export interface KeysOrPrefix {
   readonly prefix: string | undefined;
 }
 
-/** @throws UsageError */
+/**
+ * Separates keys from a prefix. If `--prefix` has no value, as in etcdctl, the only argument is the prefix.
+ * @throws UsageError if there is not exactly one argument then
+ */
 export function keysOrPrefix(keys: readonly string[], option: PrefixOption): KeysOrPrefix {
   if (option !== true) return { keys, prefix: option };
   const [prefix, ...others] = keys;

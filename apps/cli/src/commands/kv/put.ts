@@ -83,7 +83,10 @@ async function putValue(
   });
 }
 
-/** The text itself is the value, as a name like `@alice` is, but `curl` and others would send the file. */
+/**
+ * Warns if the value is `@` and the name of an existing file. The text itself is stored, but users of `curl` may expect
+ * the content of the file to be.
+ */
 async function hintIfFile(invocation: Invocation, key: string, text: string): Promise<void> {
   if (!text.startsWith("@") || text.length === 1) return;
   const file = text.slice(1);
@@ -93,7 +96,10 @@ async function hintIfFile(invocation: Invocation, key: string, text: string): Pr
   invocation.hint(`the value is the text "${printable(text)}"; to store the file: ${printable(command)}`);
 }
 
-/** Small content is read whole and written like any value. Larger content is sent while it is read. */
+/**
+ * Sets a key to the content of a file or of standard input. Small content is read whole and written like any value, and
+ * larger content is uploaded while it is read.
+ */
 async function putContent(
   invocation: Invocation,
   target: PutTarget,
@@ -132,7 +138,10 @@ async function putContent(
   });
 }
 
-/** Each piece of a file has memory of its own. An upload has copied a piece when it asks for the next one. */
+/**
+ * Yields the pieces of a file, and frees each one when the next is requested. That is safe because each piece has its
+ * own buffer, and the upload has copied a piece by the time it asks for the next.
+ */
 async function* freedAfterUse(file: PieceReader): AsyncGenerator<Uint8Array, undefined> {
   for await (const piece of file.rest(Number.POSITIVE_INFINITY)) {
     yield piece;

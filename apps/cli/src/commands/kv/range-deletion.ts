@@ -32,7 +32,7 @@ export class RangeDeletion {
     this.#options = options;
   }
 
-  /** Counts the acknowledged parts. */
+  /** The progress so far, which counts only the parts that the cluster has acknowledged. */
   get progress(): RangeDeletionProgress {
     return this.#progress;
   }

@@ -4,11 +4,13 @@ import { contentOf } from "../../content/entry-content.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { ClusterClient } from "../../terminal/host.ts";
 
-/** A later attempt would not get the value either, so the watch goes on to the next change. */
+/**
+ * The errors that mean that a large value can never be read again, so the watch skips that change instead of ending.
+ */
 const CONTENT_IS_GONE: ReadonlySet<ErrorCode> = new Set(["compacted", "corrupt"]);
 
 export interface WatchWords {
-  /** The key, if there is one. */
+  /** The key to watch, or `undefined` if the options give a range. */
   readonly key: string | undefined;
   /** The program to run for each change. */
   readonly program: readonly [string, ...string[]] | undefined;
@@ -54,18 +56,22 @@ export class ProgramRunner {
     this.#options = options;
   }
 
-  /** Whether the watch has stopped at a failure of the program, or the program has missed a change. */
+  /**
+   * Whether the command should exit with an error: the program has failed under `--stop-on-failure`, or it could not be
+   * run for a change whose value is gone.
+   */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
 
-  /** Resolves when the program that has started last has ended. */
+  /** Resolves when the most recently started run of the program has ended. */
   async ended(): Promise<void> {
     await this.#running.catch(() => {});
   }
 
   /**
-   * @returns whether to continue
+   * Runs the program once for each change of the batch.
+   * @returns whether the watch should continue
    * @throws UsageError if the program cannot be started
    */
   async run({ revision, changes }: Checked<WatchBatch>, signal: AbortSignal): Promise<boolean> {
@@ -83,7 +89,7 @@ export class ProgramRunner {
     const key = change.kind === "put" ? change.entry.key : change.key;
     const place = `the change of "${printable(key)}" at revision ${revision}`;
     const variables = {
-      // No environment variable can hold U+0000. Cutting the key there, or leaving it out, would name other keys.
+      // U+0000 is escaped, because no environment variable can hold it, and a shortened key would name another key.
       ASPEN_WATCH_KEY: key.replaceAll("\0", printable("\0")),
       ASPEN_WATCH_KIND: change.kind,
       ASPEN_WATCH_REVISION: String(revision),

@@ -101,7 +101,7 @@ function isRange({ prefix, start, end, all = false }: WatchOptions): boolean {
 
 interface WatchHandling {
   readonly countMax: number | undefined;
-  /** @returns whether to continue */
+  /** Handles the changes of one revision, and resolves with whether the watch should continue. */
   readonly handle: (batch: Checked<WatchBatch>, signal: AbortSignal) => Promise<boolean>;
 }
 
@@ -151,7 +151,10 @@ function requestOf(key: string | undefined, { from, prev = false, progress, ...r
   };
 }
 
-/** @throws UsageError */
+/**
+ * Returns what to watch: one key, or a range.
+ * @throws UsageError unless the arguments give exactly one of them
+ */
 function filterOf(key: string | undefined, { prefix, start, end, all = false }: WatchedRange): WatchFilter {
   const hasRange = prefix !== undefined || start !== undefined || end !== undefined || all;
   if (key !== undefined && hasRange) throw new UsageError("specify either a key or a range");
@@ -190,7 +193,7 @@ function changeText(change: Checked<KeyChange>, widthMax: number | undefined): s
   return `put    ${printable(change.entry.key)} = ${printableEntryValue(change.entry, widthMax)}${was}`;
 }
 
-/** A put has the form of a line of `kv scan -o raw`; a deletion is the key alone. */
+/** Formats a change for `-o raw`: a put like a line of `kv scan -o raw`, and a deletion as the key alone. */
 function rawLine(change: Checked<KeyChange>): Uint8Array {
   const line = change.kind === "put" ? entryLines([change.entry]) : `${change.key}\n`;
   return typeof line === "string" ? Buffer.from(line) : line;

@@ -45,7 +45,8 @@ function keepAlive(invocation: Invocation, renewer: LeaseRenewer): Promise<void>
       const status = await renewer.renewWithRetries(signal, ({ code, message }) =>
         invocation.hint(`aspen: ${code}: ${printable(message)}; retrying`),
       );
-      // The lease must not end because nobody reads the output. Renewals are not reported until it is read again.
+      // Printing is not awaited, so that a blocked output cannot make the lease expire. Renewals during the blockage
+      // are not reported.
       if (!isPrinting) {
         isPrinting = true;
         void invocation.print(renewalReport(status)).finally(() => (isPrinting = false));
@@ -64,12 +65,14 @@ function renewalReport(status: LeaseStatus): Report {
   };
 }
 
-/** Two renewals may fail before the lease expires. */
+/**
+ * How often the lease is renewed within its time to live. Three leaves time for further attempts if a renewal fails.
+ */
 const RENEWALS_PER_TTL = 3;
 
 interface Renewal {
   readonly ttlMs: number;
-  /** On the clock of this machine. The lease exists at least until then, unless it is revoked. */
+  /** The earliest time at which the lease can expire, on the monotonic clock of this process. */
   readonly expiresAtMs: number;
 }
 
@@ -90,12 +93,15 @@ class LeaseRenewer {
     return (this.#last?.ttlMs ?? 0) / RENEWALS_PER_TTL;
   }
 
-  /** @throws AspenError `not_found` when the lease does not exist */
+  /**
+   * Renews the lease once.
+   * @throws AspenError `not_found` if the lease does not exist or has ended
+   */
   async renew(): Promise<LeaseStatus> {
     const requestedAtMs = this.#host.nowMs();
     try {
       const status = await this.#store.keepLeaseAlive(this.#leaseId);
-      // The time to live started after the request was sent, so this is a lower bound.
+      // The cluster restarted the time to live after the request was sent, so the lease lasts at least until this time.
       this.#last = { ttlMs: status.ttlMs, expiresAtMs: requestedAtMs + status.ttlMs };
       return status;
     } catch (error) {

@@ -5,10 +5,12 @@ import type { JsonValue } from "../../output/report.ts";
 
 type JsonObject = { readonly [name: string]: JsonValue | undefined };
 
-/** These only shape the result, which is not in the log. */
+/**
+ * The fields of a command that only affect the answer to its client. They are not printed, as the log has no answers.
+ */
 const RESULT_OPTIONS = new Set(["returnPrevious", "limit", "reverse", "keysOnly"]);
 
-/** IDs are text, values are text or base64. */
+/** Converts a log entry for JSON output. IDs become strings, and values become text or base64. */
 export function logEntryJson(record: LogRecord): JsonValue {
   const { index, term, kind } = record;
   switch (record.kind) {
@@ -35,9 +37,11 @@ function membershipJson({ voters, outgoingVoters, learners, nodes }: Membership)
   };
 }
 
-/** An action, or a part of one. Its fields keep their names, so a new kind of command needs nothing here. */
+/**
+ * Converts a logged command, or an object within one, field by field, so that a new kind of command needs no code here.
+ */
 function objectJson(item: object): JsonObject {
-  // The limit of a move decides how many keys it changes.
+  // The `limit` of a move is printed, because it decides how many keys the move changes.
   const isMove = "kind" in item && item.kind === "move";
   const shown = Object.entries(item).filter(([name]) => !RESULT_OPTIONS.has(name) || (isMove && name === "limit"));
   return Object.fromEntries(shown.flatMap(([name, field]) => Object.entries(memberJson(name, field))));

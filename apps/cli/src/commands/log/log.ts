@@ -74,7 +74,8 @@ function tail(
 function firstEntries(batch: LogBatch, count: number): LogBatch {
   const last = batch.records[count - 1];
   if (last === undefined) return batch;
-  // The writes of one entry have the same index. A program that continues after `throughIndex` must not miss the rest of them.
+  // The writes of one entry share its index. If the cut falls between them, `throughIndex` stays before that entry, so
+  // that a program which resumes after it does not miss the remaining writes.
   const throughIndex = batch.records[count]?.index === last.index ? last.index - 1 : last.index;
   return { ...batch, records: batch.records.slice(0, count), throughIndex };
 }

@@ -1,6 +1,6 @@
 /**
- * Reads queues and locks for scrapes. Counting jobs takes the node time, so a slow reading serves several scrapes, and
- * no scrape waits long for one.
+ * Reads the state of queues and locks for Prometheus scrapes. Counting jobs loads the node, so a slow reading is reused
+ * for several scrapes, and no scrape waits long for a new one.
  */
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
 import {
@@ -16,19 +16,19 @@ import { decodeClientTicket } from "@aspenjs/protocol";
 import { within } from "../../probe/cluster-probe.ts";
 import type { ConnectOptions, Host } from "../../terminal/host.ts";
 
-/** Queues, and locks, that get series. */
+/** The most queues, and the most locks, for which metrics are exported. */
 const NAMES_MAX = 200;
 const QUEUES_AT_ONCE = 8;
-/** After a reading, the next one waits this many times as long as it took, up to the maximum. */
+/** The pause after a reading is this many times as long as the reading took, but at most `PAUSE_MS_MAX`. */
 const PAUSE_FACTOR = 10;
 const PAUSE_MS_MAX = 60_000;
 const EMPTY_QUEUE = { waiting: 0, delayed: 0, active: 0, dead: 0, oldestWaitMs: undefined, workerCount: 0 };
 const UNREAD = { queues: undefined, locks: undefined, omitted: { queues: 0, locks: 0 } };
 
 export interface ReaderOptions extends ConnectOptions {
-  /** By default it follows from the key prefixes of the ticket. */
+  /** The key prefix of queues and locks. By default it is derived from the key prefixes of the ticket. */
   readonly prefix: string | undefined;
-  /** Gets each new reason why something cannot be read or is left out. */
+  /** Called with a message when metrics cannot be read or are left out. A repeated message is passed only once. */
   readonly note: (text: string) => void;
 }
 
@@ -42,7 +42,10 @@ export class CoordinationReader {
   readonly #options: ReaderOptions;
   readonly #prefix: string;
   readonly #closing = new AbortController();
-  /** The counters of a queue go on when its workers change, and while it is empty and so has no keys. */
+  /**
+   * The last reading of each queue. It is kept so that the counters of completed and failed jobs keep growing when
+   * workers come and go, and while the queue is empty and has no keys.
+   */
   #queues = new Map<string, Counted>();
   #last: Omit<CoordinationReading, "ageMs"> = UNREAD;
   #readAtMs: number;
@@ -59,7 +62,7 @@ export class CoordinationReader {
     this.#readAtMs = host.nowMs();
   }
 
-  /** A new reading if one is due and ends within this time, and otherwise the last one. */
+  /** Returns a new reading if one is due and finishes within `waitMs`, and otherwise the previous reading. */
   async read(waitMs: number): Promise<CoordinationReading> {
     if (this.#host.nowMs() >= this.#dueAtMs) {
       this.#running ??= this.#refresh().finally(() => (this.#running = undefined));
@@ -68,7 +71,9 @@ export class CoordinationReader {
     return { ...this.#last, ageMs: Math.round(this.#host.nowMs() - this.#readAtMs) };
   }
 
-  /** For a time in which nothing can be read. */
+  /**
+   * Returns a reading without queues and locks, for a scrape during which the cluster has no leader to read them from.
+   */
   unread(): CoordinationReading {
     return { ...UNREAD, ageMs: Math.round(this.#host.nowMs() - this.#readAtMs) };
   }
@@ -83,7 +88,7 @@ export class CoordinationReader {
     const client = await this.#attempt("queues and locks", () => this.#host.connect({ ticket, endpoint, deadlineMs }));
     const startMs = this.#host.nowMs();
     try {
-      // The listings read large values themselves, so they take the store without the checks of its type.
+      // The listing functions handle large values themselves, so they take the plain store type, without its checks.
       const store = client?.store as unknown as KeyValueStore | undefined;
       const locks = store && (await this.#attempt("locks", () => this.#readLocks(store)));
       const queues = store && (await this.#attempt("queues", () => this.#readQueues(store)));
@@ -96,7 +101,10 @@ export class CoordinationReader {
     }
   }
 
-  /** A refusal must not cost the scrape its other metrics. */
+  /**
+   * Runs one read, and turns an error of the cluster into a note and `undefined`, so that the scrape keeps its other
+   * metrics.
+   */
   async #attempt<Value>(part: string, read: () => Promise<Value>): Promise<Value | undefined> {
     try {
       return await read();

@@ -16,7 +16,7 @@ interface MetricsOptions {
   readonly coordination: boolean;
 }
 
-/** How long a scrape waits for queues and locks before it takes the reading before. */
+/** How long a scrape waits for a new reading of queues and locks before it uses the previous one. */
 const SCRAPE_WAIT_MS = 2_000;
 
 export function metricsCommand(): AspenCommand {
@@ -54,7 +54,7 @@ async function printOrServe(invocation: Invocation, options: MetricsOptions): Pr
   const read = async (): Promise<readonly MetricFamily[]> => {
     const nodes = await readNodes(host, { ticket, endpoint, deadlineMs }, cluster);
     if (!coordination) return nodeFamilies(nodes);
-    // Without a leader no key can be read, and the metrics of the nodes are needed at once.
+    // Without a leader, reading queues and locks would only time out, and delay the node metrics when they matter most.
     const hasLeader = nodes.some(({ metrics }) => metrics?.leader !== undefined);
     const waitMs = serve === undefined ? deadlineMs : SCRAPE_WAIT_MS;
     return [...nodeFamilies(nodes), ...coordinationFamilies(hasLeader ? await reader.read(waitMs) : reader.unread())];
@@ -64,7 +64,10 @@ async function printOrServe(invocation: Invocation, options: MetricsOptions): Pr
   await serveUntilInterrupted(invocation, port, async () => expositionText(await read()));
 }
 
-/** @throws AspenError when no node answers. If some members answer, the others are reported as down. */
+/**
+ * Reads the metrics of one node, or of all members, of which those that do not answer are reported as down.
+ * @throws AspenError `unavailable` if no node answers
+ */
 async function readNodes(host: Host, options: ConnectOptions, isCluster: boolean): Promise<readonly NodeReading[]> {
   const probe = isCluster ? await probeCluster(host, options) : await probeNode(host, options);
   switch (probe.kind) {

@@ -12,7 +12,10 @@ function parseName(text: string): string {
   throw new UsageError(problem.replace("document", "peer cluster"));
 }
 
-/** @throws AspenError `not_found` */
+/**
+ * Returns the status of the document through which the peer cluster's keys are imported.
+ * @throws AspenError `not_found` if there is no peer cluster of this name
+ */
 export async function findPeerCluster(documents: DocumentClient, name: string): Promise<DocumentStatus> {
   const found = (await documents.list({ prefix: name, limit: 1 })).find((document) => document.name === name);
   if (found?.imported !== undefined) return found;

@@ -8,7 +8,7 @@ import { StatementSplitter } from "./statement-splitter.ts";
 /** The options that apply to every query of the command. */
 export interface QueryOptions {
   readonly consistency: ReadConsistency;
-  /** Milliseconds. */
+  /** The deadline of each query, in milliseconds. */
   readonly timeout: number;
 }
 

@@ -1,11 +1,11 @@
-/** The end of each kind of quotation and comment, by its start. */
+/** Maps the text that opens a quotation or a comment in SQL to the text that closes it. */
 const ENDS: Readonly<Record<string, string>> = { "'": "'", '"': '"', "`": "`", "[": "]", "--": "\n", "/*": "*/" };
 
 /** Splits text into statements at semicolons outside of quotations and comments. The text may arrive in pieces. */
 export class StatementSplitter {
   #text = "";
   #position = 0;
-  /** The end of the current quotation or comment. */
+  /** The text that closes the current quotation or comment, or `undefined` outside of one. */
   #end: string | undefined;
   #isBlank = true;
 

@@ -5,7 +5,7 @@ export interface Display {
   line(text: string): void;
   /** Replaces the previous status. */
   status(text: string): void;
-  /** Keeps the last status on the screen. */
+  /** Stops redrawing the status, and leaves the last one on the screen. */
   end(): void;
 }
 
@@ -34,14 +34,16 @@ export class TerminalDisplay implements Display {
     this.#status = "";
   }
 
-  /** Moves the cursor to the first line of the status, and clears the screen from there. */
+  /**
+   * Returns the escape sequence that moves the cursor to the first line of the status and clears the screen from there.
+   */
   #erasure(): string {
     const lines = this.#status.split("\n").length - 1;
     return lines === 0 ? "" : `\u001b[${lines}A\r\u001b[0J`;
   }
 }
 
-/** For files, pipes and narrow terminals: prints lines only. */
+/** A display for files, pipes and narrow terminals, which prints the lines and omits the status. */
 export class PlainDisplay implements Display {
   readonly #output: OutputStream;
 

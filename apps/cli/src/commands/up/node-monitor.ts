@@ -66,7 +66,7 @@ export class NodeMonitor {
         }),
       );
       await this.#renew().catch((error: unknown) => {
-        // The disk may be full for a while. The next round tries again.
+        // Writing the new ticket can fail while the disk is full. The next round tries again.
         if (!(error instanceof AspenError) && systemErrorCode(error) === "") throw error;
       });
       this.#onRound();
@@ -74,7 +74,7 @@ export class NodeMonitor {
     }
   }
 
-  /** When no node answers, the cluster may have retired the ticket. */
+  /** Renews the ticket if no node has answered, because a rotation of the cluster secret may have made it invalid. */
   async #renew(): Promise<void> {
     if ([...this.#readings.values()].some(({ metrics }) => metrics !== undefined)) return;
     const ticket = await this.#renewTicket(this.#ticket);
@@ -100,7 +100,9 @@ export class NodeMonitor {
     }
   }
 
-  /** The client reconnects after a restart, because a node keeps its address. */
+  /**
+   * Returns the cached client of a node. It stays usable after the node restarts, because the node keeps its address.
+   */
   async #client(nodeId: NodeId, endpoint: string): Promise<ClusterClient> {
     const existing = this.#clients.get(nodeId);
     if (existing !== undefined) return existing;

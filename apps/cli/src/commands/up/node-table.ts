@@ -47,7 +47,7 @@ function roleText(state: NodeState, role: string | undefined, { style }: TableVi
   }
 }
 
-/** Returns `undefined` for changes that need no message. */
+/** Returns the message about a node's new state, or `undefined` for a state that needs none. */
 export function stateChangeText(nodeId: NodeId, address: string, state: NodeState): string | undefined {
   switch (state.kind) {
     case "running":

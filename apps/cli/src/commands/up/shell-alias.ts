@@ -3,7 +3,9 @@ import { delimiter, isAbsolute, join, sep } from "node:path";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { commandWord } from "../../terminal/command-word.ts";
 
-/** The line that defines `aspen` in a new terminal. `undefined` if the command is there without it. */
+/**
+ * Returns the shell line that defines `aspen` in a new terminal, or `undefined` if this program is already on the path.
+ */
 export function shellAlias(searchPath: string): string | undefined {
   const main = realpathSync(process.argv[1] ?? "");
   if (findInstalledCommand("aspen", searchPath) === main) return undefined;
@@ -15,8 +17,8 @@ export function shellAlias(searchPath: string): string | undefined {
 }
 
 /**
- * The file that a new terminal runs for this command. `npx` and the scripts of a package put the folders of its
- * `node_modules` in front of the search path for their own processes only.
+ * Returns the file that a new terminal would run for this command. Folders in `node_modules` are skipped, because `npx`
+ * and package scripts add them to the search path only for their own processes.
  */
 function findInstalledCommand(command: string, searchPath: string): string | undefined {
   const folders = searchPath.split(delimiter).filter((folder) => isAbsolute(folder));
@@ -24,7 +26,7 @@ function findInstalledCommand(command: string, searchPath: string): string | und
     try {
       return realpathSync(join(folder, command));
     } catch (error) {
-      // It is not in this folder.
+      // The command is not in this folder, so the search goes on with the next.
       if (systemErrorCode(error) === "") throw error;
     }
   }

@@ -57,7 +57,7 @@ export function upCommand(): AspenCommand {
     );
 }
 
-/** Loads the code that runs nodes only when it is needed, because it is large. */
+/** Runs a local cluster in the foreground. The code for that is large, so it is imported only here. */
 async function run({ host }: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),

@@ -72,7 +72,7 @@ async function readMembers(
   throw new UsageError("no members given: use --member ID=PEERID@ADDRESS or --node-file FILE");
 }
 
-/** @returns the path of the ticket file, if one was written */
+/** Initializes the cluster, and returns its state and the path of the admin ticket, if one was written. */
 async function initialize(
   invocation: Invocation,
   members: readonly NodeRecord[],
@@ -88,7 +88,7 @@ async function initialize(
   const secret = await readSecretArgument(secretFile, workingDirectory);
   const addresses = [endpoint, ...members.flatMap((member) => member.addresses)];
   const ticket = mintAdminTicket({ secret, addresses: [...new Set(addresses)] });
-  // A path that cannot be written must fail before there is a cluster.
+  // The ticket is written first, so that an unwritable path fails before the cluster is created.
   if (ticketOut !== undefined) {
     await makeDirectory(dirname(resolve(workingDirectory, ticketOut)));
     await writeOutput(invocation, ticketOut, (output) => output.write(`${ticket}\n`), { isPrivate: true });
@@ -98,7 +98,10 @@ async function initialize(
   return ticketFile === undefined ? { state } : { state, ticketFile };
 }
 
-/** Returns `undefined` if the file exists, since it may belong to another cluster, or cannot be written. */
+/**
+ * Writes the ticket to `.aspen/ticket`, and returns that path. Returns `undefined` if the file cannot be written, or
+ * exists already, because it may then belong to another cluster.
+ */
 async function createDefaultTicketFile(ticket: string, workingDirectory: string): Promise<string | undefined> {
   const file = join(DATA_DIRECTORY_DEFAULT, TICKET_FILE_NAME);
   const path = resolve(workingDirectory, file);

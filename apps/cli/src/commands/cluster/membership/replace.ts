@@ -27,12 +27,12 @@ interface ReplaceOptions {
   readonly alive?: boolean;
 }
 
-/** A node that joins, or the ID of a learner. */
+/** The node that replaces the failed voter: the record of a node that joins, or the ID of an existing learner. */
 type Successor = NodeRecord | NodeId;
 
 interface Request {
   readonly replacement: Replacement;
-  /** `undefined` for a successor that is already a member. */
+  /** The identity and addresses of the new node, or `undefined` if it is already a member. */
   readonly record: NodeRecord | undefined;
   readonly mayBeAlive: boolean;
 }

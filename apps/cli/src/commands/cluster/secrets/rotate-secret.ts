@@ -96,8 +96,9 @@ async function takeStep(
 }
 
 /**
- * Retires the old secret with the ticket that it has printed, so that the caller keeps access. If it is interrupted at any
- * point, the cluster accepts both secrets.
+ * Rotates the secret in one run: shares the new secret, prints a new admin ticket, waits `clientsMs` for the clients to
+ * get new tickets, and retires the old secret. The last step uses the printed ticket, so the user is sure to keep
+ * access. If the command is interrupted before that step, the old secret stays valid.
  */
 async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promise<ExitCode> {
   if (clientsMs > limits.rotationClientsMsMax) {
@@ -127,7 +128,7 @@ async function rotateInOneRun(invocation: Invocation, clientsMs: number): Promis
   });
 }
 
-/** @returns false when it was interrupted */
+/** Gives the clients time to get new tickets. Returns false if the user has interrupted the wait. */
 async function waitForClients(invocation: Invocation, durationMs: number): Promise<boolean> {
   const { host } = invocation;
   using interruption = watchForInterruption(host);
@@ -140,8 +141,9 @@ async function waitForClients(invocation: Invocation, durationMs: number): Promi
 }
 
 /**
- * Repeats the request until every member has the new secret: the leader that generated it may fail before others have it.
- * @returns `undefined` when it was interrupted
+ * Asks the cluster to begin the rotation until every member has the new secret. The request is repeated because the
+ * leader that generated the secret may fail before the others have it.
+ * @returns `undefined` if the user has interrupted the wait
  */
 function shareNewSecret(
   invocation: Invocation,
@@ -152,7 +154,10 @@ function shareNewSecret(
   return pollStatus(invocation, begin, ({ rotation }) => rotation.phase !== "offered");
 }
 
-/** Repeats the request and prints which members are missing. @returns `undefined` when it was interrupted */
+/**
+ * Repeats the request until `isDone`, and prints which members still lack the new secret.
+ * @returns `undefined` if the user has interrupted the wait
+ */
 async function pollStatus(
   invocation: Invocation,
   request: () => Promise<SecretRotationStatus>,
@@ -186,7 +191,7 @@ async function printStatus(invocation: Invocation, status: SecretRotationStatus)
   return EXIT_CODES.ok;
 }
 
-/** Identifies secrets by name, and never prints them. */
+/** Reports the state of the rotation. Secrets appear only by their names, and are never printed. */
 function rotationReport({ rotation, missing }: SecretRotationStatus): Report {
   const { phase, current, retired } = rotation;
   const next = rotation.phase === "settled" ? undefined : rotation.next;

@@ -100,7 +100,10 @@ export function clusterTicketCommand(): AspenCommand {
     });
 }
 
-/** Does not default to the ticket in use: revoking that one would lock the user out. */
+/**
+ * Revokes the given ticket. Unlike `--decode`, it has no default, because revoking the ticket in use would lock the
+ * user out.
+ */
 async function revoke(invocation: Invocation, argument: string | undefined): Promise<Report> {
   if (argument === undefined) throw new UsageError("specify the ticket to revoke, or its ID");
   const ticket = await readTicketOf(invocation, argument);
@@ -146,12 +149,15 @@ async function issue(invocation: Invocation, { join, access, prefix = [], ttl }:
 }
 
 export function printTicket(invocation: Invocation, ticket: string): Promise<void> {
-  // As in `aspen cluster ticket > FILE`, where the shell creates a file that all users can read.
+  // With `aspen cluster ticket > FILE`, the shell creates a file that all users can read, so its mode is tightened.
   invocation.host.terminal.output.makePrivate?.();
   return invocation.print({ json: { ticket }, table: () => ticket, raw: () => `${ticket}\n` });
 }
 
-/** The contents of a ticket, unverified: only a node can verify the signature. Never includes the secret. */
+/**
+ * Reports what a ticket says, without checking its signature, which only a node can do. A cluster secret is never
+ * shown.
+ */
 async function decodedReport(text: string): Promise<Report> {
   if (text.startsWith(DOCUMENT_TICKET)) return documentTicketReport(text);
   return ticketKindOf(text) === "aspen" ? joinTicketReport(text) : clientTicketReport(text);

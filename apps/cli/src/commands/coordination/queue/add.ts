@@ -62,7 +62,7 @@ export function queueAddCommand(): AspenCommand {
     });
 }
 
-/** A script that computes a wait may arrive at none. */
+/** Parses a duration that may be zero, because a script that computes a delay may arrive at 0. */
 function waitMsOf(text: string): number {
   return /^0+(?:ms|[smhd])?$/.test(text) ? 0 : parseDuration(text);
 }
@@ -72,7 +72,7 @@ function priorityOf(text: string): number {
   throw new UsageError(`"${text}" is not an integer`);
 }
 
-/** Stops after the current batch at Ctrl-C. */
+/** Adds the jobs in batches, and returns those that were added. Ctrl-C stops it after the current batch. */
 function addAll(invocation: Invocation, name: string, jobs: Uint8Array[], options: AddOptions): Promise<AddedJob[]> {
   const { id, priority, group, attempts, runAt, delay: delayMs, backoff: backoffMs } = options;
   const backoff = backoffMs === undefined ? undefined : { delayMs: backoffMs };

@@ -1,4 +1,4 @@
-/** The commands that do one thing to each of some jobs. */
+/** The commands that retry, wake, cancel or remove jobs, which are named by their IDs or chosen with `--all`. */
 import { AspenError } from "@aspenjs/api";
 import { listJobs } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
@@ -23,7 +23,7 @@ interface ChangeOptions extends ScopeOptions {
 
 interface RetryOptions extends ChangeOptions {
   readonly error?: string;
-  /** How long ago, in milliseconds. */
+  /** The bounds on how long ago a job died, in milliseconds: at most `since`, and at least `until`. */
   readonly since?: number;
   readonly until?: number;
 }
@@ -32,7 +32,7 @@ interface Change {
   readonly verb: "retried" | "removed" | "cancelled" | "woken";
   readonly missing: string;
   readonly all: () => AsyncIterable<{ readonly id: string }>;
-  /** `false` if there is no such job. */
+  /** Applies the change to one job. Resolves with `false` if there is no such job. */
   readonly apply: (id: string) => Promise<boolean>;
 }
 
@@ -123,7 +123,7 @@ export function queueCancelCommand(): AspenCommand {
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
       changeJobs(invocation, name, ids, options, (scope) => {
         const queue = queueOf(scope, name);
-        // Active jobs come last, so that their workers find nothing else to start.
+        // Active jobs are cancelled last, so that the workers which become free find no other job to start.
         const all = () => jobsIn(queue, ["delayed", "waiting", "active"]);
         return { verb: "cancelled", missing: NOT_LIVE, all, apply: (id) => queue.cancel(id) };
       }),

@@ -7,8 +7,8 @@ import { textChunks } from "../../../terminal/text-chunks.ts";
 import { toJsonText } from "../json-text.ts";
 
 /**
- * One job for each line that is not blank, or one job if the whole source is one JSON value. All are read first, so that
- * a mistake in a late line adds nothing.
+ * Reads the jobs from a file or standard input: one for each line that is not blank, or a single job if the whole input
+ * is one JSON value. Everything is read before any job is added, so that a mistake in a late line adds nothing.
  * @throws UsageError
  */
 export async function readJobs(host: Host, path: string, isText: boolean): Promise<Uint8Array[]> {
@@ -21,7 +21,8 @@ export async function readJobs(host: Host, path: string, isText: boolean): Promi
     }
     const decoded = decodeText(line.bytes);
     if (decoded === undefined) throw new UsageError(`line ${line.number} of ${source} is not UTF-8; save it as UTF-8`);
-    // Files that were joined have a byte order mark in the middle, and old ones end their lines with CR alone.
+    // Concatenated files may have a byte order mark at the start of any line, and old Mac files end lines with CR
+    // alone.
     for (const text of decoded.replace(/^\ufeff/, "").split("\r")) {
       if (text.trim() !== "") lines.push({ number: line.number, text });
     }

@@ -179,7 +179,9 @@ function machineReport(jobs: readonly { readonly id: string }[], isTruncated: bo
   return { json: { jobs, isTruncated }, jsonLines: jobs, raw: () => jobs.map(({ id }) => `${id}\n`).join("") };
 }
 
-/** In every listing, `error` is the message. */
+/**
+ * Converts a job for JSON output. As in the other listings, `error` is the message, and `reason` has the whole error.
+ */
 export function infoJson(info: JobInfo<Uint8Array>): { readonly id: string } {
   const fields = { ...info, error: info.error?.message, reason: info.error };
   return jobJson(fields);

@@ -3,12 +3,18 @@ import type { Queue } from "@aspenjs/coordination";
 import { decodeText, parseJson } from "@aspenjs/operator/internal";
 import type { Scope } from "../scope.ts";
 
-/** Jobs stay bytes, so that JSON keeps its digits, and jobs of other codecs can be run and listed too. */
+/**
+ * Opens a queue whose jobs are raw bytes, so that long numbers in JSON keep their digits, and jobs that were written
+ * with any codec can be run and listed.
+ */
 export function queueOf({ coordination }: Scope, name: string): Queue<Uint8Array> {
   return coordination.queue(name, { codec: bytes() });
 }
 
-/** A string without its quotes, other JSON as it is stored. `undefined` if the job is not JSON. */
+/**
+ * Returns a job as text for a command: a JSON string without its quotes, unless `keepsQuotes`, and other JSON as it is
+ * stored. Returns `undefined` if the job is not JSON.
+ */
 export function payloadText(payload: Uint8Array, keepsQuotes = false): string | undefined {
   const text = decodeText(payload);
   const value = text === undefined ? undefined : parseJson(text);

@@ -1,4 +1,4 @@
-/** The commands for the schedules of a queue. Programs define them. */
+/** The commands that list and stop the schedules of a queue. Only programs can create schedules. */
 import { AspenError } from "@aspenjs/api";
 import { printable } from "@aspenjs/operator/internal";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";

@@ -5,7 +5,10 @@ import type { Scope } from "../scope.ts";
 
 const NAMES_SHOWN_MAX = 10;
 
-/** A queue needs no creation, so a mistyped name would look like a queue that is empty. */
+/**
+ * Warns if no queue has this name. Queues are not created explicitly, so a mistyped name would look like an empty
+ * queue.
+ */
 export async function hintIfUnknown(invocation: Invocation, { store, where }: Scope, name: string): Promise<void> {
   const names = await listQueueNames(store, where);
   if (names.includes(name)) return;

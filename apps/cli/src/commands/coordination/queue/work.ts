@@ -65,16 +65,19 @@ queue without counting the attempt. Each command has a process group, which is e
     });
 }
 
-/** A job leaves this worker only after its process group has ended, so timeouts and returns are handled here. */
+/**
+ * Runs a command for each job of a queue. A job must not be retried elsewhere while its command still runs, so this
+ * class, and not the queue's worker, handles timeouts and returns jobs, after the command's process group has ended.
+ */
 class CommandWorker {
   readonly #invocation: Invocation;
   readonly #queue: Queue<Uint8Array>;
   readonly #words: Words;
   readonly #options: WorkOptions;
   readonly #stopping = new AbortController();
-  /** Each command that runs, with the controller that ends it. */
+  /** The commands that are running, each with the controller that terminates it. */
   readonly #running = new Map<Promise<GroupEnd>, AbortController>();
-  /** Handlers whose jobs are not to be returned. */
+  /** The attempts in progress. Shutdown waits for them, so that their jobs are not returned to the queue unfinished. */
   readonly #handlers = new Set<Promise<unknown>>();
   #isReturning = false;
   #startFailure: StartFailure | undefined;
@@ -108,7 +111,7 @@ class CommandWorker {
         invocation.hint("waiting for the running jobs; press Ctrl-C again to return them to the queue");
       }
       while (this.#handlers.size > 0) await Promise.allSettled(this.#handlers);
-      // The outcomes of the last handlers reach the worker first.
+      // One turn of the event loop lets the worker receive the outcomes of the last handlers before it is closed.
       await new Promise((resolve) => setImmediate(resolve));
       await worker.close({ timeoutMs: 0 });
     }
@@ -129,7 +132,8 @@ class CommandWorker {
       this.#handlers.add(attempt);
       if ((await attempt.finally(() => this.#handlers.delete(attempt))) === "done") return;
     }
-    // Closing the worker returns the jobs whose handlers have not ended.
+    // To return the job to the queue, this handler stays pending, because closing the worker returns the job of every
+    // handler that has not ended.
     if (!context.signal.aborted) await once(context.signal, "abort");
   }
 
@@ -149,7 +153,8 @@ class CommandWorker {
       ended = await running;
     } catch (error) {
       if (!(error instanceof StartFailure)) throw error;
-      // Every other job would fail in the same way, and end as a dead letter.
+      // The command cannot be started. The worker stops, because every other job would fail too and become a dead
+      // letter.
       this.#startFailure = error;
       this.#stopping.abort();
       return "return";
@@ -163,16 +168,19 @@ class CommandWorker {
       return "return";
     }
     const problem = wasAborted ? `timed out after ${formatDuration(timeout ?? 0)}` : `exit code ${exitCode}`;
-    // The cut may have split a character.
+    // Keeping only the end of the output may have split a character, so leading replacement characters are removed.
     const output = tail
       .toString()
       .replace(/^\ufffd+/, "")
       .trim();
-    // The stack would be stored with the job, and says nothing about the command.
+    // The stack trace is emptied, because it would be stored with the job and says nothing about the command.
     throw Object.assign(new Error(output === "" ? problem : `${problem}: ${output}`), { stack: "" });
   }
 
-  /** After `| head`, every other job would fail too. Only a write shows that the reader has gone, by an interruption. */
+  /**
+   * Checks whether the reader of standard output has gone, as after `| head`, in which case every other job would fail
+   * too. Only a write can show that: the host reports the broken pipe as an interruption.
+   */
   async #isOutputGone(): Promise<boolean> {
     const { host } = this.#invocation;
     using interruption = watchForInterruption(host, () => undefined);
@@ -211,13 +219,14 @@ class CommandWorker {
 
   #report(error: Error, failure: JobFailure | undefined): void {
     if (failure === undefined) {
-      // The worker outlasts a full cluster and a broken schedule. `run` throws the other errors, which stop it.
+      // Only errors that the worker survives, such as a full cluster or a broken schedule, are printed here. The others
+      // stop the worker, and `run` throws them.
       const isOutlasted = error instanceof AspenError && OUTLASTED_CODES.includes(error.code);
       if (isOutlasted) this.#invocation.hint(`aspen: ${printable(error.message)}`);
       return;
     }
     const { id, attempt, isDead } = failure;
-    // The command's own output has been printed already.
+    // Only the part before the colon is shown, because the rest is the command's output, which was printed already.
     const [problem] = error.message.split(": ", 1);
     const line = `job ${id} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}: ${problem}`;
     this.#invocation.hint(`aspen: ${printable(line)}`);

@@ -1,4 +1,7 @@
-/** The file of a copy. Several commands may want it at a time, so each has it open only briefly. */
+/**
+ * Opens the file that holds a local replica of a document, which the command line calls a "copy". Only one process can
+ * have the file open, and several commands may need it, so each keeps it open only briefly.
+ */
 import { existsSync } from "node:fs";
 import { rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -12,7 +15,10 @@ import { openDocument } from "@aspenjs/docs-crdt/sqlite";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
 
-/** One process at a time has a store open, so no content waits for its entry. The clock may have been set back. */
+/**
+ * Lets garbage collection remove unreferenced content at once. No grace period is needed, because only one process has
+ * the store open, so no other is about to refer to it. Zero would not do if the clock has been set back.
+ */
 const NO_GRACE_MS = Number.NEGATIVE_INFINITY;
 
 type Work<Result> = (copy: SharedDocument, values: CopyValues) => Promise<Result>;
@@ -21,7 +27,10 @@ export async function copyExists(path: string): Promise<boolean> {
   return (await ifPresent(stat(path)))?.isFile() === true;
 }
 
-/** @throws AspenError `not_found` if there is no such file */
+/**
+ * Opens the replica in the file, runs `work`, and closes it.
+ * @throws AspenError `not_found` if there is no such file
+ */
 export async function withCopy<Result>(path: string, work: Work<Result>): Promise<Result> {
   if (!(await copyExists(path))) {
     const file = basename(path);
@@ -30,13 +39,13 @@ export async function withCopy<Result>(path: string, work: Work<Result>): Promis
   return withNewCopy(path, {}, work);
 }
 
-/** Creates the file if it is missing. */
+/** Opens the replica in the file, runs `work`, and closes it. The file is created if it is missing. */
 export async function withNewCopy<Result>(
   path: string,
   options: { readonly ticket?: string },
   work: Work<Result>,
 ): Promise<Result> {
-  // A wrong ticket leaves no file behind.
+  // The ticket is decoded before the file is opened, so that an invalid ticket leaves no file behind.
   const { grants = [] } = options.ticket === undefined ? {} : decodeDocumentTicket(options.ticket);
   const endMs = Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
   if (grants.length > 0 && endMs < Date.now() && (await copyExists(path))) {
@@ -59,8 +68,9 @@ export async function withNewCopy<Result>(
 }
 
 /**
- * Opens a store for the content that arrives from peers. Each command that synchronizes takes the first one that is free.
- * @param wanted the hashes that a garbage collection keeps
+ * Opens a separate blob store for large values that arrive from peers. Several commands may synchronize one replica at
+ * a time, so there are several such stores, and each command takes the first that is free.
+ * @param wanted the hashes that the store's garbage collection keeps
  */
 export async function openTransferStore(path: string, wanted: ReadonlySet<string>): Promise<BlobStore> {
   const references = () => Array.from(wanted, (hash) => ({ hash, format: "raw" as const }));
@@ -75,16 +85,16 @@ export async function openTransferStore(path: string, wanted: ReadonlySet<string
   throw new AspenError("conflict", `${limits.copySynchronizationsMax} commands synchronize ${path} already`);
 }
 
-/** Adds to the refusal of a ticket how to replace it. */
+/** Extends the error about a refused ticket with the command that gives the replica a new ticket. */
 export function withTicketRemedy(path: string, cause: AspenError, introduction = ""): AspenError {
   const remedy = `To continue with a new ticket: aspen doc join ${commandWord(basename(path))} TICKET`;
   return new AspenError(cause.code, `${introduction}${cause.message}. ${remedy}`, { cause });
 }
 
 export async function removeCopy(path: string): Promise<void> {
-  // Fails while another command has it open.
+  // The file is opened first, so that the removal fails while another command keeps it open.
   await withCopy(path, () => Promise.resolve()).catch((error: unknown) => {
-    // A damaged copy can be removed too.
+    // A damaged file cannot be opened, but may still be removed.
     if (!AspenError.isCode(error, "corrupt")) throw error;
   });
   for (const file of [`${path}-values`, `${path}-synced`, `${path}-wal`, `${path}-shm`, path]) {
@@ -92,7 +102,10 @@ export async function removeCopy(path: string): Promise<void> {
   }
 }
 
-/** Another command has the file open for a moment. @throws AspenError `conflict` if it does not let go of it */
+/**
+ * Retries `open` while another command has the file or store open.
+ * @throws AspenError `conflict` if it is still in use after `copyPatienceMs`
+ */
 async function whenFree<Result>(open: () => Promise<Result>): Promise<Result> {
   const endMs = performance.now() + limits.copyPatienceMs;
   for (;;) {
@@ -114,7 +127,10 @@ function isLocked(cause: unknown): boolean {
   return systemErrorCode(cause).startsWith("SQLITE_BUSY");
 }
 
-/** The large values of a copy lie in a directory next to its file. Most documents have none, and need no directory. */
+/**
+ * Stores the large values of a replica in a directory next to its file. The directory is created only on first use,
+ * because most documents have no large values.
+ */
 export class CopyValues implements ValueStore {
   readonly #directory: string;
   readonly #copy: () => SharedDocument;
@@ -139,7 +155,7 @@ export class CopyValues implements ValueStore {
     return this.#store;
   }
 
-  /** Removes the content that no entry needs. */
+  /** Removes the content of large values that no entry of the document refers to any more. */
   async collectGarbage(): Promise<void> {
     if (!existsSync(this.#directory)) return;
     try {
@@ -153,7 +169,7 @@ export class CopyValues implements ValueStore {
   }
 
   async close(): Promise<void> {
-    // The call that needed the store has reported why it cannot be opened.
+    // A failure to open the store is ignored here, because the call that needed the store has already reported it.
     await (await this.#store?.catch(() => undefined))?.close();
     this.#store = undefined;
   }

@@ -4,21 +4,24 @@ import { limits } from "../../../limits.ts";
 import { withCopy, type CopyValues } from "./copy-file.ts";
 
 interface Step {
-  /** @returns whether it has succeeded */
+  /** Runs the step and settles its caller's promise. Resolves with whether the step has succeeded. */
   readonly run: (copy: SharedDocument, values: CopyValues) => Promise<boolean>;
   readonly reject: (error: unknown) => void;
 }
 
 /**
- * Opens a copy for the steps of a synchronization, one after another. Steps that follow each other closely share one
- * opening, but other commands get their turn.
+ * Lends the open file of a replica to the steps of a synchronization, one step at a time.
+ *
+ * Only one process can have the file open. Keeping it open for a whole synchronization would block other commands, and
+ * opening it for each step would be slow. So steps that follow each other closely share one opening, and the file is
+ * closed when no step is waiting, and briefly after `copyTurnMs`, so that other commands get their turn.
  */
 export class CopyLender {
   readonly #path: string;
   readonly #steps: Step[] = [];
   #running: Promise<void> | undefined;
   #wake: (() => void) | undefined;
-  /** The last error of the file, as opposed to one of a peer. */
+  /** The last error from opening or closing the file, which `isOwnFault` tells apart from the errors of peers. */
   #fault: unknown;
   /** A failure to close the file that no caller has seen yet. */
   #unreported: { readonly error: unknown } | undefined;
@@ -27,7 +30,10 @@ export class CopyLender {
     this.#path = path;
   }
 
-  /** @param work must not wait for the network, or for another step */
+  /**
+   * Runs `work` with the open replica, after the steps that are already queued.
+   * @param work must not wait for the network or for another step, because it keeps the file open
+   */
   async borrow<Result>(work: (copy: SharedDocument, values: CopyValues) => Promise<Result>): Promise<Result> {
     this.#report();
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
@@ -76,11 +82,11 @@ export class CopyLender {
     this.#running = undefined;
   }
 
-  /** @returns whether the time of this turn is over */
+  /** Runs queued steps while the file is open. Returns true if it stopped because `copyTurnMs` has passed. */
   async #runSteps(copy: SharedDocument, values: CopyValues): Promise<boolean> {
     for (const endMs = performance.now() + limits.copyTurnMs; performance.now() < endMs;) {
       if (this.#steps.length === 0) await this.#linger();
-      // After a failed step, the copy may have to be opened again.
+      // A failed step may have left the replica unusable, so the file is closed and opened again for the next step.
       if ((await this.#steps.shift()?.run(copy, values)) !== true) return false;
     }
     return true;

@@ -1,4 +1,7 @@
-/** Connects a copy on this machine with peers. It has the file open for single steps, never while it waits for a peer. */
+/**
+ * Connects a document's replica in a local file with its peers. The file is open only for single steps, and never while
+ * this process waits for a peer.
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, limits as apiLimits, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
@@ -14,17 +17,17 @@ const NOTHING_LACKING: Lacking = { here: [], there: [] };
 const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/)/;
 
 export interface LinkOptions {
-  /** Addresses at which other copies can connect to this one. */
+  /** The addresses to listen on, so that other replicas can connect to this one. */
   readonly listen?: readonly string[];
   /** Addresses to dial instead of those of the ticket. */
   readonly peers?: readonly string[];
 }
 
-/** How a synchronization with one peer has ended. */
+/** The result of a synchronization with one peer. */
 export interface SyncResult {
-  /** Why entries still differ. */
+  /** The reasons why the two replicas still have different entries. */
   readonly heldBack: readonly string[];
-  /** Which large values are still on one side only. */
+  /** Messages that name the large values which one of the two replicas still lacks. */
   readonly lacking: readonly string[];
   readonly redatedEntries: number;
 }
@@ -40,9 +43,15 @@ interface Parts {
 
 export class CopyLink {
   readonly #parts: Parts;
-  /** What was lacking after the last round, and for which peer and state of the copy. */
+  /**
+   * Caches which large values were missing after the last round. `name` identifies the peer and the state of the
+   * replica, so that the comparison is repeated only when one of them has changed.
+   */
   #surveyed: { readonly name: string; readonly lacking: Lacking } | undefined;
-  /** The position of the copy when it was last compared with a peer that has connected to it. */
+  /**
+   * For each peer that has connected to this replica: the replica's position in its own sequence of changes when the
+   * two last synchronized, or "running" while they do.
+   */
   readonly #inboundPeers = new Map<PeerId, number | "running">();
   readonly #dialled = new Set<PeerId>();
 
@@ -53,7 +62,7 @@ export class CopyLink {
   static async open(path: string, { listen = [], peers = [] }: LinkOptions): Promise<CopyLink> {
     const lender = new CopyLender(path);
     const known = await lender.borrow(({ replica }) => Promise.resolve(replica.listener));
-    // Tickets name the peer id of a copy that listens, so it has to stay the same.
+    // A replica that listens reuses its stored key, because tickets name its peer ID, which must not change.
     const { privateKey } = (listen.length > 0 ? known : undefined) ?? (await generateIdentity());
     const transport = await createLibp2pTransport({ listen, gate: GATE, privateKey });
     const clock = createSystemClock();
@@ -72,7 +81,9 @@ export class CopyLink {
     return link;
   }
 
-  /** Where this copy listens. Those that other machines can reach come first. */
+  /**
+   * The addresses on which this replica listens. Loopback addresses come last, because other machines cannot use them.
+   */
   get addresses(): readonly string[] {
     const { addresses, localPeerId } = this.#parts.transport;
     return addresses
@@ -98,9 +109,9 @@ export class CopyLink {
   }
 
   /**
-   * Synchronizes the copy with the first peer that answers.
-   * @param patienceMs how long to wait for large values without any progress
-   * @throws AspenError `unavailable` if no peer answers; why they refuse the ticket
+   * Synchronizes the replica with the first peer that answers and accepts its ticket.
+   * @param patienceMs how long to wait for large values while none of them makes progress
+   * @throws AspenError `unavailable` if no peer answers, or the error with which a peer refuses the ticket
    */
   async synchronize(dialMs: number, patienceMs: number): Promise<SyncResult> {
     let failure: AspenError | undefined;
@@ -109,7 +120,7 @@ export class CopyLink {
         return await this.#synchronizeWith(await this.#connect(peer, dialMs), patienceMs);
       } catch (error) {
         if (!(error instanceof AspenError) || this.isOwnFault(error)) throw error;
-        // A refusal says more than silence.
+        // If all peers fail, a refusal is reported in preference to a missing answer, because it tells the user more.
         if (failure === undefined || !error.retryable) failure = error;
       }
     }
@@ -117,12 +128,18 @@ export class CopyLink {
     throw failure ?? new AspenError("unavailable", `the ticket of this copy names no peer; ${remedy}`);
   }
 
-  /** Removes content that no entry names, also what an earlier release or an interrupted command has left. */
+  /**
+   * Removes large values that no entry refers to, including those that an earlier release or an interrupted command
+   * left.
+   */
   collectGarbage(): Promise<void> {
     return this.#parts.lender.borrow((_copy, values) => values.collectGarbage());
   }
 
-  /** One round for the peers that have connected to this copy: they get its changes, and it gets their large values. */
+  /**
+   * Runs one round for the peers that have connected to this replica: synchronizes with each that has not seen its
+   * latest changes, and fetches from them the large values that it lacks.
+   */
   async serveInboundPeers(onResult: (result: SyncResult) => void, onFailure: (error: unknown) => void): Promise<void> {
     const { sync, lender, values } = this.#parts;
     const inboundPeers = sync.readers.filter((peerId) => !this.#dialled.has(peerId));
@@ -136,7 +153,7 @@ export class CopyLink {
     for (const peerId of inboundPeers) {
       if ([position, "running"].includes(this.#inboundPeers.get(peerId) ?? "")) continue;
       this.#inboundPeers.set(peerId, "running");
-      // One guest that does not answer must not hold up the others.
+      // The synchronization is not awaited, so that a peer that does not answer cannot hold up the others.
       void sync
         .synchronize(peerId)
         .then(({ heldBack = [], redatedEntries = 0 }) => onResult({ heldBack, redatedEntries, lacking: [] }), onFailure)
@@ -145,7 +162,9 @@ export class CopyLink {
     if (missing.length > 0) await values.fetch(inboundPeers, missing);
   }
 
-  /** A peer that is connected comes first. */
+  /**
+   * Returns the peers to try: those that the user has named, or else those of the ticket, with connected ones first.
+   */
   async #peers(): Promise<readonly (PeerAddress | string)[]> {
     const { lender, transport, peerAddresses } = this.#parts;
     const { peers, ownId } = await lender.borrow((copy) =>
@@ -171,7 +190,8 @@ export class CopyLink {
     const isWaiting = (): Promise<boolean> =>
       lender.borrow(({ replica }) => Promise.resolve(replica.incoming.waitingCount > 0));
     if (heldBack.length > 0 && (await isWaiting())) {
-      // The peer asks back in a moment. If its clock was ahead and is right again, it then corrects its entries.
+      // Some of the peer's entries are held back because they are dated in the future. The peer starts its own exchange
+      // in a moment, and corrects their times if its clock is right again, so a second exchange may get them.
       await delay(limits.copyAskedBackMs);
       heldBack = (await this.#exchangeEntries(peerId)).heldBack ?? [];
     }

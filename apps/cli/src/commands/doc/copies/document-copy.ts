@@ -25,14 +25,17 @@ interface CopyState {
 
 type OnState = (state: CopyState) => void;
 
-/** A copy in a file, with the same methods as a document of a cluster. Only `synchronize` and `changes` use the network. */
+/**
+ * A replica of a document in a local file, with the same methods as a document of a cluster. Only the methods that
+ * synchronize, and `changes`, use the network.
+ */
 export class DocumentCopy implements ClusterDocument {
   readonly name: string;
   readonly #path: string;
   readonly #deadlineMs: number;
   readonly #onNotice: (text: string) => void;
 
-  /** @param onNotice tells the user something besides the result */
+  /** @param onNotice shows the user a warning or hint that is not part of a method's result */
   constructor(path: string, deadlineMs: number, onNotice: (text: string) => void) {
     this.#onNotice = onNotice;
     this.name = basename(path);
@@ -83,10 +86,12 @@ export class DocumentCopy implements ClusterDocument {
       if (kind !== "equal") this.#onNotice(text);
       firstRound.resolve();
     });
-    // The end of this method reports the failure.
+    // A failed synchronization only ends the loop here. Its error is thrown by `await following` in the `finally`
+    // block.
     following.catch(() => ending.abort());
     try {
-      // What the first round brings is not new. Changes of other commands show even while no peer answers.
+      // The first synchronization is awaited, because the entries that it brings are old and should not be reported.
+      // The wait is bounded, so that changes by other local commands are shown even if no peer answers.
       await Promise.race([firstRound.promise, pause(limits.copyDialMs, ended)]);
       let position = await withCopy(this.#path, ({ replica }) => Promise.resolve(replica.durablePosition));
       while (!ended.aborted) {
@@ -150,7 +155,7 @@ export class DocumentCopy implements ClusterDocument {
       await Promise.race([Promise.all(loops), ended.aborted || once(ended, "abort")]);
     } finally {
       ending.abort();
-      // That ends the calls for which the loops wait.
+      // Closing the link fails the network calls that the loops are waiting for, so that the loops can end.
       await link.close();
       await Promise.allSettled(loops);
     }
@@ -175,7 +180,7 @@ export class DocumentCopy implements ClusterDocument {
     const failures: unknown[] = [];
     const onFailure = (error: unknown): void => {
       if (!(error instanceof AspenError) || link.isOwnFault(error)) failures.push(error);
-      // Otherwise the guest has left, which is what it does after each synchronization.
+      // A retryable error only means that the peer has disconnected, as it does after each synchronization.
       else if (!error.retryable) onState({ kind: "failed", text: `not synchronized with a peer: ${error.message}` });
     };
     const onResult = (result: SyncResult): void => {
@@ -217,7 +222,7 @@ function withoutRepetitions(onState: OnState, signal: AbortSignal): OnState {
   };
 }
 
-/** Ends early when the signal is aborted. */
+/** Waits for `delayMs`, or until the signal is aborted. It never rejects. */
 async function pause(delayMs: number, signal: AbortSignal): Promise<void> {
   await delay(delayMs, undefined, { signal }).catch(() => {});
 }

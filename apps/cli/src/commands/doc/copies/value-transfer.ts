@@ -1,6 +1,6 @@
 /**
- * Exchanges the large values of a copy with peers. What arrives goes to a store of this command first, because other
- * commands need the store of the copy meanwhile.
+ * Exchanges the large values of a replica with peers. A download first goes to a blob store that only this command
+ * uses, because other commands must be able to open the replica's own store in the meantime.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Clock, type PeerId, type Transport } from "@aspenjs/api";
@@ -12,7 +12,7 @@ import { openTransferStore } from "./copy-file.ts";
 import type { CopyLender } from "./copy-lender.ts";
 
 const POLL_MS = 100;
-/** Values that a peer is asked about at a time. */
+/** How many hashes one request asks a peer about. */
 const HASHES_ASKED = 100;
 const FETCHES_MAX = 4;
 const PROVIDERS_MAX = 8;
@@ -32,7 +32,7 @@ interface Value {
   readonly position: number;
 }
 
-/** The values of keys whose content one side lacks. */
+/** The large values whose content is missing: `here` on this replica, and `there` on the peer. */
 export interface Lacking {
   readonly here: readonly Value[];
   readonly there: readonly Value[];
@@ -41,7 +41,10 @@ export interface Lacking {
 export class ValueTransfer {
   readonly #lender: CopyLender;
   readonly #arriving: BlobStore;
-  /** The hashes that `#arriving` keeps, so that an interrupted fetch is continued. */
+  /**
+   * The hashes being downloaded. Garbage collection of `#arriving` keeps them, so that an interrupted download can
+   * resume.
+   */
   readonly #wanted: Set<string>;
   readonly #exchange: BlobExchange;
   readonly #closing = new AbortController();
@@ -55,7 +58,8 @@ export class ValueTransfer {
       status: (hash: string) => lender.borrow(async (_copy, values) => (await values.open()).status(hash)),
       openShared: (hash: string) =>
         lender.borrow(async (_copy, values) => {
-          // The files of complete content can be read after the store is closed.
+          // The content is returned out of the borrowed step, because its files stay readable after the store is
+          // closed.
           const content = await (await values.open()).openContent(hash);
           return { content, parts: () => undefined, isReplaced: () => false };
         }),
@@ -63,7 +67,10 @@ export class ValueTransfer {
     this.#exchange = new BlobExchange({ store: arriving, served, transport, clock, mayRead });
   }
 
-  /** Call it before the transport starts. */
+  /**
+   * Opens the store for downloads. It must be called before the transport starts, so that peers' requests find a
+   * handler.
+   */
   static async open(deps: TransferDeps): Promise<ValueTransfer> {
     const wanted = new Set<string>();
     return new ValueTransfer(deps, await openTransferStore(deps.path, wanted), wanted);
@@ -75,12 +82,16 @@ export class ValueTransfer {
     await this.#arriving.close();
   }
 
-  /** Finds out what each side lacks, and removes the content that this copy no longer needs. */
+  /**
+   * Finds out which large values this replica and the peer each lack, and removes content that this replica no longer
+   * needs.
+   */
   async survey(peerId: PeerId | undefined): Promise<Lacking> {
     const { here, offered, hidden } = await this.#lender.borrow(async (copy, values) => {
       const { replica } = copy;
       const found = { here: [] as Value[], offered: [] as Value[], hidden: [] as Value[] };
-      // Tickets name the owner's copy, which keeps what a revocation could show again.
+      // A value that another author has replaced is hidden, and is needed again only if that author is revoked. The
+      // owner's replica, which the ticket names, keeps such values, so this replica may drop those that the owner has.
       const isKeptThere = !copy.isOwner && copy.peers.some((peer) => peer.peerId === peerId);
       for (const value of Array.from(replica.set.largeValues())) {
         const isHere = (await values.open()).status(value.hash).kind === "complete";
@@ -103,7 +114,10 @@ export class ValueTransfer {
     return { here, there: lackingOf(await this.#ask(peerId, offered)) };
   }
 
-  /** Fetches what the peer has, and waits for it to fetch the rest. It gives up after this time without progress. */
+  /**
+   * Downloads the values that this replica lacks, and waits for the peer to download those that it lacks. Gives up
+   * after `patienceMs` without progress, and returns what is still missing.
+   */
   async complete(peerId: PeerId, lacking: Lacking, patienceMs: number): Promise<Lacking> {
     let { here, there } = lacking;
     let least = Number.POSITIVE_INFINITY;
@@ -116,7 +130,8 @@ export class ValueTransfer {
         (sum, { status }) => sum + (status.kind === "partial" ? status.syncedGroups : 0),
         0,
       );
-      // Falls with each value that is complete, and with each part of one.
+      // `left` measures the remaining work. It falls by 1 for each completed value, and by a fraction for each part of
+      // a value that the peer has received.
       const left = here.length + there.length + 1 / (2 + groups);
       if (left < least) {
         least = left;
@@ -126,7 +141,7 @@ export class ValueTransfer {
     }
   }
 
-  /** @returns the values that no peer has sent */
+  /** Downloads the values from these peers, after any earlier download, and returns those that no peer has sent. */
   fetch(peerIds: readonly PeerId[], values: readonly Value[]): Promise<readonly Value[]> {
     return this.#fetches.run(() => this.#fetchAll(peerIds, values));
   }
@@ -140,14 +155,17 @@ export class ValueTransfer {
       for (const same of queue) await this.#fetchOne(peerIds, same);
     };
     const fetches = Array.from({ length: FETCHES_MAX }, fetchNext);
-    // None may continue after a failure has been reported.
+    // All downloads end before the first failure is thrown, so that none keeps running after the error is reported.
     await Promise.allSettled(fetches);
     await Promise.all(fetches);
     if (this.#arriving.list({ limit: 1 }).length > 0) await this.#arriving.collectGarbage();
     return values.filter(({ hash }) => this.#wanted.has(hash));
   }
 
-  /** @param same values with one hash */
+  /**
+   * Downloads one blob, and moves it into the replica's store.
+   * @param same the values of all keys that have this content
+   */
   async #fetchOne(peerIds: readonly PeerId[], same: readonly Value[]): Promise<void> {
     const [first] = same;
     const { signal } = this.#closing;
@@ -157,11 +175,11 @@ export class ValueTransfer {
     try {
       await this.#exchange.fetch(hash, { providers, ranges: [{ start: 0, end: byteLength }], signal });
     } catch (error) {
-      // The result names the value as one that is still lacking.
+      // No peer has sent the value. It stays in `#wanted`, so the caller reports it as still missing.
       if (AspenError.isCode(error, "unavailable") || AspenError.isCode(error, "timeout")) return;
       throw error;
     }
-    // The blob is larger than its entry says.
+    // The requested range was not the whole blob, so the blob is larger than its entry claims, and is not accepted.
     if (this.#arriving.status(hash).kind !== "complete") return;
     await this.#lender.borrow(async ({ replica }, values) => {
       await (await values.open()).add(this.#arriving.stream(hash));

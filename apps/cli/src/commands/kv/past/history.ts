@@ -37,7 +37,7 @@ async function printHistory(invocation: Invocation, key: string): Promise<void> 
   if (!isWhole) invocation.hint(`changes before revision ${firstRevision} are no longer kept`);
 }
 
-/** With the value that the key had before the first change, which may be older than the history. */
+/** Puts the key's value from before the first kept change in front of the changes. It may be older than the history. */
 function withEarliestValue({ changes, current }: KeyHistory): readonly PastChange[] {
   const before = changes.length === 0 ? current : changes[0]?.change.previous;
   if (before === undefined) return changes;

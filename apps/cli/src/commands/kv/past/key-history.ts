@@ -8,16 +8,16 @@ export interface PastChange {
 }
 
 export interface KeyHistory {
-  /** The oldest first. */
+  /** The changes of the key that the cluster still keeps, oldest first. */
   readonly changes: readonly PastChange[];
-  /** Earlier changes of any key are not kept. */
+  /** The first revision that the cluster's history covers. Earlier changes of all keys have been discarded. */
   readonly firstRevision: Revision;
   /** The newest revision when the history was read. */
   readonly revision: Revision;
   readonly current: CheckedEntry | undefined;
 }
 
-/** The history may move on between two calls. */
+/** How often the read is tried, because the cluster may discard more of its history between two attempts. */
 const ATTEMPTS_MAX = 5;
 
 export async function readKeyHistory(store: CheckedStore, key: string, signal: AbortSignal): Promise<KeyHistory> {
@@ -35,8 +35,9 @@ export async function readKeyHistory(store: CheckedStore, key: string, signal: A
 }
 
 /**
- * The entry as it was at a revision; `undefined` if the key did not exist.
- * @throws AspenError `compacted` when the cluster does not keep the history since then
+ * Returns the key's entry as it was at a revision, or `undefined` if the key did not exist then. The store cannot read
+ * old revisions, so this takes the previous value from the key's first change after that revision.
+ * @throws AspenError `compacted` if the cluster no longer keeps the history since then
  */
 export async function readPastEntry(
   store: CheckedStore,
@@ -55,7 +56,7 @@ export async function readPastEntry(
     const message = `the state at revision ${revision} is no longer kept; the oldest that can be read is ${oldest}`;
     throw new AspenError("compacted", message, { details: error.details });
   });
-  // The key has not changed since then: it did not exist, and does not now.
+  // The key has not changed since that revision and does not exist now, so it did not exist then either.
   if (next === undefined) return undefined;
   const { change } = next;
   if (change.previous !== undefined) return change.previous;
@@ -80,7 +81,7 @@ async function changesOf(
     filter: { kind: "key", key },
     fromRevision,
     withPrevious: true,
-    // Tells when there are no more.
+    // Progress reports show that the watch has reached `throughRevision`, even if the key did not change there.
     progressEveryMs: limits.watchProgressMsMin,
   } as const;
   await using batches = await store.watch(request, { signal });

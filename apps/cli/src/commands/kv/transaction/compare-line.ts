@@ -1,7 +1,7 @@
 import { COMPARE_OPERATORS, type Compare, type CompareOperator, type NumberTarget } from "@aspenjs/api";
 import { shortText, type LineScanner } from "./line-scanner.ts";
 
-/** Long and short names of etcdctl, and the field names of this project. */
+/** The names that a comparison accepts for its target: the long and short names of etcdctl, and Aspen's field names. */
 const TARGETS: ReadonlyMap<string, NumberTarget | "value"> = new Map([
   ["value", "value"],
   ["val", "value"],

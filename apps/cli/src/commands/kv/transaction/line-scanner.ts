@@ -14,9 +14,9 @@ import { decodeText, encodeText, printable, UsageError } from "@aspenjs/operator
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
 export interface Word {
-  /** Offset in the line, in bytes. */
+  /** The offset in bytes at which the word starts in its line. */
   readonly at: number;
-  /** Without quotes and escapes. */
+  /** The content of the word, with quotes removed and escapes resolved. */
   readonly bytes: Uint8Array;
 }
 
@@ -48,7 +48,7 @@ const SHORT_ESCAPES: ReadonlyMap<number, number> = new Map(
 );
 
 interface NumberEscape {
-  /** Bytes from the backslash to the first digit. */
+  /** The distance in bytes from the backslash to the first digit. */
   readonly offset: number;
   readonly digits: number;
   readonly radix: number;
@@ -57,7 +57,7 @@ interface NumberEscape {
 
 const OCTAL: NumberEscape = { offset: 1, digits: 3, radix: 8, meaning: "byte" };
 
-/** By the character after the backslash: `\xHH`, `\uHHHH`, `\UHHHHHHHH`, `\OOO`. */
+/** The numeric escapes `\xHH`, `\uHHHH`, `\UHHHHHHHH` and `\OOO`, by the character that follows the backslash. */
 const NUMBER_ESCAPES: ReadonlyMap<string, NumberEscape> = new Map([
   ["x", { offset: 2, digits: 2, radix: 16, meaning: "byte" }],
   ["u", { offset: 2, digits: 4, radix: 16, meaning: "character" }],
@@ -79,7 +79,7 @@ export function isBlankLine(line: Uint8Array): boolean {
 export class LineScanner {
   readonly #line: Uint8Array;
   readonly #number: number;
-  /** Holds the bytes of all words. Removing quotes and escapes never makes a line longer. */
+  /** A buffer for the bytes of all words. It has the size of the line, because unquoting never makes a line longer. */
   readonly #unquoted: Uint8Array;
   #unquotedLength = 0;
   #at = 0;
@@ -88,7 +88,10 @@ export class LineScanner {
   /** Start of the current word in `#unquoted`. */
   #wordStart = 0;
 
-  /** @throws UsageError */
+  /**
+   * Starts scanning a line, whose `number` appears in errors.
+   * @throws UsageError if the line is not valid UTF-8
+   */
   constructor(line: Uint8Array, number: number) {
     this.#line = line;
     this.#number = number;
@@ -121,7 +124,7 @@ export class LineScanner {
     return this.#finished();
   }
 
-  /** Reads characters while they are in the given set, up to the length of a name. */
+  /** Reads the longest run of characters from the given set, but at most `NAME_LENGTH_MAX` of them. */
   run(characters: string): string {
     const start = this.position();
     const rest = this.#line.subarray(start, start + NAME_LENGTH_MAX);
@@ -155,14 +158,20 @@ export class LineScanner {
     return text;
   }
 
-  /** @throws UsageError when the word is not a valid key */
+  /**
+   * Returns the word as a key.
+   * @throws UsageError if it is not a valid key
+   */
   key(word: Word): string {
     const key = this.text(word);
     this.check(word.at, () => assertUserKey(key));
     return key;
   }
 
-  /** Adds the position to an error of the check. @throws UsageError */
+  /**
+   * Runs a validation, and adds the line and the column of `at` to the message if it fails.
+   * @throws UsageError
+   */
   check<Result>(at: number, check: () => Result): Result {
     try {
       return check();
@@ -182,7 +191,7 @@ export class LineScanner {
     return new UsageError(`line ${this.#number}, column ${this.#columnOf(at)}: ${message}`);
   }
 
-  /** Counts characters: continuation bytes of UTF-8 do not start one. */
+  /** Converts a byte offset to a column, by counting the bytes that are not continuation bytes of UTF-8. */
   #columnOf(at: number): number {
     let column = 1;
     for (const byte of this.#line.subarray(0, at)) if ((byte & 0xc0) !== 0x80) column += 1;
@@ -292,7 +301,10 @@ export class LineScanner {
   }
 }
 
-/** Text for messages and short values. Longer text is cut, and ends with `…`, which no valid short value contains. */
+/**
+ * Decodes a word for a message, or for parsing as a flag or number. Long text is cut and ends with `…`, so it can never
+ * be mistaken for a valid flag or number.
+ */
 export function shortText(bytes: Uint8Array): string {
   // The cut may split a character, which then decodes to a replacement character.
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.byteLength, 4 * SHOWN_LENGTH_MAX)).toString();
@@ -319,7 +331,7 @@ function byteSet(...bytes: readonly number[]): Uint8Array {
   return set;
 }
 
-/** Returns `NaN` if the byte is not a digit. */
+/** Returns the value of an ASCII digit in the radix, or `NaN` if the byte is not such a digit. */
 function digitValue(byte: number | undefined, radix: number): number {
   if (byte === undefined) return Number.NaN;
   const lowerCase = byte | 0x20;

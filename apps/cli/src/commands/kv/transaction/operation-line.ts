@@ -7,7 +7,7 @@ import { shortText, type LineScanner, type Word } from "./line-scanner.ts";
 
 /** The arguments and flags of an operation. */
 interface OperationSyntax {
-  /** Names for error messages. */
+  /** The names of the positional arguments, for error messages. */
   readonly positionals: readonly string[];
   readonly positionalsMin: number;
   readonly flags: readonly string[];
@@ -16,15 +16,15 @@ interface OperationSyntax {
   build(line: OperationLine): TransactionOperation;
 }
 
-/** A parsed line. Every part knows its position. */
+/** The words of one operation, sorted into positional arguments and flags. Each word has its offset, for errors. */
 interface OperationLine {
   readonly scanner: LineScanner;
   readonly positionals: readonly Word[];
-  /** Flags with their values. Flags without a value have an empty one. */
+  /** The flags by name, each with its value. A flag that takes no value has an empty word. */
   readonly flags: ReadonlyMap<string, Word>;
 }
 
-/** This flag takes the place of a key. */
+/** The flag of `del` that selects all keys, so that the operation needs no key argument. */
 const ALL_FLAG = "--all";
 const PREVIOUS_VALUE_FLAGS = ["--prev-kv", "--prev"];
 /** Flags that are valid for ranges only. */
@@ -75,7 +75,10 @@ export function parseOperation(scanner: LineScanner): TransactionOperation {
   return syntax.build(parseParts(scanner, syntax));
 }
 
-/** Stops at the first surplus argument, which bounds the memory for a long line. */
+/**
+ * Sorts the words of a line into arguments and flags. It fails at the first surplus argument, so that a very long line
+ * cannot use much memory.
+ */
 function parseParts(scanner: LineScanner, syntax: OperationSyntax): OperationLine {
   const positionals: Word[] = [];
   const flags = new Map<string, Word>();
@@ -201,7 +204,7 @@ function onlyKey({ scanner, positionals: [key] }: OperationLine): string {
   return scanner.key(key);
 }
 
-/** Returns `undefined` for a single key. */
+/** Returns the prefix or range that the operation names, or `undefined` if it names a single key. */
 function keyRange({ scanner, positionals, flags }: OperationLine): KeyRange | undefined {
   const [first, end] = positionals;
   assert(first !== undefined, "there is a key");

@@ -31,12 +31,15 @@ export class TransactionReader {
   #lines = 0;
   #bytes = 0;
 
-  /** The section of the next line; `undefined` after the end of the transaction. */
+  /** The section that the next line belongs to, or `undefined` after the end of the transaction. */
   get section(): TransactionSection | undefined {
     return TRANSACTION_SECTIONS[this.#sectionsRead];
   }
 
-  /** A line without its line feed. @throws UsageError */
+  /**
+   * Parses the next line of the transaction, given without its line feed.
+   * @throws UsageError if it is invalid
+   */
   line(line: Uint8Array): void {
     this.#lines += 1;
     this.#bytes += line.byteLength + 1;
@@ -60,7 +63,10 @@ export class TransactionReader {
     else this.#branches[section].push({ line: this.#lines, operation: parseOperation(scanner) });
   }
 
-  /** Returns the command at the end of the input. @throws UsageError */
+  /**
+   * Returns the whole transaction as a command, once all lines have been read.
+   * @throws UsageError if it is empty or changes a key twice
+   */
   finish(): TransactionCommand {
     const { success, failure } = this.#branches;
     for (const branch of [success, failure]) assertChangesOnce(branch);
@@ -88,7 +94,10 @@ export function overlongTransaction(): UsageError {
   return new UsageError(`the transaction exceeds the limit of ${limits.transactionTextBytesMax} bytes`);
 }
 
-/** Finds the line by binary search, since comparing all pairs of operations is slow for many long keys. */
+/**
+ * Refuses a branch that changes a key twice. The offending line is found by binary search, because comparing all pairs
+ * of operations would be slow for many long keys.
+ */
 function assertChangesOnce(branch: readonly NumberedOperation[]): void {
   const operations = operationsOf(branch);
   if (!changesKeyTwice(operations)) return;

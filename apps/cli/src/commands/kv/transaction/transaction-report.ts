@@ -4,7 +4,7 @@ import { printable, printableEntryValue, type Checked, type CheckedEntry } from 
 import { entryJson, entryLines } from "../../../output/entry-output.ts";
 import type { JsonValue, Report } from "../../../output/report.ts";
 
-/** The results of the operations that the text of a transaction can name. */
+/** The kinds of results that the operations of `aspen kv txn` (get, put and del) can produce. */
 const SHOWN_KINDS = ["get", "set", "delete", "scan"] as const;
 type ShownResult = Checked<Extract<OperationResult, { readonly kind: (typeof SHOWN_KINDS)[number] }>>;
 
@@ -15,7 +15,7 @@ interface OperationOutput {
   readonly countOnly: boolean;
 }
 
-/** `table` has the format of etcdctl. */
+/** Reports the result of a transaction. The `table` format is the same as the output of `etcdctl txn`. */
 export function transactionReport(command: TransactionCommand, result: Checked<TransactionResult>): Report {
   const { succeeded, revision } = result;
   const outputs = operationOutputs(command, result);
@@ -29,7 +29,7 @@ export function transactionReport(command: TransactionCommand, result: Checked<T
   };
 }
 
-/** The numbers, from 1, of results that do not cover their whole range. */
+/** Returns the positions, counted from 1, of the scan results that were cut off by their limit. */
 export function truncatedResults({ results }: Checked<TransactionResult>): readonly number[] {
   return results.flatMap((result, position) => (result.kind === "scan" && result.isTruncated ? [position + 1] : []));
 }
@@ -91,7 +91,7 @@ function resultLines({ result, keysOnly, countOnly }: OperationOutput): readonly
   }
 }
 
-/** Entries as lines of key, tab and value; counts as lines. */
+/** Formats one result for `-o raw`: each entry as a line of key, tab and value, or a count on a line of its own. */
 function resultBytes({ result, keysOnly, countOnly }: OperationOutput): string | Uint8Array {
   switch (result.kind) {
     case "get":

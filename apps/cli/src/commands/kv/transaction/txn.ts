@@ -9,7 +9,7 @@ import { textChunks } from "../../../terminal/text-chunks.ts";
 import { overlongTransaction, TransactionReader, type TransactionSection } from "./transaction-reader.ts";
 import { transactionReport, truncatedResults } from "./transaction-report.ts";
 
-/** The prompts of etcdctl. */
+/** The prompt for each section of a transaction, worded as in etcdctl. */
 const PROMPTS: Readonly<Record<TransactionSection, string>> = {
   compares: "compares:\n",
   success: "success requests (get, put, del):\n",
@@ -57,7 +57,8 @@ async function runTransaction(invocation: Invocation, command: TransactionComman
 }
 
 /**
- * Reads a terminal up to the end of the transaction, and any other input up to its own end.
+ * Reads the transaction from standard input. On a terminal it prompts and stops after the last section, and other input
+ * is read to its end.
  * @throws UsageError
  */
 async function readTransaction({ terminal }: Host): Promise<TransactionCommand> {

@@ -78,7 +78,7 @@ than 1 MiB of keys and values that it has not read yet. A value above 1 MiB take
     );
 }
 
-/** After Ctrl-C or an error, an existing file stays as it is. */
+/** Exports to a file. After Ctrl-C or an error, an existing file stays as it is. */
 async function exportToFile(invocation: Invocation, file: string, options: ExportOptions): Promise<ExitCode> {
   using interruption = watchForInterruption(invocation.host);
   const { signal } = interruption;
@@ -98,7 +98,7 @@ async function exportToFile(invocation: Invocation, file: string, options: Expor
   }
 }
 
-/** @returns the number of pairs */
+/** Writes the export to `target`, and returns the number of keys. */
 function exportTo(
   invocation: Invocation,
   target: OutputFile,
@@ -107,8 +107,8 @@ function exportTo(
 ): Promise<number> {
   return invocation.withClient(async (client) => {
     let pairsRead = 0;
-    // The end of each line waits for the next line. So an export that fails or is killed ends inside a line, and no import
-    // takes it for a whole one.
+    // The closing brace of the last line is held back until more follows or the export is complete. So a failed or
+    // killed export ends inside a line, and an import cannot mistake it for a complete one.
     let lineEnd = "";
     using _status = showTransfer(invocation.host, () => ({ pairs: pairsRead }));
     for await (const chunk of exportRecords(client, options)) {
@@ -124,9 +124,9 @@ function exportTo(
 }
 
 /**
- * `aspen kv export backup.jsonl` is easily mistaken for the counterpart of `aspen kv import backup.jsonl`, and the file is
- * easily put before the prefix.
- * @throws UsageError if the prefix, which no key has, looks like a file, and the file does not
+ * Explains an empty export whose prefix was probably meant as the file, as in `aspen kv export backup.jsonl`, or with
+ * the two arguments swapped.
+ * @throws UsageError if the prefix looks like a file name and the file argument does not
  */
 function assertNoFile(prefix: string, file: string | undefined): void {
   if (!looksLikeFile(prefix) || (file !== undefined && looksLikeFile(file))) return;
@@ -149,7 +149,7 @@ export async function* exportRecords(
   const range = { kind: "prefix", prefix } as const;
   const request = { range, pageEntries: limits.exportPageEntries, consistency, atOneRevision: snapshot };
   const reading = new AbortController();
-  // A `CheckedStore` is a store with stricter types.
+  // The cast is safe, because a `CheckedStore` is a `KeyValueStore` with stricter types for large values.
   const pages = scanPages(client.store as unknown as KeyValueStore, request, { signal: reading.signal });
   try {
     for (let page = await pages.next(); page.done !== true;) {
@@ -183,7 +183,10 @@ export async function* exportRecords(
   }
 }
 
-/** Nodes keep the content of a large value for some minutes after its key has changed. */
+/**
+ * Reads a large value by its hash after its key has changed, which works because nodes keep replaced content for some
+ * minutes.
+ */
 async function earlierContent({ blobs }: ExportSource, key: string, { hash }: ValueBlob): Promise<BlobContent> {
   try {
     return await blobs.get(hash);

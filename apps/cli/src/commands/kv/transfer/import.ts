@@ -84,7 +84,10 @@ arrives. After Ctrl-C or an invalid line, the import completes the batches in fl
 which everything is written. Import the file again to write the rest: what is written already stays the same.
 `;
 
-/** @throws UsageError */
+/**
+ * Returns the standard name of a text encoding.
+ * @throws UsageError if `TextDecoder` does not know it
+ */
 function parseEncoding(text: string): string {
   try {
     return new TextDecoder(text).encoding;
@@ -93,14 +96,20 @@ function parseEncoding(text: string): string {
   }
 }
 
-/** @throws UsageError */
+/**
+ * Parses `--columns`, which names the key column and the value column.
+ * @throws UsageError unless there are exactly two
+ */
 function parseColumns(text: string): CsvColumns {
   const [key = "", value = "", ...others] = text.split(",").map((name) => name.trim());
   if (key !== "" && value !== "" && others.length === 0) return { key, value };
   throw new UsageError(`"${text}" does not name two columns, as in id,text`);
 }
 
-/** @throws UsageError */
+/**
+ * Parses `--delimiter`: one ASCII character other than the double quote, or the word `tab`.
+ * @throws UsageError
+ */
 function parseDelimiter(text: string): string {
   if (text === "tab" || text === String.raw`\t`) return "\t";
   if (/^[\t !#-~]$/.test(text)) return text;

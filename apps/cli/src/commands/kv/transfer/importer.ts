@@ -23,7 +23,7 @@ import {
 } from "./source/import-record.ts";
 
 export interface ImportProgress {
-  /** Counts lines: more than keys if a key occurs several times. */
+  /** The number of records written. It exceeds the number of keys if a key occurs several times. */
   readonly pairsWritten: number;
   /** Every line up to this number has been written. */
   readonly writtenThrough: number;
@@ -40,7 +40,7 @@ export interface ImporterOptions {
   readonly store: Pick<CheckedStore, "write" | "putStream">;
   readonly batchPairs: number;
   readonly concurrency: number;
-  /** Stops reading. Batches in flight are completed. */
+  /** Aborting it stops the reading of records. The batches in flight are still completed. */
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: ImportProgress) => void;
 }
@@ -49,13 +49,13 @@ interface TimedPair extends KeyValuePair {
   readonly ttlMs: number;
 }
 
-/** Consecutive records. Among those with the same key, only the last pair is kept. */
+/** Consecutive records that are written together. Of several records with the same key, only the last is kept. */
 interface Batch {
   readonly pairs: Map<string, KeyValuePair | TimedPair>;
   bytes: number;
   records: number;
   lastLine: number;
-  /** Where the next record starts: it may be the same line. */
+  /** The line on which the next batch starts. If it equals `lastLine`, that line is only partly in this batch. */
   nextLine: number | undefined;
   endOffset: number;
   isWritten: boolean;
@@ -63,13 +63,13 @@ interface Batch {
 
 export class Importer {
   readonly #options: ImporterOptions;
-  /** Sent batches in the order of their lines, from the first that has not been written. */
+  /** The batches that were sent, in the order of their lines, starting with the oldest that is not acknowledged yet. */
   readonly #sent: Batch[] = [];
   /** The write in flight for each key. */
   readonly #keysInFlight = new Map<string, Promise<void>>();
   readonly #inFlight = new Set<Promise<void>>();
   #batch = emptyBatch();
-  /** The last batch of which all before it are written, too. */
+  /** The newest batch that has been written together with all batches before it. It marks how far the import is. */
   #lastWritten = emptyBatch();
   #lastRead = this.#lastWritten;
   #pairsWritten = 0;
@@ -93,20 +93,21 @@ export class Importer {
     return this.#tally;
   }
 
-  /** The bytes of the source that are written, including those of a large value under way. */
+  /** How many bytes of the source have been written, including those of a large value that is being uploaded. */
   get bytesDone(): number {
     return this.#large?.lastPlace.endOffset ?? this.#lastWritten.endOffset;
   }
 
-  /** Imports lines in the format of our own exports. */
+  /** Imports lines in the JSON Lines format of `aspen kv export`. */
   run(lines: AsyncIterable<Line | OverlongLine>): Promise<ImportOutcome> {
     return this.runRecords(lineRecords(lines));
   }
 
-  /** Rejects only for bugs: an error of the cluster is part of the outcome. */
+  /** Imports the records. It rejects only because of a bug: an error of the cluster is returned in the outcome. */
   async runRecords(records: AsyncIterable<ImportRecord>): Promise<ImportOutcome> {
     const end = await this.#read(records);
-    // Valid records before an invalid one are written.
+    // The last, partly filled batch is sent even after an invalid record, so that all valid records before it are
+    // written.
     if (this.#failure === undefined) await this.#send();
     await Promise.all(this.#inFlight);
     const outcome = this.#failure === undefined ? end : { kind: "failed" as const, error: this.#failure };
@@ -138,7 +139,10 @@ export class Importer {
     }
     return { kind: signal.aborted ? "interrupted" : "complete" };
   }
-  /** (IB4) @returns the end of the import, if the value is not complete */
+  /**
+   * Writes a large value on its own, after all earlier batches, and streams it from the lines of its parts (IB4).
+   * @returns why the import must end, if it was interrupted or a part is invalid or missing
+   */
   async #writeLarge(
     first: ValuePart,
     place: RecordPlace,
@@ -195,7 +199,7 @@ export class Importer {
       this.#inFlight.delete(writing);
       for (const key of batch.pairs.keys()) this.#keysInFlight.delete(key);
     };
-    // A rejection is a bug. It is reported where `#inFlight` is awaited.
+    // `#write` rejects only because of a bug, which is reported where `#inFlight` is awaited.
     writing.then(settled, settled);
   }
 
@@ -204,7 +208,7 @@ export class Importer {
     for (const key of batch.pairs.keys()) await this.#keysInFlight.get(key);
   }
 
-  /** Keeps the first error of the cluster, which ends the run. */
+  /** Writes one batch. An error of the cluster is not thrown, but kept in `#failure`, which ends the import. */
   async #write(batch: Batch): Promise<void> {
     const { store } = this.#options;
     const pairs = [...batch.pairs.values()];
@@ -213,7 +217,7 @@ export class Importer {
       .filter(isWrittenAlone)
       .map((pair) => store.write({ kind: "set", ...pair }));
     if (together.length > 0) writes.push(store.write({ kind: "setMulti", pairs: together }));
-    // Also if one fails, the batch is in flight until the last has ended.
+    // Even if one write fails, the batch counts as in flight until all of its writes have ended.
     await Promise.allSettled(writes);
     try {
       await Promise.all(writes);
@@ -233,7 +237,7 @@ export class Importer {
   }
 }
 
-/** One command sets many keys, but neither their times to live nor large values. */
+/** Whether a pair needs a write of its own, because `setMulti` supports neither a time to live nor a large value. */
 function isWrittenAlone(pair: KeyValuePair | TimedPair): boolean {
   return "ttlMs" in pair || pair.value.byteLength > apiLimits.valueBytesMax;
 }

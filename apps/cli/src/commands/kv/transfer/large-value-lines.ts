@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import type { ImportRecord, RecordPlace, ValuePart } from "./source/import-record.ts";
 
-/** The content of a large value, from consecutive lines of an import. */
+/** Reassembles a large value from the consecutive lines that hold its parts in an export. */
 export class LargeValueLines {
   readonly #first: ValuePart;
   readonly #records: AsyncIterator<ImportRecord>;
@@ -18,12 +18,15 @@ export class LargeValueLines {
     return this.#lastPlace;
   }
 
-  /** Why the content ended early. */
+  /** The line and the reason for which `content` has failed, if it has. */
   get problem(): { readonly line: number; readonly reason: string } | undefined {
     return this.#problem;
   }
 
-  /** @throws AspenError `invalid_request` for a wrong line, so that nothing is stored */
+  /**
+   * Yields the parts of the value in order.
+   * @throws AspenError `invalid_request` if a part is invalid or missing, so that the upload fails and stores nothing
+   */
   async *content(): AsyncGenerator<Uint8Array, undefined> {
     const { key, byteLength } = this.#first;
     if (this.#first.offset !== 0) throw this.#refuse("the parts of this value before it are missing");

@@ -17,15 +17,18 @@ export const NOT_UTF8 =
   "not valid UTF-8; if the file has another encoding, name it, for example: --encoding windows-1252";
 const EXAMPLE = '{"key":"greeting","value":"hello"}';
 
-/** So small that the text of a part is cheap garbage. */
+/**
+ * The size of each part of a large value in an export. It is small, so that the text of a part is cheap for the garbage
+ * collector.
+ */
 export const PART_BYTES = 65_536;
 
-/** Without the line feed. */
+/** Formats a key and its value as one line of an export, without the line feed. */
 export function formatRecord({ key, value }: KeyValuePair): string {
   return safeJson({ key, ...valueFields(value) });
 }
 
-/** Without the line feed. */
+/** Formats one part of a large value as a line of an export, without the line feed. */
 export function formatPart({ key, byteLength, offset, value }: ValuePart): string {
   return safeJson({ key, size: byteLength, offset, valueBase64: Buffer.from(value).toString("base64") });
 }
@@ -85,7 +88,9 @@ function readPart(pair: KeyValuePair, fields: ReadonlyMap<string, unknown>): Rec
   return { kind: "part", part: { ...pair, byteLength, offset } };
 }
 
-/** Counts the strings in valid JSON. `JSON.parse` drops repeated fields without notice. */
+/**
+ * Counts the strings in valid JSON text. The count reveals a repeated field, which `JSON.parse` would silently drop.
+ */
 function stringCount(text: string): number {
   let count = 0;
   for (let start = text.indexOf('"'); start !== -1; start = text.indexOf('"', start + 1)) {

@@ -25,9 +25,9 @@ export interface ImportOptions extends Omit<SourceOptions, "format"> {
 
 interface Source {
   readonly name: string;
-  /** Only those of a file can be read again. */
+  /** The content of the source. A file can be iterated again from its start, and a pipe only once. */
   readonly chunks: AsyncIterable<Uint8Array>;
-  /** `undefined` for a pipe. */
+  /** The size of the file, or `undefined` for a pipe. */
   readonly bytesTotal: number | undefined;
 }
 
@@ -84,7 +84,11 @@ async function dryRun(task: Import): Promise<ExitCode> {
   return found.problems.length === 0 ? EXIT_CODES.ok : EXIT_CODES.failed;
 }
 
-/** By what the ticket says of itself. A file can also be checked where there is no ticket. @throws AspenError */
+/**
+ * Returns the key prefixes that the ticket claims to allow, without asking the cluster. Without a ticket it returns
+ * none, so that a dry run still checks the file.
+ * @throws AspenError if the ticket is invalid, expired or read-only
+ */
 async function writablePrefixes(invocation: Invocation): Promise<readonly string[]> {
   const isNamed = (invocation.options.ticket ?? invocation.options.ticketFile) !== undefined;
   const text = await invocation.findTicket().catch((error: unknown) => {
@@ -106,7 +110,8 @@ async function importSource(task: Import): Promise<ExitCode> {
     if (source.bytesTotal === undefined) return write(task, store, startedAtMs);
     const decoded = decodeClientTicket(ticket);
     const { problems, format } = await check(task, decoded.kind === "refused" ? [] : decoded.ticket.keyPrefixes);
-    // As since release 0.1.0, the lines of JSON Lines before an invalid one are written.
+    // One invalid line of JSON Lines does not refuse the whole file: the lines before it are written, as in release
+    // 0.1.0.
     const refusal = problems.find(({ isOfOneLine }) => !isOfOneLine);
     if (refusal === undefined && !signal.aborted) return write(task, store, startedAtMs);
     const outcome = outcomeWithoutWrites(signal.aborted ? undefined : refusal, source.name);

@@ -7,7 +7,10 @@ import { limits } from "../../../limits.ts";
 import { LargeValueLines } from "./large-value-lines.ts";
 import { NOTHING_LOST, tallied, type ImportRecord, type Tally } from "./source/import-record.ts";
 
-/** Keys are compared with this many of the first ones, so that memory is bounded for any file. */
+/**
+ * How many keys are remembered to detect repeated ones. Later keys are only compared with these, which bounds the
+ * memory.
+ */
 const COMPARED_KEYS_MAX = 100_000;
 const COMPARED_KEY_LENGTH_MAX = 8 * 1_048_576;
 
@@ -15,25 +18,33 @@ export interface Problem {
   readonly line: number;
   readonly reason: string;
   readonly code: ErrorCode;
-  /** It concerns one line of JSON Lines, and says nothing about the others. */
+  /**
+   * Whether the problem concerns only one line of a JSON Lines file, so that the lines before it can still be imported.
+   */
   readonly isOfOneLine: boolean;
 }
 
 export interface SourceCheck {
   readonly pairs: number;
-  /** The first ones. */
+  /** The first problems that were found, at most `importProblemsMax`. */
   readonly problems: readonly Problem[];
   readonly tally: Tally;
   readonly repeats: Pick<KeyRepeats, "count" | "note">;
 }
 
-/** @throws AspenError as the cluster would, if the ticket allows no import at all */
+/**
+ * Checks that the ticket has not expired and allows writes.
+ * @throws AspenError the error that the cluster would answer with
+ */
 export function assertMayImport({ access, expiresAtMs }: ClientTicket, nowMs: number): void {
   if (expiresAtMs !== undefined && expiresAtMs <= nowMs) throw ticketError("expired");
   if (!allows(access, "write")) throw new AspenError("forbidden", "an import needs a ticket with write access");
 }
 
-/** @param keyPrefixes of the ticket; none: all keys */
+/**
+ * Reads all records without writing them, and collects what an import would refuse or lose.
+ * @param keyPrefixes the prefixes that the ticket allows; an empty list allows all keys
+ */
 export async function checkRecords(
   records: AsyncIterable<ImportRecord>,
   keyPrefixes: readonly string[],
@@ -43,12 +54,13 @@ export async function checkRecords(
   let pairs = 0;
   let tally = NOTHING_LOST;
   const iterator = records[Symbol.asyncIterator]();
-  // The lines of a large value are taken from the same iterator.
+  // The iterator is shared with `problemOf`, which consumes the remaining lines of a large value from it.
   for await (const record of { [Symbol.asyncIterator]: () => iterator }) {
     const { line, outcome } = record;
     tally = tallied(tally, outcome);
     const key = outcome.kind === "pair" ? outcome.pair.key : outcome.kind === "part" ? outcome.part.key : undefined;
-    // The parts after a gap say nothing new.
+    // Once a problem is known, leftover parts of a large value are skipped, because each would only repeat that
+    // problem.
     if (outcome.kind === "part" && outcome.part.offset > 0 && problems.length > 0) continue;
     const problem = outcome.kind === "pair" ? undefined : await problemOf(record, iterator);
     if (problem !== undefined) problems.push({ ...problem, code: "invalid_request" });

@@ -7,14 +7,16 @@ import { readSmallFile, TICKET_FILE_NAME } from "@aspenjs/operator/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { ifPresent, ignoreInGit, makeDirectory, replaceFile } from "@aspenjs/runtime/internal/fs";
 
-/** What a node keeps in its data directory. */
+/** The names of the files and folders by which the data directory of a node is recognised. */
 export const NODE_DATA_NAMES: readonly string[] = ["identity.json", "log", "state"];
 
 /** A node of the local cluster. Its port never changes, since the other nodes connect to it. */
 export interface PlannedNode {
   readonly nodeId: NodeId;
   readonly port: number;
-  /** For browsers. It changes only if another program has taken it. Releases before 0.3.0 have stored none. */
+  /**
+   * The node's port for browsers. It changes only if another program has taken it. Releases before 0.3.0 stored none.
+   */
   readonly webSocketPort?: number;
 }
 
@@ -53,7 +55,10 @@ export class ClusterDirectory {
     await makeDirectory(this.root);
   }
 
-  /** Not with `*`, because `--data` may name a directory that has files of the user. */
+  /**
+   * Makes git ignore the files of the cluster. They are listed by name instead of `*`, because `--data` may name a
+   * directory that also has files of the user.
+   */
   hideFromGit(): Promise<void> {
     const files = ["cluster.json", "cluster.secret", TICKET_FILE_NAME].flatMap((name) => [name, `${name}.new*`]);
     return ignoreInGit(this.root, [...files, "up.lock.*", "[1-9]/"]);
@@ -65,7 +70,10 @@ export class ClusterDirectory {
     return names.some((name) => NODE_DATA_NAMES.includes(name));
   }
 
-  /** Returns `undefined` if the directory has no cluster yet. @throws AspenError `corrupt` */
+  /**
+   * Reads the IDs and ports of the nodes from `cluster.json`, or returns `undefined` if there is no cluster yet.
+   * @throws AspenError `corrupt` if the file is damaged
+   */
   async readPlan(): Promise<readonly PlannedNode[] | undefined> {
     const text = await readIfPresent(this.#planPath);
     if (text === undefined) return undefined;
@@ -78,15 +86,18 @@ export class ClusterDirectory {
     return plan;
   }
 
-  /** Must be called before the first start of a node. */
+  /**
+   * Stores the IDs and ports of the nodes in `cluster.json`. It must be called before any node starts for the first
+   * time.
+   */
   async writePlan(plan: readonly PlannedNode[]): Promise<void> {
     const nodes = plan.map((node) => ({ ...node, nodeId: String(node.nodeId) }));
     await replaceFile(this.#planPath, `${JSON.stringify({ version: 1, nodes }, undefined, 2)}\n`);
   }
 
   /**
-   * Returns the secret that the nodes use after `aspen cluster rotate-secret` has retired this one, and stores it. Any other
-   * secret is returned unchanged: an operator may have replaced the file.
+   * If `aspen cluster rotate-secret` has retired `secret`, returns the secret that the nodes use now, and stores it in
+   * `cluster.secret`. Any other secret is returned unchanged, because an operator may have replaced the file.
    */
   async currentSecret(secret: ClusterSecret, nodes: readonly PlannedNode[]): Promise<ClusterSecret> {
     for (const { nodeId } of nodes) {
@@ -116,7 +127,10 @@ async function readIfPresent(path: string): Promise<string | undefined> {
   return (await ifPresent(readSmallFile(path)))?.trim();
 }
 
-/** A damaged file is reported by its node. */
+/**
+ * Returns a node's current secret from the text of its `secrets.json`, if that lists `secret` as retired. A damaged
+ * file is ignored here, because its node reports it.
+ */
 function successorOf(secret: ClusterSecret, text: string): ClusterSecret | undefined {
   const record = parseJson(text);
   if (!hasField(record, "retired") || !hasField(record, "secrets")) return undefined;

@@ -27,11 +27,11 @@ import { withWebSocketPorts } from "./web-socket-ports.ts";
 export interface LocalClusterOptions {
   readonly host: Host;
   readonly directory: ClusterDirectory;
-  /** For the first start. Later it must be the same number or `undefined`. */
+  /** The number of nodes of a new cluster. For an existing cluster it must be `undefined` or match. */
   readonly nodeCount: number | undefined;
-  /** For the first start: the first port to try. */
+  /** The first port to try for a new cluster. For an existing cluster it must be `undefined` or match. */
   readonly portBase: number | undefined;
-  /** By default, pages of this machine. */
+  /** The origins of the web pages that may connect. By default, only pages that are served from this machine may. */
   readonly allowedOrigins?: readonly string[] | undefined;
   readonly onNotice?: (text: string) => void;
   readonly onNodeChange: (node: NodeProcess) => void;
@@ -46,7 +46,9 @@ export interface StartedCluster {
 }
 
 const LEADER_POLL_MS = 100;
-/** Any site that the user visits could otherwise open connections to the loopback interface. */
+/**
+ * The origins that may connect by default. Without a limit, any site that the user visits could connect to the nodes.
+ */
 const LOCAL_ORIGINS = ["http", "https"].flatMap((scheme) =>
   ["localhost", "*.localhost", "127.0.0.1", "[::1]"].map((host) => `${scheme}://${host}:*`),
 );
@@ -74,7 +76,10 @@ export class LocalCluster {
     this.nodes = plan.map((node) => new NodeProcess({ ...node, directory, program, allowedOrigins, onChange }));
   }
 
-  /** Does not start the nodes. @throws UsageError, AspenError `conflict` when another process runs this cluster */
+  /**
+   * Locks the data directory and prepares the cluster, without starting its nodes.
+   * @throws UsageError, AspenError `conflict` when another process runs this cluster
+   */
   static async open(options: LocalClusterOptions): Promise<LocalCluster> {
     const { directory } = options;
     assertOrigins(options.allowedOrigins);
@@ -95,9 +100,12 @@ export class LocalCluster {
     }
   }
 
-  /** Resolves when there is a leader. A new cluster needs all nodes, an existing one a majority. */
+  /**
+   * Starts the nodes, and resolves when there is a leader. A new cluster needs all nodes, and an existing one a
+   * majority.
+   */
   async start(): Promise<StartedCluster> {
-    // Also when the process exits because of an error.
+    // The nodes are killed whenever this process exits, even if it exits because of an error.
     process.once("exit", this.#killNodes);
     for (const node of this.nodes) node.start();
     const started = await this.#majority();
@@ -111,8 +119,8 @@ export class LocalCluster {
   }
 
   /**
-   * Calls again with a new ticket while the nodes refuse the current one. If they stopped right after a rotation of the
-   * cluster secret, they learn only from the log that the old secret is retired.
+   * Runs `call` with the stored ticket, and retries with a renewed ticket while the nodes refuse it. Nodes that stopped
+   * right after a rotation of the secret learn only from replaying their log that the old secret is retired.
    */
   async #withValidTicket<Value>(call: (ticket: string) => Promise<Value>): Promise<Value> {
     const endMs = performance.now() + limits.clusterFormMs;
@@ -137,7 +145,7 @@ export class LocalCluster {
     return this.#writeTicket(this.#runningFiles.map(recordOf));
   }
 
-  /** Resolves when all processes have exited. */
+  /** Stops all nodes, and unlocks the data directory once their processes have exited. */
   async stop(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.stop()));
     process.off("exit", this.#killNodes);
@@ -148,7 +156,10 @@ export class LocalCluster {
     for (const node of this.nodes) node.killNow();
   }
 
-  /** Waits for the restart of nodes that have exited only if the others are not a majority. */
+  /**
+   * Waits until a majority of the nodes listens, and returns their records. It waits for crashed nodes to restart only
+   * if the others are not a majority.
+   */
   async #majority(): Promise<readonly NodeRecord[]> {
     const files = await Promise.all(this.nodes.map((node) => node.firstRun()));
     const started = files.filter((file) => file !== undefined);
@@ -167,7 +178,10 @@ export class LocalCluster {
     };
   }
 
-  /** Keeps the existing ticket if it has the addresses of all nodes, because users may have copied it. */
+  /**
+   * Returns the stored admin ticket, which users may have copied, or writes a new one. A new one is needed if the
+   * stored ticket is invalid, or if all nodes have started and it lacks one of their addresses.
+   */
   async #writeTicket(records: readonly NodeRecord[]): Promise<string> {
     const { directory } = this.#options;
     const addresses = selectAddressesOfNodes(
@@ -185,7 +199,9 @@ export class LocalCluster {
     return ticket;
   }
 
-  /** The cluster keeps its ID when it replaces its secret. */
+  /**
+   * The ID that the nodes report. The ID derived from the secret is only a fallback, as it is wrong after a rotation.
+   */
   get #clusterId(): string {
     return this.#runningFiles[0]?.clusterId ?? clusterIdOf(this.#secret);
   }
@@ -216,7 +232,7 @@ export class LocalCluster {
         await client.cluster.init(records);
         return records;
       } catch (refusal) {
-        // The node that was asked is new, and replaces one of the cluster.
+        // The node that was asked has an empty directory, but the other nodes already form the cluster.
         if (AspenError.isCode(refusal, "already_initialized")) return undefined;
         throw refusal;
       }
@@ -260,7 +276,7 @@ function assertOrigins(origins: readonly string[] = []): void {
   }
 }
 
-/** Stores the plan if it is new, or if a node has a new port for browsers. */
+/** Returns the IDs and ports of the nodes, and stores them if they are new or a node has a new port for browsers. */
 async function updatePlan(options: LocalClusterOptions): Promise<readonly Required<PlannedNode>[]> {
   const before = await readOrCreatePlan(options);
   const plan = await withWebSocketPorts(before);

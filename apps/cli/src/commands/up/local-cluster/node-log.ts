@@ -4,7 +4,10 @@ import { fileLength, ifPresent, PRIVATE_FILE_MODE, renameOver, systemErrorCode }
 import { printable } from "@aspenjs/operator/internal";
 import { limits } from "../../../limits.ts";
 
-/** Keeps one previous log file. */
+/**
+ * Opens a node's log file for appending. A file that has grown too large is first renamed to `.1`, replacing the older
+ * one.
+ */
 export async function openNodeLog(path: string): Promise<FileHandle> {
   if (((await fileLength(path)) ?? 0) > limits.nodeLogBytesMax) await ifPresent(renameOver(path, `${path}.1`));
   return open(path, "a", PRIVATE_FILE_MODE);

@@ -25,11 +25,11 @@ export type NodeState =
   | { readonly kind: "idle" }
   | { readonly kind: "starting"; readonly pid: number | undefined }
   | { readonly kind: "running"; readonly pid: number; readonly file: NodeFile }
-  /** It has exited, and is restarted after the delay. */
+  /** The process has exited, and will be restarted after `delayMs`. */
   | { readonly kind: "restarting"; readonly reason: string; readonly delayMs: number }
-  /** Killed by `kill`. It is not restarted until `resume` is called. */
+  /** The process was ended by `kill`, and is not restarted until `resume` is called. */
   | { readonly kind: "killed" }
-  /** It has exited too often, and is not restarted. */
+  /** The process has exited too many times in a row, and is not restarted. */
   | { readonly kind: "failed"; readonly reason: string }
   | { readonly kind: "stopped" };
 
@@ -96,7 +96,9 @@ export class NodeProcess {
     }
   }
 
-  /** Resolves when the node listens, or with `undefined` when it has exited. */
+  /**
+   * Waits for the first start: resolves when the node listens, or with `undefined` if its process exits before that.
+   */
   async firstRun(): Promise<NodeFile | undefined> {
     while (this.#state.kind === "idle" || this.#state.kind === "starting") await this.#stateChange();
     return this.#state.kind === "running" ? this.#state.file : undefined;
@@ -121,7 +123,7 @@ export class NodeProcess {
   async stop(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#restartTimer);
-    // On Windows every signal ends a process at once. A node also stops cleanly at the end of its standard input.
+    // On Windows every signal kills a process at once, so the node is stopped cleanly by closing its standard input.
     if (process.platform === "win32") this.#child?.stdin?.end();
     else this.#child?.kill("SIGTERM");
     const killTimer = setTimeout(() => this.killNow(), this.#options.stopMs ?? limits.nodeStopMs);
@@ -130,7 +132,7 @@ export class NodeProcess {
     this.#setState({ kind: "stopped" });
   }
 
-  /** Does not wait for the exit. */
+  /** Sends SIGKILL to the process, without waiting for it to exit. */
   killNow(): void {
     this.#child?.kill("SIGKILL");
   }
@@ -146,7 +148,7 @@ export class NodeProcess {
     exited.resolve();
   }
 
-  /** @returns how the process ended, to complete a sentence that starts with the node */
+  /** Runs the node's process until it exits, and returns how it ended, as a phrase such as "exited with code 1". */
   async #runOnce(): Promise<string> {
     const exiting = new AbortController();
     try {
@@ -164,7 +166,10 @@ export class NodeProcess {
     }
   }
 
-  /** The reason is wrapped in an object so that awaiting this method does not wait for the exit. */
+  /**
+   * Starts the process. The promise of its exit reason is wrapped in an object, so that awaiting this method does not
+   * wait for the exit.
+   */
   async #spawn(): Promise<{ readonly reason: Promise<string> }> {
     const { nodeId, directory, program } = this.#options;
     await makeDirectory(directory.nodeDirectory(nodeId));
@@ -180,7 +185,8 @@ export class NodeProcess {
         env: inheritedVariables(),
       });
       this.#child = child;
-      // IP2: nothing is ever written to the pipe. It breaks when the child exits, which is handled below.
+      // Nothing is ever written to this pipe: the child only watches it, to exit when the parent is gone (IP2). An
+      // error on it means that the child has exited, which `exitReason` handles.
       child.stdin?.on("error", () => {});
       return { reason: exitReason(child, () => readNodeError(logPath, size)) };
     } finally {
@@ -207,7 +213,9 @@ export class NodeProcess {
     ];
   }
 
-  /** A node writes `node.json` with its process ID when it starts to listen. */
+  /**
+   * Polls `node.json`, which a node writes with its process ID once it listens. A node that takes too long is killed.
+   */
   async #watchForListening(pid: number, exiting: AbortSignal): Promise<void> {
     const { nodeId, directory } = this.#options;
     const endMs = performance.now() + limits.nodeStartMs;
@@ -247,11 +255,11 @@ export class NodeProcess {
 
 const SHORT_RUNS_MAX = 6;
 
-/** Doubles the delay with each short run in a row. */
+/** Computes the delay before a node is restarted, which doubles with each short-lived run in a row. */
 export class RestartBackoff {
   #shortRuns = 0;
 
-  /** Returns `undefined` when the node should not be restarted again. */
+  /** Returns the delay after a run that lasted `ranMs`, or `undefined` if the node should not be restarted again. */
   delayAfter(ranMs: number): number | undefined {
     if (ranMs >= limits.restartForgetMs) this.#shortRuns = 0;
     this.#shortRuns += 1;
@@ -286,7 +294,7 @@ async function exitReason(child: ChildProcess, readError: () => Promise<string |
   return error === undefined ? end : `${end} (${error})`;
 }
 
-/** Settings of the parent's environment must not apply to the nodes. */
+/** Returns the environment for a node, without the `ASPEN_` variables, which would otherwise change its settings. */
 function inheritedVariables(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("ASPEN_")));
 }
@@ -295,7 +303,8 @@ async function readNodeFileIfPresent(path: string): Promise<NodeFile | undefined
   try {
     return parseNodeFile(await readFile(path, "utf8"));
   } catch (error) {
-    // It is missing, or no file can be opened for a moment. The next poll tries again.
+    // The file may not exist yet, or this process may be out of file descriptors for a moment. The next poll tries
+    // again.
     if (systemErrorCode(error) !== "") return undefined;
     throw error;
   }

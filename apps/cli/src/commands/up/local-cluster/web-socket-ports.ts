@@ -1,7 +1,10 @@
 import type { PlannedNode } from "./cluster-directory.ts";
 import { findFreePorts, isFree } from "./free-port.ts";
 
-/** Neither small nor round: a cluster that is stopped now may own the next ports, or those from `--port 8600` on. */
+/**
+ * The distance from a node's port to its port for browsers. It is neither small nor round, because a cluster that is
+ * stopped at the moment may own the next ports, or those from a round number such as `--port 8600` on.
+ */
 const PORT_DISTANCE = 1_031;
 const PORT_BASE_MAX = 65_000;
 /** The ports above 1023 that browsers do not connect to, by the Fetch standard. */
@@ -10,8 +13,8 @@ const BLOCKED_PORTS = [
 ];
 
 /**
- * Gives each node a port for browsers. A node keeps its port, which is in the tickets of pages, unless another program has
- * taken it: a port that most users never need must not keep the cluster from starting.
+ * Gives each node a port for browsers. A node keeps its port, because the tickets of pages contain it. If another
+ * program has taken it, the node gets a new one, so that a port which most users never need cannot block the start.
  * @throws AspenError `unavailable`
  */
 export async function withWebSocketPorts(plan: readonly PlannedNode[]): Promise<Required<PlannedNode>[]> {
@@ -25,7 +28,10 @@ export async function withWebSocketPorts(plan: readonly PlannedNode[]): Promise<
   return nodes;
 }
 
-/** If both ports are taken, the node of a killed `aspen up` is still stopping. */
+/**
+ * Returns the node's stored port for browsers, unless another program has taken it. If the node's main port is taken
+ * too, both are held by the node of a killed `aspen up` that is still stopping, so the port is kept.
+ */
 async function keptPortOf({ port, webSocketPort }: PlannedNode): Promise<number | undefined> {
   if (webSocketPort === undefined) return undefined;
   return !(await isFree(port)) || (await isFree(webSocketPort)) ? webSocketPort : undefined;

@@ -25,15 +25,18 @@ import { countDifferences, readAll, readMimeTypes } from "./data-set.ts";
 import { FailoverGap } from "./failover-gap.ts";
 import type { NodeComparison, SelfTestResult } from "./self-test-report.ts";
 
-/** Small batches keep the import of a small data set running while the leader is killed. */
+/** The batches are small, so that the import of the small data set is still running when the leader is killed. */
 const BATCH_PAIRS = 10;
 const CONCURRENCY = 8;
 const DEADLINE_MS = 30_000;
-/** A random base avoids that concurrent self-tests try the same ports. */
+/** The first port is chosen at random from this range, so that concurrent self-tests do not try the same ports. */
 const PORT_BASE_MIN = 20_000;
 const PORT_BASE_SPREAD = 10_000;
 
-/** @throws Interruption at Ctrl-C, AspenError when the test cannot be completed */
+/**
+ * Runs the self-test on a new cluster in a temporary directory, and removes both afterwards.
+ * @throws Interruption at Ctrl-C, AspenError when the test cannot be completed
+ */
 export async function runSelfTest(host: Host, nodeCount: number, port: number | undefined): Promise<SelfTestResult> {
   const root = await mkdtemp(join(tmpdir(), "aspen-once-"));
   try {

@@ -1,24 +1,27 @@
 /** Finds the separator of a table, the line of its column names, and the columns of its keys and values. */
 export interface CsvLayout {
   readonly delimiter: string;
-  /** Positions in each row. */
+  /** The positions of the key and of the value in each row, counted from 0. */
   readonly keyColumn: number;
   readonly valueColumn: number;
   readonly columnCount: number;
-  /** Lines and bytes before the first row of data. */
+  /** How many lines and bytes come before the first row of data. */
   readonly linesBefore: number;
   readonly bytesBefore: number;
-  /** The names of the two columns, if the user has not said where they are. No row of data is expected to have them. */
+  /**
+   * The names of the key and value columns, unless the user has given `--header-line`. A row of data that has these
+   * names is refused, because it is probably a header.
+   */
   readonly guessedNames: CsvColumns | undefined;
-  /** Each delimiter is followed by a space that belongs to the layout. */
+  /** Whether a space follows each delimiter, as in `key, value`. That space is not part of the cell. */
   readonly isSpaced: boolean;
-  /** Whether more text cannot change the layout. */
+  /** Whether the layout is certain, so that reading more of the file cannot change it. */
   readonly isSettled: boolean;
-  /** What the user should know: what is not imported, and what was concluded. */
+  /** Notes for the user: which lines and columns are not imported, and which separator was inferred. */
   readonly notes: readonly string[];
 }
 
-/** Names in the line of the column names, or positions from 1. */
+/** The key column and the value column, each given by its name in the header or by its position from 1. */
 export interface CsvColumns {
   readonly key: string;
   readonly value: string;
@@ -33,15 +36,15 @@ export interface CsvOptions {
 
 interface Row {
   readonly cells: readonly string[];
-  /** In the head, after its line end. */
+  /** The offset in the start of the file at which the row ends, after its line break. */
   readonly end: number;
 }
 
-/** The rows from an offset of the head on, up to one that is invalid. */
+/** Parses up to `rowsMax` rows of the start of the file, from offset `start` on. It stops at the first invalid row. */
 type RowFinder = (start: number, delimiter: string, rowsMax: number) => { rows: readonly Row[]; isValid: boolean };
 
 interface Table {
-  /** As Latin-1, so that offsets are those of the bytes. */
+  /** The start of the file, decoded as Latin-1 so that offsets in the text equal offsets in the bytes. */
   readonly text: string;
   readonly isWhole: boolean;
   /** The offsets of the lines that may hold the column names. */
@@ -51,17 +54,20 @@ interface Table {
 }
 
 export const LINE_ENDS = ["\r\n", "\n", "\r"];
-/** Titles and export details may be above the names. */
+/** The last line in which the column names are looked for. A title or details of the export may come before them. */
 export const HEADER_LINE_MAX = 20;
 const DELIMITERS = [",", ";", "\t", "|"];
 const DELIMITER_NAMES: Readonly<Record<string, string>> = { ",": "commas", ";": "semicolons", "\t": "tabs" };
 const DEFAULT_COLUMNS: CsvColumns = { key: "key", value: "value" };
-/** This many rows may show that only one separator fits. */
+/** How many rows are parsed to decide between several possible separators. */
 const COMPARED_ROWS_MAX = 1_000;
 /** The first line of a file for Excel may name its separator. */
 const SEPARATOR_LINE = /^"?sep=(.)"?[\r\n]/i;
 
-/** @returns the layout; or why the table can be read in several ways; or `undefined` if it does not have the columns */
+/**
+ * Finds the layout of a table from `head`, the start of its file.
+ * @returns the layout, a message if the table can be read in several ways, or `undefined` if it lacks the columns
+ */
 export async function findCsvLayout(
   head: Uint8Array,
   { columns = DEFAULT_COLUMNS, delimiter, headerLine }: CsvOptions,
@@ -93,7 +99,8 @@ async function rowFinder(head: Uint8Array): Promise<RowFinder> {
     try {
       parse(Buffer.from(head.subarray(start)), {
         delimiter,
-        // A name may have spaces around its quotes.
+        // Quotes are relaxed when a single row is parsed as a possible header, because names may have spaces around
+        // their quotes.
         relax_quotes: rowsMax === 1,
         record_delimiter: LINE_ENDS,
         relax_column_count: true,
@@ -106,7 +113,7 @@ async function rowFinder(head: Uint8Array): Promise<RowFinder> {
       return { rows, isValid: true };
     } catch (error) {
       if (!(error instanceof CsvError)) throw error;
-      // The head may end inside a value.
+      // An unclosed quote is no error here, because only the start of the file is parsed, which may end inside a value.
       return { rows, isValid: error.code === "CSV_QUOTE_NOT_CLOSED" };
     }
   };
@@ -118,7 +125,10 @@ interface Attempt {
   readonly headerLine: number | undefined;
 }
 
-/** Nothing if the line does not have the names. */
+/**
+ * Tries one line as the header, with one delimiter. Returns a list with the layout or with a message about an
+ * ambiguity, or an empty list if the line does not have the column names.
+ */
 function namedLayout(table: Table, columns: CsvColumns, attempt: Attempt): readonly (CsvLayout | string)[] {
   const { line, delimiter, headerLine } = attempt;
   const start = table.lineStarts[line - 1];
@@ -175,7 +185,7 @@ function numberedLayout(
     const rows = all.filter(({ cells, end }) => !isBlank(cells) && (table.isWhole || end < table.text.length));
     const first = rows[0] ?? all.find(({ cells }) => !isBlank(cells));
     if (first === undefined || first.cells.length < Math.max(key, value)) return [];
-    // A row with too many columns may only lack its quotes, and does not speak against the separator.
+    // Only a row with too few columns rules a separator out. One with too many may just have a value without quotes.
     const fits = isValid && rows.every(({ cells }) => cells.length >= Math.max(key, value));
     return [{ delimiter, first, fits }];
   });

@@ -13,7 +13,7 @@ export async function* csvRecords(
   rowBytesMax: number,
 ): AsyncGenerator<ImportRecord, void, void> {
   const { parse, CsvError } = await import("csv-parse");
-  // Rows are taken as they are parsed: as a stream, the parser would drop those before an error.
+  // Rows are collected in `on_record`, because the parser's stream would drop the buffered rows before an error.
   const records: ImportRecord[] = [];
   let line = layout.linesBefore + 1;
   let endOffset = layout.bytesBefore;
@@ -36,7 +36,7 @@ export async function* csvRecords(
       return null;
     },
   });
-  // The callback of each write gets its error.
+  // The error event is ignored, because the callback of `write` or `end` receives the same error.
   parser.on("error", () => {}).resume();
   let offset = 0;
   let lastByte = LINE_FEED;
@@ -72,7 +72,10 @@ function lineEndCount(cell: Buffer): number {
   return cell.toString("latin1").match(/\r\n|\n|\r/g)?.length ?? 0;
 }
 
-/** @param isUnended whether the file ends without a line end, and this row is at its end */
+/**
+ * Checks one row of a table, and returns its key and value, or why it is refused.
+ * @param isUnended whether this is the last row of a file that has no final line break, and so may have been cut off
+ */
 function rowOutcome(row: readonly Buffer[], layout: CsvLayout, isUnended: boolean): RecordOutcome {
   const { keyColumn, valueColumn, columnCount, guessedNames } = layout;
   if (row.every((cell) => cell.toString().trim() === "")) return { kind: "empty" };

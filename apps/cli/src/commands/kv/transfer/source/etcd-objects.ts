@@ -1,4 +1,4 @@
-/** The output of `etcdctl get -w json`, and the same answer of etcd's HTTP interface. */
+/** Reads the output of `etcdctl get -w json`, and the response of etcd's HTTP interface, which has the same form. */
 import { decodeText, formatCount } from "@aspenjs/operator/internal";
 import { badOutcome, pairOutcome, type RecordOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField } from "./json-fields.ts";
@@ -6,15 +6,18 @@ import type { ObjectReader } from "./json-objects.ts";
 
 const ANSWER_FIELDS = new Set(["header", "kvs", "more", "count"]);
 const ENTRY_FIELDS = new Set(["key", "value", "create_revision", "mod_revision", "version", "lease"]);
-/** A dump that starts with this many empty values counts as one without values. */
+/** If a dump starts with this many empty values, it is taken to have no values at all, and is refused. */
 const WITHHELD_KEYS_MAX = 10_000;
 const COMMAND = 'etcdctl get "" --prefix -w json';
 
 export class EtcdReader implements ObjectReader {
   readonly #isPartAllowed: boolean;
-  /** Since the last answer ended. */
+  /** The number of entries read from the current response of etcd. A file may hold several responses. */
   #entries = 0;
-  /** Empty values before the first other one: a dump made with --keys-only must not empty the keys of the cluster. */
+  /**
+   * The leading entries with empty values. They are held back until a value that is not empty appears, so that a dump
+   * made with --keys-only cannot overwrite the cluster's values with empty ones.
+   */
   #withheld: RecordOutcome[] | undefined;
 
   constructor(isPartAllowed: boolean) {
@@ -22,7 +25,7 @@ export class EtcdReader implements ObjectReader {
     this.#withheld = isPartAllowed ? undefined : [];
   }
 
-  /** An element of `kvs`. */
+  /** Reads one entry, which is an element of the response's list `kvs`. */
   object(text: Uint8Array): readonly RecordOutcome[] {
     this.#entries += 1;
     const outcome = entryOutcome(text);
@@ -34,7 +37,9 @@ export class EtcdReader implements ObjectReader {
     return withheld;
   }
 
-  /** An answer without the elements of its `kvs`. */
+  /**
+   * Checks the rest of a response, without the elements of its `kvs`, and refuses one that etcd has cut off at a limit.
+   */
   envelope(text: Uint8Array): readonly RecordOutcome[] {
     const entries = this.#entries;
     this.#entries = 0;

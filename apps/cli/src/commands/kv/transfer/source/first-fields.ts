@@ -1,14 +1,16 @@
-/** Looks at the start of a JSON text, which may end anywhere. */
+/**
+ * Finds the field names at the start of a JSON text. The text may be cut off anywhere, so `JSON.parse` cannot be used.
+ */
 
 /** The names of an object's own fields, each with the first character of its value. */
 export type FieldStarts = ReadonlyMap<string, string>;
 
-/** A string, with the start of its value if it is a name; or a bracket. */
+/** Matches a bracket or a string. If the string is a field name, the first character of its value is captured too. */
 const TOKENS = /"([^"\\]*(?:\\.[^"\\]*)*)(?:"(?:\s*:\s*(?=(.)))?|\\?$)|[[\]{}]/gs;
 
 /**
- * The fields of the first object of the text, or of the first object in its field `inside`. Words in values, and the fields
- * of other objects, do not count.
+ * Returns the fields of the first object in the text, or with `inside`, of the first object within that field. Text
+ * inside values, and the fields of nested objects, are ignored.
  */
 export function firstFields(text: string, inside?: string): FieldStarts {
   const fields = new Map<string, string>();

@@ -9,27 +9,30 @@ export interface ValuePart extends KeyValuePair {
   readonly offset: number;
 }
 
-/** What a pair had in its store, and has no longer after the import. */
+/** What a key had in the store that it was exported from, and loses in the import: Consul's flags or etcd's lease. */
 type Loss = "flags" | "lease";
 
 export type RecordOutcome =
   | { readonly kind: "part"; readonly part: ValuePart }
   | { readonly kind: "pair"; readonly pair: KeyValuePair; readonly ttlMs?: number; readonly loss?: Loss }
-  /** The user wants to omit it. */
+  /** The value is not text, and the user has asked with `--other-types skip` to omit such values. */
   | { readonly kind: "skipped" }
-  /** Its time to live had ended when it was exported. */
+  /** The key's time to live had already ended when it was exported. */
   | { readonly kind: "expired" }
   | { readonly kind: "empty" }
-  /** `isOfOneLine`: a whole line of JSON Lines is invalid, which says nothing about the lines before it. */
+  /**
+   * The record is invalid. `isOfOneLine` means that only one line of JSON Lines is, so the lines before it can be
+   * imported.
+   */
   | { readonly kind: "bad"; readonly reason: string; readonly isOfOneLine?: boolean };
 
 export interface ImportRecord {
-  /** Where it starts, from 1. */
+  /** The line on which the record starts, counted from 1. */
   readonly line: number;
-  /** Where it ends. */
+  /** The line on which the record ends. */
   readonly lastLine: number;
   readonly byteLength: number;
-  /** Bytes of the text up to its end. */
+  /** The offset in bytes of the record's end in the source text. */
   readonly endOffset: number;
   readonly outcome: RecordOutcome;
 }
@@ -37,7 +40,9 @@ export interface ImportRecord {
 /** Where a record is in its file. */
 export type RecordPlace = Omit<ImportRecord, "outcome">;
 
-/** Checks the key and the time to live. The value may be large. */
+/**
+ * Returns the outcome for a pair, which is `bad` if its key or time to live is invalid. The value may have any size.
+ */
 export function pairOutcome(
   pair: KeyValuePair,
   extra: { readonly ttlMs?: number; readonly loss?: Loss } = {},

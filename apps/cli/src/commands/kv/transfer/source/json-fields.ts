@@ -1,4 +1,7 @@
-/** The fields of the JSON objects that other stores export. A function that returns text gives a reason for a refusal. */
+/**
+ * Reads the fields of the JSON objects that other stores export. Where a function returns a string in place of its
+ * result, that is the reason to refuse the object.
+ */
 import { decodeBase64, decodeText } from "@aspenjs/operator/internal";
 import { NOT_UTF8 } from "../record-line.ts";
 
@@ -18,13 +21,16 @@ export function fieldsOf(object: Uint8Array, reviver?: (name: string, value: unk
   }
 }
 
-/** The first field that is not among these, in quotes. */
+/** Returns the name of the first field that is not in `known`, in quotes, or `undefined` if all are known. */
 export function otherField(fields: Fields, known: ReadonlySet<string>): string | undefined {
   const other = Object.keys(fields).find((name) => !known.has(name));
   return other === undefined ? undefined : JSON.stringify(other);
 }
 
-/** These exports omit empty values, or write `null`. */
+/**
+ * Decodes a base64 field, or returns why it is invalid. A field that is missing or `null` is empty, because etcd and
+ * Consul export empty values that way.
+ */
 export function base64Field(fields: Fields, name: string): Uint8Array | string {
   const text = fields[name] ?? "";
   const bytes = typeof text === "string" ? decodeBase64(text) : undefined;

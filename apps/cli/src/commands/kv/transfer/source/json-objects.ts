@@ -1,6 +1,9 @@
 /**
- * Finds the objects that are records in a JSON text of any size and layout: on lines of their own, over several lines, in
- * an array, or in an array inside an object.
+ * Finds the objects that are records in a JSON text of any size and layout: on lines of their own, over several lines,
+ * in an array, or in an array inside an object (the "envelope").
+ *
+ * `JSON.parse` would need the whole file in memory, and splitting at line breaks fails for indented JSON. So a
+ * streaming tokenizer tracks the brackets, and the bytes of each record are cut out and parsed on their own.
  */
 import { Tokenizer, TokenizerError, TokenType, type ParsedTokenInfo } from "@streamparser/json";
 import { badOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
@@ -9,10 +12,10 @@ import { NOT_JSON } from "./json-fields.ts";
 /** The brackets around the records: none, those of a list, or those of the list `kvs` inside an object. */
 export type Enclosure = "" | "[" | "{[";
 
-/** Makes pairs of the objects of one format. */
+/** Turns the JSON objects of one export format into keys and values. */
 export interface ObjectReader {
   object(text: Uint8Array): readonly RecordOutcome[];
-  /** The object around a list of records, without them. */
+  /** Checks the object that encloses a list of records. Its text comes with the records left out of the list. */
   envelope?(text: Uint8Array): readonly RecordOutcome[];
   /** Called at the end of a text whose objects are all closed. */
   end?(): readonly RecordOutcome[];
@@ -24,7 +27,9 @@ interface ObjectOptions {
   readonly reader: ObjectReader;
 }
 
-/** The fields around the records are a few numbers. */
+/**
+ * The largest size of the object around a list of records, without the records. It normally holds only a few numbers.
+ */
 const ENVELOPE_BYTES_MAX = 65_536;
 const TAB = 0x09;
 const LINE_FEED = 0x0a;
@@ -49,23 +54,26 @@ export async function* jsonObjectRecords(
   yield* finder.records;
 }
 
-/** The tokens only say where objects start and end. The reader gets their bytes, so no number is rounded. */
+/**
+ * Cuts the records out of a stream of JSON. The tokenizer only finds where each starts and ends, and the reader gets
+ * the original bytes, so that no number is rounded.
+ */
 class ObjectFinder {
   readonly records: ImportRecord[] = [];
   readonly #options: ObjectOptions;
   readonly #tokenizer = new Tokenizer();
   #place: "outside" | "envelope" | "list" | "record" = "outside";
-  /** The open brackets of the record or envelope. */
+  /** How many brackets are open in the current record, or in the object around the list of records. */
   #depth = 0;
   #lastString: unknown;
   #line = 1;
   #objectLine = 1;
   #lastByte = 0;
   #isAfterBackslash = false;
-  /** The bytes from `#cutOffset` on. */
+  /** The input that `#cut` has not taken yet. It starts at the offset `#cutOffset`. */
   #uncut: Uint8Array[] = [];
   #cutOffset = 0;
-  /** The envelope up to the start of its list. */
+  /** The bytes of the object around the records, up to the opening bracket of their list. */
   readonly #envelope: Uint8Array[] = [];
 
   constructor(options: ObjectOptions) {
@@ -73,7 +81,10 @@ class ObjectFinder {
     this.#tokenizer.onToken = (token) => (this.#isInObject ? this.#takeInObject(token) : this.#takeBetween(token));
   }
 
-  /** @returns false if nothing after the chunk can be read */
+  /**
+   * Reads the next chunk, and adds the records that end in it. Returns false after an error that makes the rest
+   * unreadable.
+   */
   read(chunk: Uint8Array): boolean {
     this.#uncut.push(chunk);
     try {
@@ -101,8 +112,8 @@ class ObjectFinder {
   }
 
   /**
-   * Passes one line at a time, in printable ASCII and without escapes, which the tokenizer decodes slowly. What is wrong
-   * inside a string is for the reader to say.
+   * Feeds the chunk to the tokenizer line by line, to keep count of the lines. Escapes and bytes that are not printable
+   * ASCII are replaced first, because the tokenizer decodes them slowly. The reader checks the real strings later.
    */
   #tokenize(chunk: Uint8Array): void {
     const ascii = new Uint8Array(chunk);
@@ -155,7 +166,7 @@ class ObjectFinder {
     }
   }
 
-  /** Takes the bytes up to this offset. */
+  /** Removes the input up to this offset from `#uncut`, and returns it. */
   #cut(offset: number): Uint8Array {
     const bytes = (this.#uncut.length === 1 ? this.#uncut[0] : undefined) ?? Buffer.concat(this.#uncut);
     const byteLength = offset - this.#cutOffset;

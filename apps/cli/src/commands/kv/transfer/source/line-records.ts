@@ -2,7 +2,7 @@ import type { Line, OverlongLine } from "../../../../terminal/line-reader.ts";
 import { parseRecord } from "../record-line.ts";
 import { badOutcome, type ImportRecord, type RecordOutcome } from "./import-record.ts";
 
-/** Reads each line as one record, in the format of our own exports. */
+/** Reads each line as one record, in the JSON Lines format of `aspen kv export`. */
 export async function* lineRecords(
   lines: AsyncIterable<Line | OverlongLine>,
 ): AsyncGenerator<ImportRecord, void, void> {
@@ -23,7 +23,8 @@ export async function* lineRecords(
 function lineOutcome(line: Uint8Array, hasLineEnd: boolean): RecordOutcome {
   const outcome = parseRecord(line);
   if (outcome.kind !== "bad") return outcome;
-  // Without its strings, an object that was cut has no closing brace, even if an editor has added a line end.
+  // This tells a truncated line from a merely invalid one: outside its strings, a truncated object has no closing
+  // brace, even if an editor has added a line break.
   const syntax = Buffer.from(line)
     .toString("latin1")
     .replaceAll(/\\./g, "")

@@ -20,7 +20,7 @@ import {
 import { consulOutcomes, RedisReader, type OtherTypes } from "./store-objects.ts";
 
 export interface SourceOptions extends FormatOptions {
-  /** A label that `TextDecoder` knows. By default the file says it, or it is UTF-8. */
+  /** The encoding of the file, as `TextDecoder` names it. By default a byte order mark decides, or else it is UTF-8. */
   readonly encoding?: string | undefined;
   readonly otherTypes?: OtherTypes | undefined;
   readonly allowPartial?: boolean | undefined;
@@ -28,9 +28,11 @@ export interface SourceOptions extends FormatOptions {
 }
 
 export interface OpenedRecords {
-  /** `undefined` if it is not known. Then the only record says why. */
+  /**
+   * The format of the source, or `undefined` if it was not recognised. `records` then has one record, with the reason.
+   */
   readonly format: SourceFormat | undefined;
-  /** For the user: the parts of a table that are not imported, and how it is divided. */
+  /** Notes for the user about a table: which of its parts are not imported, and which separator was inferred. */
   readonly notes: readonly string[];
   readonly records: AsyncIterable<ImportRecord>;
 }
@@ -39,7 +41,7 @@ const HEAD_BYTES = 65_536;
 const LINE_FEED = 0x0a;
 const RETURN = 0x0d;
 
-/** Recognises the format, and reads the pairs. */
+/** Recognises the format of a source by its first bytes, and returns its records. */
 export async function openRecords(chunks: AsyncIterable<Uint8Array>, options: SourceOptions): Promise<OpenedRecords> {
   const source = await withHead(textChunks(chunks, options.encoding), (head) => isRecognised(head, options));
   const layout = await layoutOf(source.head, options, source.isWhole);
@@ -95,7 +97,10 @@ function readerOf(format: JsonFormat, { otherTypes, allowPartial }: SourceOption
   }
 }
 
-/** Nothing else can tell that a table or a file of lines was cut at the end of a line. */
+/**
+ * Passes the records on, and adds an error if their number differs from `--expect-keys`. Only this count can reveal
+ * that a table or a file of lines was cut off exactly at the end of a line.
+ */
 async function* counted(
   records: AsyncIterable<ImportRecord>,
   expected: number,
@@ -120,7 +125,9 @@ async function* only(record: ImportRecord): AsyncGenerator<ImportRecord, void, v
   yield record;
 }
 
-/** Reads ahead until the format is recognised. */
+/**
+ * Reads the start of the source until `isEnough` accepts it, and returns that head together with the complete stream.
+ */
 async function withHead(
   chunks: AsyncIterable<Uint8Array>,
   isEnough: (head: Uint8Array) => Promise<boolean>,
@@ -150,7 +157,7 @@ async function* rejoined(
   }
 }
 
-/** For files with the line ends of old Macs. */
+/** Turns carriage returns into line feeds, for files from classic Mac OS, whose lines end with CR alone. */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   for await (const chunk of chunks) yield chunk.map((byte) => (byte === RETURN ? LINE_FEED : byte));
 }

@@ -16,7 +16,7 @@ export type SourceFormat = (typeof SOURCE_FORMATS)[number];
 export type JsonFormat = Exclude<SourceFormat, "csv">;
 
 export type SourceLayout =
-  /** One record of our own on each line. */
+  /** JSON Lines as `aspen kv export` writes them, with one record on each line. */
   | { readonly kind: "lines" }
   | { readonly kind: "objects"; readonly format: JsonFormat; readonly enclosure: Enclosure }
   | { readonly kind: "table"; readonly csv: CsvLayout }
@@ -35,7 +35,10 @@ const ETCD_COMMAND = 'etcdctl get "" --prefix -w json';
 const FORMS = `"aspen kv import --help" lists the formats`;
 const NUMBER_START = /\d/;
 
-/** @param isWhole whether the head is all of the text */
+/**
+ * Determines the format and layout of a source from `head`, its first bytes.
+ * @param isWhole whether `head` is the whole source
+ */
 export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole: boolean): Promise<SourceLayout> {
   const { format, columns, delimiter, headerLine } = options;
   const text = new TextDecoder().decode(head).trimStart();
@@ -57,12 +60,15 @@ export async function layoutOf(head: Uint8Array, options: FormatOptions, isWhole
   if (!isJson) return unknown(notJson(chosen));
   if (chosen === "jsonl" && isObjectOnOneLine(text)) return { kind: "lines" };
   if (text.startsWith("[")) return { kind: "objects", format: chosen, enclosure: "[" };
-  // With a key, it is one of `kvs` alone, as `jq '.kvs[]'` prints them.
+  // An object with a `key` is a single entry of etcd, as `jq '.kvs[]'` prints it. Any other is a whole response.
   const isAnswer = chosen === "etcd" && !firstFields(text).has("key");
   return { kind: "objects", format: chosen, enclosure: isAnswer ? "{[" : "" };
 }
 
-/** Whether more text cannot change the layout. A pipe may stay open for hours after its first lines. */
+/**
+ * Whether the layout is already certain from `head`. The import then starts without waiting for more input, because a
+ * pipe may stay open for hours after its first lines.
+ */
 export async function isRecognised(head: Uint8Array, options: FormatOptions): Promise<boolean> {
   const layout = await layoutOf(head, options, false);
   if (layout.kind === "table") return layout.csv.isSettled;
@@ -92,7 +98,10 @@ function notJson(format: JsonFormat): string {
   return "this is not JSON";
 }
 
-/** (IF1) Our own format has none of these fields. */
+/**
+ * Recognises an export of etcd, Redis or Consul by the names and types of its fields, never by the text of keys or
+ * values (IF1). Aspen's own format has none of these fields, and is the default.
+ */
 function jsonFormat(text: string): JsonFormat | Unknown {
   const fields = firstFields(text);
   const isNumber = (name: string): boolean => NUMBER_START.test(fields.get(name) ?? "");
@@ -116,13 +125,18 @@ function isEtcdEntry(fields: FieldStarts): boolean {
   return fields.has("key") && fields.has("mod_revision");
 }
 
-/** Whether the first object ends on its line. If not even a mistake can be the reason, it continues in the next line. */
+/**
+ * Whether the text is JSON Lines, and not an object that spans several lines. A first line with `"key"` but no closing
+ * brace counts as an invalid line of JSON Lines.
+ */
 function isObjectOnOneLine(text: string): boolean {
   const line = /^[^\r\n]*/.exec(text)?.[0] ?? "";
   return text.startsWith("{") && (line.includes("}") || line === text || /"key"/.test(line));
 }
 
-/** Files that cannot be read, with the way to get one that can. */
+/**
+ * Recognises files that cannot be imported, such as archives and snapshots, and returns advice on what to do instead.
+ */
 function foreignProblem(text: string): string | undefined {
   if (text.startsWith("\u001F\uFFFD")) return "the file is compressed; use: gunzip -c FILE | aspen kv import -";
   if (text.startsWith("PK\u0003\u0004")) return "this is a workbook or a ZIP archive; save the table as CSV";

@@ -1,4 +1,4 @@
-/** The objects that Consul and Redis export, as pairs. */
+/** Turns the JSON objects that Consul and Redis export into keys and values. */
 import { encodeText } from "@aspenjs/operator/internal";
 import { badOutcome, pairOutcome, type RecordOutcome } from "./import-record.ts";
 import { base64Field, fieldsOf, otherField, type Fields } from "./json-fields.ts";
@@ -18,11 +18,13 @@ export const CONSUL_FIELDS: ReadonlySet<string> = new Set(
 
 const REDIS_FIELDS: ReadonlySet<string> = new Set(["db", "key", "ttl", "type", "value", "size"]);
 const REDIS_TYPES: ReadonlySet<unknown> = new Set(["string", "list", "set", "zset", "hash", "stream", "none"]);
-/** What the command TTL answers. */
+/**
+ * The special answers of Redis's TTL command: -1 for a key that never expires, and -2 for a key that no longer exists.
+ */
 const TTL_NEVER = -1;
 const TTL_GONE = -2;
 
-/** An element of `consul kv export`, or of the answer of Consul's HTTP interface. */
+/** Reads one entry from the output of `consul kv export`, or from the response of Consul's HTTP interface. */
 export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
   const fields = fieldsOf(text);
   if (typeof fields === "string") return [badOutcome(fields)];
@@ -40,7 +42,10 @@ export function consulOutcomes(text: Uint8Array): readonly RecordOutcome[] {
 export class RedisReader implements ObjectReader {
   readonly #format: "redis" | "redis-dump" | "object";
   readonly #otherTypes: OtherTypes | undefined;
-  /** With `redis`, the first object decides. */
+  /**
+   * Whether the objects are lines of redis-dump. With the format `redis` it is `undefined` until the first object
+   * decides.
+   */
   #isDump: boolean | undefined;
   #database: unknown;
 
@@ -54,7 +59,7 @@ export class RedisReader implements ObjectReader {
     const fields = fieldsOf(text);
     if (typeof fields === "string") return [badOutcome(fields)];
     const mayBeDump = "key" in fields && "value" in fields && REDIS_TYPES.has(fields["type"]);
-    // redis-cli prints all values of a hash as text.
+    // A numeric `db` or `ttl` marks a line of redis-dump, because redis-cli prints all values of a hash as strings.
     const hasNumbers = typeof fields["db"] === "number" || typeof fields["ttl"] === "number";
     if (mayBeDump && hasNumbers && otherField(fields, REDIS_FIELDS) === undefined) this.#isDump ??= true;
     if (this.#format === "redis" && this.#isDump !== true && (mayBeDump || (hasNumbers && "key" in fields))) {
@@ -62,7 +67,7 @@ export class RedisReader implements ObjectReader {
       return [badOutcome(`${reason}; use --from redis-dump or --from object`)];
     }
     this.#isDump ??= false;
-    // JSON that is stored keeps the digits of its numbers.
+    // Values that will be stored as JSON are parsed again with their exact numbers, so that no digits are lost.
     const exact = this.#otherTypes === "json" ? fieldsOf(text, withExactNumbers) : fields;
     if (typeof exact === "string") return [badOutcome(exact)];
     if (this.#isDump) return [this.#dumpOutcome(fields, exact["value"])];
@@ -96,7 +101,10 @@ export class RedisReader implements ObjectReader {
   }
 }
 
-/** Node.js has `JSON.rawJSON` and the third argument since version 21; the types of ES2024 have neither. */
+/**
+ * A reviver for `JSON.parse` that keeps the source text of each number. It needs a cast, because Node.js has
+ * `JSON.rawJSON` and the third argument since version 21, but the types of ES2024 have neither.
+ */
 function withExactNumbers(_name: string, value: unknown, context?: { readonly source?: string }): unknown {
   const json = JSON as JSON & { rawJSON(text: string | undefined): unknown };
   return typeof value === "number" ? json.rawJSON(context?.source) : value;
