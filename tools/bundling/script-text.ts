@@ -38,7 +38,7 @@ export const withScriptTexts: Plugin = {
     context.onLoad({ filter: SCRIPT_MODULE }, async ({ path }) => {
       const { code, metafiles } = await textOf(sourceOf(path));
       // Next.js and Nitro copy only the packages that some module imports, and cannot read the text. This function is never called.
-      const imports = installedBy(metafiles).map((name) => `import(/* webpackIgnore: true */ "${name}")`);
+      const imports = tracedBy(metafiles).map((name) => `import(/* webpackIgnore: true */ "${name}")`);
       return { contents: scriptModule(JSON.stringify(code), `forFileTracers: () => [${imports.join(", ")}]`) };
     });
   },
@@ -60,9 +60,10 @@ function scriptModule(codeExpression: string, moreMembers = ""): string {
   return `export const script = { kind: "text", trace: () => new Error(), code: ${codeExpression}, ${moreMembers} };`;
 }
 
-function installedBy(metafiles: readonly Metafile[]): string[] {
+/** LMDB is left out, because tracers miss its native code, and copy the whole of Node.js for it. */
+function tracedBy(metafiles: readonly Metafile[]): string[] {
   const imports = metafiles.flatMap(({ outputs }) => Object.values(outputs)).flatMap((output) => output.imports);
-  return INSTALLED_PACKAGES.filter((name) => imports.some(({ path }) => path === name));
+  return INSTALLED_PACKAGES.filter((name) => name !== "lmdb" && imports.some(({ path }) => path === name));
 }
 
 function textOf(source: string): Promise<ScriptText> {

@@ -11,7 +11,7 @@ const deploy = (output: string): string => `mv ${output} "$ELSEWHERE"; cd /; mou
 /** As `deploy`, for a bundler that copies no packages. */
 const deployWithSqlite = (output: string): string =>
   `mkdir ${output}/node_modules; cp -r "$PROJECT/node_modules/better-sqlite3" ${output}/node_modules; ${deploy(output)}`;
-const ENDS_AT_SIGTERM = `kill $!; timeout 30 tail --pid=$! -f /dev/null`;
+const ENDS_AT_SIGTERM = `kill $!; SECONDS=0; wait $!; [ $SECONDS -lt 30 ]`;
 
 const LAZY_STORE = `import { openLazily } from "aspen";
   export const aspen = openLazily({ directory: process.env.DATA, shared: true }); export ${VISIT.trim()}`;
