@@ -38,11 +38,16 @@ export const stateMachineLimits = {
   sessionRowCellsMax: 4 * 16 * 1_048_576,
   /** Revisions that the history keeps, for all keys together. */
   historyRevisionsMax: 65_536,
-  /** The size of their changes. */
+  /** The total size of the changes that the history keeps. */
   historyBytesMax: 32 * 1_048_576,
-  /** Their age in log time, which counts downtime. */
+  /**
+   * The history drops revisions that are older than this in log time, which includes the time that the cluster was
+   * down.
+   */
   historyAgeMsMax: 3_600_000,
-  /** Previous entries of one revision, keys and values. Beyond it none of them is kept. */
+  /**
+   * The size of the previous keys and values that the history keeps for one revision. Beyond it none of them is kept.
+   */
   historyPreviousBytesMax: HISTORY_PREVIOUS_BYTES_MAX,
   /** The most keys that one revision can change, and the bounds on the encoding of those changes. */
   changesMax: CHANGES_MAX,
@@ -97,7 +102,7 @@ export const stateMachineLimits = {
   compactedAtStartBytesMax: 1_073_741_824,
   sqlProcessesDefault: 4,
   sqlProcessesMax: 10,
-  /** Queries that wait for a process. Beyond it a query fails with `resource_exhausted`. */
+  /** The most queries that may wait for a process. A further query fails with `resource_exhausted`. */
   sqlQueriesWaitingMax: 64,
   /** Resident memory of a query process, Node.js included. Beyond it the process is killed. */
   sqlProcessBytesMax: 384 * 1_048_576,
