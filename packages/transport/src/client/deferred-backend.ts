@@ -34,7 +34,11 @@ export class DeferredBackend implements SessionBackend {
   }
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
-    this.#loaded ??= this.#start();
+    this.#loaded ??= this.#start().catch((error: unknown) => {
+      // The cause may pass, as a lack of file descriptors does, so the next dial tries again.
+      this.#loaded = undefined;
+      throw error;
+    });
     const backend = await this.#loaded;
     signal.throwIfAborted();
     return backend.dial(address, expected, signal);

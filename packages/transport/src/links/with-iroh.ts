@@ -76,7 +76,10 @@ export class WithIroh implements SessionBackend {
 
   async dial(address: string, expected: PeerId | undefined, signal: AbortSignal): Promise<SessionLink> {
     if (!isIrohAddress(address)) return this.#backend.dial(address, expected, signal);
-    const iroh = await (this.#iroh ??= this.#startIroh()).catch((error: Error) => {
+    const starting = (this.#iroh ??= this.#startIroh());
+    const iroh = await starting.catch((error: Error) => {
+      // The cause may pass, as a lack of memory for its process does, so the next dial tries again.
+      if (this.#iroh === starting) this.#iroh = undefined;
       throw new AspenError("unsupported", error.message, { details: { address: withoutToken(address) } });
     });
     return iroh.dial(address, expected, signal);
