@@ -10,7 +10,8 @@ const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
 
 /** The error that a failed disk operation of a node stands for. */
 export function faultError(fault: StorageFault): AspenError {
-  return new AspenError(FAULT_CODES[fault.code], fault.message, { cause: fault.cause });
+  const details = fault.code === "in_use" ? { reason: "alreadyOpen" } : {};
+  return new AspenError(FAULT_CODES[fault.code], fault.message, { cause: fault.cause, details });
 }
 
 /** @throws AspenError if a write to the log has failed */

@@ -8,5 +8,7 @@ export async function lockStore(path: string): Promise<() => void> {
   assertSqliteCanRun();
   const release = await lockFile(path, () => new BetterSqlite3(path, { timeout: 0 }));
   if (release !== undefined) return release;
-  throw new AspenError("conflict", "the blob store is open already, in this process or another");
+  throw new AspenError("conflict", "the blob store is open already, in this process or another", {
+    details: { reason: "alreadyOpen" },
+  });
 }

@@ -204,9 +204,11 @@ class RemoteDocument implements ClusterDocument {
   }
 }
 
-/** The node has an earlier release. */
+/** Whether the node does not know the request, because it runs an earlier release. */
 function isUnknownRequest(error: unknown): boolean {
-  return AspenError.isCode(error, "invalid_request") && error.message.includes("not a request of this protocol");
+  if (!AspenError.isCode(error, "invalid_request")) return false;
+  // Nodes up to 0.4.0 send no reason, so their text is the only sign.
+  return error.details["reason"] === "unknownRequest" || error.message.includes("not a request of this protocol");
 }
 
 async function heldBackByName(

@@ -56,17 +56,17 @@ export function createClientEntrance(
   return { issuer, local, connected, access, openWatches, activity, refuse, serve };
 }
 
-/** No other member can answer instead, or repair the damage. A lost value has a remedy of its own. */
+/**
+ * Adds the remedy for damage on a lone node, where no other member can answer instead or repair it. An error with a `reason`, such as
+ * that of a lost value, already names its own remedy.
+ */
 function withLoneAdvice(error: unknown): unknown {
-  if (
-    !AspenError.isCode(error, "corrupt") ||
-    "reason" in error.details ||
-    error.message.includes("aspen-node recover")
-  ) {
-    return error;
-  }
+  if (!AspenError.isCode(error, "corrupt") || "reason" in error.details) return error;
   const remedy =
     'If this persists, stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", ' +
     "which lists what is lost before it changes anything";
-  return new AspenError("corrupt", `${error.message}. ${remedy}`, { cause: error, details: error.details });
+  return new AspenError("corrupt", `${error.message}. ${remedy}`, {
+    cause: error,
+    details: { ...error.details, reason: "needsRecovery" },
+  });
 }

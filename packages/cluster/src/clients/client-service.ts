@@ -56,5 +56,7 @@ export function serveRequests(deps: ClientServiceDeps): void {
 function decodeOrRefuse(body: Uint8Array): ClientCall {
   // The body belongs to this request, and a write copies its values into the command for the log.
   const decode = () => decodeClientCall(body, true);
-  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`);
+  return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`, {
+    reason: "unknownRequest",
+  });
 }

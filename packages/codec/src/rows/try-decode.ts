@@ -1,4 +1,4 @@
-import { AspenError, type ErrorCode } from "@aspenjs/api";
+import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/api";
 import { DecodeError } from "../cbor/cell.ts";
 import type { RowReader } from "./row-reader.ts";
 import { decodeRow } from "./row.ts";
@@ -39,11 +39,12 @@ export function mustDecode<Value>(
   bytes: Uint8Array,
   code: ErrorCode,
   message: string | ((reason: string) => string),
+  details: ErrorDetails = {},
 ): Value {
   try {
     return decode(bytes);
   } catch (cause) {
     if (!(cause instanceof DecodeError)) throw cause;
-    throw new AspenError(code, typeof message === "string" ? message : message(cause.message), { cause });
+    throw new AspenError(code, typeof message === "string" ? message : message(cause.message), { cause, details });
   }
 }

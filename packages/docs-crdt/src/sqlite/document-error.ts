@@ -29,5 +29,8 @@ export function storageError(error: unknown): Error {
 }
 
 export function openAlreadyError(cause?: unknown): AspenError {
-  return new AspenError("conflict", "the document is open already, in this process or another", { cause });
+  return new AspenError("conflict", "the document is open already, in this process or another", {
+    cause,
+    details: { reason: "alreadyOpen" },
+  });
 }

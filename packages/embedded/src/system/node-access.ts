@@ -51,7 +51,7 @@ export class NodeAccess {
       try {
         return await this.#own.ready;
       } catch (error) {
-        if (!AspenError.isCode(error, "conflict") || !error.message.includes("is open already")) throw error;
+        if (!AspenError.isCode(error, "conflict") || error.details["reason"] !== "alreadyOpen") throw error;
         conflictMs = Math.min(conflictMs, this.#clock.nowMs());
         if (!isShared) throw new AspenError("conflict", `${error.message}. ${SHARING}`, { details: error.details });
         if (!isTakeover && this.#clock.nowMs() - conflictMs > UNANSWERED_MS_MAX) {
@@ -139,7 +139,10 @@ export class NodeAccess {
 
   #join(ready: Ready): Ready {
     const { directory, settings, isTakeover } = this.#start;
-    if (!ready.isShared && !isTakeover) throw new AspenError("conflict", `${directory} is open already. ${SHARING}`);
+    if (!ready.isShared && !isTakeover) {
+      const details = { reason: "alreadyOpen" };
+      throw new AspenError("conflict", `${directory} is open already. ${SHARING}`, { details });
+    }
     assertSameLogStore(directory, settings, ready.settings);
     // A script gives only the directory, and must not stop the node from listening when it takes over.
     const given = Object.entries(settings).filter(([, value]) => !["[]", "{}"].includes(JSON.stringify(value ?? [])));

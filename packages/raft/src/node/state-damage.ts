@@ -47,5 +47,5 @@ export function loneDamageError(consequence: string): AspenError {
     'Stop the node, and run "aspen-node recover --new-cluster --data-dir DIR", which saves all that is readable ' +
     "and lists what is lost";
   const message = `the state of this node is damaged, and ${consequence}. ${remedy}`;
-  return new AspenError("corrupt", message, { details: { outcome: "not_applied" } });
+  return new AspenError("corrupt", message, { details: { outcome: "not_applied", reason: "needsRecovery" } });
 }

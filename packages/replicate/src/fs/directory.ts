@@ -54,6 +54,7 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
     throw new AspenError(
       "conflict",
       `${path} is open already: close the other node, or give this one its own directory`,
+      { details: { reason: "alreadyOpen" } },
     );
   }
   try {

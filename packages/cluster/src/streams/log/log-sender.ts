@@ -180,5 +180,6 @@ function decodeOrRefuse(header: Uint8Array): LogStreamRequest {
     header,
     "invalid_request",
     (why) => `not a request of this protocol: ${why}`,
+    { reason: "unknownRequest" },
   );
 }

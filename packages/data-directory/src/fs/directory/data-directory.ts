@@ -17,7 +17,7 @@ export async function lockDataDirectory(directory: string): Promise<FileLock> {
   const pid = await lastNodeProcess(directory);
   const holder = pid === undefined ? "" : `, in ${pid === process.pid ? "this process" : "process"} ${pid}`;
   const message = `${directory} is open already${holder}: only one node at a time can use a data directory`;
-  throw new AspenError("conflict", message, { details: pid === undefined ? {} : { pid } });
+  throw new AspenError("conflict", message, { details: { reason: "alreadyOpen", ...(pid !== undefined && { pid }) } });
 }
 
 /** The free disk space for a user that is not root. Parts of the directory may be on disks of their own: the fullest counts. */

@@ -120,7 +120,7 @@ async function whenFree<Result>(open: () => Promise<Result>): Promise<Result> {
 
 function isBusy(error: unknown): boolean {
   if (!AspenError.isCode(error, "conflict")) return false;
-  return error.cause === undefined ? error.message.includes("open already") : isLocked(error.cause);
+  return error.details["reason"] === "alreadyOpen" || isLocked(error.cause);
 }
 
 function isLocked(cause: unknown): boolean {
