@@ -72,7 +72,9 @@ export class GarbageCollection {
     const { catalog, removeFiles } = this.#sources;
     const report = { removedBlobs: 0, removedBytes: 0, keptBlobs: 0 };
     for (let after: string | undefined; ;) {
-      await this.#markChildren();
+      // A sequence may also become protected in the moment between the end of the marking and the next line.
+      do await this.#markChildren();
+      while (this.#sequences.length > 0);
       // There is no `await` from here to `catalog.write`, so no blob can become protected between check and removal.
       const records = catalog.list({ after, count: limits.removedRecordsMax });
       after = records.at(-1)?.hash;
