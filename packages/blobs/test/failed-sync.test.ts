@@ -62,3 +62,18 @@ test("WS1: a directory is not added if the sync of one of its files fails", asyn
   await expect(adding).rejects.toThrow("EIO");
   expect(store.tags.get("notes")).toBeUndefined();
 });
+
+test("WS2: a blob keeps its files when only the sync of its record has failed", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "aspen-blobs-"));
+  const store = await openBlobStore({ directory });
+  onTestFinished(async () => {
+    await store.close();
+    await rm(directory, { recursive: true });
+  });
+  const content = new Uint8Array(2_000_000).fill(7);
+  const { hash } = await store.add(content);
+  vi.spyOn(store.catalog, "flush").mockRejectedValueOnce(new Error("EIO"));
+  await expect(store.add(content)).rejects.toThrow("EIO");
+  await using reader = await store.open(hash);
+  expect(Buffer.concat(await Array.fromAsync(reader.stream())).equals(content)).toBe(true);
+});

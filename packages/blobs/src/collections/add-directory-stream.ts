@@ -36,12 +36,7 @@ async function addWithHold(
   const inline = new PendingAdditions(PENDING_INLINE_MAX);
   const inFiles = new PendingAdditions(FILES_AT_A_TIME);
   const finish = async (content: StagedContent, position: number): Promise<void> => {
-    try {
-      hashes[position] = (await store.addFinished(await content.finish(), { hold })).hash;
-    } catch (error) {
-      await content.discard();
-      throw error;
-    }
+    hashes[position] = (await store.addStaged(content, { hold })).hash;
   };
   let staged: StagedContent | undefined;
   let stagedBytes = 0;

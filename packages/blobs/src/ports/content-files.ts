@@ -19,7 +19,7 @@ export interface FinishedContent {
 export interface StagedContent {
   append(bytes: Uint8Array): Promise<void>;
   finish(): Promise<FinishedContent>;
-  /** Removes the content after a failure. It may also remove the files that `finish` has returned. */
+  /** Removes the content after a failure, also after `finish`. So it must not be called once a record names the files. */
   discard(): Promise<void>;
 }
 

@@ -5,7 +5,7 @@ import { decodeSequence } from "../collections/hash-sequence.ts";
 import { hashText, parseBlobHash, type BlobFormat, type BlobHash, type BlobReference } from "../hash/blob-hash.ts";
 import type { RequestedRange } from "../hash/byte-ranges.ts";
 import type { BlobCatalog, BlobPlace, BlobRecord, CatalogChange } from "../ports/catalog.ts";
-import type { ContentFiles, FinishedContent, OpenContent } from "../ports/content-files.ts";
+import type { ContentFiles, FinishedContent, StagedContent, OpenContent } from "../ports/content-files.ts";
 import { groupCountOf } from "../tree/geometry.ts";
 import { GroupRanges } from "../tree/group-ranges.ts";
 import { memoryContent } from "../tree/memory-content.ts";
@@ -132,9 +132,23 @@ export class BlobStore {
         addedBytes += piece.byteLength;
         onProgress?.(addedBytes);
       }
-      return await this.addFinished(await staged.finish(), options);
     } catch (error) {
       await staged.discard();
+      throw error;
+    }
+    return this.addStaged(staged, options);
+  }
+
+  /** Finishes staged content and adds it. After a failure, it discards the content unless a record names it. @internal */
+  async addStaged(staged: StagedContent, options: AddOptions): Promise<AddedBlob> {
+    let finished: FinishedContent | undefined;
+    try {
+      finished = await staged.finish();
+      return await this.addFinished(finished, options);
+    } catch (error) {
+      // A record stays in the catalog if only its sync has failed, and a record must never lack its files (WS2).
+      const isRecorded = finished && fileOf(finished) === fileOf(this.catalog.find(hashText(finished.hash)));
+      if (isRecorded !== true) await staged.discard();
       throw error;
     }
   }
