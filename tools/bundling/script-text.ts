@@ -21,7 +21,7 @@ interface ScriptText {
   readonly metafiles: readonly Metafile[];
 }
 
-export const SCRIPT_MODULE = /\.script\.ts$/;
+const SCRIPT_MODULE = /\.script\.ts$/;
 /** The metafile of esbuild names the parts by this folder, which is never written. */
 const FOLDER = "parts";
 const NODE_THREAD = "packages/embedded/src/system/node-thread.ts";
