@@ -132,9 +132,9 @@ const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
 /** The build of runtime contains noble, so that it stays without dependencies. */
 const USERS_OF_NOBLE = "^packages/runtime/src/platform/portable/(crypto|ed25519|noise)\\.ts$";
-const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/(test|bench)/)";
-/** It measures Yjs next to Aspen. */
-const RIVAL_PAGE = "^tools/bench/src/browser/page\\.ts$";
+const TEST_FILES = "(\\.test\\.ts$|^(packages|apps|tools)/[^/]+/test/)";
+/** These benchmarks measure Yjs next to Aspen. */
+const YJS_BENCHMARKS = "^tools/bench/(src/browser/page|packages/docs-crdt/editing-trace\\.bench)\\.ts$";
 /** The protocol of iroh's relays runs over WebSockets. */
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
@@ -183,7 +183,7 @@ const adapterRules = Object.entries(adapters).map(([folder, driver]) => ({
   name: `adapter-${folder}`,
   comment: `only src/${folder} knows this driver; everything else goes through the port`,
   severity: "error",
-  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, RIVAL_PAGE, IROH_RELAY] },
+  from: { pathNot: [`^packages/[^/]+/src/${folder}/`, TEST_FILES, YJS_BENCHMARKS, IROH_RELAY] },
   to: { path: [`node_modules/${driver.slice(1, -1)}/`, driver] },
 }));
 
@@ -241,6 +241,13 @@ export default {
       severity: "error",
       from: { path: "^(packages|apps)/([^/]+)/" },
       to: { path: "^(packages|apps)/", pathNot: "^$1/$2/", dependencyTypes: ["local"] },
+    },
+    {
+      name: "no-package-imports-tools",
+      comment: "tools build, check and measure the packages; a benchmark belongs in tools/bench",
+      severity: "error",
+      from: { path: "^(packages|apps)/", pathNot: TEST_FILES },
+      to: { path: "^tools/" },
     },
     {
       name: "no-source-imports-test",
@@ -345,7 +352,7 @@ export default {
   options: {
     doNotFollow: { path: "node_modules" },
     // What benchmarks compare with is installed on its own.
-    exclude: { path: "^(packages|apps|tools)/[^/]+/(dist|bench/rivals)/" },
+    exclude: { path: "^((packages|apps|tools)/[^/]+/dist|tools/bench/packages/[^/]+/rivals)/" },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: "tsconfig.base.json" },
     builtInModules: { add: ["node:sqlite"] },

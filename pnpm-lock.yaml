@@ -473,9 +473,6 @@ importers:
       '@aspenjs/transport':
         specifier: workspace:^
         version: link:../transport
-      '@noble/hashes':
-        specifier: 2.4.0
-        version: 2.4.0
       '@types/better-sqlite3':
         specifier: 9.6.0
         version: 9.6.0
@@ -1143,13 +1140,34 @@ importers:
       '@aspenjs/log-store':
         specifier: workspace:^
         version: link:../../packages/log-store
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
+      '@aspenjs/state-machine':
+        specifier: workspace:^
+        version: link:../../packages/state-machine
+      '@aspenjs/transport':
+        specifier: workspace:^
+        version: link:../../packages/transport
       commander:
         specifier: 15.1.0
         version: 15.1.0
     devDependencies:
+      '@noble/hashes':
+        specifier: 2.4.0
+        version: 2.4.0
+      blake3-jit:
+        specifier: 1.1.0
+        version: 1.1.0
       bullmq:
         specifier: 6.9.0
         version: 6.9.0(ioredis@6.2.0(supports-color@10.2.2))
+      hash-wasm:
+        specifier: 'catalog:'
+        version: 4.13.0
       ioredis:
         specifier: 6.2.0
         version: 6.2.0(supports-color@10.2.2)
@@ -1356,7 +1374,7 @@ importers:
         version: 8.3.8(@types/node@24.19.2)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
       vitepress:
         specifier: 1.6.4
-        version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@24.19.2)(@types/react@19.3.4)(@typescript/typescript6@6.0.2)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3)
+        version: 1.6.4(@algolia/client-search@5.67.0)(@types/node@24.19.2)(@types/react@19.3.4)(@typescript/typescript6@6.0.2)(lightningcss@1.33.0)(postcss@8.5.33)(preact-render-to-string@6.5.11)(preact@10.29.8)(search-insights@2.17.3)
       vue:
         specifier: 3.5.48
         version: 3.5.48(@typescript/typescript6@6.0.2)
@@ -6619,13 +6637,14 @@ snapshots:
 
   '@docsearch/css@3.8.2': {}
 
-  '@docsearch/js@3.8.2(@algolia/client-search@5.67.0)(@types/react@19.3.4)(search-insights@2.17.3)':
+  '@docsearch/js@3.8.2(@algolia/client-search@5.67.0)(@types/react@19.3.4)(preact-render-to-string@6.5.11)(preact@10.29.8)(search-insights@2.17.3)':
     dependencies:
       '@docsearch/react': 3.8.2(@algolia/client-search@5.67.0)(@types/react@19.3.4)(search-insights@2.17.3)
-      preact: 10.29.8
+      preact: 10.29.8(preact-render-to-string@6.5.11)
     transitivePeerDependencies:
       - '@algolia/client-search'
       - '@types/react'
+      - preact
       - preact-render-to-string
       - react
       - react-dom
@@ -6825,7 +6844,7 @@ snapshots:
   '@fastify/ajv-compiler@4.0.9':
     dependencies:
       ajv: 8.20.0
-      ajv-formats: 3.0.1
+      ajv-formats: 3.0.1(ajv@8.20.0)
       fast-uri: 4.2.4
 
   '@fastify/cookie@11.1.6':
@@ -6917,7 +6936,7 @@ snapshots:
   '@kubernetes-models/validate@5.0.2':
     dependencies:
       ajv: 8.20.0
-      ajv-formats: 3.0.1
+      ajv-formats: 3.0.1(ajv@8.20.0)
       ajv-formats-draft2019: 1.6.1(ajv@8.20.0)
       ajv-i18n: 4.2.0(ajv@8.20.0)
       is-cidr: 6.0.4
@@ -8338,8 +8357,8 @@ snapshots:
       smtp-address-parser: 1.1.1
       uri-js: 4.4.1
 
-  ajv-formats@3.0.1:
-    dependencies:
+  ajv-formats@3.0.1(ajv@8.20.0):
+    optionalDependencies:
       ajv: 8.20.0
 
   ajv-i18n@4.2.0(ajv@8.20.0):
@@ -8859,7 +8878,7 @@ snapshots:
     dependencies:
       '@fastify/merge-json-schemas': 0.2.2
       ajv: 8.20.0
-      ajv-formats: 3.0.1
+      ajv-formats: 3.0.1(ajv@8.20.0)
       fast-uri: 4.2.4
       json-schema-ref-resolver: 3.0.1
       rfdc: 1.4.1
@@ -9842,9 +9861,16 @@ snapshots:
     dependencies:
       preact: 10.24.3
 
+  preact-render-to-string@6.5.11(preact@10.29.8):
+    dependencies:
+      preact: 10.29.8(preact-render-to-string@6.5.11)
+    optional: true
+
   preact@10.24.3: {}
 
-  preact@10.29.8: {}
+  preact@10.29.8(preact-render-to-string@6.5.11):
+    optionalDependencies:
+      preact-render-to-string: 6.5.11(preact@10.29.8)
 
   process-warning@5.1.1: {}
 
@@ -10595,10 +10621,10 @@ snapshots:
       jiti: 2.7.0
       yaml: 2.9.1
 
-  vitepress@1.6.4(@algolia/client-search@5.67.0)(@types/node@24.19.2)(@types/react@19.3.4)(@typescript/typescript6@6.0.2)(lightningcss@1.33.0)(postcss@8.5.33)(search-insights@2.17.3):
+  vitepress@1.6.4(@algolia/client-search@5.67.0)(@types/node@24.19.2)(@types/react@19.3.4)(@typescript/typescript6@6.0.2)(lightningcss@1.33.0)(postcss@8.5.33)(preact-render-to-string@6.5.11)(preact@10.29.8)(search-insights@2.17.3):
     dependencies:
       '@docsearch/css': 3.8.2
-      '@docsearch/js': 3.8.2(@algolia/client-search@5.67.0)(@types/react@19.3.4)(search-insights@2.17.3)
+      '@docsearch/js': 3.8.2(@algolia/client-search@5.67.0)(@types/react@19.3.4)(preact-render-to-string@6.5.11)(preact@10.29.8)(search-insights@2.17.3)
       '@iconify-json/simple-icons': 1.2.106
       '@shikijs/core': 2.5.0
       '@shikijs/transformers': 2.5.0
@@ -10631,6 +10657,7 @@ snapshots:
       - less
       - lightningcss
       - nprogress
+      - preact
       - preact-render-to-string
       - qrcode
       - react

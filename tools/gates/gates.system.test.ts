@@ -66,6 +66,7 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["no-own-index", "raft/src/core/index.ts", 'import "@aspenjs/raft";'],
   ["no-deep-import", "raft/src/deep.ts", 'import "../../api/src/noun.ts";'],
   ["no-deep-import", "raft/test/deep.test.ts", 'import "../../log-store/src/noun.ts";'],
+  ["no-package-imports-tools", "raft/src/tool.ts", 'import "../../../tools/ports.ts";'],
   ["no-source-imports-test", "raft/src/test-import.ts", 'import "./noun.test.ts";'],
   ["tls-knows-no-libp2p", "transport/src/tls/link.ts", 'import "../libp2p/node.ts";'],
   ["raft-core-is-pure", "raft/src/core/impure.ts", 'import "node:fs";'],
@@ -83,6 +84,7 @@ describe("layers", () => {
   beforeAll(async () => {
     createWorkspace();
     write("packages/raft/src/verb.ts", 'import type { Noun } from "./cycle.ts";\nexport type Verb = Noun;\n');
+    write("tools/ports.ts", "export {};\n");
     write("packages/raft/src/noun.test.ts", "export {};\n");
     write("packages/transport/src/libp2p/node.ts", "export {};\n");
     write("packages/runtime/src/crypto/index.ts", "export {};\n");

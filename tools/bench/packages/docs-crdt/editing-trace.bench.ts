@@ -2,15 +2,15 @@
  * Types a trace of https://github.com/josephg/editing-traces into a shared text, and prints what that costs next to plain Yjs.
  * Each edit is stored and synchronized with a second copy before the next one. Both copies are in memory.
  *
- *     node --conditions=@aspenjs/source packages/docs-crdt/bench/editing-trace.bench.ts automerge-paper.json.gz [EDITS]
+ *     node --conditions=@aspenjs/source tools/bench/packages/docs-crdt/editing-trace.bench.ts automerge-paper.json.gz [EDITS]
  */
 import { equal } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { applyUpdate, Doc, encodeStateAsUpdate } from "yjs";
-import { synchronize } from "../src/index.ts";
-import { createMemoryDocument } from "../src/memory/index.ts";
-import { YjsProvider } from "../src/yjs/index.ts";
+import { synchronize } from "@aspenjs/docs-crdt";
+import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
+import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
 
 interface Trace {
   readonly txns: readonly { readonly patches: readonly [position: number, deleted: number, inserted: string][] }[];

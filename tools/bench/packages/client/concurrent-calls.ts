@@ -2,7 +2,7 @@
  * The CPU time of a call: many at once, over the memory network, to a node in the same thread that answers
  * from a map. Both sides, the codec and the framing are in the figure.
  *
- *     node --conditions=@aspenjs/source packages/client/bench/concurrent-calls.ts
+ *     node --conditions=@aspenjs/source tools/bench/packages/client/concurrent-calls.ts
  */
 import { createSecretKey, randomBytes, randomInt } from "node:crypto";
 import type { Clock, Random } from "@aspenjs/api";
@@ -14,7 +14,7 @@ import {
   type ClientRequest,
 } from "@aspenjs/protocol";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import { connectClient } from "../src/index.ts";
+import { connectClient } from "@aspenjs/client";
 
 const CALLS = 100_000;
 const CONCURRENCIES = [1, 10, 100, 1_000];

@@ -1,9 +1,9 @@
 import type { Transport } from "@aspenjs/api";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
-import { openBlobStore } from "../src/fs/open-blob-store.ts";
-import { addFile } from "../src/fs/paths.ts";
-import { BlobExchange } from "../src/transfer/blob-exchange.ts";
+import { openBlobStore } from "../../../../packages/blobs/src/fs/open-blob-store.ts";
+import { addFile } from "../../../../packages/blobs/src/fs/paths.ts";
+import { BlobExchange } from "../../../../packages/blobs/src/transfer/blob-exchange.ts";
 
 const HEARTBEAT = "/bench/heartbeat/1";
 const HEARTBEAT_MS = 50;

@@ -1,8 +1,8 @@
 /** Usage: copy-node MODULE DIRECTORY FILE [ADDRESS]. One side of a copy, which takes orders from `copy.bench.ts`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { answerOrders } from "../../../tools/bench/src/child-worker.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
+import { answerOrders } from "../../src/child-worker.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { MIB, quantile } from "../../src/statistics.ts";
 
 interface CopySystem {
   /** Adds the file and waits for the other side. Returns what that side needs to know. */

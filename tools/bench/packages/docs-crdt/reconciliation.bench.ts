@@ -2,9 +2,9 @@
  * Reconciles two copies that differ in 10 entries, and then two equal ones, with this package, Yjs and Automerge. Each
  * system and size has a process of its own. The others are installed outside of the repository:
  *
- *     cp -r packages/docs-crdt/bench/rivals /tmp/document-rivals && npm install --prefix /tmp/document-rivals
+ *     cp -r tools/bench/packages/docs-crdt/rivals /tmp/document-rivals && npm install --prefix /tmp/document-rivals
  *     RIVALS=/tmp/document-rivals node --conditions=@aspenjs/source \
- *       packages/docs-crdt/bench/reconciliation.bench.ts [aspen|yjs|automerge…] [ENTRIES…]
+ *       tools/bench/packages/docs-crdt/reconciliation.bench.ts [aspen|yjs|automerge…] [ENTRIES…]
  *
  * Each figure is the median of up to five reconciliations. CPU time is that of both copies together. Copies of this
  * package lie in files, those of the others in memory. A system that takes more than 6 GiB or ten minutes gets a dash.
@@ -12,11 +12,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { answerOrders, ChildWorker } from "../../../tools/bench/src/child-worker.ts";
-import { exitOnSignals, TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
-import { MISSING, printTable, type Cell } from "../../../tools/bench/src/table.ts";
+import { answerOrders, ChildWorker } from "../../src/child-worker.ts";
+import { exitOnSignals, TemporaryDirectory } from "../../src/clean-up.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { MIB, quantile } from "../../src/statistics.ts";
+import { MISSING, printTable, type Cell } from "../../src/table.ts";
 
 interface Copy {
   put(key: string, value: string): unknown;

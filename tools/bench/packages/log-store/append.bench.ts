@@ -1,5 +1,5 @@
 /**
- * Measures the cost of a commit: `node --conditions=@aspenjs/source bench/append.bench.ts [seconds per row] [directory]`.
+ * Measures the cost of a commit: `node --conditions=@aspenjs/source tools/bench/packages/log-store/append.bench.ts [seconds per row] [directory]`.
  * Prints, per batch size and for each store in turn, synced entries per second, latency, and CPU time of the whole process
  * per commit.
  */
@@ -7,12 +7,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { LogEntry, LogStore } from "@aspenjs/api";
-import { inParallel } from "../../../tools/bench/src/callers.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { latencyOf } from "../../../tools/bench/src/statistics.ts";
-import { printTable, type Cell } from "../../../tools/bench/src/table.ts";
-import { openLmdbLogStore } from "../src/lmdb/index.ts";
-import { openSegmentLogStore } from "../src/segments/index.ts";
+import { inParallel } from "../../src/callers.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { latencyOf } from "../../src/statistics.ts";
+import { printTable, type Cell } from "../../src/table.ts";
+import { openLmdbLogStore } from "@aspenjs/log-store/lmdb";
+import { openSegmentLogStore } from "@aspenjs/log-store/segments";
 
 const COMMAND = new Uint8Array(300).fill(7);
 const PURGE_EVERY_ENTRIES = 50_000;

@@ -1,9 +1,9 @@
 /**
  * Latency of small requests during a saturating stream, between two processes over libp2p on loopback: without the
  * stream, with it on the same session, and with it on another connection.
- *   node --conditions=@aspenjs/source packages/transport/bench/beside-bulk.bench.ts
+ *   node --conditions=@aspenjs/source tools/bench/packages/transport/beside-bulk.bench.ts
  */
-import { MIB, quantile } from "../../../tools/bench/src/statistics.ts";
+import { MIB, quantile } from "../../src/statistics.ts";
 import { CHUNK, dial, latenciesOf, startServer, type EchoClient } from "./echo-peers.ts";
 
 const CASE_MS = 4_000;

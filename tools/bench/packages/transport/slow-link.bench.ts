@@ -1,12 +1,12 @@
 /**
  * Latency of small requests concurrent with four streams, over links of 40 Mbit/s and 1 Gbit/s. Makes a network
  * namespace for the server, with `ip` and `tc`, and so needs root:
- *   node --conditions=@aspenjs/source packages/transport/bench/slow-link.bench.ts
+ *   node --conditions=@aspenjs/source tools/bench/packages/transport/slow-link.bench.ts
  */
 import { execFileSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { inParallel } from "../../../tools/bench/src/callers.ts";
-import { quantile } from "../../../tools/bench/src/statistics.ts";
+import { inParallel } from "../../src/callers.ts";
+import { quantile } from "../../src/statistics.ts";
 import { CHUNK, dial, latenciesOf, startServer, type EchoClient } from "./echo-peers.ts";
 
 const STREAMS = 4;

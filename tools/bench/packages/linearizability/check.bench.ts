@@ -1,19 +1,29 @@
 /**
  * Measures checks of histories of 10,000 operations:
- *   node --conditions=@aspenjs/source packages/linearizability/bench/check.bench.ts
+ *   node --conditions=@aspenjs/source tools/bench/packages/linearizability/check.bench.ts
  * SEED chooses the histories. A bad history is a good one in which a read returns what was true at least 1,000
  * operations earlier. Each time is that of one check, without creating the history.
  */
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { checkLinearizability } from "../src/check-linearizability.ts";
-import type { Model } from "../src/model.ts";
-import { createCounterModel, type CounterInput } from "../src/models/counter-model.ts";
-import { createMapModel } from "../src/models/map/map-model.ts";
-import { createSwapRegisterModel, type SwapRegisterInput } from "../src/models/swap-register-model.ts";
-import type { Operation } from "../src/history/operation.ts";
-import { largeShape, scanHistory, transactionHistory } from "../test/histories/map-workload.ts";
-import { RealCounter, RealSwapRegister } from "../test/objects/real-objects.ts";
-import { recordRun } from "../test/histories/recorded-run.ts";
+import { checkLinearizability } from "../../../../packages/linearizability/src/check-linearizability.ts";
+import type { Model } from "../../../../packages/linearizability/src/model.ts";
+import {
+  createCounterModel,
+  type CounterInput,
+} from "../../../../packages/linearizability/src/models/counter-model.ts";
+import { createMapModel } from "../../../../packages/linearizability/src/models/map/map-model.ts";
+import {
+  createSwapRegisterModel,
+  type SwapRegisterInput,
+} from "../../../../packages/linearizability/src/models/swap-register-model.ts";
+import type { Operation } from "../../../../packages/linearizability/src/history/operation.ts";
+import {
+  largeShape,
+  scanHistory,
+  transactionHistory,
+} from "../../../../packages/linearizability/test/histories/map-workload.ts";
+import { RealCounter, RealSwapRegister } from "../../../../packages/linearizability/test/objects/real-objects.ts";
+import { recordRun } from "../../../../packages/linearizability/test/histories/recorded-run.ts";
 
 const SEED = Number(process.env["SEED"] ?? 1);
 const OPERATIONS = 10_000;

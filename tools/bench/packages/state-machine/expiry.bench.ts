@@ -1,14 +1,14 @@
 /**
  * What keys with a time to live cost on SQLite, next to plain ones: setting them, memory, and ending all at once.
  *
- *     node --expose-gc --conditions=@aspenjs/source packages/state-machine/bench/expiry.bench.ts [KEYS]
+ *     node --expose-gc --conditions=@aspenjs/source tools/bench/packages/state-machine/expiry.bench.ts [KEYS]
  */
 import { setImmediate } from "node:timers/promises";
 import type { KeyValueStateMachine, LeaseBinding, LogAction, LogEntry } from "@aspenjs/api";
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
-import { TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { openSqliteStateMachine } from "../src/sqlite/index.ts";
+import { TemporaryDirectory } from "../../src/clean-up.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 
 const KEYS = Number(process.argv[2] ?? 1_000_000);
 const BATCH = 1_000;

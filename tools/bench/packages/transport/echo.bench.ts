@@ -1,12 +1,12 @@
 /**
  * Requests per second, CPU time per request, and stream throughput between two processes over libp2p on loopback:
- *   node --conditions=@aspenjs/source packages/transport/bench/echo.bench.ts
+ *   node --conditions=@aspenjs/source tools/bench/packages/transport/echo.bench.ts
  * CPU time is user and system time, printed for each process.
  */
-import { inParallel } from "../../../tools/bench/src/callers.ts";
-import { ownCpuUs, secondsOf } from "../../../tools/bench/src/process-usage.ts";
-import { MIB } from "../../../tools/bench/src/statistics.ts";
-import { printTable } from "../../../tools/bench/src/table.ts";
+import { inParallel } from "../../src/callers.ts";
+import { ownCpuUs, secondsOf } from "../../src/process-usage.ts";
+import { MIB } from "../../src/statistics.ts";
+import { printTable } from "../../src/table.ts";
 import { CHUNK, dial, startServer } from "./echo-peers.ts";
 
 const WARM_UP_MS = 500;

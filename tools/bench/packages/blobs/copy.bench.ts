@@ -2,7 +2,7 @@
  * Copies a file between two processes over loopback with this package, with a plain libp2p stream, with Helia and with
  * Hypercore, one after the other, and prints tables. The first run installs the others outside of the repository:
  *
- *     node --conditions=@aspenjs/source packages/blobs/bench/copy.bench.ts [MIB] [ROUNDS] [SYSTEM…]
+ *     node --conditions=@aspenjs/source tools/bench/packages/blobs/copy.bench.ts [MIB] [ROUNDS] [SYSTEM…]
  *
  * The time is from the first connection until the content is in the store of the receiver, or in its file. Only ratios
  * within one run are meaningful. CPU time, memory and the delay of the event loop are printed for the receiver and
@@ -14,11 +14,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { randomFillSync } from "node:crypto";
-import { ChildWorker } from "../../../tools/bench/src/child-worker.ts";
-import { TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
-import { MIB } from "../../../tools/bench/src/statistics.ts";
-import { printTable, type Cell } from "../../../tools/bench/src/table.ts";
-import { requireCommand } from "../../../tools/workspace/run-command.ts";
+import { ChildWorker } from "../../src/child-worker.ts";
+import { TemporaryDirectory } from "../../src/clean-up.ts";
+import { MIB } from "../../src/statistics.ts";
+import { printTable, type Cell } from "../../src/table.ts";
+import { requireCommand } from "../../../workspace/run-command.ts";
 import type { SideFigures, SideOrder } from "./copy-node.ts";
 
 interface ReceiverFigures extends SideFigures {

@@ -1,12 +1,12 @@
 /**
  * Speed of one thread on pieces of 1 MiB, compared with other implementations. It counts CPU time, so that other work
  * on the machine does not distort it:
- *   node --conditions=@aspenjs/source packages/blobs/bench/hashing.bench.ts
+ *   node --conditions=@aspenjs/source tools/bench/packages/blobs/hashing.bench.ts
  */
 import { blake3 as noble } from "@noble/hashes/blake3.js";
 import { hash as jit } from "blake3-jit";
 import { createBLAKE3 } from "hash-wasm";
-import { Blake3, PIECE_BYTES } from "../src/blake3/blake3.ts";
+import { Blake3, PIECE_BYTES } from "../../../../packages/blobs/src/blake3/blake3.ts";
 
 const MILLISECONDS_PER_CASE = 1_000;
 const piece = Uint8Array.from({ length: PIECE_BYTES }, (_, index) => index % 251);

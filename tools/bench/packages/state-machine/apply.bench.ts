@@ -1,17 +1,17 @@
 /**
  * The cost of applying and reading on one thread, with 200,000 keys and values of 256 bytes.
  *
- *     node --conditions=@aspenjs/source packages/state-machine/bench/apply.bench.ts
+ *     node --conditions=@aspenjs/source tools/bench/packages/state-machine/apply.bench.ts
  */
 import { join } from "node:path";
 import type { KeyValueStateMachine, LogAction, LogEntry } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { SessionReference } from "@aspenjs/protocol";
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
-import { TemporaryDirectory } from "../../../tools/bench/src/clean-up.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { createMemoryStateMachine } from "../src/memory/index.ts";
-import { openSqliteStateMachine } from "../src/sqlite/index.ts";
+import { TemporaryDirectory } from "../../src/clean-up.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 
 const KEYS = 200_000;
 const VALUE = new Uint8Array(256).fill(7);

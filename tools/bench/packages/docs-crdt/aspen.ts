@@ -2,11 +2,14 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { SharedDocument } from "../src/document/shared-document.ts";
-import { synchronizeAs, type SynchronizationReport } from "../src/reconciliation/reconciliation.ts";
-import { openDocument } from "../src/sqlite/open-document.ts";
-import { SqliteStore } from "../src/sqlite/sqlite-store.ts";
-import { addUnsigned } from "../test/sample-documents.ts";
+import { SharedDocument } from "../../../../packages/docs-crdt/src/document/shared-document.ts";
+import {
+  synchronizeAs,
+  type SynchronizationReport,
+} from "../../../../packages/docs-crdt/src/reconciliation/reconciliation.ts";
+import { openDocument } from "../../../../packages/docs-crdt/src/sqlite/open-document.ts";
+import { SqliteStore } from "../../../../packages/docs-crdt/src/sqlite/sqlite-store.ts";
+import { addUnsigned } from "../../../../packages/docs-crdt/test/sample-documents.ts";
 
 type Copies = readonly [SharedDocument, SharedDocument];
 

@@ -3,16 +3,16 @@
  * to open with a million keys.
  *
  *     pnpm exec turbo run build --filter=@aspenjs/tui
- *     node --conditions=@aspenjs/source apps/tui/bench/figures.ts
+ *     node --conditions=@aspenjs/source tools/bench/packages/tui/figures.ts
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { inBatches } from "../../../tools/bench/src/callers.ts";
-import { costOf, residentMibOf } from "../../../tools/bench/src/process-usage.ts";
-import { LocalCluster } from "../test/local-cluster.ts";
-import { TmuxTerminal } from "../test/tmux-terminal.ts";
+import { inBatches } from "../../src/callers.ts";
+import { costOf, residentMibOf } from "../../src/process-usage.ts";
+import { LocalCluster } from "../../../../apps/tui/test/local-cluster.ts";
+import { TmuxTerminal } from "../../../../apps/tui/test/tmux-terminal.ts";
 
-const BUILT = fileURLToPath(new URL("../dist/main.js", import.meta.url));
+const BUILT = fileURLToPath(new URL("../../../../apps/tui/dist/main.js", import.meta.url));
 const MEASURED_MS = 60_000;
 const SETTLE_MS = 20_000;
 const MANY_KEYS = { count: 1_000_000, size: 1_000, callers: 8 };

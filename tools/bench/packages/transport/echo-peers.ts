@@ -1,9 +1,9 @@
 /** The two ends of these benchmarks. The server is this file in a process of its own: it echoes, and drains streams. */
 import type { ForkOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
-import { answerOrders, ChildWorker } from "../../../tools/bench/src/child-worker.ts";
-import { ownCpuUs } from "../../../tools/bench/src/process-usage.ts";
-import { createLibp2pTransport } from "../src/libp2p/create-libp2p-transport.ts";
+import { answerOrders, ChildWorker } from "../../src/child-worker.ts";
+import { ownCpuUs } from "../../src/process-usage.ts";
+import { createLibp2pTransport } from "../../../../packages/transport/src/libp2p/create-libp2p-transport.ts";
 
 /** The answer is the address of a new listener, or the CPU time of the server in microseconds. */
 export type EchoServer = ChildWorker<{ readonly listen: string } | "cpu", string>;

@@ -2,7 +2,7 @@
  * What the bytes of the two hottest requests cost: encode and decode of the request and of its answer, one after the
  * other, in one thread.
  *
- *     node --conditions=@aspenjs/source packages/protocol/bench/client-messages.ts
+ *     node --conditions=@aspenjs/source tools/bench/packages/protocol/client-messages.ts
  */
 import {
   decodeClientAnswer,
@@ -10,7 +10,7 @@ import {
   encodeClientAnswer,
   encodeClientCall,
   type ClientCall,
-} from "../src/index.ts";
+} from "@aspenjs/protocol";
 
 const ROUNDS = 200_000;
 const session = { sessionId: 123_456, sequence: 777, acknowledgedThrough: 700 };
