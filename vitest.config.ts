@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration, type ViteUserConfig } from "vitest/config";
 import { ofThisShard } from "./tools/test-runner/shards.ts";
-import { filesOfTier } from "./tools/test-runner/tiers.ts";
+import { filesOfTier, FOLDER_VARIABLE, type Tier } from "./tools/test-runner/tiers.ts";
 
 // Tests run on the TypeScript sources: the source condition of every workspace package wins over its build.
 // Node.js gets these too, so with "import" among them, `require` in a dependency would load ES modules.
@@ -18,11 +18,12 @@ const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/t
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
 
 function projectsOf(root: string): TestProjectInlineConfiguration[] {
+  const filesOf = (tier: Tier): string[] => filesOfTier(root, tier, process.env[FOLDER_VARIABLE]);
   const textOf = (file: string): string => readFileSync(join(root, file), "utf8");
-  const { shared = [], isolated = [] } = Object.groupBy(filesOfTier(root, "unit"), (file) =>
+  const { shared = [], isolated = [] } = Object.groupBy(filesOf("unit"), (file) =>
     WHOLE_PROGRAMS.test(file) || REPLACES_MODULES.test(textOf(file)) ? "isolated" : "shared",
   );
-  const { divided = [], whole = [] } = Object.groupBy(filesOfTier(root, "long"), (file) =>
+  const { divided = [], whole = [] } = Object.groupBy(filesOf("long"), (file) =>
     textOf(file).includes("ofThisShard(") ? "divided" : "whole",
   );
   // Processes wait for each other much of the time.
@@ -32,14 +33,14 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
     // Files of one worker share their modules, which takes half the CPU time.
     { name: "unit", include: shared, isolate: false, testTimeout: 60_000 },
     { name: "unit-isolated", include: isolated, ...processes },
-    { name: "system", include: filesOfTier(root, "system"), ...processes },
+    { name: "system", include: filesOf("system"), ...processes },
     { name: "long", include: [...ofThisShard(whole)], ...slow },
     // These compute on both cores, and would make processes miss their deadlines.
     { name: "long-divided", include: divided, ...slow, maxConcurrency: 2 },
-    { name: "search", include: filesOfTier(root, "search"), ...slow },
+    { name: "search", include: filesOf("search"), ...slow },
     {
       name: "exhaustive",
-      include: filesOfTier(root, "exhaustive"),
+      include: filesOf("exhaustive"),
       testTimeout: 3_600_000,
       maxConcurrency: 2,
       maxWorkers: 1,

@@ -11,7 +11,11 @@ import { anatomyProblems } from "./package-anatomy.ts";
 import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 const root = readManifest(ROOT_DIRECTORY);
-const rules = { license: root.license ?? "", nodeRange: root.engines?.["node"] ?? "" };
+const rules = {
+  license: root.license ?? "",
+  nodeRange: root.engines?.["node"] ?? "",
+  repositoryUrl: root.repository?.url,
+};
 let problemCount = 0;
 for (const { folder, directory, manifest } of readWorkspace()) {
   const files = listFiles(directory);

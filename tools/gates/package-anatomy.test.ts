@@ -14,7 +14,7 @@ const wellFormed: PackageView = {
     sideEffects: false,
     files: ["dist"],
     engines: { node: rules.nodeRange },
-    repository: { directory: "packages/queue" },
+    scripts: { test: "node ../../tools/test-runner/run-tests.ts" },
     exports: {
       ".": { "@aspenjs/source": "./src/index.ts", types: "./dist/index.d.ts", default: "./dist/index.js" },
       "./package.json": "./package.json",
@@ -46,6 +46,12 @@ test.each<[string, PackageView, string]>([
   ["no description", withManifest({ description: "" }), "description must say"],
   ["sources in the tarball only", withManifest({ files: ["src"] }), "files must list dist"],
   ["another directory", withManifest({ repository: { directory: "packages/log" } }), "repository.directory"],
+  [
+    "an address that the root lacks",
+    withManifest({ repository: { url: "x", directory: "packages/queue" } }),
+    "repository.url",
+  ],
+  ["no test script", withManifest({ scripts: {} }), "scripts.test is missing"],
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
   ["an entry without source", { ...wellFormed, files: ["tsconfig.json"] }, "which is not there"],
   ["an entry for pages that never matches", withEntry({ ...SOURCE, browser: SOURCE }), "must have browser first"],

@@ -17,6 +17,8 @@ export interface PackageView {
 export interface CommonRules {
   readonly license: string;
   readonly nodeRange: string;
+  /** The address of the repository. While the root names none, no package may name one. */
+  readonly repositoryUrl?: string | undefined;
 }
 
 const VAGUE_NAMES = /(^|\/)(utils?|helpers?|common|shared|misc)(\/|\.|$)/;
@@ -47,7 +49,10 @@ function manifestProblems({ folder, manifest }: PackageView, rules: CommonRules)
   demand(manifest.engines?.["node"] === rules.nodeRange, `engines.node must be ${rules.nodeRange}`);
   if (manifest.private === true) return problems;
   demand((manifest.description ?? "").length >= 20, "description must say in a line what the package is for");
-  demand(manifest.repository?.directory === folder, `repository.directory must be ${folder}`);
+  const { repository, scripts = {} } = manifest;
+  demand(repository?.url === rules.repositoryUrl, "repository.url must be the same as in the root's package.json");
+  demand(repository === undefined || repository.directory === folder, `repository.directory must be ${folder}`);
+  demand(scripts["test"] !== undefined, "scripts.test is missing, so Turbo would leave out the package's tests");
   demand(manifest.files?.includes("dist") === true, "files must list dist");
   return problems;
 }

@@ -55,8 +55,8 @@ const steps: readonly Step[] = [
   },
   {
     name: "types",
-    purpose: "tsc, everything as one program",
-    commands: [["tsc", "--noEmit", "--pretty", "false", "-p", "."]],
+    purpose: "pnpm typecheck: the sources and tools as one program, without the tests of packages",
+    commands: [["node", "--run", "typecheck"]],
   },
   {
     name: "layers",

@@ -15,10 +15,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SEARCH_SEED_VARIABLE, SEARCH_TIME_VARIABLE, searchMs, searchSeed } from "@aspenjs/search";
 import { runCommand, type CommandOutcome } from "../workspace/run-command.ts";
-import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { SHARD_COUNT, SHARD_VARIABLE, shardOfCommit } from "./shards.ts";
 import { COUNTS_FILE_VARIABLE, type TestCounts } from "./test-count-reporter.ts";
-import { TIERS } from "./tiers.ts";
+import { FOLDER_VARIABLE, TIERS } from "./tiers.ts";
 
 const OPTION_VALUES = new Map([
   ["--tier", new RegExp(`^(${TIERS.join("|")}|all)$`)],
@@ -75,7 +75,10 @@ function runVitest(): Promise<CommandOutcome> {
     [SEARCH_SEED_VARIABLE]: seed,
     [SEARCH_TIME_VARIABLE]: String(options.has("--seconds") ? Number(options.get("--seconds")) * 1_000 : searchMs),
   };
-  return runCommand(process.execPath, [...words, ...vitestArguments], { env, timeoutMs, isEchoed: true });
+  // In the folder of a package, Vitest still runs at the root, whose configuration then lists only that package's files.
+  const folder = readWorkspace().find(({ directory }) => directory === process.cwd())?.folder;
+  const place = folder === undefined ? { env } : { cwd: ROOT_DIRECTORY, env: { ...env, [FOLDER_VARIABLE]: folder } };
+  return runCommand(process.execPath, [...words, ...vitestArguments], { ...place, timeoutMs, isEchoed: true });
 }
 
 function readCounts(): TestCounts {

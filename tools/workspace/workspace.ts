@@ -14,7 +14,7 @@ export interface Manifest {
   readonly scripts?: Readonly<Record<string, string>>;
   readonly bin?: string | Readonly<Record<string, string>>;
   readonly engines?: Readonly<Record<string, string>>;
-  readonly repository?: { readonly directory?: string };
+  readonly repository?: { readonly url?: string; readonly directory?: string };
   readonly exports?: ExportsMap;
   readonly imports?: ExportsMap;
   readonly typesVersions?: object;
