@@ -57,12 +57,15 @@ const SCENARIOS: Record<string, () => Promise<unknown>> = {
     say((await aspen.sql.query({ sql: "SELECT 1" })).rows.length);
   },
   holders: async () => {
+    const complain = (): void => say("the process ran out of work too early");
+    process.once("beforeExit", complain);
     for (const [name, begin] of Object.entries(HOLDERS)) {
       const end = await begin();
       await later();
       await end();
       say(name);
     }
+    process.off("beforeExit", complain);
   },
   afterTheEnd: async () => {
     await aspen.withLock("one", () => aspen.counter("late").add(1));
