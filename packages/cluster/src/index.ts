@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 export { AspenNode } from "./node/aspen-node.ts";
-export { createAspenNode } from "./node/create-aspen-node.ts";
+export { createAspenNode } from "./node/add-consensus.ts";
 export { limits } from "./limits.ts";
 export { NODE_CONFIG_DEFAULTS } from "./node-config.ts";
 export { PeerDirectory } from "./admission/peer-directory.ts";
@@ -13,7 +13,7 @@ export { MemorySecretStore } from "./secrets/secret-store.ts";
 export type { AspenNodeParts } from "./node/node-parts.ts";
 export type { DriftBounds } from "./observation/clock-estimate.ts";
 export type { BootstrapOptions, IssueTicketOptions } from "./node/aspen-node.ts";
-export type { CreateAspenNodeOutcome } from "./node/create-aspen-node.ts";
+export type { CreateAspenNodeOutcome } from "./node/add-consensus.ts";
 export type { NodeConfig } from "./node-config.ts";
 export type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 export type { ObservationParts } from "./observation/node-observer.ts";

@@ -15,7 +15,7 @@ import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machin
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import type { NodeConfig } from "../src/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
-import { createAspenNode } from "../src/node/create-aspen-node.ts";
+import { createAspenNode } from "../src/node/add-consensus.ts";
 import type { ObservationParts } from "../src/observation/node-observer.ts";
 import type { TraceStep } from "../src/replication/trace-step.ts";
 import type { DiscoveryWithSettings } from "../src/peers/known-peers.ts";

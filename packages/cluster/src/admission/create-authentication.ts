@@ -8,7 +8,7 @@ import { PeerClient } from "../peers/peer-client.ts";
 import { Keyring } from "../secrets/keyring.ts";
 import { RevokedTickets } from "../tickets/revoked-tickets.ts";
 import { TicketChecker } from "../tickets/ticket-checker.ts";
-import { isInitialized, type NodeFoundation } from "../node/node-foundation.ts";
+import { isInitialized, type NodeFoundation } from "../node/node-parts.ts";
 
 export type Authentication = ReturnType<typeof createAuthentication>;
 

@@ -2,7 +2,7 @@
  * A node with files for the log, SQLite for the state and libp2p for the network.
  * @packageDocumentation
  */
-export { NodeBuilder, openDefaultNode } from "./node-builder.ts";
+export { NodeBuilder, openDefaultNode } from "./open-parts.ts";
 export type { DiscoveryOptions } from "./discovery.ts";
 export type {
   CreateTransport,
@@ -13,7 +13,7 @@ export type {
   OpenStateMachine,
   StateMachineContext,
   TransportContext,
-} from "./node-builder.ts";
+} from "./open-parts.ts";
 
 export { compactDataDirectory, type CompactDataDirectoryOptions } from "./compaction.ts";
 export { readOrCreateSecretFile, readSecretFile } from "@aspenjs/data-directory/fs";

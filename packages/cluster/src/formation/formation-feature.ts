@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
 import type { LocalController } from "../membership/local-controller.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Feature, Needs } from "../node/feature.ts";
-import { isInitialized, recordOf } from "../node/node-foundation.ts";
+import { isInitialized, recordOf } from "../node/node-parts.ts";
 import type { NodeWarnings } from "../node/node-warnings.ts";
 import type { NodeObserver } from "../observation/node-observer.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";

@@ -19,8 +19,8 @@ import type { RaftFailure } from "@aspenjs/raft";
 import { LoneLeader } from "../clients/lone-leader.ts";
 import type { LocalClientOptions } from "../local-client/local-client.ts";
 import { startServices, stopServices } from "../service.ts";
-import type { AssembledNode } from "./assemble-node.ts";
-import { isInitialized, recordOf } from "./node-foundation.ts";
+import type { NodeWithFeatures } from "./add-features.ts";
+import { isInitialized, recordOf } from "./node-parts.ts";
 import type { NodeWarning } from "./node-warnings.ts";
 
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
@@ -45,15 +45,15 @@ interface SharedState {
   readonly readCount: number;
 }
 
-/** One node of a cluster. `assembleNode` lists the features behind it, in the order in which they start. */
+/** One node of a cluster. `addFeatures` lists the features behind it, in the order in which they start. */
 export class AspenNode {
-  readonly #node: AssembledNode;
+  readonly #node: NodeWithFeatures;
   #loneLeader: LoneLeader | undefined;
   #hasFailed = false;
   #stopping: Promise<void> | undefined;
 
   /** @internal */
-  constructor(node: AssembledNode) {
+  constructor(node: NodeWithFeatures) {
     this.#node = node;
   }
 

@@ -3,9 +3,9 @@ import type { Handlers } from "../clients/request-handlers.ts";
 import type { PeerHandlers } from "../peers/peer-service.ts";
 import type { LeaderDuty } from "../replication/leader-terms.ts";
 import type { Service } from "../service.ts";
-import type { NodeFoundation } from "./node-foundation.ts";
+import type { NodeFoundation } from "./node-parts.ts";
 
-/** What one feature adds to a node. `assembleNode` has the list of all. */
+/** What one feature adds to a node. `addFeatures` has the list of all. */
 export interface Feature extends Service {
   readonly handlers?: Partial<Handlers>;
   readonly peerHandlers?: Partial<PeerHandlers>;

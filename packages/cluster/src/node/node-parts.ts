@@ -1,22 +1,39 @@
+// The inputs of the two steps that build a node: `add-consensus.ts` takes `AspenNodeParts`, and `add-features.ts` takes
+// `NodeFoundation`.
 import type {
   Clock,
+  CommandResult,
   KeyValueStateMachine,
   Logger,
   LogStore,
+  NodeId,
+  NodeRecord,
   NodeSoftware,
   PeerId,
   Random,
   Transport,
 } from "@aspenjs/api";
+import { selectAddresses } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
-import type { IdentityStore, SecretStore } from "@aspenjs/data-directory";
-import type { RaftFailure, RaftListener } from "@aspenjs/raft";
+import type { IdentityStore, NodeIdentity, SecretStore } from "@aspenjs/data-directory";
+import type { RaftFailure, RaftListener, RaftNode } from "@aspenjs/raft";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { BackgroundFaults } from "../background-faults.ts";
+import type { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
+import type { Crowd } from "../clients/crowd.ts";
+import type { ComparisonPoint } from "../comparison/comparison-point.ts";
 import type { DocumentFiles } from "../documents/document-files.ts";
-import type { TraceStep } from "../replication/trace-step.ts";
+import type { CopyRoster } from "../membership/copy-roster.ts";
+import type { NodeConfig } from "../node-config.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
-import type { NodeDiscovery } from "../peers/known-peers.ts";
+import type { KnownPeers, NodeDiscovery } from "../peers/known-peers.ts";
+import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import type { LogClock } from "../replication/log-clock.ts";
+import type { TraceStep } from "../replication/trace-step.ts";
 import type { DiskUsage } from "../space/space-budget.ts";
+import type { SpaceGuard } from "../space/space-guard.ts";
+import type { TermGate } from "../time/term-gate.ts";
+import type { NextApply } from "./next-apply.ts";
 
 /**
  * What a node is made of. It owns the transport, the log store and the state machine, and closes them when it stops.
@@ -61,4 +78,39 @@ export interface AspenNodeParts {
   readonly traceStep?: TraceStep | undefined;
   /** Gets the events of consensus, for tools and simulations. */
   readonly observer?: RaftListener;
+}
+
+/** What the features of a node are created from. */
+export interface NodeFoundation extends AspenNodeParts {
+  readonly nodeId: NodeId;
+  readonly identity: NodeIdentity;
+  readonly config: NodeConfig;
+  readonly raft: RaftNode<CommandResult>;
+  readonly logClock: LogClock;
+  readonly gate: TermGate;
+  readonly space: SpaceGuard;
+  readonly faults: BackgroundFaults;
+  readonly roster: CopyRoster;
+  readonly crowd: Crowd;
+  readonly nextApply: NextApply;
+  readonly comparisonPoint: ComparisonPoint;
+  readonly state: ConsensusGateway;
+  readonly blobs: ReferencedBlobs | undefined;
+  readonly knownPeers: KnownPeers | undefined;
+  /** Has the transport connect to all members, at their latest addresses. */
+  readonly dialMembers: () => void;
+}
+
+export function isInitialized({ raft }: Pick<NodeFoundation, "raft">): boolean {
+  return raft.view.last.index > 0;
+}
+
+/** This node, as other nodes name it in `init` and `addLearner`. */
+export function recordOf({
+  identityStore,
+  transport,
+}: Pick<NodeFoundation, "identityStore" | "transport">): NodeRecord {
+  const { nodeId, peerId } = identityStore.identity;
+  // A node that listens on all interfaces of a host for containers has more addresses than a record holds.
+  return { nodeId, peerId, addresses: selectAddresses(transport.addresses) };
 }

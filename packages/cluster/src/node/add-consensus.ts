@@ -1,3 +1,5 @@
+// Building a node, step 2 of 3: adds Raft to the opened parts, and what must be wired into Raft from the start, such as
+// the clock of the log and the guard of disk space. `default/open-parts.ts` is step 1, and `add-features.ts` is next.
 import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { BackgroundFaults } from "../background-faults.ts";
@@ -13,7 +15,7 @@ import { WriteTrace } from "../replication/trace-step.ts";
 import { SpaceGuard } from "../space/space-guard.ts";
 import { TermGate } from "../time/term-gate.ts";
 import { AspenNode } from "./aspen-node.ts";
-import { assembleNode } from "./assemble-node.ts";
+import { addFeatures } from "./add-features.ts";
 import { NextApply } from "./next-apply.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
 
@@ -88,7 +90,7 @@ export async function createAspenNode(
   space.attach(raft);
   const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
   const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new CopyRoster(state) };
-  const node = new AspenNode(assembleNode({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
+  const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
   reportTo.node = node;
   return { kind: "created", node };
 }

@@ -1,3 +1,5 @@
+// Building a node, step 3 of 3: adds the features (keys, leases, watches, membership and so on) to the Raft node of
+// `add-consensus.ts`, and fixes the order in which they start and stop. `AspenNode` is the public face of the result.
 import { createAuthentication } from "../admission/create-authentication.ts";
 import { backupFeature } from "../backup/backup-feature.ts";
 import { blobsFeature } from "../blobs/blobs-feature.ts";
@@ -24,13 +26,13 @@ import { watchesFeature } from "../streams/watches-feature.ts";
 import { ticketsFeature } from "../tickets/tickets-feature.ts";
 import { timeFeature } from "../time/time-feature.ts";
 import { merge, type Feature, type Needs } from "./feature.ts";
-import type { NodeFoundation } from "./node-foundation.ts";
+import type { NodeFoundation } from "./node-parts.ts";
 import { NodeWarnings } from "./node-warnings.ts";
 
-export type AssembledNode = ReturnType<typeof assembleNode>;
+export type NodeWithFeatures = ReturnType<typeof addFeatures>;
 
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
-export function assembleNode(foundation: NodeFoundation) {
+export function addFeatures(foundation: NodeFoundation) {
   // Documents have peers outside of the cluster, and change without entries.
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const polls = new Polls(foundation.clock, isAlone);

@@ -1,3 +1,6 @@
+// Building a node, step 1 of 3: opens the parts that touch the disk and the network. These are the lock of the data
+// directory, the identity, the log, the state, the blobs, the transport and discovery. `node/add-consensus.ts` is next.
+// Tests and the simulation skip this step, and bring parts of their own.
 import {
   AspenError,
   SILENT_LOGGER,
@@ -34,7 +37,7 @@ import { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import { cacheBytesOf, clientProblem, memoryProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
 import type { AspenNode } from "../node/aspen-node.ts";
-import { createAspenNode } from "../node/create-aspen-node.ts";
+import { createAspenNode } from "../node/add-consensus.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
 import type { CopySearch, DiscoveryWithSettings } from "../peers/known-peers.ts";
