@@ -8,25 +8,32 @@ import { build, transform } from "esbuild";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 
-/** The objects of limits that never change, by the package whose `src/limits.ts` exports them. */
-const TABLE_NAMES = { api: "limits", blobs: "limits", client: "limits", codec: "limits", protocol: "protocolLimits" };
+/** Objects of numbers that never change, with the files below `packages` that export them. */
+const TABLES = [
+  ["api/src/limits.ts", "limits"],
+  ["blobs/src/limits.ts", "limits"],
+  ["client/src/limits.ts", "limits"],
+  ["codec/src/limits.ts", "limits"],
+  ["protocol/src/limits.ts", "protocolLimits"],
+  ["transport/src/frames/frame-kind.ts", "FRAME_KINDS"],
+] as const;
 
 const NAMED_IMPORT = /^import \{([^}]*)\} from "([^"]+)";$/gm;
 const CONSTANT = /^(export )?const ([A-Z][A-Z\d_]*) =\s+([\w\s.()*/+-]+);$/gm;
 const NAME = /\b[A-Za-z][\w.]*/g;
 
-interface LimitsTable {
+interface Table {
   readonly owner: string;
   readonly file: string;
   readonly name: string;
   readonly values: Readonly<Record<string, number>>;
 }
 
-let tables: Promise<LimitsTable[]> | undefined;
+let tables: Promise<Table[]> | undefined;
 
 /** `define` of esbuild respects scopes, but replaces only names that are not declared. So the declarations go first. */
 export async function inlineNumbers(path: string, typeScript: string): Promise<string> {
-  tables ??= Promise.all(Object.entries(TABLE_NAMES).map(([owner, name]) => readTable(owner, name)));
+  tables ??= Promise.all(TABLES.map(([source, name]) => readTable(source, name)));
   const define = new Map<string, string>();
   const own = (await tables).find(({ file }) => file === path);
   const text = own === undefined ? typeScript : withComputedTable(typeScript, own);
@@ -35,13 +42,13 @@ export async function inlineNumbers(path: string, typeScript: string): Promise<s
 }
 
 /** A bundler drops an unused table only if it has nothing but literals. */
-function withComputedTable(text: string, { name, values }: LimitsTable): string {
+function withComputedTable(text: string, { name, values }: Table): string {
   const declaration = new RegExp(`^export const ${name} = \\{$[\\s\\S]*?^\\}.*;$`, "m");
   return text.replace(declaration, `export const ${name} = ${JSON.stringify(values)};`);
 }
 
 /** An imported table gets another name, under which code that needs all of it still finds it. */
-function withoutTables(path: string, text: string, known: LimitsTable[], define: Map<string, string>): string {
+function withoutTables(path: string, text: string, known: Table[], define: Map<string, string>): string {
   let code = text;
   for (const [statement, list = "", from = ""] of text.matchAll(NAMED_IMPORT)) {
     const names = list.split(",").map((each) => {
@@ -58,7 +65,7 @@ function withoutTables(path: string, text: string, known: LimitsTable[], define:
   return code;
 }
 
-function isSourceOf({ owner, file }: LimitsTable, importer: string, from: string): boolean {
+function isSourceOf({ owner, file }: Table, importer: string, from: string): boolean {
   return from === `@aspenjs/${owner}` || join(dirname(importer), from) === file;
 }
 
@@ -85,11 +92,12 @@ function withoutConstants(code: string, define: Map<string, string>): string {
   });
 }
 
-async function readTable(owner: string, name: string): Promise<LimitsTable> {
-  const file = join(ROOT_DIRECTORY, "packages", owner, "src", "limits.ts");
+async function readTable(source: string, name: string): Promise<Table> {
+  const file = join(ROOT_DIRECTORY, "packages", source);
+  const [owner = ""] = source.split("/");
   const { outputFiles } = await build({ ...BUNDLE_OPTIONS, entryPoints: [file], format: "esm", write: false });
   const url = `data:text/javascript,${encodeURIComponent(outputFiles[0]?.text ?? "")}`;
-  const values = ((await import(url)) as Record<string, LimitsTable["values"] | undefined>)[name];
+  const values = ((await import(url)) as Record<string, Table["values"] | undefined>)[name];
   if (values === undefined || !Object.values(values).every((value) => Number.isFinite(value))) {
     throw new Error(`${file} must export ${name} as an object of finite numbers`);
   }
