@@ -1,10 +1,9 @@
 /** Operations for the calls of `ClusterController`. Their requests have its arguments, with defaults filled in. */
 import { limits } from "@aspenjs/api";
-import { logIdToRow, readLogId } from "@aspenjs/codec/internal";
-import { BOOLEAN, ID, list, message, nested, optional, record } from "../operations/field.ts";
+import { BOOLEAN, ID, list, message, optional, record } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
-import { ADDRESSES, CLUSTER_STATE, NODE_RECORD, NODE_RECORDS } from "./node-fields.ts";
-import { nodeMetricsRow, readNodeMetrics } from "./node-metrics.ts";
+import { ADDRESSES, CLUSTER_STATE, LOG_ID, NODE_RECORD, NODE_RECORDS } from "./node-fields.ts";
+import { NODE_METRICS } from "./node-metrics.ts";
 
 /** A change concerns the nodes, which hold all keys. If its answer is lost, `currentState` shows whether it was made. */
 const CHANGE = { access: "admin", scope: () => "allKeys" as const, routing: ROUTING.member, retry: "once" } as const;
@@ -41,12 +40,12 @@ export const CLUSTER_OPERATIONS = [
   operation({ request: message("currentState"), answer: CLUSTER_STATE, tag: 12, ...LOOKUP }),
   operation({
     request: message("getMetrics"),
-    answer: nested(nodeMetricsRow, readNodeMetrics),
+    answer: NODE_METRICS,
     tag: 13,
     ...LOOKUP,
     routing: ROUTING.anyNode,
   }),
-  operation({ request: message("triggerSnapshot"), answer: nested(logIdToRow, readLogId), tag: 14, ...CHANGE }),
+  operation({ request: message("triggerSnapshot"), answer: LOG_ID, tag: 14, ...CHANGE }),
   operation({
     request: message("getLeader"),
     answer: optional(record({ nodeId: ID, addresses: ADDRESSES })),

@@ -1,14 +1,21 @@
 /** Fields about nodes that the messages of clients and of other nodes have in common. */
-import { limits } from "@aspenjs/api";
-import { nodeRecordToRow, readNodeRecord } from "@aspenjs/codec/internal";
+import { limits, type ClusterState } from "@aspenjs/api";
+import { logIdToRow, membershipToRow, nodeRecordToRow, readLogId, readNodeRecord } from "@aspenjs/codec/internal";
 import { readAddresses, readClusterId } from "../fields/node-identity.ts";
 import { protocolLimits } from "../limits.ts";
-import { list, nested, plain, text } from "../operations/field.ts";
-import { clusterStateRow, readClusterState } from "./cluster-state.ts";
+import { ID, list, nested, NUMBER, optional, plain, record, text, type Field } from "../operations/field.ts";
+import { readLegalMembership } from "./cluster-state.ts";
 
 export const ADDRESSES = plain<readonly string[]>(readAddresses);
 export const CLUSTER_ID = plain(readClusterId);
-export const CLUSTER_STATE = nested(clusterStateRow, readClusterState);
+export const LOG_ID = nested(logIdToRow, readLogId);
+export const CLUSTER_STATE: Field<ClusterState> = record({
+  clusterId: CLUSTER_ID,
+  term: NUMBER,
+  leader: optional(ID),
+  membership: nested(membershipToRow, readLegalMembership),
+  membershipLogId: LOG_ID,
+});
 export const NODE_RECORD = nested(nodeRecordToRow, readNodeRecord);
 export const NODE_RECORDS = list(limits.peersMax, NODE_RECORD);
 /** Names of what a client or a node understands. Later releases know more. */

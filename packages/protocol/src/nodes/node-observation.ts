@@ -1,98 +1,40 @@
 /** A node's observation of its peers as a row: whether they answer, their clocks, and how they reach the node. */
-import {
-  CLOCK_STANDINGS,
-  limits,
-  PEER_CONTACTS,
-  type NodeObservation,
-  type OwnReach,
-  type PeerClock,
-  type PeerObservation,
-} from "@aspenjs/api";
-import type { Row, RowReader } from "@aspenjs/codec";
-import { signedDurationCell, durationCell, readSignedDurationMs, readDurationMs } from "../fields/duration.ts";
-import { enumCell, readEnum } from "../fields/scalars.ts";
+import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/api";
+import { DURATION, SIGNED_DURATION } from "../fields/duration.ts";
+import { enumeration, fields, ID, list, nested, NUMBER, optional, record, text, type Field } from "../operations/field.ts";
 
-export function nodeObservationRow(
-  { nodeId, diskAvailableBytes, peers, reach }: NodeObservation,
-  withLinks = false,
-): Row {
-  return [
-    nodeId,
-    diskAvailableBytes ?? null,
-    peers.map((peer) => peerRow(peer, withLinks)),
-    reach === undefined ? null : reachRow(reach),
-  ];
-}
+const CONTACT = enumeration(PEER_CONTACTS);
 
-/** Reads the row to its end. @throws DecodeError */
-export function readNodeObservation(row: RowReader, withLinks = false): NodeObservation {
-  const observation = {
-    nodeId: row.integer("nodeId", 1),
-    diskAvailableBytes: row.optional((cells) => cells.integer("diskAvailableBytes")),
-    peers: row.list("peers", limits.peersMax, (items) => readPeer(items.row("peer"), withLinks)),
-    reach: row.optional((cells) => readReach(cells.row("reach"))),
-  };
-  row.end();
-  return observation;
-}
+const CLOCK = record({
+  offsetMs: SIGNED_DURATION,
+  roundTripMs: DURATION,
+  exchanges: NUMBER,
+  standing: enumeration(CLOCK_STANDINGS),
+});
 
-function peerRow({ nodeId, contact, contactAgeMs, clock, link }: PeerObservation, withLink: boolean): Row {
-  return [
-    nodeId,
-    enumCell(PEER_CONTACTS, contact),
-    durationCell(contactAgeMs),
-    clock === undefined ? null : clockRow(clock),
-    ...(withLink && link ? [link] : []),
-  ];
-}
+const REACH = record({
+  nodeId: ID,
+  ageMs: DURATION,
+  addresses: list(limits.nodeAddressesMax, record({ address: text(limits.addressBytesMax), contact: CONTACT })),
+});
 
-function readPeer(row: RowReader, withLink: boolean): PeerObservation {
-  const peer = {
-    nodeId: row.integer("nodeId", 1),
-    contact: readEnum(row, "contact", PEER_CONTACTS),
-    contactAgeMs: readDurationMs(row, "contactAge"),
-    clock: row.optional((cells) => readClock(cells.row("clock"))),
-    ...(withLink && row.remaining > 0 && { link: row.word("link", ["direct", "relayed"]) }),
-  };
-  row.end();
-  return peer;
-}
+const PEER_CELLS = fields({ nodeId: ID, contact: CONTACT, contactAgeMs: DURATION, clock: optional(CLOCK) });
 
-function reachRow({ nodeId, ageMs, addresses }: OwnReach): Row {
-  const tried = addresses.map(({ address, contact }) => [address, enumCell(PEER_CONTACTS, contact)]);
-  return [nodeId, durationCell(ageMs), tried];
-}
-
-function readReach(row: RowReader): OwnReach {
-  const reach = {
-    nodeId: row.integer("nodeId", 1),
-    ageMs: readDurationMs(row, "age"),
-    addresses: row.list("addresses", limits.nodeAddressesMax, (items) => readTriedAddress(items.row("address"))),
-  };
-  row.end();
-  return reach;
-}
-
-function readTriedAddress(row: RowReader): OwnReach["addresses"][number] {
-  const tried = {
-    address: row.text("address", limits.addressBytesMax),
-    contact: readEnum(row, "contact", PEER_CONTACTS),
-  };
-  row.end();
-  return tried;
-}
-
-function clockRow({ offsetMs, roundTripMs, exchanges, standing }: PeerClock): Row {
-  return [signedDurationCell(offsetMs), durationCell(roundTripMs), exchanges, enumCell(CLOCK_STANDINGS, standing)];
-}
-
-function readClock(row: RowReader): PeerClock {
-  const clock = {
-    offsetMs: readSignedDurationMs(row, "offset"),
-    roundTripMs: readDurationMs(row, "roundTrip"),
-    exchanges: row.integer("exchanges"),
-    standing: readEnum(row, "standing", CLOCK_STANDINGS),
-  };
-  row.end();
-  return clock;
+/** @param withLinks whether the row of a connected peer ends with the kind of its link, which earlier clients refuse */
+export function nodeObservation(withLinks: boolean): Field<NodeObservation> {
+  const peer = nested<PeerObservation>(
+    (seen) => [...PEER_CELLS.cells(seen), ...(withLinks && seen.link ? [seen.link] : [])],
+    (row) => {
+      const seen = PEER_CELLS.read(row, "peer");
+      const link = withLinks && row.remaining > 0 && { link: row.word("link", ["direct", "relayed"]) };
+      row.end();
+      return { ...seen, ...link };
+    },
+  );
+  return record({
+    nodeId: ID,
+    diskAvailableBytes: optional(NUMBER),
+    peers: list(limits.peersMax, peer),
+    reach: optional(REACH),
+  });
 }

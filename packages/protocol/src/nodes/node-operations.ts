@@ -1,5 +1,5 @@
 /** Operations with which a client learns about the node that it is connected to. */
-import { limits, type NodeObservation, type StateCheck } from "@aspenjs/api";
+import { limits, type StateCheck } from "@aspenjs/api";
 import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import {
@@ -8,7 +8,6 @@ import {
   ID,
   integer,
   message,
-  nested,
   NUMBER,
   optional,
   plain,
@@ -16,9 +15,9 @@ import {
 } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { STATE_DETAILS_CODEC } from "../requests/state-details.ts";
-import { nodeActivityRow, readNodeActivity } from "./node-activity.ts";
+import { NODE_ACTIVITY } from "./node-activity.ts";
 import { CLUSTER_ID, FEATURES, NODE_RECORDS } from "./node-fields.ts";
-import { nodeObservationRow, readNodeObservation } from "./node-observation.ts";
+import { nodeObservation } from "./node-observation.ts";
 import { readRegisteredNodes, registeredNodesCell } from "./node-registry.ts";
 
 const STATE_CHECK: Field<StateCheck> = fields({
@@ -60,17 +59,14 @@ export const NODE_OPERATIONS = [
   }),
   operation({
     request: message("observe"),
-    answer: nested(nodeObservationRow, readNodeObservation),
+    answer: nodeObservation(false),
     tag: 24,
     ...ABOUT_NODE,
   }),
   // As `observe`, whose answer earlier clients read to its end.
   operation({
     request: message("observeLinks"),
-    answer: nested(
-      (seen: NodeObservation) => nodeObservationRow(seen, true),
-      (row) => readNodeObservation(row, true),
-    ),
+    answer: nodeObservation(true),
     tag: 53,
     ...ABOUT_NODE,
   }),
@@ -84,7 +80,7 @@ export const NODE_OPERATIONS = [
   }),
   operation({
     request: message("activity"),
-    answer: nested(nodeActivityRow, readNodeActivity),
+    answer: NODE_ACTIVITY,
     tag: 27,
     ...ABOUT_NODE,
   }),
