@@ -4,6 +4,7 @@
  *
  * - The message of an `assert` depends on a constant, which is true on Node.js and false in a page.
  * - Numeric constants and limits are replaced by their values.
+ * - Functions become arrow functions, which a minifier can shorten. They keep their names in stacks.
  * - The copy of noble, which only pages use, loses the messages of its errors. Aspen catches those that input can cause.
  */
 import { readFileSync } from "node:fs";
@@ -17,6 +18,8 @@ const NOBLE_MODULE = /node_modules\/@noble\/.*\.js$/;
 
 const ASSERT_IMPORT = /^import \{(?=[^}]*\bassert\b[^}]*\} from "(?:@aspenjs\/runtime\/internal|[^"]*\/assert\.ts)")/m;
 const ASSERT_MESSAGE = /(?<=^.*(?<![\w.])assert\((?:[^;]|;(?!\n))*,\s+)(?:"[^"\n]*"|`[^`\n]*`)(?=,?\s*\);$)/gm;
+/** As esbuild prints it: only the last line of a function has its brace in the first column. */
+const FUNCTION = /^(export )?(async )?function (\w+)(\([\s\S]*?\)) (\{\n[\s\S]*?^\})\n/gm;
 const THROWN_MESSAGE = /(?<=^ *throw new \w*Error\()[^;]*(?=\);$)/gm;
 
 /** Only built code uses the constant, and takes it from where it takes `assert`. */
@@ -30,7 +33,8 @@ export async function leanModule(path: string, text: string): Promise<string> {
   const source = relative(ROOT_DIRECTORY, path).replaceAll(sep, "/");
   if (NOBLE_MODULE.test(source)) return text.replaceAll(THROWN_MESSAGE, "");
   if (!CLIENT_MODULE.test(source)) return text;
-  return inlineNumbers(path, withOptionalMessages(text) + (SWITCH_EXPORTS.get(source) ?? ""));
+  const typeScript = withOptionalMessages(text) + (SWITCH_EXPORTS.get(source) ?? "");
+  return withArrowFunctions(await inlineNumbers(path, typeScript));
 }
 
 export const leanModules: Plugin = {
@@ -48,4 +52,16 @@ function withOptionalMessages(text: string): string {
   return text
     .replace(ASSERT_IMPORT, "import { HAS_ASSERTION_MESSAGES,")
     .replaceAll(ASSERT_MESSAGE, "HAS_ASSERTION_MESSAGES && $&");
+}
+
+/** The functions move to the top, because a declaration can be called before its line. */
+function withArrowFunctions(code: string): string {
+  let hoisted = "";
+  const rest = code.replaceAll(FUNCTION, (declaration, ...groups: (string | undefined)[]) => {
+    if (/\b(this|arguments|new\.target)\b/.test(declaration)) return declaration;
+    const [exported = "", async = "", name, parameters, body] = groups;
+    hoisted += `${exported}const ${name} = ${async}${parameters} => ${body};\n`;
+    return "";
+  });
+  return hoisted + rest;
 }

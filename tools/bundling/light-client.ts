@@ -4,13 +4,14 @@
  */
 import { writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
 import { BROWSER_CONDITION, entrySources, readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { leanModules } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
+import { passImports } from "./on-demand-file.ts";
 
 export const LIGHT_CLIENT_FOLDER = "packages/connect";
 
@@ -46,6 +47,10 @@ async function bundleForPages(output: string): Promise<Metafile> {
     splitting: true,
     plugins: [leanModules],
   });
+  for (const [loader, { imports }] of Object.entries(metafile.outputs)) {
+    const downloads = imports.filter(({ kind }) => kind === "dynamic-import");
+    for (const { path } of downloads) passImports(output, basename(path), basename(loader));
+  }
   return metafile;
 }
 

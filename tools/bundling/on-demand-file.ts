@@ -6,7 +6,7 @@
  * loaded anyway, and their wrappers would add 3 kB. So the joined file exports one function, `link`, and the loader passes it
  * what the code used to import. Node.js loads the plain modules.
  */
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { build, type BuildOptions, type Plugin } from "esbuild";
 
@@ -14,33 +14,62 @@ export const ON_DEMAND_FOLDER = "packages/coordination";
 
 const JOINED = "on-demand-joined.js";
 const LOADER = "platform/portable/on-demand.js";
-const DOWNLOAD = 'import("../../on-demand.js")';
 const IMPORTS = /^import \{([^}]*)\} from "([^"]+)";\n/gm;
 const EXPORTS = /^export \{([\w,\s]*)\};\n/m;
 /** A bundler cannot know the value of a parameter, so it would keep the messages of assertions. */
 const MESSAGE_GUARD = /\bHAS_ASSERTION_MESSAGES\d* &&/g;
 
-/** The names that the on-demand code takes from each module. A relative path starts at `dist`. */
-type SharedNames = Map<string, ReadonlySet<string>>;
+interface Import {
+  readonly name: string;
+  readonly local: string;
+  /** A relative path starts at `dist`. */
+  readonly from: string;
+}
 
 /** @param output the folder `dist` of the built package */
 export async function joinOnDemandCode(output: string): Promise<void> {
   const { metafile } = await build({ ...optionsFor(output, "index.js"), external: ["@aspenjs/*", "#platform/*"] });
   const loadedAtFirst = new Set(Object.keys(metafile.inputs));
   // esbuild repeats an import for each module that has it. The second run merges them into one.
-  const shared = namesImportedBy(await bundle(output, loadedAtFirst, undefined));
+  const shared = importsOf(await bundle(output, loadedAtFirst, undefined));
   const code = await bundle(output, loadedAtFirst, shared);
-  const imports = Array.from(code.matchAll(IMPORTS), ([, names = "", from = ""]) => ({ names, from }));
-  const parameters = imports.flatMap(({ names }) => names.match(/[\w$]+(?=\s*(?:,|$))/g) ?? []).join(", ");
+  writeFileSync(join(output, JOINED), code);
+  replaceIn(join(output, LOADER), 'import("../../on-demand.js")', `import("../../${JOINED}")`);
+  passImports(output, JOINED, LOADER);
+}
+
+/**
+ * Turns a file into the function `link`, and makes its loader import what the file imported.
+ * @param file directly in `output` @param loader relative to `output`
+ */
+export function passImports(output: string, file: string, loader: string): void {
+  const code = readFileSync(join(output, file), "utf8");
   const body = code.replaceAll(IMPORTS, "").replace(EXPORTS, "return {$1};\n").replaceAll(MESSAGE_GUARD, "false &&");
-  const loader = readFileSync(join(output, LOADER), "utf8");
-  if (/^(import|export) /m.test(body) || !loader.includes(DOWNLOAD)) {
-    throw new Error(`the on-demand code of ${ON_DEMAND_FOLDER} or its loader has a form that cannot be joined`);
+  if (/^(import|export) /m.test(body)) throw new Error(`${file} has an import or export of an unknown form`);
+  const imports = importsOf(code);
+  const parameters = imports.map(({ local }) => local).join(", ");
+  writeFileSync(join(output, file), `export function link(${parameters}) {\n${body}}\n`);
+
+  const toOutput = "../".repeat(loader.split("/").length - 1) || "./";
+  const passed = imports.map(({ local }) => `linked_${local}`).join(", ");
+  const download = `import("${toOutput}${file}")`;
+  replaceIn(join(output, loader), download, `${download}.then(({ link }) => link(${passed}))`);
+  for (const { name, local, from } of imports) {
+    const statement = `import { ${name} as linked_${local} } from "${from.replace(/^\.\//, toOutput)}";\n`;
+    appendFileSync(join(output, loader), statement);
   }
-  writeFileSync(join(output, JOINED), `export function link(${parameters}) {\n${body}}\n`);
-  const head = imports.map(({ names, from }) => `import {${names}} from "${from.replace(/^\.\//, "../../")}";\n`);
-  const download = `import("../../${JOINED}").then(({ link }) => link(${parameters}))`;
-  writeFileSync(join(output, LOADER), head.join("") + loader.replace(DOWNLOAD, () => download));
+}
+
+function importsOf(code: string): Import[] {
+  return [...code.matchAll(IMPORTS)].flatMap(([, list = "", from = ""]) =>
+    Array.from(list.matchAll(/([\w$]+)(?: as ([\w$]+))?/g), ([, name = "", local = name]) => ({ name, local, from })),
+  );
+}
+
+function replaceIn(path: string, before: string, after: string): void {
+  const text = readFileSync(path, "utf8");
+  if (!text.includes(before)) throw new Error(`${path} must contain ${before}`);
+  writeFileSync(path, text.replace(before, () => after));
 }
 
 function optionsFor(output: string, entry: string) {
@@ -55,16 +84,8 @@ function optionsFor(output: string, entry: string) {
   } satisfies BuildOptions;
 }
 
-function namesImportedBy(code: string): SharedNames {
-  const shared: SharedNames = new Map();
-  for (const [, names = "", from = ""] of code.matchAll(IMPORTS)) {
-    shared.set(from, new Set([...(shared.get(from) ?? []), ...(names.match(/(?<=(?:^|,)\s*)[\w$]+/g) ?? [])]));
-  }
-  return shared;
-}
-
 /** The on-demand code without other packages, and without the modules that the page has loaded at first. */
-async function bundle(output: string, loadedAtFirst: Set<string>, shared: SharedNames | undefined): Promise<string> {
+async function bundle(output: string, loadedAtFirst: Set<string>, shared: Import[] | undefined): Promise<string> {
   const leaveOut: Plugin = {
     name: "leave-out",
     setup(context) {
@@ -75,9 +96,10 @@ async function bundle(output: string, loadedAtFirst: Set<string>, shared: Shared
         const from = own === undefined ? path : `./${own}`;
         return shared === undefined ? { path: from, external: true } : { path: from, namespace: "shared" };
       });
-      context.onLoad({ filter: /./, namespace: "shared" }, ({ path }) => ({
-        contents: `export { ${[...(shared?.get(path) ?? [])].join(", ")} } from "${path}";`,
-      }));
+      context.onLoad({ filter: /./, namespace: "shared" }, ({ path }) => {
+        const names = new Set(shared?.filter(({ from }) => from === path).map(({ name }) => name));
+        return { contents: `export { ${[...names].join(", ")} } from "${path}";` };
+      });
     },
   };
   const { outputFiles } = await build({ ...optionsFor(output, "on-demand.js"), plugins: [leaveOut] });

@@ -145,8 +145,8 @@ export const target = defineTarget<Answered>({
     {
       name: "durations that milliseconds do not hold",
       file: "packages/protocol/src/fields/duration.ts",
-      find: "row.integer(name, 0, MICROSECONDS_MAX) /",
-      replace: "row.integer(name) /",
+      find: "row.integer(name, microsecondsMin, MICROSECONDS_MAX) /",
+      replace: "row.integer(name, microsecondsMin) /",
     },
     {
       name: "cells after an answer",
@@ -185,22 +185,16 @@ export const target = defineTarget<Answered>({
       replace: "Number.isNaN(value)",
     },
     {
-      name: "cells after an observation",
+      name: "cells after the observation of a peer",
       file: "packages/protocol/src/nodes/node-observation.ts",
-      find: "  row.end();\n  return observation;",
-      replace: "  return observation;",
+      find: "      row.end();\n",
+      replace: "",
     },
     {
       name: "cells behind a nested record",
       file: "packages/protocol/src/operations/field.ts",
       find: "    row.end();\n",
       replace: "",
-    },
-    {
-      name: "cells behind metrics",
-      file: "packages/protocol/src/nodes/node-metrics.ts",
-      find: "  row.end();\n  return metrics;",
-      replace: "  return metrics;",
     },
   ],
 });
