@@ -55,10 +55,10 @@ export { deleteInSteps } from "./views/short-forms/delete-prefix.ts";
 export { TextCalls } from "./views/text-store.ts";
 export { isProgressRequest, wantsImmediateProgress } from "./watches/immediate-progress.ts";
 export { assertWatchFilter, assertWatchRequest, isWatched } from "./watches/watch-validation.ts";
+export { describeCommand } from "./writes/describe-command.ts";
 export {
   addsData,
   assertWriteCommand,
-  describeCommand,
   filterCommand,
   mapCommand,
   mapCommandValues,

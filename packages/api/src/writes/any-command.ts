@@ -5,7 +5,6 @@
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
 import { commandDefinition, commandFields, resultFields } from "./definitions.ts";
-import type { FieldText } from "./definition.ts";
 import { HIDDEN, type FieldMap, type HidingMap, type ValueUse } from "./field-scope.ts";
 import type { WriteCommand, WriteResult } from "./write-command.ts";
 
@@ -20,11 +19,6 @@ export function assertWriteCommand(command: WriteCommand): void {
 /** Whether the command may need more space. */
 export function addsData(command: WriteCommand): boolean {
   return commandDefinition(command).addsData(command);
-}
-
-/** What the command does, on one line. */
-export function describeCommand(command: WriteCommand, text: FieldText): string {
-  return commandDefinition(command).describe(command, text);
 }
 
 /** The command with the fields that the map replaces; the same object if there are none. */

@@ -28,7 +28,6 @@ export const APPEND: Definition<AppendStep> = {
   },
   scope: { prefix: is.readKey, value: is.storedValue, leaseId: is.usedLease },
   addsData: () => true,
-  describe: ({ prefix, value }, text) => `append ${text.value(value)} to ${text.key(prefix)}`,
 };
 
 export const MOVE: Definition<MoveStep> = {
@@ -44,8 +43,6 @@ export const MOVE: Definition<MoveStep> = {
   scope: { from: is.readKey, to: is.readKey },
   // It adds no key and no value. Nodes count separately by how much it makes keys longer.
   addsData: () => false,
-  describe: ({ from, to, limit }, text) =>
-    to === undefined ? `take ${limit} of ${text.key(from)}` : `move ${limit} of ${text.key(from)} to ${text.key(to)}`,
 };
 
 export const ADD: Definition<AddStep> = {
@@ -57,7 +54,6 @@ export const ADD: Definition<AddStep> = {
   },
   scope: { key: is.readKey },
   addsData: () => true,
-  describe: ({ key, amount }, text) => `add ${amount} to ${text.key(key)}`,
 };
 
 /** A move between such prefixes could overwrite a key that it has yet to move. */

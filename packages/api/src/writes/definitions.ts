@@ -54,19 +54,16 @@ const SET: Definition<SetCommand> = {
   },
   scope: { key: is.changedKey, value: is.storedValue, leaseId: is.usedLease },
   addsData: () => true,
-  describe: ({ key, value }, text) => `set ${text.key(key)} = ${text.value(value)}`,
 };
 const DELETE: Definition<DeleteCommand> = {
   validate: ({ key }) => assertUserKey(key),
   scope: { key: is.changedKey },
   addsData: () => false,
-  describe: ({ key }, text) => `delete ${text.key(key)}`,
 };
 const DELETE_RANGE: Definition<DeleteRangeCommand> = {
   validate: ({ range }) => assertKeyRange(range),
   scope: { range: is.changedRange },
   addsData: () => false,
-  describe: ({ range }, text) => `delete ${text.range(range)}`,
 };
 /** A transaction is a step of a transaction too. */
 const BRANCHES: Definition<TransactionCommand> = {
@@ -78,12 +75,6 @@ const BRANCHES: Definition<TransactionCommand> = {
   },
   // Either branch counts, because only the state machine knows which one runs.
   addsData: ({ success, failure }) => [...success, ...failure].some((step) => stepDefinition(step).addsData(step)),
-  describe: ({ compares, success, failure }, text) => {
-    const listed = (steps: readonly TransactionOperation[]) =>
-      steps.map((step) => stepDefinition(step).describe(step, text)).join("; ") || "nothing";
-    const condition = compares.map((compare) => compareDefinition(compare).describe(compare, text)).join(", ");
-    return `if ${condition || "true"}: ${listed(success)}; else: ${listed(failure)}`;
-  },
 };
 
 const COMMANDS: Definitions<ByTag<WriteCommand, "kind">> = {
@@ -94,13 +85,11 @@ const COMMANDS: Definitions<ByTag<WriteCommand, "kind">> = {
     validate: (command) => assertBatch(command, command.pairs, assertPair),
     scope: { pairs: is.listOf(is.objectOf({ key: is.changedKey, value: is.storedValue })) },
     addsData: () => true,
-    describe: ({ pairs }, text) => pairs.map((pair) => SET.describe({ kind: "set", ...pair }, text)).join("; "),
   },
   deleteMulti: {
     validate: (command) => assertBatch(command, command.keys, assertUserKey),
     scope: { keys: is.listOf(is.changedKey) },
     addsData: () => false,
-    describe: ({ keys }, text) => keys.map((key) => DELETE.describe({ kind: "delete", key }, text)).join("; "),
   },
   compareAndSwap: {
     validate: (command) => {
@@ -110,7 +99,6 @@ const COMMANDS: Definitions<ByTag<WriteCommand, "kind">> = {
     },
     scope: { key: is.changedKey, value: is.storedValue, expected: expectedFields, leaseId: is.usedLease },
     addsData: () => true,
-    describe: ({ key, value }, text) => `compare and swap ${text.key(key)} = ${text.value(value)}`,
   },
   compareAndDelete: {
     validate: ({ key, expected }) => {
@@ -119,7 +107,6 @@ const COMMANDS: Definitions<ByTag<WriteCommand, "kind">> = {
     },
     scope: { key: is.changedKey, expected: expectedFields },
     addsData: () => false,
-    describe: ({ key }, text) => `compare and delete ${text.key(key)}`,
   },
   transaction: { ...BRANCHES, validate: assertTransaction },
   leaseGrant: {
@@ -129,13 +116,11 @@ const COMMANDS: Definitions<ByTag<WriteCommand, "kind">> = {
     },
     scope: { leaseId: is.newLease },
     addsData: () => true,
-    describe: ({ ttlMs }, text) => `grant a lease of ${text.duration(ttlMs)}`,
   },
   leaseRevoke: {
     validate: ({ leaseId }) => assertLeaseId(leaseId),
     scope: { leaseId: is.usedLease },
     addsData: () => false,
-    describe: ({ leaseId }) => `revoke lease ${leaseId}`,
   },
 };
 
@@ -151,7 +136,6 @@ const STEPS: Definitions<ByTag<TransactionOperation, "kind">> = {
     validate: ({ key }) => assertUserKey(key),
     scope: { key: is.readKey },
     addsData: () => false,
-    describe: ({ key }, text) => `get ${text.key(key)}`,
   },
   scan: {
     validate: ({ range, limit }) => {
@@ -160,7 +144,6 @@ const STEPS: Definitions<ByTag<TransactionOperation, "kind">> = {
     },
     scope: { range: is.readRange },
     addsData: () => false,
-    describe: ({ range }, text) => `scan ${text.range(range)}`,
   },
 };
 
@@ -174,7 +157,6 @@ const NUMBER_COMPARE: CompareDefinition<NumberCompare> = {
     assertComparedNumber(target, number);
   },
   scope: { key: is.readKey },
-  describe: ({ target, key, operator, number }, text) => `${target} of ${text.key(key)} ${operator} ${number}`,
 };
 
 const RANGE_COMPARE: CompareDefinition<RangeCompare> = {
@@ -184,7 +166,6 @@ const RANGE_COMPARE: CompareDefinition<RangeCompare> = {
     assertComparedNumber(target, number);
   },
   scope: { range: is.readRange },
-  describe: ({ target, range, operator, number }, text) => `${target} of ${text.range(range)} ${operator} ${number}`,
 };
 
 const COMPARES: { readonly [Target in keyof Compares]: CompareDefinition<Compares[Target]> } = {
@@ -195,7 +176,6 @@ const COMPARES: { readonly [Target in keyof Compares]: CompareDefinition<Compare
       assertValue(value);
     },
     scope: { key: is.readKey, value: is.comparedValue },
-    describe: ({ key, operator, value }, text) => `value of ${text.key(key)} ${operator} ${text.value(value)}`,
   },
   version: NUMBER_COMPARE,
   createRevision: NUMBER_COMPARE,
