@@ -69,7 +69,10 @@ function importsOf(code: string): Import[] {
 function replaceIn(path: string, before: string, after: string): void {
   const text = readFileSync(path, "utf8");
   if (!text.includes(before)) throw new Error(`${path} must contain ${before}`);
-  writeFileSync(path, text.replace(before, () => after));
+  writeFileSync(
+    path,
+    text.replace(before, () => after),
+  );
 }
 
 function optionsFor(output: string, entry: string) {

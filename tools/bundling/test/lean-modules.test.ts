@@ -39,6 +39,25 @@ refuse(kind, "a refusal");`);
   expect(code).toContain('assert(isOne(kind, "b"), problem); refuse(kind, "a refusal");');
 });
 
+test("a function can still be called before its line, and keeps its `this` and `arguments`", async () => {
+  const code = await leanModule(
+    join(ROOT_DIRECTORY, "packages/client/src/example.ts"),
+    `export const results = [early({ value: 1 }), early.name, count(1, 2), own.call("it"), await late()];
+function early({
+  value,
+}: Given): number {
+  return value;
+}
+function count() { return arguments.length; }
+function own() { return this; }
+async function late() { return "late"; }`,
+  );
+  expect(code).toContain("const early = (");
+  expect(await import(`data:text/javascript,${encodeURIComponent(code)}`)).toMatchObject({
+    results: [1, "early", 2, "it", "late"],
+  });
+});
+
 test("noble throws where it did, and the modules of nodes stay as they are", async () => {
   const thrown = `if (bad)\n    throw new TypeError('a' +\n  f(b));\nnext("c");`;
   expect(await lean(thrown, "node_modules/@noble/hashes/utils.js")).toBe('if (bad) throw new TypeError(); next("c");');

@@ -1,7 +1,18 @@
 /** A node's observation of its peers as a row: whether they answer, their clocks, and how they reach the node. */
 import { CLOCK_STANDINGS, limits, PEER_CONTACTS, type NodeObservation, type PeerObservation } from "@aspenjs/api";
 import { DURATION, SIGNED_DURATION } from "../fields/duration.ts";
-import { enumeration, fields, ID, list, nested, NUMBER, optional, record, text, type Field } from "../operations/field.ts";
+import {
+  enumeration,
+  fields,
+  ID,
+  list,
+  nested,
+  NUMBER,
+  optional,
+  record,
+  text,
+  type Field,
+} from "../operations/field.ts";
 
 const CONTACT = enumeration(PEER_CONTACTS);
 

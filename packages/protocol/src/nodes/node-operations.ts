@@ -2,17 +2,7 @@
 import { limits, type StateCheck } from "@aspenjs/api";
 import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
-import {
-  cell,
-  fields,
-  ID,
-  integer,
-  message,
-  NUMBER,
-  optional,
-  plain,
-  type Field,
-} from "../operations/field.ts";
+import { cell, fields, ID, integer, message, NUMBER, optional, plain, type Field } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { STATE_DETAILS_CODEC } from "../requests/state-details.ts";
 import { NODE_ACTIVITY } from "./node-activity.ts";
