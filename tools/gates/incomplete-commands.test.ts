@@ -20,19 +20,17 @@ interface Move {
 }
 
 const scope = { range: is.changedRange, to: is.changedKey, leaseId: is.usedLease };
-const rest = { validate: () => undefined, addsData: () => true, describe: () => "move" };
+const rest = { validate: () => undefined, addsData: () => true };
 const defineMove = (definition: Definition<Move>) => definition;
 
 test("a definition needs all of its parts", () => {
-  const { validate, addsData, describe } = defineMove({ ...rest, scope });
+  const { validate, addsData } = defineMove({ ...rest, scope });
   // @ts-expect-error no key scope
   defineMove(rest);
   // @ts-expect-error no validation
-  defineMove({ scope, addsData, describe });
+  defineMove({ scope, addsData });
   // @ts-expect-error no word on space
-  defineMove({ scope, validate, describe });
-  // @ts-expect-error no description
-  defineMove({ scope, validate, addsData });
+  defineMove({ scope, validate });
 });
 
 test("a scope needs every key, range and lease, each in a role of its type", () => {

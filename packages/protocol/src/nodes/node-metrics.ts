@@ -14,7 +14,7 @@ export const LATENCY: Field<LatencySummary> = record({
 const PEER_METRICS = record({
   nodeId: ID,
   matchIndex: NUMBER,
-  replication: word(["probe", "replicate", "snapshot"]),
+  replication: word(["probe", "replicate", "snapshot"] as const),
   lastContactMs: optional(DURATION),
 });
 
