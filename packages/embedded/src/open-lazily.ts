@@ -9,6 +9,7 @@ import {
   type StartContext,
 } from "@aspenjs/client/internal/lazy";
 import type { LazyClient } from "@aspenjs/client/libp2p";
+import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { checkOptions, type CheckedOptions } from "./open-options.ts";
 import { loadNodeCode, type open } from "./open.ts";
 import type { BackgroundNode } from "./system/open-node.ts";
@@ -35,7 +36,8 @@ export function openLazily(
   let node: BackgroundNode | undefined;
   const client = createLazyClient(processHost(), () => {
     assertNoSurplus("openLazily", 1, given);
-    const checked = checkOptions(options);
+    // This function runs at once, in the context of `openLazily`. Only its error is deferred to the first call.
+    const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;
     const startNode = starterOf(checked);
     ({ logger } = checked);

@@ -1,3 +1,4 @@
+import { bindCallbacks } from "@aspenjs/runtime/internal";
 import type { WriteFile } from "../backup/remote-backup.ts";
 import type { Host } from "../lazy/host.ts";
 import { createLazyClient, type LazyClient, type StartContext } from "../lazy/lazy-client.ts";
@@ -18,7 +19,8 @@ interface Platform {
 
 export function connectLazilyWith(parameters: readonly unknown[], { host, withTicket, ...rest }: Platform): LazyClient {
   return createLazyClient(host, () => {
-    const options = readOptions(parameters, "connectLazily");
+    // This function runs at once, in the context of `connectLazily`. Only its error is deferred to the first call.
+    const options = bindCallbacks(readOptions(parameters, "connectLazily"));
     return {
       ...options,
       ...rest,

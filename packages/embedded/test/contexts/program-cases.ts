@@ -9,7 +9,7 @@ import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { rejects } from "node:assert/strict";
 import { setTimeout } from "node:timers/promises";
 import { freePort } from "../../../../tools/workspace/free-ports.ts";
-import { connect, open, openMemory, replicate, syncDocument } from "../../src/index.ts";
+import { connect, connectLazily, open, openLazily, openMemory, replicate, syncDocument } from "../../src/index.ts";
 import { elsewhere, readElsewhere, spiedCodec, spiedLogger, type Scene } from "./scene.ts";
 
 const GATE = { mayConnect: () => true, mayUse: () => true };
@@ -37,6 +37,42 @@ export const PROGRAM_CASES: Record<string, (scene: Scene) => Promise<unknown>> =
     const source = spy("ticket");
     let ticket = await aspen.issueTicket({ access: "write" });
     const client = await connect(() => source(ticket), { logger: spiedLogger(spy("logger")) });
+    const first = ticket;
+    ticket = await aspen.issueTicket({ access: "write" });
+    await Promise.all([aspen.revokeTicket(first), setTimeout(RENEWAL_MS)]);
+    await elsewhere(() => client.put("renewed", "a"));
+    await elsewhere(() => client.close());
+  },
+
+  async openLazily({ path, spy }) {
+    const onWaiting = spy("onWaiting");
+    const waiting = new AbortController();
+    // Nothing listens at the address of the peer, so the start reports that it waits.
+    const network = { listen: "127.0.0.1:0", peers: [`127.0.0.1:${await freePort()}`], secret: "s".repeat(32) };
+    const logger = spiedLogger(spy("logger"));
+    const client = openLazily({ directory: path, ...network, signal: waiting.signal, onWaiting, logger });
+    const refused = elsewhere(() => rejects(client.ready(), { code: "timeout" }));
+    await onWaiting.called;
+    elsewhere(() => waiting.abort());
+    await refused;
+    await elsewhere(() => client.close());
+  },
+
+  async "openLazily whose node fails"({ path, spy }) {
+    const onError = spy("onError");
+    const owner = await open({ directory: path, shared: true });
+    // Only a node checks `config`, so the lazy client fails when it takes the directory over.
+    const client = openLazily({ directory: path, shared: true, config: { unknown: 1 } as never, onError });
+    const watch = await elsewhere(() => client.watch("a"));
+    await Promise.all([elsewhere(() => owner.close()), onError.called, rejects(watch[Symbol.asyncIterator]().next())]);
+    await elsewhere(() => client.close());
+  },
+
+  async connectLazily({ aspen, spy }) {
+    const source = spy("ticket");
+    let ticket = await aspen.issueTicket({ access: "write" });
+    const client = connectLazily(() => source(ticket), { logger: spiedLogger(spy("logger")) });
+    await elsewhere(() => client.ready());
     const first = ticket;
     ticket = await aspen.issueTicket({ access: "write" });
     await Promise.all([aspen.revokeTicket(first), setTimeout(RENEWAL_MS)]);
