@@ -26,7 +26,7 @@ const parts = new Map<string, { exports: unknown }>();
 const scripts: CompiledScript[] = [];
 
 if (KEEPS_COMPILED_CODE) {
-  // `keepCompiledCode` in `packages/embedded/src/system/build-node.ts` calls this.
+  // `keepCompiledCode` in `packages/embedded/src/system/apply-settings.ts` calls this.
   Object.assign(globalThis, { aspenKeepCompiledCode: () => scripts.forEach((script) => script.keep()) });
 }
 load(FIRST_PART);

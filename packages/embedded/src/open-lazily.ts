@@ -12,7 +12,7 @@ import type { LazyClient } from "@aspenjs/client/libp2p";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { checkOptions, type CheckedOptions } from "./open-options.ts";
 import { loadNodeCode, type open } from "./open.ts";
-import type { BackgroundNode } from "./system/open-node.ts";
+import type { BackgroundNode } from "./system/attach-client.ts";
 import { assertUpgrade, refuseUpgrade } from "./system/upgrade-event.ts";
 
 /** How long a WebSocket waits for the node. Then it gets status 503, and its page tries again. */
@@ -71,7 +71,7 @@ function starterOf(options: CheckedOptions): (context: StartContext) => Promise<
     // The program may change its working directory between two starts.
     directory ??= resolve(options.directory);
     context.onWaiting("the node is starting");
-    const { startInBackground } = await loadNodeCode();
-    return startInBackground({ ...options, directory }, context);
+    const { attachLazyClient } = await loadNodeCode();
+    return attachLazyClient({ ...options, directory }, context);
   };
 }

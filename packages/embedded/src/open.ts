@@ -1,10 +1,20 @@
+/**
+ * The first of six steps from `open` to a running node. The first four run in the program's thread.
+ *
+ * 1. This file checks the options, and loads the code of the other steps.
+ * 2. `system/attach-client.ts` adds the client, and waits until the cluster answers.
+ * 3. `system/directory-sharing.ts` decides whether to run the node or to use the node of another process.
+ * 4. `system/thread-handle.ts` starts a worker thread, and turns its messages into events.
+ * 5. `system/node-thread.ts` runs in that thread. It starts and stops the node, and serves local connections.
+ * 6. `system/apply-settings.ts` translates the options for `NodeBuilder` of `@aspenjs/cluster`, which opens the node.
+ */
 import type { Logger } from "@aspenjs/api";
 import { assertNoSurplus } from "@aspenjs/api/internal";
 import type { AspenClient } from "@aspenjs/client";
 import type { LogLevel } from "@aspenjs/runtime";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { checkOptions, type OpenOptions } from "./open-options.ts";
-import type * as OpenNode from "./system/open-node.ts";
+import type * as AttachClient from "./system/attach-client.ts";
 
 /**
  * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs no secret and
@@ -33,10 +43,10 @@ export async function open(
   assertNoSurplus("open", 1, arguments);
   const checked = bindCallbacks(checkOptions(options));
   // The thread, its ports and even the loaded modules would keep the context of a request that calls `open`.
-  return outsideContext(async () => (await loadNodeCode()).openNode(checked));
+  return outsideContext(async () => (await loadNodeCode()).attachClient(checked));
 }
 
 /** Importing the package loads none of this. */
-export function loadNodeCode(): Promise<typeof OpenNode> {
-  return import("./system/open-node.ts");
+export function loadNodeCode(): Promise<typeof AttachClient> {
+  return import("./system/attach-client.ts");
 }

@@ -1,3 +1,7 @@
+/**
+ * Step 4 of `open` (see `../open.ts`): starts the node's worker thread, and represents it in the program's thread.
+ * It turns the thread's messages into promises and events, and opens streams to the node.
+ */
 import type { Duplex } from "node:stream";
 import { MessageChannel, type MessagePort } from "node:worker_threads";
 import { AspenError, type Logger } from "@aspenjs/api";

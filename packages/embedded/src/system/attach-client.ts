@@ -1,3 +1,7 @@
+/**
+ * Step 2 of `open` (see `../open.ts`): connects a client to the directory's node, and waits until the cluster answers.
+ * It also ties their lifetimes together: closing the client releases the node, and a failed node ends the client.
+ */
 import { resolve } from "node:path";
 import type { AspenError, Clock } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
@@ -9,19 +13,19 @@ import { connectLocal, OwnerSilence } from "@aspenjs/transport/internal/system";
 import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { CachedReads } from "./cached-reads.ts";
-import { NodeAccess } from "./node-access.ts";
-import type { NodeEvents } from "./own-node.ts";
+import { DirectorySharing } from "./directory-sharing.ts";
+import type { NodeEvents } from "./thread-handle.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 import { Upgrades } from "./upgrades.ts";
 
 const SILENCE_WARNING_MS = 10_000;
 
-export async function openNode(
+export async function attachClient(
   options: CheckedOptions,
 ): Promise<AspenClient & { readonly nodeId: number; readonly handleUpgrade: Upgrades["handle"] }> {
   const { logger, callDeadlineMs } = options;
   const clock = createSystemClock();
-  const node = new DirectoryUse(options, clock, false);
+  const node = new NodeLink(options, clock, false);
   const { opening, failure } = node;
   let stop = (): Promise<void> => node.stop();
   try {
@@ -55,9 +59,9 @@ export interface BackgroundNode {
 }
 
 /** One start of a client of `openLazily`. Nothing of it keeps the process alive. */
-export async function startInBackground(options: CheckedOptions, context: StartContext): Promise<BackgroundNode> {
+export async function attachLazyClient(options: CheckedOptions, context: StartContext): Promise<BackgroundNode> {
   const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
-  const node = new DirectoryUse({ ...options, signal }, context.clock, true, context.onWaiting);
+  const node = new NodeLink({ ...options, signal }, context.clock, true, context.onWaiting);
   const { opening, failure } = node;
   let stop = (): Promise<void> => node.stop();
   try {
@@ -80,7 +84,7 @@ export async function startInBackground(options: CheckedOptions, context: StartC
 }
 
 /** What one start holds of a directory, apart from the client: its node, or the sockets to the process that runs it. */
-class DirectoryUse {
+class NodeLink {
   readonly opening: Opening;
   readonly upgrades: Upgrades;
   /** Aborts, with an `AspenError`, when the node has failed. */
@@ -88,7 +92,7 @@ class DirectoryUse {
   readonly #options: CheckedOptions;
   readonly #clock: Clock;
   readonly #cache = new CachedReads();
-  readonly #access: NodeAccess;
+  readonly #sharing: DirectorySharing;
   #stopping: Promise<void> | undefined;
 
   constructor(options: CheckedOptions, clock: Clock, isBackground: boolean, onWaiting?: (reason: string) => void) {
@@ -115,15 +119,15 @@ class DirectoryUse {
     this.failure.addEventListener("abort", () => this.#cache.close());
     this.#options = options;
     this.#clock = clock;
-    this.#access = new NodeAccess(start, events, clock, isBackground);
+    this.#sharing = new DirectorySharing(start, events, clock, isBackground);
   }
 
   /** @returns the node's id, and what a client needs to use that node */
   async reach() {
-    const { nodeId, warning } = await this.opening.wait(() => this.#access.reach());
+    const { nodeId, warning } = await this.opening.wait(() => this.#sharing.reach());
     if (warning !== undefined && this.#options.logger === undefined) process.emitWarning(warning, "AspenWarning");
     const silence = this.#options.shared === true ? reportedSilence(this.#options) : undefined;
-    const openStream = (signal: AbortSignal) => this.#access.openStream(signal, silence);
+    const openStream = (signal: AbortSignal) => this.#sharing.openStream(signal, silence);
     const local = await this.opening.repeat((call) => connectLocal(openStream, call, silence, this.#clock));
     const wrapReads: CachedReads["inFrontOf"] = (ordinary) => this.#cache.inFrontOf(ordinary);
     return { nodeId, route: { ...local, wrapReads } };
@@ -141,7 +145,7 @@ class DirectoryUse {
     try {
       await closeClient?.();
     } finally {
-      await this.#access.stop();
+      await this.#sharing.stop();
     }
   }
 }

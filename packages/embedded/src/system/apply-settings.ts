@@ -1,3 +1,7 @@
+/**
+ * Step 6 of `open` (see `../open.ts`): applies the program's settings to `NodeBuilder` and to the data directory, and
+ * words their errors for a caller of `open`. It runs in the node's thread.
+ */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type Logger } from "@aspenjs/api";

@@ -1,5 +1,7 @@
 /**
- * Finds the node of a directory, or runs it.
+ * Step 3 of `open` (see `../open.ts`): lets several callers of `open` share one data directory. The caller that gets
+ * the directory's lock runs the node. The others connect to it over a local socket, and compete for the lock when that
+ * socket closes.
  *
  * Invariants
  * EN1  The lock of the directory alone decides which caller runs the node.
@@ -11,7 +13,7 @@ import { AspenError, type Clock } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { assertSameLogStore } from "../backend-options.ts";
-import { OwnNode, type NodeEvents } from "./own-node.ts";
+import { ThreadHandle, type NodeEvents } from "./thread-handle.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
 
 const POLL_MS = 20;
@@ -22,13 +24,13 @@ const UNANSWERED_MS_MAX = 20_000;
 const SHARING =
   "To use it from several processes, or from a module that is loaded again, give every open { shared: true }";
 
-export class NodeAccess {
+export class DirectorySharing {
   #start: ThreadStart;
   readonly #events: NodeEvents;
   readonly #clock: Clock;
   readonly #isBackground: boolean;
   readonly #stopping = new AbortController();
-  #own: OwnNode | undefined;
+  #thread: ThreadHandle | undefined;
   #stream: Duplex | undefined;
 
   /** @param isBackground neither the node nor the sockets to it keep the process alive */
@@ -47,9 +49,9 @@ export class NodeAccess {
       const other = isShared ? await this.#visit() : undefined;
       signal.throwIfAborted();
       if (other !== undefined) return other;
-      this.#own = new OwnNode(this.#start, this.#events, this.#isBackground);
+      this.#thread = new ThreadHandle(this.#start, this.#events, this.#isBackground);
       try {
-        return await this.#own.ready;
+        return await this.#thread.ready;
       } catch (error) {
         if (!AspenError.isCode(error, "conflict") || error.details["reason"] !== "alreadyOpen") throw error;
         conflictMs = Math.min(conflictMs, this.#clock.nowMs());
@@ -71,7 +73,7 @@ export class NodeAccess {
   async openStream(signal: AbortSignal, silence?: OwnerSilence): Promise<Duplex> {
     for (;;) {
       signal.throwIfAborted();
-      if (this.#own?.isReady === true) return this.#own.openStream();
+      if (this.#thread?.isReady === true) return this.#thread.openStream();
       const socket = await dialDirectory(this.#start.directory, signal, silence, this.#isBackground);
       if (socket !== undefined) return socket;
       await sleep(this.#clock, POLL_MS, signal);
@@ -81,7 +83,7 @@ export class NodeAccess {
   async stop(): Promise<void> {
     this.#stopping.abort(new AspenError("shutting_down", "the client is closed"));
     this.#stream?.destroy();
-    await this.#own?.stop();
+    await this.#thread?.stop();
   }
 
   /** @returns `undefined` if no other caller runs the node */
