@@ -26,7 +26,7 @@ import type { ThreadStart } from "./thread-messages.ts";
 const KEEP_CODE_AFTER_MS = 1_000;
 
 /** @throws AspenError; Error with the system's code */
-export async function buildNode(
+export async function openWithSettings(
   { directory, settings, isTakeover }: ThreadStart,
   logger: Logger,
   onFailed: (error: AspenError) => void,

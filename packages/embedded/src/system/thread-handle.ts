@@ -21,7 +21,7 @@ export interface NodeEvents {
 }
 
 /** A node in a thread of this process. */
-export class OwnNode {
+export class ThreadHandle {
   /** Rejects with the reason why the node does not start. */
   readonly ready: Promise<Ready>;
   isReady = false;
