@@ -108,7 +108,7 @@ describe("examining a log that no store has open", () => {
 
   test.each([
     ["reaches over a node", 64],
-    ["ends before it starts", -4_096],
+    ["ends before it starts", -65_535],
   ])("a page whose free space %s is damage: a later write would overwrite entries", (_name, change) =>
     withDirectory(async (directory) => {
       const store = await openLmdb(directory);
@@ -133,11 +133,13 @@ describe("examining a log that no store has open", () => {
   test("overwritten bytes are damage, or do not change the log", () =>
     withDirectory(async (directory) => {
       const store = await openLmdb(directory);
-      await store.append({ entries: commandEntries(1, 1, 300), hardState: { term: 1, vote: 1 } });
-      await store.purge({ term: 1, index: 50 });
+      const file = join(directory, DATABASE_FILE);
+      // Entries must fill the same share of the file with every size of pages.
+      const scale = (await readFile(file)).readUInt32LE(PAGE_SIZE_AT) / 4_096;
+      await store.append({ entries: commandEntries(1, 1, 300 * scale), hardState: { term: 1, vote: 1 } });
+      await store.purge({ term: 1, index: 50 * scale });
       const { state } = store;
       await store.close();
-      const file = join(directory, DATABASE_FILE);
       const whole = await readFile(file);
       const random = new SeededRandom(7);
       let damaged = 0;
