@@ -94,6 +94,6 @@ export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/su
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { BORROWS_VALUES, isBorrowing } from "./views/codecs/borrowed-values.ts";
-export { LIFETIME_SETTERS } from "./views/short-forms/lifetimes.ts";
+export type { LifetimeSetter, LifetimeStore } from "./views/short-forms/lifetimes.ts";
 export { isOutage, pauseMs } from "./views/environment/retries.ts";
 export { changedKey } from "./watches/watch.ts";

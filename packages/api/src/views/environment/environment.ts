@@ -87,9 +87,19 @@ class WrapperEnvironment implements StoreEnvironment {
 }
 
 const WRAPPERS = new WeakMap<object, WrapperEnvironment>();
-const LEARN = Symbol.for("@aspenjs/api/learnEnvironment");
 
-type Asking = { readonly [LEARN]?: (environment: StoreEnvironment) => void } | undefined;
+/**
+ * The key of the one member of `EnvironmentRequest`. It must be a symbol: a wrapper may copy its arguments by spreading them,
+ * which keeps a symbol, or serialize or check them, which a function under a string key would break. The symbol is
+ * registered, because the store behind the wrapper may come from another release of this package.
+ */
+const ON_ENVIRONMENT = Symbol.for("@aspenjs/api/learnEnvironment");
+
+/** What `askingWrite` adds to the command and the options of a lease grant that passes through a user's wrapper. */
+interface EnvironmentRequest {
+  /** The store that grants the lease calls this with its environment, in `tellEnvironment`. */
+  readonly [ON_ENVIRONMENT]?: (environment: StoreEnvironment) => void;
+}
 
 /** The environment that a store carries, or else one that follows the store behind it. */
 export function environmentOf(store: object): StoreEnvironment {
@@ -107,16 +117,20 @@ export function askingWrite(store: KeyValueStore): KeyValueStore["write"] {
     if (command.kind !== "leaseGrant" || !(environment instanceof WrapperEnvironment)) {
       return store.write(command, options);
     }
-    const asking = { [LEARN]: environment.learn };
-    return store.write({ ...command, ...asking }, { ...options, ...asking });
+    const request: EnvironmentRequest = { [ON_ENVIRONMENT]: environment.learn };
+    return store.write({ ...command, ...request }, { ...options, ...request });
   };
 }
 
 /** A store that grants leases calls this for each write. */
-export function tellEnvironment(store: object, command: WriteCommand, options: CallOptions | undefined): void {
-  if (command.kind === "leaseGrant") {
-    ((command as Asking)?.[LEARN] ?? (options as Asking)?.[LEARN])?.(environmentOf(store));
-  }
+export function tellEnvironment(
+  store: object,
+  command: WriteCommand & EnvironmentRequest,
+  options: (CallOptions & EnvironmentRequest) | undefined,
+): void {
+  if (command.kind !== "leaseGrant") return;
+  const onEnvironment = command[ON_ENVIRONMENT] ?? options?.[ON_ENVIRONMENT];
+  onEnvironment?.(environmentOf(store));
 }
 
 /** Gives the store an environment, as a hidden property. A view passes on the one of its store. */

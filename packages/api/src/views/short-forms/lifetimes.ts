@@ -12,14 +12,20 @@ import { ValueCoder } from "../value-coder.ts";
 import type { TouchOptions } from "./short-forms.ts";
 import { callOptionsOf, lifetimeOf } from "./short-signatures.ts";
 
-/** @returns `false` if the key has another revision, or the node cannot do it */
-type LifetimeSetter = (
+/** @returns `false` if the key has another revision, or if the node does not know this request */
+export type LifetimeSetter = (
   change: { readonly key: string; readonly modRevision: number; readonly ttlMs: number | undefined },
   options: CallOptions | undefined,
 ) => Promise<boolean>;
 
-/** The stores that can give a key another lifetime without its value. */
-export const LIFETIME_SETTERS: WeakMap<KeyValueStore, LifetimeSetter> = new WeakMap();
+/** A store that can give a key another lifetime without sending its value again. The store of a client is one. */
+export interface LifetimeStore {
+  /**
+   * Returns the setter only if the argument is this very store. A user's wrapper, such as a proxy, may pass this member on,
+   * but it may also change keys or refuse writes, so the setter must not bypass it.
+   */
+  readonly lifetimeSetterFor: (store: KeyValueStore) => LifetimeSetter | undefined;
+}
 
 /** A key that changes all the time is left to `update`, which knows how to wait. */
 const SETTING_ATTEMPTS_MAX = 3;
@@ -79,7 +85,7 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
     }
   };
   const origin = originOf(store);
-  const setLifetime = LIFETIME_SETTERS.get(origin.store);
+  const setLifetime = (origin.store as Partial<LifetimeStore>).lifetimeSetterFor?.(origin.store);
   for (let attempts = 0; attempts < SETTING_ATTEMPTS_MAX; attempts += 1) {
     const isDone = await withLeaseOf(store, key, call, ttlMs === undefined, renew);
     if (isDone !== false) return isDone === true;
