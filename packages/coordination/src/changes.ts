@@ -14,6 +14,7 @@ import { changedKey } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "./context.ts";
+import { stateOfStore } from "./lazy-state.ts";
 import { AnySignal } from "./signals.ts";
 
 /** Queues get more, because their wide watch carries every job. */
@@ -52,16 +53,14 @@ interface Reader extends PromiseWithResolvers<Revision | undefined> {
   readonly request: ChangeRequest;
 }
 
-interface Feeds {
-  readonly narrowCounts: typeof NARROW_WATCHES_MAX;
-  readonly wide: Map<string, Feed>;
+/** The watches of one store. */
+class Feeds {
+  readonly narrowCounts = { queues: 0, others: 0 };
+  readonly wide = new Map<string, Feed>();
 }
 
-const FEEDS = new WeakMap<KeyValueStore, Feeds>();
-
 function feedFor({ origin, prefix }: Context, { first, last, afterRevision }: ChangeRequest): Feed {
-  const feeds = FEEDS.get(origin) ?? { narrowCounts: { queues: 0, others: 0 }, wide: new Map<string, Feed>() };
-  FEEDS.set(origin, feeds);
+  const feeds = stateOfStore(origin).get(Feeds);
   const ofKind = first.slice(0, first.indexOf("/", prefix.length) + 1);
   const user = ofKind === `${prefix}queue/` ? "queues" : "others";
   if (feeds.narrowCounts[user] < NARROW_WATCHES_MAX[user]) {

@@ -13,6 +13,7 @@ import {
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
+import { LazyState } from "./lazy-state.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { SharedLease } from "./shared-lease.ts";
 
@@ -47,10 +48,13 @@ export class Context {
   readonly sharedLease: SharedLease;
   /** One function for each queue worker. `close` awaits them first, so that running handlers can still use the client. */
   readonly workers: Set<() => Promise<void>>;
+  /** The context of the client if this one belongs to a namespace of that client, and otherwise this context. */
+  readonly root: Context;
+  /** What the primitives keep for this context, such as its batches of writes and its waiters for locks. */
+  readonly state: LazyState<Context> = new LazyState<Context>(this);
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
   readonly #closer = new AbortController();
-  readonly #parent: Context | undefined;
   #unregister: readonly (() => void)[] | undefined;
   #id: string | undefined;
   #idCount = 0;
@@ -59,8 +63,8 @@ export class Context {
   /** @param parent for a namespace of its store: the two share a lease and an id, and only the parent is closed */
   constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context) {
     assertArguments(store, options);
-    this.#parent = parent;
     const outer = environmentOf(store);
+    this.root = parent ?? this;
     this.origin = store;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
@@ -76,21 +80,21 @@ export class Context {
 
   /** Aborts with `shutting_down` when `close` has stopped the workers. */
   get closing(): AbortSignal {
-    if (this.#parent) return this.#parent.closing;
+    if (this.root !== this) return this.root.closing;
     this.#closeWithClient();
     return this.#closer.signal;
   }
 
   /** Who holds, waits or works. A run on seeded numbers must be repeatable, so it names no process. */
   get owner(): { readonly label: string; readonly host?: string; readonly pid?: number } {
-    if (this.#parent) return this.#parent.owner;
+    if (this.root !== this) return this.root.owner;
     const isReal = this.random === PLATFORM_RANDOM || SYSTEM_RANDOMS.has(this.random);
     return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
   }
 
   /** Text without "/" that no other call, in any process, returns. */
   uniqueId(): string {
-    if (this.#parent) return this.#parent.uniqueId();
+    if (this.root !== this) return this.root.uniqueId();
     this.#idCount += 1;
     return `${this.#ownId()}-${this.#idCount.toString(36)}`;
   }

@@ -13,7 +13,7 @@ export {
   listWorkers,
   untilEmpty,
 } from "./queue/jobs/inspection.ts";
-export { buryIfLost } from "./queue/jobs/lost-jobs.ts";
+export { deadLetterIfLost } from "./queue/jobs/lost-jobs.ts";
 export { countJobs } from "./queue/queue-counts.ts";
 export { releaseScheduler, useScheduler } from "./queue/schedules/scheduler.ts";
 export { addSchedule, listSchedules, removeSchedule } from "./queue/schedules/schedules.ts";

@@ -2,21 +2,9 @@ import { isOutage, pauseMs } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 
-const SPACE_WAIT_MS = 1_000;
-
-interface Timing {
+export interface Timing {
   readonly retryClock: Clock;
   readonly random: Random;
-}
-
-/** Whether the cluster has refused a write because it is full. It accepts the write again once data is deleted. */
-export function isFull(error: unknown): boolean {
-  return AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
-}
-
-/** Waits before a write that a full cluster has refused is sent again, or until the signal aborts. */
-export function waitForSpace({ retryClock }: Timing, signal: AbortSignal): Promise<void> {
-  return sleep(retryClock, SPACE_WAIT_MS, signal);
 }
 
 /** Whether a write that failed with this error may have taken effect nevertheless. */
@@ -46,24 +34,6 @@ export async function retryInOutage<Value>(
       if (!isOutage(error)) throw error;
     }
     await backOff(timing, failureCount, signal);
-  }
-}
-
-/** As `retryInOutage`, and also while the cluster is full, which it reports once. */
-export async function retryUntilStored<Value>(
-  timing: Timing,
-  signal: AbortSignal,
-  report: (error: unknown) => void,
-  attempt: () => Promise<Value>,
-): Promise<Value> {
-  for (let isFirst = true; ; isFirst = false) {
-    try {
-      return await retryInOutage(timing, signal, attempt);
-    } catch (error) {
-      if (!isFull(error)) throw error;
-      if (isFirst) report(error);
-    }
-    await waitForSpace(timing, signal);
   }
 }
 

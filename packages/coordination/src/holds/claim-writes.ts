@@ -10,6 +10,7 @@ import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspe
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
+import { stateOfStore } from "../lazy-state.ts";
 import { sendTogether, type BatchedCall } from "../transactions/write-batcher.ts";
 
 /**
@@ -33,12 +34,12 @@ export interface ClaimWrite {
 
 type Call = ClaimWrite & BatchedCall;
 
-const WRITERS = new WeakMap<KeyValueStore, ClaimWriter>();
-
 export function writeClaims(context: Context, write: ClaimWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
   const { line, command, assertWanted, waitsForHolder } = write;
-  writerOf(context).add({ line, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
+  stateOfStore(context.origin)
+    .get(ClaimWriter)
+    .add({ line, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
   return promise;
 }
 
@@ -47,13 +48,7 @@ export function writeClaims(context: Context, write: ClaimWrite): Promise<Transa
  * a write with the release, which would otherwise wait in the cluster until the claim's write is complete.
  */
 export function expectRelease(context: Context, line: string): void {
-  writerOf(context).releaseLine = line;
-}
-
-function writerOf({ origin }: Context): ClaimWriter {
-  const writer = WRITERS.get(origin) ?? new ClaimWriter(origin);
-  WRITERS.set(origin, writer);
-  return writer;
+  stateOfStore(context.origin).get(ClaimWriter).releaseLine = line;
 }
 
 class ClaimWriter {

@@ -183,11 +183,13 @@ interface Search {
 }
 
 /** The latest search of each lease and prefix. An outage fails many calls, and those that fail during a search share the next. */
-const SEARCHES = new WeakMap<Context, Map<string, Search>>();
+class Searches {
+  readonly byName = new Map<string, Search>();
+}
 
 /** Finds out whether a write of unknown outcome has created the claim. */
 async function findClaim(context: Context, lease: Lease, prefix: string, id: string): Promise<string | undefined> {
-  const searches = SEARCHES.get(context) ?? new Map<string, Search>();
+  const searches = context.state.get(Searches).byName;
   const name = `${lease.id}/${prefix}`;
   const latest = searches.get(name);
   if (latest?.hasStarted === false) return (await latest.found).get(id);
@@ -196,7 +198,7 @@ async function findClaim(context: Context, lease: Lease, prefix: string, id: str
     return retryInOutage(context, lease.signal, () => findClaims(context.store, lease, prefix));
   });
   const search: Search = { hasStarted: false, found };
-  SEARCHES.set(context, searches.set(name, search));
+  searches.set(name, search);
   try {
     return (await found).get(id);
   } finally {

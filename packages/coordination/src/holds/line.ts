@@ -72,13 +72,15 @@ interface View {
 }
 
 /** The waiters of each context, by line and in the order of their keys. */
-const WAITERS = new WeakMap<Context, Map<string, Waiter[]>>();
+class Waiters {
+  readonly byLine = new Map<string, Waiter[]>();
+}
 
 /** Joins the line, and resolves when the claim holds or may not wait. */
 export async function enterLine(context: Context, request: LineRequest): Promise<Outcome> {
   const { prefix, demand, compares = [], failure = [] } = request;
   const stop = new AnySignal(request.signal, context.closing);
-  const isBehindOwn = request.mayWait && WAITERS.get(context)?.has(prefix) === true;
+  const isBehindOwn = request.mayWait && context.state.get(Waiters).byLine.has(prefix);
   const limit = isBehindOwn ? 2 : firstPageSize(request);
   const look = {
     kind: "scan",
@@ -181,13 +183,13 @@ class Waiter {
   async untilHeld(atArrival: View): Promise<Revision | undefined> {
     const { prefix, mayWait } = this.#request;
     if (!mayWait) {
-      const view = this.#decides(atArrival) ? atArrival : await this.#look();
+      const view = this.#decides(atArrival) ? atArrival : await this.#readView();
       return this.#fits(view) ? view.revision : undefined;
     }
-    const lines = WAITERS.get(this.#context) ?? new Map<string, Waiter[]>();
+    const lines = this.#context.state.get(Waiters).byLine;
     if (!lines.has(prefix) && this.#fits(atArrival)) return atArrival.revision;
     const own = lines.get(prefix) ?? [];
-    WAITERS.set(this.#context, lines.set(prefix, own));
+    lines.set(prefix, own);
     this.#keyAhead = atArrival.ahead[0]?.key;
     // Answers may arrive in another order than the claims were created.
     own.splice(own.findLastIndex((other) => other.#key < this.#key) + 1, 0, this);
@@ -240,7 +242,7 @@ class Waiter {
     let known = first;
     return retryInOutage(this.#context, this.#signal, async () => {
       for (;;) {
-        const view = known ?? (await this.#look());
+        const view = known ?? (await this.#readView());
         known = undefined;
         if (this.#fits(view)) return view;
         known = await this.#untilUnblocked(view);
@@ -265,7 +267,7 @@ class Waiter {
   }
 
   /** Reads one page, so that all of it is of one revision (COL2). What the largest page does not decide has to wait. */
-  async #look(): Promise<View> {
+  async #readView(): Promise<View> {
     const { prefix, limit: stored } = this.#request;
     const range = { kind: "range", start: prefix, end: `${this.#key}\u0000` } as const;
     for (let size = firstPageSize(this.#request); ; size = Math.min(size * 16, limits.scanLimitMax)) {

@@ -136,7 +136,8 @@ export function createSequence(context: Context, name: string, sequenceOptions: 
   assertOptions(sequenceOptions, ["block"]);
   const { block: blockMin = 1 } = sequenceOptions;
   assertInteger("the block", blockMin, 1, BLOCK_MAX);
-  let [next, last] = [1, 0];
+  let next = 1;
+  let last = 0;
   let taking: Promise<void> | undefined;
   let callCount = 0;
   const take = async (): Promise<void> => {

@@ -13,13 +13,14 @@ interface Reading {
   readonly atMs: number;
 }
 
-const READINGS = new WeakMap<Context, Map<LeaseId, Reading | Promise<Reading>>>();
+class Readings {
+  readonly byLease = new Map<LeaseId, Reading | Promise<Reading>>();
+}
 
 /** @param grantedMs the lifetime, if the caller's write has just granted the lease */
 export async function remainingMsOf(context: Context, leaseId: LeaseId, grantedMs?: number): Promise<number> {
   const { clock, store } = context;
-  const readings = READINGS.get(context) ?? new Map<LeaseId, Reading | Promise<Reading>>();
-  READINGS.set(context, readings);
+  const readings = context.state.get(Readings).byLease;
   if (readings.size >= LEASES_MAX) readings.clear();
   const remember = (remainingMs = 0): Reading => {
     const reading = { remainingMs, atMs: clock.nowMs() };

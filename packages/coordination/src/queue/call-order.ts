@@ -6,8 +6,7 @@
  *      Calls that only read wait for nothing.
  */
 import { unlessAborted } from "@aspenjs/runtime/internal";
-import type { Context } from "../context.ts";
-import type { AnyQueue } from "./queue-parts.ts";
+import type { AnyQueue, NewJob } from "./queue-parts.ts";
 
 /**
  * `add` must hand its jobs to the batcher at once, which keeps their order from then on. `change` concerns the job or schedule with one id,
@@ -27,15 +26,20 @@ interface Order {
   readonly changes: Map<string | undefined, Promise<unknown>>;
   /** Calls that have not ended. */
   count: number;
-  /** The last call, for a later one that can join it. */
-  last?: Promise<unknown>;
+  /**
+   * The latest call, if it is an `add` with `replace` that has not begun. Further such calls append their jobs to it, and
+   * so share its writes. Any other call ends this, because later jobs must not overtake that call.
+   */
+  joinable?: { readonly jobs: NewJob[]; readonly call: Promise<readonly unknown[]> } | undefined;
 }
 
 /** By the prefix of the queue, while it has calls under way. */
-const ORDERS = new WeakMap<Context, Map<string, Order>>();
+class Orders {
+  readonly byQueue = new Map<string, Order>();
+}
 
 export function orderOf({ context, keys }: AnyQueue): Order | undefined {
-  return ORDERS.get(context)?.get(keys.prefix);
+  return context.state.get(Orders).byQueue.get(keys.prefix);
 }
 
 /** Resolves when all calls so far besides changes have ended. */
@@ -55,12 +59,13 @@ export function inOrder<Value>(
   signal: AbortSignal | undefined,
   work: () => Promise<Value>,
 ): Promise<Value> {
-  const orders = ORDERS.get(context) ?? new Map<string, Order>();
-  const order = orders.get(keys.prefix) ?? { changes: new Map<string, Promise<unknown>>(), count: 0 };
-  ORDERS.set(context, orders.set(keys.prefix, order));
+  const orders = context.state.get(Orders).byQueue;
+  const order: Order = orders.get(keys.prefix) ?? { changes: new Map<string, Promise<unknown>>(), count: 0 };
+  orders.set(keys.prefix, order);
   const { changes } = order;
   const leave = (): void => void ((order.count -= 1) === 0 && orders.delete(keys.prefix));
   order.count += 1;
+  order.joinable = undefined;
   if (kind === "add" && order.gate === undefined && changes.size === 0) return inRun(order, work(), leave);
   const adds = addsOf(order);
   const earlier = [
@@ -79,9 +84,11 @@ export function inOrder<Value>(
           () => ready,
         )
       : ended;
-  order.last = call;
   if (kind === "change") changes.set(ids[0], ended);
-  else [order.adds, order.gate] = [adds?.then(() => ended) ?? ended, gate];
+  else {
+    order.adds = adds?.then(() => ended) ?? ended;
+    order.gate = gate;
+  }
   void ended.then(() => {
     if (changes.get(ids[0]) === ended) changes.delete(ids[0]);
     if (order.gate === gate) order.gate = undefined;
@@ -99,7 +106,6 @@ function inRun<Value>(order: Order, call: Promise<Value>, leave: () => void): Pr
     if (order.run === run) order.run = undefined;
   };
   run.count += 1;
-  order.last = call;
   call.then(end, end);
   return call;
 }

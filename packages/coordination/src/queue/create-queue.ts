@@ -7,14 +7,11 @@ import { AnySignal, type WaitOptions } from "../signals.ts";
 import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
 import { inOrder, orderOf, type CallKind } from "./call-order.ts";
 import type { AddedJob, AddOptions } from "./job-options.ts";
-import { addedJob, QueueParts, setParts, type NewJob } from "./queue-parts.ts";
+import { addedJob, QueueHandle, QueueParts, type NewJob } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "../on-demand.ts";
-
-/** The jobs of a call of `add` with `replace` that has not begun. Further such calls join it, and so share its writes. */
-const GATHERED = new WeakMap<object, NewJob[]>();
 
 export function createQueue<Job, Result>(
   context: Context,
@@ -32,7 +29,7 @@ export function createQueue<Job, Result>(
       const work = async (): Promise<Value> => pick(await loadOnDemand(context.closing, signal))(parts, ...given);
       return kind === undefined ? work() : inOrder(parts, kind, given as string[], signal, work);
     };
-  const queue: Queue<Job, Result> = {
+  const members: Queue<Job, Result> = {
     name,
     dead: {
       list: onDemand((code) => code.listDead<Job>),
@@ -67,7 +64,7 @@ export function createQueue<Job, Result>(
     unschedule: onDemand((code) => code.removeSchedule, "change"),
     schedules: onDemand((code) => code.listSchedules),
   };
-  setParts(queue, parts);
+  const queue = Object.assign(new QueueHandle(parts), members);
   limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });
   limitArguments(queue, { get: 2, result: 2, list: 2, count: 2, counts: 1, workers: 1, isPaused: 1, untilEmpty: 1 });
   limitArguments(queue, { add: 2, addMany: 2, remove: 2, cancel: 2, wake: 2, clear: 1, pause: 1, resume: 1 });
@@ -82,25 +79,25 @@ async function add<Job>(parts: QueueParts<Job>, given: Job, options: AddOptions 
   return inOrder(parts, "add", [job.id], signal, async () => {
     for (;;) {
       const added = addedJob(job.id, (await writeBatched(parts.context, job.steps, signal))[0]);
-      if (added.isAdded || !(await (await loadOnDemand(signal)).buryIfLost(parts, added.id, call))) return added;
+      if (added.isAdded || !(await (await loadOnDemand(signal)).deadLetterIfLost(parts, added.id, call))) return added;
     }
   });
 }
 
 async function replace(job: NewJob, options: WaitOptions): Promise<AddedJob> {
   const { signal } = options;
-  let call = orderOf(job.queue)?.last as ReturnType<typeof OnDemand.addEach>;
-  const joined = signal === undefined ? GATHERED.get(call) : undefined;
-  const jobs = joined ?? [];
+  const joined = signal === undefined ? orderOf(job.queue)?.joinable : undefined;
+  const jobs = joined?.jobs ?? [];
   const place = jobs.push(job) - 1;
-  if (joined === undefined) {
-    call = inOrder(job.queue, "alone", [], signal, async () => {
+  const call =
+    joined?.call ??
+    inOrder(job.queue, "alone", [], signal, async () => {
       const { addEach } = await loadOnDemand(signal);
-      GATHERED.delete(call);
+      if (order?.joinable?.jobs === jobs) order.joinable = undefined;
       return addEach(jobs, options);
     });
-    if (signal === undefined) GATHERED.set(call, jobs);
-  }
+  const order: ReturnType<typeof orderOf> = orderOf(job.queue);
+  if (order !== undefined && signal === undefined) order.joinable = { jobs, call };
   const result = (await call)[place] as AddedJob | { readonly error: unknown };
   if ("error" in result) throw result.error;
   return result;

@@ -134,15 +134,18 @@ export class QueueParts<Job> {
 /** For code that does not look into jobs. */
 export type AnyQueue = Pick<QueueParts<unknown>, "context" | "keys" | "defaults" | "storeJob">;
 
-const PARTS = new WeakMap<object, unknown>();
+/** The object that a program gets as a queue. Its parts are private, but `tx.enqueue(queue, job)` needs them. */
+export class QueueHandle {
+  readonly #parts: unknown;
 
-export function setParts<Job>(queue: JobTarget<Job>, parts: QueueParts<Job>): void {
-  PARTS.set(queue, parts);
-}
+  constructor(parts: AnyQueue) {
+    this.#parts = parts;
+  }
 
-/** `undefined` for anything but a queue. */
-export function partsOf<Job>(queue: JobTarget<Job>): QueueParts<Job> | undefined {
-  return PARTS.get(queue) as QueueParts<Job> | undefined;
+  /** Returns the parts of a queue, or `undefined` if the argument is anything else. */
+  static partsOf<Job>(queue: JobTarget<Job>): QueueParts<Job> | undefined {
+    return queue instanceof QueueHandle && #parts in queue ? (queue.#parts as QueueParts<Job>) : undefined;
+  }
 }
 
 function assertId(what: string, id: string): void {

@@ -56,7 +56,10 @@ let slabEnd = 0;
 
 function allocate(byteLength: number): Uint8Array {
   if (byteLength > SLAB_BYTES / 4) return new Uint8Array(byteLength);
-  if (slabEnd + byteLength > slab.byteLength) [slab, slabEnd] = [new ArrayBuffer(SLAB_BYTES), 0];
+  if (slabEnd + byteLength > slab.byteLength) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    slabEnd = 0;
+  }
   slabEnd += byteLength;
   return new Uint8Array(slab, slabEnd - byteLength, byteLength);
 }

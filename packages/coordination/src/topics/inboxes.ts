@@ -7,6 +7,7 @@ import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/api
 import { blobReaderOf, environmentOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
+import { stateOfStore } from "../lazy-state.ts";
 import { AnySignal } from "../signals.ts";
 import { Backlog, laggedError, type Budget } from "./backlog.ts";
 import { decodeMessageBatch } from "./message-batch.ts";
@@ -14,13 +15,9 @@ import { decodeMessageBatch } from "./message-batch.ts";
 const WATCHES_MAX = { ofTopics: 256, withNamespaces: 512 };
 const MESSAGES_PER_TURN = 4_096;
 
-const BY_STORE = new WeakMap<KeyValueStore, Inboxes>();
-
 /** @param store not a namespace, so that all views of a client get the same result */
 export function inboxesOf(store: KeyValueStore): Inboxes {
-  const inboxes = BY_STORE.get(store) ?? new Inboxes(store);
-  BY_STORE.set(store, inboxes);
-  return inboxes;
+  return stateOfStore(store).get(Inboxes);
 }
 
 class Inboxes {

@@ -7,6 +7,7 @@ import { isOutage, originOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../context.ts";
+import { stateOfStore } from "../lazy-state.ts";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 
 /** Small enough not to delay the writes of others. A larger message travels alone. */
@@ -32,18 +33,18 @@ interface Outbox {
 }
 
 /** Only topics with waiting messages have one. */
-const OUTBOXES = new WeakMap<Context, Map<string, Outbox>>();
-
-interface Writes {
-  count: number;
-  readonly waiting: PromiseWithResolvers<void>[];
+class Outboxes {
+  readonly byKey = new Map<string, Outbox>();
 }
 
-const WRITES = new WeakMap<KeyValueStore, Writes>();
+class Writes {
+  count = 0;
+  readonly waiting: PromiseWithResolvers<void>[] = [];
+}
 
 export function post(context: Context, key: string, message: Uint8Array): Promise<void> {
   throwIfAborted(context.closing);
-  const outboxes = OUTBOXES.get(context) ?? new Map<string, Outbox>();
+  const outboxes = context.state.get(Outboxes).byKey;
   const outbox = outboxes.get(key) ?? { batches: [], bytes: 0, count: 0 };
   const bytes = LENGTH_BYTES + message.length;
   if (outbox.count === WAITING_MESSAGES_MAX || outbox.bytes + bytes > WAITING_BYTES_MAX) {
@@ -64,7 +65,7 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
   outbox.bytes += bytes;
   outbox.count += 1;
   if (!outboxes.has(key)) {
-    OUTBOXES.set(context, outboxes.set(key, outbox));
+    outboxes.set(key, outbox);
     void context.delayClose(async () => {
       while (outbox.count > 0) await writeNext(context, key, outbox);
       outboxes.delete(key);
@@ -92,8 +93,7 @@ async function writeNext({ store, origin, retryClock }: Context, key: string, ou
 }
 
 async function inTurn(client: KeyValueStore, write: () => Promise<unknown>): Promise<void> {
-  const writes = WRITES.get(client) ?? { count: 0, waiting: [] };
-  WRITES.set(client, writes);
+  const writes = stateOfStore(client).get(Writes);
   if (writes.count < WRITES_AT_A_TIME) writes.count += 1;
   else {
     const turn = Promise.withResolvers<void>();

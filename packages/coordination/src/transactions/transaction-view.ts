@@ -3,7 +3,7 @@ import { json, namespacePrefix, text, type Codec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { AddOptions, JobTarget } from "../queue/job-options.ts";
-import { partsOf } from "../queue/queue-parts.ts";
+import { QueueHandle } from "../queue/queue-parts.ts";
 import { assertCodec, decodeWith, encodeWith } from "./codecs.ts";
 import type { Draft } from "./draft.ts";
 import type { Transaction, TransactionPutOptions } from "./transaction.ts";
@@ -73,7 +73,7 @@ class TransactionView<Value> implements Transaction<Value> {
   }
 
   enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: Omit<AddOptions, "signal">): void {
-    const parts = partsOf(queue);
+    const parts = QueueHandle.partsOf(queue);
     if (parts?.context.origin !== this.#draft.context.origin) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");
     }

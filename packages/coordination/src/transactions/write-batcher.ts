@@ -70,8 +70,6 @@ export function countFitting<Item>(
   return position < 0 ? commands.length : Math.max(1, position);
 }
 
-const BATCHERS = new WeakMap<Context, WriteBatcher>();
-
 /** Applies the steps together, perhaps with those of other calls. They must not set or delete keys directly. */
 export async function writeBatched(
   context: Context,
@@ -80,9 +78,7 @@ export async function writeBatched(
 ): Promise<readonly OperationResult[]> {
   throwIfAborted(signal);
   throwIfAborted(context.closing);
-  const batcher = BATCHERS.get(context) ?? new WriteBatcher(context);
-  BATCHERS.set(context, batcher);
-  return (await batcher.write(transaction(steps), signal)).results;
+  return (await context.state.get(WriteBatcher).write(transaction(steps), signal)).results;
 }
 
 class WriteBatcher {

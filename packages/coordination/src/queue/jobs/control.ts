@@ -9,7 +9,7 @@ import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { isOutage, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
-import { isFull } from "../../retry.ts";
+import { isFull } from "../full-store.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -26,7 +26,7 @@ import { deadRemoval } from "./dead-letters.ts";
 import { findLive, workerOf, type Found } from "./find.ts";
 import { currentHeader } from "./inspection.ts";
 import { dropData, dropSuccessor, emptyMove, takeOut, takeOutOfGroup } from "./job-steps.ts";
-import { buryIfLost } from "./lost-jobs.ts";
+import { deadLetterIfLost } from "./lost-jobs.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 
@@ -68,7 +68,7 @@ async function change(
   assertOptions(options, ["signal"]);
   for (;;) {
     const found = await findLive(queue, id, options);
-    if (found === undefined) return void (await buryIfLost(queue, id, options));
+    if (found === undefined) return void (await deadLetterIfLost(queue, id, options));
     const steps = await stepsOf(found);
     if (typeof steps === "boolean") return steps;
     if ((await queue.context.store.write(await guarded(queue, found, steps, options), options)).succeeded) return true;

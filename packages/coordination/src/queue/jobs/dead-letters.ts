@@ -59,7 +59,7 @@ export async function removeDead(queue: AnyQueue, id: string, options: OneOption
 }
 
 /** The job keeps its steps. */
-function revival(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
+function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
   const {
     at: _at,
     used: _used,
@@ -91,7 +91,7 @@ export async function retryDead(queue: AnyQueue, id: string, given: OneOptions =
     break;
   }
   if (entry === undefined) return false;
-  const ifFree = revival(queue, { ...(await readJob(queue, entry, options)), id, entry });
+  const ifFree = retryCommand(queue, { ...(await readJob(queue, entry, options)), id, entry });
   const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
   if (result?.kind !== "transaction") return false;
   if (result.succeeded) return true;
@@ -122,6 +122,6 @@ export async function retryAllDead(
     // A job whose content is gone stays dead.
     if (found.payload === NO_BYTES || !isChosen(found)) return undefined;
     const mayHaveLater = next?.key.startsWith(queue.keys.deadPrefix(found.id)) ?? true;
-    return mayHaveLater && !(await isLastChosen(found)) ? undefined : revival(queue, found);
+    return mayHaveLater && !(await isLastChosen(found)) ? undefined : retryCommand(queue, found);
   });
 }

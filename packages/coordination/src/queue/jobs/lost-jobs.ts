@@ -18,7 +18,7 @@ import { promoteSuccessor, successorsPrefix, takeOutOfGroup } from "./job-steps.
 const SEARCHED_JOBS_MAX = 10_000;
 
 /** Leaves a dead letter without content. @returns whether the job was lost */
-export async function buryIfLost(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+export async function deadLetterIfLost(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
   const { context, keys } = queue;
   const { missing } = await searchJob(queue, id, options);
   if (missing === undefined) return false;
@@ -78,7 +78,7 @@ async function stampsUnder(
 }
 
 /** Compares the ids of a queue with its jobs. */
-export async function buryLostJobs(
+export async function deadLetterLostJobs(
   queue: AnyQueue,
   report: (error: unknown) => void,
   options: WaitOptions,
@@ -92,7 +92,8 @@ export async function buryLostJobs(
   const stamps = await stampsUnder(queue, keys.jobs, options);
   for await (const { key, modRevision } of scanAll(context.store, ids, options)) {
     const id = idIn(keys.ids, key);
-    if (modRevision > revision || stamps.has(nearStamp(key, -1)) || !(await buryIfLost(queue, id, options))) continue;
+    if (modRevision > revision || stamps.has(nearStamp(key, -1))) continue;
+    if (!(await deadLetterIfLost(queue, id, options))) continue;
     report(new AspenError("corrupt", `the record of job "${id}" is missing; add the job again`, { details: { id } }));
   }
 }

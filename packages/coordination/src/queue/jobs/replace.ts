@@ -10,7 +10,7 @@ import { addedJob, type NewJob } from "../queue-parts.ts";
 import { guarded, removalOf } from "./control.ts";
 import { findLive, hasStarted } from "./find.ts";
 import { dropSuccessor, storeSuccessor } from "./job-steps.ts";
-import { buryIfLost } from "./lost-jobs.ts";
+import { deadLetterIfLost } from "./lost-jobs.ts";
 
 /** A replacement takes up to 20 of the 1,000 items of a transaction. */
 const JOBS_PER_WRITE = 50;
@@ -64,7 +64,7 @@ async function planJob(job: NewJob, options: WaitOptions, ending: string | undef
   if (nameOf(job) === ending) return { removal: dropSuccessor(keys, id), steps };
   const found = await findLive(queue, id, options);
   if (found === undefined) {
-    await buryIfLost(queue, id, options);
+    await deadLetterIfLost(queue, id, options);
     return { compares: [isFree], removal: dropSuccessor(keys, id), steps };
   }
   if (replace === "always" || !hasStarted(keys, found)) {

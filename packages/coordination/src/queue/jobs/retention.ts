@@ -1,7 +1,6 @@
 /** Completed and cancelled jobs. The cluster ends them by age, and clients trim them by count. */
 import { limits, type KeyValueEntry, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
 import { scanPages } from "@aspenjs/api/views";
-import type { Context } from "../../context.ts";
 import { escapeName, unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -20,7 +19,9 @@ const JOBS_PER_WRITE = 200;
 const DIGITS = 9;
 const encoder = new TextEncoder();
 /** Orders the jobs that end within one millisecond. */
-const COUNTS = new WeakMap<Context, number>();
+class KeptJobCounter {
+  count = 0;
+}
 
 /** (QT5) The bound of the job's producer counts only until the queue has one. */
 export function retentionOf(
@@ -54,9 +55,9 @@ export function keepAfterEnd(
 ): TransactionOperation[] {
   const { context, keys } = queue;
   const { id = "" } = job.header;
-  const count = (COUNTS.get(context) ?? 0) + 1;
-  COUNTS.set(context, count);
-  const folder = `${state}/${[timeMs, count].map((number) => Math.floor(number).toString(36).padStart(DIGITS, "0")).join("")}/`;
+  const counter = context.state.get(KeptJobCounter);
+  counter.count += 1;
+  const folder = `${state}/${[timeMs, counter.count].map((number) => Math.floor(number).toString(36).padStart(DIGITS, "0")).join("")}/`;
   const lifetime = retention.ageMs === undefined ? {} : { ttlMs: retention.ageMs };
   return [
     {

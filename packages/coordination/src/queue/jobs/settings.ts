@@ -4,7 +4,7 @@
  * QT5  A stored bound comes before that of any queue object or job. Workers store theirs when they start.
  */
 import type { Compare } from "@aspenjs/api";
-import { isFull } from "../../retry.ts";
+import { isFull } from "../full-store.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { transaction } from "../../transactions/write-batcher.ts";

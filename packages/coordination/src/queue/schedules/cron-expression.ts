@@ -59,7 +59,10 @@ const WEEKDAY: Field = {
 };
 const YEAR: Field = { name: "year", min: 1, max: YEAR_MAX };
 
-const [SUNDAY, MONDAY, FRIDAY, SATURDAY] = [0, 1, 5, 6];
+const SUNDAY = 0;
+const MONDAY = 1;
+const FRIDAY = 5;
+const SATURDAY = 6;
 const WEEK_DAYS = 7;
 
 const NICKNAMES = new Map([

@@ -33,7 +33,8 @@ export function cronTimes(expression: CronExpression, timeZone: string): NextOcc
         const changeMs = firstWithOffset(offsetMsAt, laterOffsetMs, afterMs, untilMs);
         const isSkipped = foundMs + offsetMs < changeMs + laterOffsetMs;
         if (isSkipped && expression.hasFixedTimes) return changeMs;
-        [afterMs, offsetMs] = [changeMs - 1, laterOffsetMs];
+        afterMs = changeMs - 1;
+        offsetMs = laterOffsetMs;
       } else if (foundMs === Infinity) {
         return undefined;
       } else if (foundMs > untilMs) {
@@ -53,7 +54,9 @@ export function cronTimes(expression: CronExpression, timeZone: string): NextOcc
 function nextOnWall(expression: CronExpression, afterMs: number): number {
   const time = new Date((Math.floor(afterMs / SECOND_MS) + 1) * SECOND_MS);
   while (time.getUTCFullYear() <= YEAR_MAX) {
-    const [year, month, day] = [time.getUTCFullYear(), time.getUTCMonth(), time.getUTCDate()];
+    const year = time.getUTCFullYear();
+    const month = time.getUTCMonth();
+    const day = time.getUTCDate();
     const monthLength = (Date.UTC(year, month + 1) - Date.UTC(year, month)) / DAY_MS;
     if (!expression.hasYear(year)) time.setTime(Date.UTC(year + 1, 0));
     else if (!expression.hasMonth(month + 1)) time.setTime(Date.UTC(year, month + 1));
@@ -75,7 +78,8 @@ function isRepeated(offsetMsAt: OffsetAt, atMs: number): boolean {
 
 /** A binary search for the moment at which the offset changes. */
 function firstWithOffset(offsetMsAt: OffsetAt, offsetMs: number, afterMs: number, untilMs: number): number {
-  let [lowMs, highMs] = [afterMs, untilMs];
+  let lowMs = afterMs;
+  let highMs = untilMs;
   while (highMs - lowMs > 1) {
     const middleMs = Math.floor((lowMs + highMs) / 2);
     if (offsetMsAt(middleMs) === offsetMs) highMs = middleMs;

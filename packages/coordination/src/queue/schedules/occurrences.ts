@@ -17,7 +17,8 @@ export function occurrencesOf({
 
 /** The last occurrence up to `untilMs`, by a binary search: a schedule may have missed millions. */
 export function lastOccurrence(next: NextOccurrence, firstMs: number, untilMs: number): number {
-  let [lastMs, highMs] = [firstMs, untilMs];
+  let lastMs = firstMs;
+  let highMs = untilMs;
   while (lastMs < highMs) {
     const middleMs = Math.floor((lastMs + highMs) / 2);
     const foundMs = next(middleMs) ?? Infinity;

@@ -9,8 +9,8 @@ import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@a
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
-import type { Context } from "../../context.ts";
-import { retryInOutage, retryUntilStored } from "../../retry.ts";
+import { retryInOutage } from "../../retry.ts";
+import { retryUntilStored } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
@@ -33,12 +33,13 @@ type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
 /** A worker, or the id of a schedule that was defined here. */
 type User = object | string;
 
-const SCHEDULERS = new WeakMap<Context, Map<string, Scheduler>>();
+class Schedulers {
+  readonly byQueue = new Map<string, Scheduler>();
+}
 
 /** Runs one scheduler for the queue in this context, until all users have released it or the context closes. */
 export function useScheduler(parts: Parts, user: User, report: (error: unknown) => void): void {
-  const all = SCHEDULERS.get(parts.context) ?? new Map<string, Scheduler>();
-  SCHEDULERS.set(parts.context, all);
+  const all = parts.context.state.get(Schedulers).byQueue;
   const before = all.get(parts.keys.prefix);
   const scheduler =
     before?.isRunning === true ? before : outsideContext(() => new Scheduler(parts, report, before?.users));
@@ -47,11 +48,11 @@ export function useScheduler(parts: Parts, user: User, report: (error: unknown) 
 }
 
 export async function releaseScheduler({ context, keys }: Parts, user: User): Promise<void> {
-  const all = SCHEDULERS.get(context);
-  const scheduler = all?.get(keys.prefix);
+  const all = context.state.get(Schedulers).byQueue;
+  const scheduler = all.get(keys.prefix);
   scheduler?.users.delete(user);
   if (scheduler?.users.size !== 0) return;
-  all?.delete(keys.prefix);
+  all.delete(keys.prefix);
   await scheduler.stop();
 }
 
@@ -134,7 +135,8 @@ class Scheduler {
       const clusterMs = isAsking
         ? await retryInOutage(context, signal, async () => store.clusterTime?.({ signal }))
         : undefined;
-      const [startMs, localStartMs] = [clusterMs ?? clock.wallMs(), clock.nowMs()];
+      const startMs = clusterMs ?? clock.wallMs();
+      const localStartMs = clock.nowMs();
       const nowMs = (): number => Math.floor(startMs + (clock.nowMs() - localStartMs));
       const writes: Promise<void>[] = [];
       for (const [key, schedule] of this.#known) {

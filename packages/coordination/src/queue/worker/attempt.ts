@@ -7,7 +7,8 @@
 import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { backOff, isFull, retryInOutage } from "../../retry.ts";
+import { backOff, retryInOutage } from "../../retry.ts";
+import { isFull } from "../full-store.ts";
 import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/stale-reads.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -23,7 +24,7 @@ import { HandlerRun } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { committed, completed, failed, movedBack, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
-import type { Survivor } from "./trials.ts";
+import type { CrashedJob } from "./trials.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
@@ -41,7 +42,7 @@ export interface AttemptHost<Job> {
   /** The ids whose handlers run, which may be longer than their attempts. */
   readonly runningIds: Set<string>;
   /** `undefined` if the worker has no reason to doubt that it has its jobs. */
-  untilSure(): Promise<void> | undefined;
+  untilOwnershipConfirmed(): Promise<void> | undefined;
   tell(event: WorkerEvent<Attempt<Job>>): void;
   readonly fail: (error: unknown) => void;
 }
@@ -61,7 +62,7 @@ export class Attempt<Job> {
   readonly #wakes = { latest: 0, used: 0 };
   #run: Run | undefined;
   #endParking: (() => void) | undefined;
-  #survivor: Survivor | undefined;
+  #crashedJob: CrashedJob | undefined;
   #data: JobData | undefined;
   #draft: Draft | undefined;
   #controller: AbortController | undefined;
@@ -91,7 +92,7 @@ export class Attempt<Job> {
   }
 
   awaitTrial(): void {
-    this.#host.pool.trials.lineUp(this.#asSurvivor());
+    this.#host.pool.trials.lineUp(this.#asCrashedJob());
   }
 
   start(): void {
@@ -113,9 +114,11 @@ export class Attempt<Job> {
     if (kind === "retried") claimed.noteUnrecordedFailure();
     claimed.job = { ...claimed.job, header: { ...claimed.job.header, asleep: job?.header.asleep } };
     this.#leaveTrials();
-    this.#run = this.#controller = undefined;
+    this.#run = undefined;
+    this.#controller = undefined;
     this.#endParking = () => {
-      [this.#endParking, this.#wakes.used] = [undefined, this.#wakes.latest];
+      this.#endParking = undefined;
+      this.#wakes.used = this.#wakes.latest;
       this.#clearTimers();
       this.#host.tell({ kind: "rested", job: this });
     };
@@ -165,8 +168,8 @@ export class Attempt<Job> {
     });
   }
 
-  async untilSure(): Promise<void> {
-    await this.#host.untilSure();
+  async untilOwnershipConfirmed(): Promise<void> {
+    await this.#host.untilOwnershipConfirmed();
   }
 
   #examine(): void {
@@ -205,7 +208,7 @@ export class Attempt<Job> {
 
   /** (QA1) Stores that the job has survived a crash, before it can cause the next one. */
   async #recordCrash(): Promise<void> {
-    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asSurvivor(), this.claimed.past === "suspect");
+    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), this.claimed.past === "suspect");
     await Promise.all([ready, this.#rewrite(isIsolated)]);
   }
 
@@ -224,8 +227,8 @@ export class Attempt<Job> {
     }
   }
 
-  #asSurvivor(): Survivor {
-    return (this.#survivor ??= {
+  #asCrashedJob(): CrashedJob {
+    return (this.#crashedJob ??= {
       crashCount: this.claimed.crashCount,
       lastStartedAt: this.claimed.job.header.startedAt ?? 0,
       ttlMs: this.#host.parts.ttlMs,
@@ -235,15 +238,15 @@ export class Attempt<Job> {
   }
 
   #leaveTrials(): void {
-    if (this.#survivor !== undefined) this.#host.pool.trials.leave(this.#survivor);
-    this.#survivor = undefined;
+    if (this.#crashedJob !== undefined) this.#host.pool.trials.leave(this.#crashedJob);
+    this.#crashedJob = undefined;
   }
 
   #startInTurn(): void {
     const host = this.#host;
     host.pool.inTurn(() => {
       if (this.#isOver) return;
-      const wait = host.untilSure();
+      const wait = host.untilOwnershipConfirmed();
       if (wait !== undefined) void wait.then(() => this.#startInTurn());
       // QA2
       else if (host.runningIds.has(this.claimed.id)) {

@@ -4,7 +4,7 @@ import { generatedId, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts"
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
-import type { Past } from "./core/messages.ts";
+import type { CrashHistory } from "./core/messages.ts";
 import type { Claim } from "./outcomes.ts";
 
 const ATTEMPTS_DEFAULT = 3;
@@ -65,7 +65,7 @@ export class ClaimedJob {
     return (crashes ?? Number(trial !== undefined)) + this.#unrecorded.crashes;
   }
 
-  get past(): Past {
+  get past(): CrashHistory {
     if (this.#unrecorded.crashes === 0) return "clean";
     return this.crashCount >= SUSPECT_CRASHES_MIN ? "suspect" : "crashed";
   }
@@ -90,7 +90,9 @@ export class ClaimedJob {
 
   /** Call it after the worker has rewritten the job, whose header then includes the crash. */
   noteRewritten(job: StoredJob): void {
-    [this.job, this.version, this.#unrecorded] = [job, CLAIMED_VERSION, { attempts: 0, crashes: 0 }];
+    this.job = job;
+    this.version = CLAIMED_VERSION;
+    this.#unrecorded = { attempts: 0, crashes: 0 };
   }
 
   /** Workers have moved a large job back this often while they closed. A return and the next claim each raise the version. */

@@ -137,7 +137,10 @@ export class HandlerRun {
     }
     const result = host.data.step(escapeName("the name of a step", name), () => this.#call(name, run));
     steps.set(name, result);
-    if (this.#openStepCount++ > 0) [this.#hasParallelSteps, this.#currentStep] = [true, undefined];
+    if (this.#openStepCount++ > 0) {
+      this.#hasParallelSteps = true;
+      this.#currentStep = undefined;
+    }
     try {
       const stored = await result;
       for (const read of stored.reads ?? []) (this.#neededReads ??= new Map()).set(read, name);

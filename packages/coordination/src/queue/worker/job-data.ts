@@ -2,7 +2,8 @@ import type { TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { entriesUnder } from "../../holds/claims.ts";
-import { isFull, retryInOutage, waitForSpace } from "../../retry.ts";
+import { retryInOutage } from "../../retry.ts";
+import { isFull, waitForSpace } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
 import { dataPrefix } from "../jobs/job-steps.ts";
 import { messageOf } from "../problems.ts";
@@ -21,7 +22,7 @@ interface DataHost {
   readonly startedAt: number | undefined;
   /** Takes effect only while the worker has the job. */
   write(steps: readonly TransactionOperation[]): Promise<void>;
-  untilSure(): Promise<void>;
+  untilOwnershipConfirmed(): Promise<void>;
 }
 
 /** The value of a step's key. `reads` names what the handler has read through `tx` while this and other steps ran. */
@@ -62,7 +63,7 @@ export class JobData {
     const key = `${this.#prefix}steps/${name}`;
     const stored = await (this.#stored ??= this.#read());
     if (!stored.has(key)) {
-      await this.#host.untilSure();
+      await this.#host.untilOwnershipConfirmed();
       throwIfAborted(signal);
       if (stored.size + this.#runningCount >= STEPS_MAX) {
         throw new AspenError("batch_too_large", `a job has at most ${STEPS_MAX} steps; add further jobs instead`);

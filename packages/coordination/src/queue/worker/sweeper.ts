@@ -3,14 +3,14 @@ import { stampOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { onAbort, sleep } from "@aspenjs/runtime/internal";
-import { retryUntilStored } from "../../retry.ts";
+import { retryUntilStored } from "../full-store.ts";
 import type { WaitOptions } from "../../signals.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";
 import { deadRemoval } from "../jobs/dead-letters.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { applyAge } from "../jobs/kept-ages.ts";
-import { buryLostJobs, promoteLeftSuccessors } from "../jobs/lost-jobs.ts";
+import { deadLetterLostJobs, promoteLeftSuccessors } from "../jobs/lost-jobs.ts";
 import { retentionOf, trimKept } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
 import { countKeys, readLogTime } from "../queue-counts.ts";
@@ -60,20 +60,19 @@ export class Sweeper {
     try {
       while (!stopping.aborted || this.#due.size > 0) {
         if (this.#due.size === 0) await new Promise<void>((resolve) => (this.#wake = resolve));
-        const [revision, hasCompleted, hasDead] = [
-          this.#revision,
-          this.#due.delete("completed"),
-          this.#due.delete("dead"),
-        ];
+        const revision = this.#revision;
+        const hasCompleted = this.#due.delete("completed");
+        const hasDead = this.#due.delete("dead");
         await sleep(context.retryClock, DELAY_MS, stopping);
         await retryUntilStored(context, signal, this.#report, async () => {
           // Another worker may have stored wider bounds since this one last had a turn.
           await this.#settings.define({ signal });
-          const [kept, dead] = [this.#settings.boundOf("completed"), this.#settings.boundOf("dead")];
+          const kept = this.#settings.boundOf("completed");
+          const dead = this.#settings.boundOf("dead");
           if (hasCompleted && kept !== undefined) await this.#trimKept(kept, revision, { signal });
           if (hasDead && dead !== undefined) await this.#trimDead(dead, { signal });
           if (stopping.aborted || context.clock.nowMs() < this.#searchedAtMs + SEARCH_INTERVAL_MS) return;
-          await buryLostJobs(this.#queue, this.#report, { signal: stopping });
+          await deadLetterLostJobs(this.#queue, this.#report, { signal: stopping });
           await promoteLeftSuccessors(this.#queue, { signal: stopping });
           this.#searchedAtMs = context.clock.nowMs();
         });

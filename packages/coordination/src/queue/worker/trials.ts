@@ -19,7 +19,7 @@ const PATIENCE_TTLS_MAX = 60;
 const PATIENCE_GROWTH = 8;
 
 /** A job that has come back from a crash. */
-export interface Survivor {
+export interface CrashedJob {
   readonly crashCount: number;
   /** When its handler last started, by the wall clock. */
   readonly lastStartedAt: number;
@@ -33,10 +33,10 @@ export interface Survivor {
 export class Trials {
   readonly #clock: Clock;
   /** The suspects that wait for their trial. The last element starts next. */
-  readonly #line: Survivor[] = [];
+  readonly #line: CrashedJob[] = [];
   /** The jobs from a crash whose handlers run or are about to start, with their start times. */
-  readonly #running = new Map<Survivor, number>();
-  #isolated: Survivor | undefined;
+  readonly #running = new Map<CrashedJob, number>();
+  #isolated: CrashedJob | undefined;
   #gatheredAtMs = 0;
   #cancelTimer: CancelTimer | undefined;
 
@@ -44,7 +44,7 @@ export class Trials {
     this.#clock = clock;
   }
 
-  lineUp(suspect: Survivor): void {
+  lineUp(suspect: CrashedJob): void {
     if (this.#line.length === 0) this.#gatheredAtMs = this.#clock.nowMs() + GATHER_TTLS * suspect.ttlMs;
     const before = this.#line.findLastIndex((other) => other.lastStartedAt < suspect.lastStartedAt);
     this.#line.splice(before + 1, 0, suspect);
@@ -56,24 +56,24 @@ export class Trials {
    * @returns whether its trial is isolated, and a promise that the job must wait for
    */
   begin(
-    survivor: Survivor,
+    crashedJob: CrashedJob,
     isSuspect: boolean,
   ): { readonly isIsolated: boolean; readonly ready: Promise<void> | undefined } {
-    this.#running.delete(survivor);
-    this.#running.set(survivor, this.#clock.nowMs());
+    this.#running.delete(crashedJob);
+    this.#running.set(crashedJob, this.#clock.nowMs());
     const ready = this.#isolated?.endIsolation();
     const isIsolated = isSuspect && this.#running.size === 1;
-    this.#isolated = isIsolated ? survivor : undefined;
+    this.#isolated = isIsolated ? crashedJob : undefined;
     this.#plan();
     return { isIsolated, ready };
   }
 
   /** Its attempt is over, or has never started. */
-  leave(survivor: Survivor): void {
-    const place = this.#line.lastIndexOf(survivor);
+  leave(crashedJob: CrashedJob): void {
+    const place = this.#line.lastIndexOf(crashedJob);
     if (place >= 0) this.#line.splice(place, 1);
-    if (this.#isolated === survivor) this.#isolated = undefined;
-    this.#running.delete(survivor);
+    if (this.#isolated === crashedJob) this.#isolated = undefined;
+    this.#running.delete(crashedJob);
     this.#plan();
   }
 

@@ -1,14 +1,15 @@
 /** The store's side of a worker: it makes a transaction of each turn, and reads what the worker has when a guard has failed. */
 import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
-import { isFull, retryInOutage, retryUntilStored } from "../../retry.ts";
+import { retryInOutage } from "../../retry.ts";
+import { isFull, retryUntilStored } from "../full-store.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, stampIn } from "../queue-keys.ts";
 import type { Attempt } from "./attempt.ts";
-import type { Item, Surroundings, Turn, WorkerEvent } from "./core/messages.ts";
+import type { Item, QueueStatus, Turn, WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
 import { Throttle } from "./throttle.ts";
@@ -62,7 +63,7 @@ export class Turns<Job> {
     return this.#host.parts.queue.context.clock.nowMs() + this.#logOffsetMs;
   }
 
-  get surroundings(): Surroundings<Attempt<Job>> {
+  get queueStatus(): QueueStatus<Attempt<Job>> {
     const { turn, isStale } = this.own;
     const { hasWork } = this.#notifier;
     const permitCount = this.#throttle?.permitCount ?? Infinity;
@@ -114,18 +115,18 @@ export class Turns<Job> {
     const host = this.#host;
     const { own } = this;
     const { queue } = host.parts;
-    const patiently = <Value>(call: () => Promise<Value>) =>
+    const withRetries = <Value>(call: () => Promise<Value>) =>
       retryUntilStored(queue.context, signal, host.reportFull, call);
     const { turn, revision } = own;
-    await patiently(() => this.settings.define({ signal }));
-    const sent = new Set((await patiently(() => own.refresh(signal))) ? host.core.outcomesSentIn(turn) : []);
+    await withRetries(() => this.settings.define({ signal }));
+    const sent = new Set((await withRetries(() => own.refresh(signal))) ? host.core.outcomesSentIn(turn) : []);
     const wanted = [...host.attempts.values()].flatMap((attempt) => (sent.has(attempt) ? [] : attempt.claimed));
-    const { active, woken, isPaused } = await patiently(() => readWorkerJobs(queue, own, wanted, signal));
+    const { active, woken, isPaused } = await withRetries(() => readWorkerJobs(queue, own, wanted, signal));
     if (active.size > 0 && this.#logOffsetMs === -Infinity) {
-      this.#noteLogTime(await patiently(() => readLogTime(queue, { signal })), 0);
+      this.#noteLogTime(await withRetries(() => readLogTime(queue, { signal })), 0);
     }
     const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
-    const isTouched = sent.size > 0 && (await patiently(readOwn)).entry?.modRevision !== revision;
+    const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
     const present = new Set<Attempt<Job>>();
     for (const [key, attempt] of host.attempts) {
       const entry = active.get(key);

@@ -3,7 +3,8 @@ import { isOutage } from "@aspenjs/api/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
-import { isFull, retryInOutage } from "../../retry.ts";
+import { retryInOutage } from "../../retry.ts";
+import { isFull } from "../full-store.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { exists, isUnchanged, moveOne, prefixRange, type QueueKeys } from "../queue-keys.ts";
 import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
@@ -84,7 +85,8 @@ export class WorkerKeys {
       );
       const [own, current, next] = entries;
       if (own?.leaseId !== undefined && own.leaseId === this.#lease.id && (current ?? next) !== undefined) {
-        [this.revision, this.#leaseId] = [own.modRevision, own.leaseId];
+        this.revision = own.modRevision;
+        this.#leaseId = own.leaseId;
         if (this.#changedRevision <= revision) this.#changedRevision = 0;
         if (next !== undefined) this.turn += 1;
         return next !== undefined;

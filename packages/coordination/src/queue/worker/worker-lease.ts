@@ -3,7 +3,8 @@ import { elapsedMs, isOutage, now, type Moment } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext, sleep, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "../../context.ts";
-import { isFull, retryInOutage } from "../../retry.ts";
+import { retryInOutage } from "../../retry.ts";
+import { isFull } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
 
 const RENEWALS_PER_TTL = 6;

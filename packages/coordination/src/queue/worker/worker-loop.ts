@@ -2,7 +2,8 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unreachable } from "@aspenjs/runtime/internal";
-import { backOff, waitForSpace } from "../../retry.ts";
+import { backOff } from "../../retry.ts";
+import { waitForSpace } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
 import { infoOf } from "../jobs/find.ts";
 import { asError } from "../problems.ts";
@@ -36,7 +37,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly #timers: Partial<Record<"givingUp" | "stuck", CancelTimer>> = {};
   /** What the loop waits for before its next plan. */
   #wait: { readonly until: Promise<void>; readonly wake?: () => void } | undefined;
-  #doubt: Promise<void> | undefined;
+  #ownershipCheck: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
   #reportedFullAtMs = -Infinity;
 
@@ -96,13 +97,15 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     this.tell({ kind: "claimed", job });
   }
 
-  untilSure(): Promise<void> | undefined {
+  untilOwnershipConfirmed(): Promise<void> | undefined {
     const { leaving } = this;
-    const isSure = (): boolean => leaving.aborted || (!this.core.isBehind && this.turns.own.checkFresh());
-    if (this.#doubt !== undefined || isSure()) return this.#doubt;
-    return (this.#doubt = (async () => {
-      for (let count = 0; count === 0 || !isSure(); count += 1) await backOff(this.parts.queue.context, count, leaving);
-      this.#doubt = undefined;
+    const isConfirmed = (): boolean => leaving.aborted || (!this.core.isBehind && this.turns.own.checkFresh());
+    if (this.#ownershipCheck !== undefined || isConfirmed()) return this.#ownershipCheck;
+    return (this.#ownershipCheck = (async () => {
+      for (let count = 0; count === 0 || !isConfirmed(); count += 1) {
+        await backOff(this.parts.queue.context, count, leaving);
+      }
+      this.#ownershipCheck = undefined;
     })());
   }
 
@@ -129,7 +132,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       while (this.pool.isStarting && retryClock.nowMs() < untilMs);
       throwIfAborted(signal);
       if (this.#failure !== undefined) throw this.#failure.error;
-      const plan = this.core.plan(this.turns.surroundings);
+      const plan = this.core.plan(this.turns.queueStatus);
       if (plan.kind === "exit") return;
       if (plan.kind === "send") await this.turns.send(plan.turn, signal);
       else if (plan.kind === "catchUp") await this.turns.catchUp(signal);

@@ -5,13 +5,9 @@ import type { WorkerLease } from "./worker-lease.ts";
 
 /** Handlers that end at once share a turn of the event loop for this long. A turn costs more than such a handler. */
 const SHARED_TURN_MS = 1;
-/** By the lease, which the namespaces of a client share. */
-const POOLS = new WeakMap<Context["sharedLease"], WorkerPool>();
-
+/** Returns the pool of the client, which all its namespaces share. */
 export function poolOf(context: Context): WorkerPool {
-  const pool = POOLS.get(context.sharedLease) ?? new WorkerPool(context);
-  POOLS.set(context.sharedLease, pool);
-  return pool;
+  return context.root.state.get(WorkerPool);
 }
 
 /** The workers of one client. They share an event loop and crash together. */

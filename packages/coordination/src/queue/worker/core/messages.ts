@@ -25,7 +25,7 @@ export interface Turn<Job> {
 }
 
 /** What the shell knows of the queue when it asks for the next thing to do. */
-export interface Surroundings<Job> {
+export interface QueueStatus<Job> {
   /** The number of the next turn. */
   readonly turn: number;
   /** The guard of that turn is known not to hold. */
@@ -44,13 +44,13 @@ export type Plan<Job> =
   | { readonly kind: "send"; readonly turn: Turn<Job> };
 
 /** `crashed`: it has come back from one crash. `suspect`: it was there in two or more. */
-export type Past = "clean" | "crashed" | "suspect";
+export type CrashHistory = "clean" | "crashed" | "suspect";
 
 export type JobEvent<Job> =
   | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
-  | { readonly kind: "prepared"; readonly job: Job; readonly past: Past }
+  | { readonly kind: "prepared"; readonly job: Job; readonly past: CrashHistory }
   | { readonly kind: "ended"; readonly job: Job; readonly outcome: Outcome }
   | { readonly kind: "write"; readonly job: Job; readonly write: Write };
 

@@ -9,8 +9,8 @@ const FULL = { kind: "refused", error: "no room", isFull: true };
 function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
   const core = new WorkerCore(concurrency, hasRateLimit);
   const tell = (event) => core.step(event).map(({ kind, job }) => (job === undefined ? kind : `${kind} ${job}`));
-  const plan = (around = {}) => {
-    const { kind, turn } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...around });
+  const plan = (status = {}) => {
+    const { kind, turn } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...status });
     return turn === undefined ? kind : { ...turn, items: turn.items.map(({ job }) => job) };
   };
   const answer = (change = {}) => tell({ kind: "answered", revision: 1, hasSucceeded: [], grantedCount: 0, ...change });

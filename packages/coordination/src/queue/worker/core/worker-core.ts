@@ -8,7 +8,7 @@
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { mayConflict, type Outcome } from "../outcomes.ts";
 import { HeldJobs, type HeldState } from "./held-jobs.ts";
-import type { Item, JobEvent, Past, Plan, Surroundings, Turn, WorkerEffect, WorkerEvent } from "./messages.ts";
+import type { Item, JobEvent, CrashHistory, Plan, QueueStatus, Turn, WorkerEffect, WorkerEvent } from "./messages.ts";
 import { Outbox } from "./outbox.ts";
 
 const CLAIM_MAX = 1_000;
@@ -19,7 +19,7 @@ const PARKED_MAX = 10_000;
 export type Mode = "working" | "stopping" | "abandoning";
 
 /** `behind`: the worker does not know which jobs it has, and must read that before its next turn (QS2). */
-type Link<Job> = { readonly kind: "behind" | "idle" } | { readonly kind: "sending"; readonly turn: Turn<Job> };
+type TurnState<Job> = { readonly kind: "behind" | "idle" } | { readonly kind: "sending"; readonly turn: Turn<Job> };
 
 type EventOf<Job, Kind> = Extract<WorkerEvent<Job>, { readonly kind: Kind }>;
 
@@ -28,7 +28,7 @@ export class WorkerCore<Job> {
   readonly #outbox = new Outbox<Job>();
   readonly #hasRateLimit: boolean;
   #mode: Mode = "working";
-  #link: Link<Job> = { kind: "behind" };
+  #turnState: TurnState<Job> = { kind: "behind" };
   #effects: WorkerEffect<Job>[] = [];
 
   constructor(concurrency: number, hasRateLimit: boolean) {
@@ -37,7 +37,7 @@ export class WorkerCore<Job> {
   }
 
   get isBehind(): boolean {
-    return this.#link.kind === "behind";
+    return this.#turnState.kind === "behind";
   }
 
   /** Whether nothing is left but to record outcomes. */
@@ -72,29 +72,29 @@ export class WorkerCore<Job> {
   }
 
   /** Chooses the next action. The caller must report the result of `send` or `catchUp` before it calls this again. */
-  plan(around: Surroundings<Job>): Plan<Job> {
-    assert(this.#link.kind !== "sending", "QS1: one turn is under way at a time");
+  plan(status: QueueStatus<Job>): Plan<Job> {
+    assert(this.#turnState.kind !== "sending", "QS1: one turn is under way at a time");
     if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
-    if (around.isStale) this.#link = { kind: "behind" };
+    if (status.isStale) this.#turnState = { kind: "behind" };
     if (this.isBehind) return { kind: "catchUp" };
-    const turn = this.#nextTurn(around);
+    const turn = this.#nextTurn(status);
     if (partCount(turn) === 0) return { kind: "wait" };
-    this.#outbox.noteSent(turn.items, around.turn);
-    this.#link = { kind: "sending", turn };
+    this.#outbox.noteSent(turn.items, status.turn);
+    this.#turnState = { kind: "sending", turn };
     return { kind: "send", turn };
   }
 
-  #nextTurn(around: Surroundings<Job>): Turn<Job> {
+  #nextTurn(status: QueueStatus<Job>): Turn<Job> {
     const { isSingle, items: waiting } = this.#outbox;
     const { needingPermits, freeSlots, due } = this.#jobs;
-    const items = waiting.slice(0, isSingle ? 1 : around.countFitting(waiting));
+    const items = waiting.slice(0, isSingle ? 1 : status.countFitting(waiting));
     if (isSingle && items.length > 0) return { items, permits: [], claimLimit: 0 };
-    const permits = [...needingPermits].slice(0, around.permitCount);
+    const permits = [...needingPermits].slice(0, status.permitCount);
     const freedCount = items.filter((item) => this.#freesSlot(item)).length;
     // A turn that frees slots always claims, because it may have put jobs in line itself.
-    const mayClaim = this.#mode === "working" && !around.isPaused && (around.hasWork || freedCount > 0);
+    const mayClaim = this.#mode === "working" && !status.isPaused && (status.hasWork || freedCount > 0);
     if (!mayClaim || (isSingle && permits.length > 0)) return { items, permits, claimLimit: 0 };
-    const startsMax = around.permitCount - needingPermits.size;
+    const startsMax = status.permitCount - needingPermits.size;
     return {
       items,
       permits,
@@ -155,7 +155,7 @@ export class WorkerCore<Job> {
       case "spaceAwaited":
         return this.#outbox.resumePostponed();
       case "guardFailed":
-        this.#link = { kind: "behind" };
+        this.#turnState = { kind: "behind" };
         return this.#giveBackIdle();
       case "answered":
         return this.#onAnswered(event);
@@ -168,7 +168,7 @@ export class WorkerCore<Job> {
     }
   }
 
-  #onPrepared(job: Job, past: Past): void {
+  #onPrepared(job: Job, past: CrashHistory): void {
     // A job that goes back in line would forget that it comes from a crash.
     if (past !== "suspect" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
     this.#jobs.move(job, { kind: "resting" });
@@ -196,7 +196,7 @@ export class WorkerCore<Job> {
   /** A worker that stops keeps only the jobs whose handlers have started, or which may have been charged a permit (QS4). */
   #giveBackIdle(): void {
     if (this.#mode === "working") return;
-    const asked = new Set(this.#link.kind === "sending" ? this.#link.turn.permits : []);
+    const asked = new Set(this.#turnState.kind === "sending" ? this.#turnState.turn.permits : []);
     for (const [job, { kind }] of this.#jobs.entries()) {
       const isCharged = asked.has(job) || (kind === "starting" && this.#hasRateLimit);
       const isKept = this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged);
@@ -205,9 +205,9 @@ export class WorkerCore<Job> {
   }
 
   #endTurn(): Turn<Job> {
-    assert(this.#link.kind === "sending", "an answer belongs to a turn");
-    const { turn } = this.#link;
-    this.#link = { kind: "idle" };
+    assert(this.#turnState.kind === "sending", "an answer belongs to a turn");
+    const { turn } = this.#turnState;
+    this.#turnState = { kind: "idle" };
     return turn;
   }
 
@@ -281,7 +281,7 @@ export class WorkerCore<Job> {
       else this.#release(job);
     }
     this.#dropItems();
-    this.#link = { kind: "idle" };
+    this.#turnState = { kind: "idle" };
   }
 
   #noteRecorded(job: Job, revision: number): void {
