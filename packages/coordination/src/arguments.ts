@@ -15,12 +15,19 @@ export function assertFunction(what: string, value: unknown): void {
   if (typeof value !== "function") throw new AspenError("invalid_request", `${what} must be a function`);
 }
 
-/** For callers without type checks, whose misspelled option would be ignored. @throws AspenError `invalid_request` */
+/**
+ * Refuses options with unknown names, because a caller without type checks may misspell one, which would be ignored.
+ * @throws AspenError `invalid_request`
+ */
 export function assertOptions(options: unknown, names: readonly string[]): void {
   if (options !== undefined) assertKnownOptions(options, names, `(…, { ${names.join(", ")} })`);
 }
 
-/** A time that a program has computed may have a fraction, and a wait may be over. @throws AspenError `invalid_request` */
+/**
+ * Rounds a duration up to whole milliseconds and checks its range. A duration that a program has computed may have a
+ * fraction, or be negative because the moment has passed, which counts as 0.
+ * @throws AspenError `invalid_request`
+ */
 export function wholeMs(what: string, value: unknown, min = 0, max: number = limits.leaseTtlMsMax): number {
   const ms = typeof value === "number" ? Math.max(0, Math.ceil(value)) : Number.NaN;
   if (ms >= min && ms <= max) return ms;
@@ -38,9 +45,12 @@ export function assertOneOf(what: string, value: unknown, allowed: readonly unkn
   );
 }
 
-/** For `close` and `release`. As listeners they get events and names of signals, so only options are refused. */
+/**
+ * Returns a rejected promise if `close` or `release` was called with options, which they do not take. Other arguments
+ * are allowed, because programs use these methods as listeners, which get an event or the name of a process signal.
+ */
 export function refusalOfOptions(name: string, given: ArrayLike<unknown>): Promise<never> | undefined {
-  // An object literal of any realm.
+  // The constructor's name identifies an object literal even if it comes from another realm, such as a `vm` context.
   const isOptions = (value: unknown): boolean => value?.constructor?.name === "Object" || value instanceof AbortSignal;
   if (!Array.from(given).some(isOptions)) return undefined;
   const details = { outcome: "not_applied" };

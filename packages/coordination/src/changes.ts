@@ -1,6 +1,7 @@
 /**
- * Waits for changes of keys. A client has at most 1,000 watches, so a store gets only a few narrow ones,
- * which wake nobody else. All further waits of one kind of primitive share one wide watch.
+ * Waits for changes of keys. A client may have at most 1,000 watches, so not every wait can have its own. The first
+ * waits on a store each get a narrow watch, which covers only their keys. All further waits of one kind of primitive,
+ * such as all locks, share one wide watch of that kind's whole prefix.
  */
 import {
   compareKeys,
@@ -17,19 +18,27 @@ import type { Context } from "./context.ts";
 import { stateOfStore } from "./lazy-state.ts";
 import { AnySignal } from "./signals.ts";
 
-/** Queues get more, because their wide watch carries every job. */
+/**
+ * How many waits on one store get a watch of their own. Queues get more, because their shared watch carries every job.
+ */
 const NARROW_WATCHES_MAX = { queues: 384, others: 32 };
-/** A wait joins a wide watch a moment after its read. These revisions cover that moment. */
+/**
+ * How many recent batches of changes a shared watch keeps. A caller reads first and joins the watch a moment later, so
+ * it must be told of the changes in between.
+ */
 const RECENT_BATCHES_MAX = 1_000;
 
 export interface ChangeRequest {
-  /** The first and the last key. They are equal, or differ only after the last "/" of the first. */
+  /** The first and the last key of the range to watch. They are equal, or differ only after the last "/" of `first`. */
   readonly first: string;
   readonly last: string;
-  /** The revision of the read that the caller relies on. */
+  /** The revision of the caller's last read. Only later changes are reported. */
   readonly afterRevision: Revision;
   readonly signal: AbortSignal;
-  /** Gets the changes of each revision, until it returns `true`. Default: the first change ends the wait. */
+  /**
+   * Is called with the changes of each revision, and ends the wait by returning `true`. Default: the first change ends
+   * it.
+   */
   readonly isDone?: (changes: readonly KeyChange[], revision: Revision) => boolean;
 }
 
@@ -77,9 +86,12 @@ function feedFor({ origin, prefix }: Context, { first, last, afterRevision }: Ch
   return feed;
 }
 
-/** One watch. It ends with its last reader. */
+/**
+ * One watch of the store, which passes changes on to the waiting calls, its readers. It ends when the last reader
+ * leaves.
+ */
 class Feed {
-  /** By their key, or by the folder of their range. */
+  /** The readers, indexed by the key that they wait for, or by the folder of their range of keys. */
   readonly #readers = new Map<string, Set<Reader>>();
   readonly #recent: WatchBatch[] = [];
   readonly #ending = new AnySignal();
@@ -113,7 +125,7 @@ class Feed {
   async #read(store: KeyValueStore, filter: WatchFilter): Promise<void> {
     const { signal } = this.#ending;
     for await (const batch of await store.watch({ filter, fromRevision: this.#knownAfter + 1 }, { signal })) {
-      // No caller joins a narrow watch.
+      // Only a shared watch of a prefix keeps recent changes, because no further reader joins a narrow watch.
       if (filter.kind === "prefix") this.#recent.push(batch);
       if (this.#recent.length > RECENT_BATCHES_MAX) this.#knownAfter = this.#recent.shift()?.revision ?? Infinity;
       this.#dispatch(batch);
@@ -172,7 +184,10 @@ function indexOf({ request: { first, last } }: Reader): string {
   return first === last ? first : folderOf(first);
 }
 
-/** The key and all folders that it is in. */
+/**
+ * Returns the key and each of its prefixes that ends with "/": all indexes under which a reader of that key may be
+ * filed.
+ */
 function indexesOf(key: string): string[] {
   const indexes = key.endsWith("/") ? [] : [key];
   for (let end = key.indexOf("/"); end >= 0; end = key.indexOf("/", end + 1)) indexes.push(key.slice(0, end + 1));

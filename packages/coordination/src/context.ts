@@ -22,31 +22,40 @@ const LABEL_LENGTH_MAX = 200;
 
 /** Settings that all primitives of one `Coordination` share. */
 export interface CoordinationOptions {
-  /** The time to live of the lease: how long the others wait for a process that has died. Default: 10,000. */
+  /** The time to live of the lease, which is how long other processes wait for one that has died. Default: 10,000. */
   readonly ttlMs?: number;
-  /** The start of all keys. Default: `coordination/`. */
+  /** The prefix of all keys that the primitives write. Default: `coordination/`. */
   readonly prefix?: string;
-  /** Tells people who holds or waits, such as the name of a service. Default: a random id. */
+  /** A name that listings show for this holder or waiter, such as the name of a service. Default: a random id. */
   readonly label?: string;
-  /** Default: the clock of the store's client, or else of the system. If it is given, dates and schedules follow it. */
+  /**
+   * The clock for timers. If it is given, dates and schedules follow it too. Default: the clock of the store's client,
+   * or else of the system.
+   */
   readonly clock?: Clock;
-  /** Default: the random numbers of the store's client, or else of the system. */
+  /** The source of random numbers. Default: that of the store's client, or else of the system. */
   readonly random?: Random;
 }
 
-/** What every primitive is built on. */
+/**
+ * What all primitives of one client, namespace or `coordinate` call share: the store, the clocks, the lease and
+ * closing.
+ */
 export class Context {
   /** Leases and mirrors that are opened on this store use the context's clock, and end when the context closes. */
   readonly store: KeyValueStore;
-  /** The store as it was given. Contexts on the same one share watches. */
+  /** The store object that the user passed in. All contexts on the same object share their watches. */
   readonly origin: KeyValueStore;
   readonly clock: Clock;
-  /** For back-offs and deadlines. It runs even while a test has stopped `clock`. */
+  /** The clock for back-offs and deadlines. It runs even while a test has stopped `clock`. */
   readonly retryClock: Clock;
   readonly random: Random;
   readonly prefix: string;
   readonly sharedLease: SharedLease;
-  /** One function for each queue worker. `close` awaits them first, so that running handlers can still use the client. */
+  /**
+   * One function for each queue worker, which stops it. `close` awaits these first, so that running handlers can still
+   * use the client.
+   */
   readonly workers: Set<() => Promise<void>>;
   /** The context of the client if this one belongs to a namespace of that client, and otherwise this context. */
   readonly root: Context;
@@ -60,7 +69,10 @@ export class Context {
   #idCount = 0;
   #closed: Promise<void> | undefined;
 
-  /** @param parent for a namespace of its store: the two share a lease and an id, and only the parent is closed */
+  /**
+   * @param parent the client's context, if `store` is a namespace of that client. The two contexts then share a lease
+   * and an id, and only the parent is closed.
+   */
   constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context) {
     assertArguments(store, options);
     const outer = environmentOf(store);
@@ -85,21 +97,27 @@ export class Context {
     return this.#closer.signal;
   }
 
-  /** Who holds, waits or works. A run on seeded numbers must be repeatable, so it names no process. */
+  /**
+   * Describes this process in the records of holders, waiters and workers. With seeded random numbers, as in a
+   * simulation, the host and the process id are left out, so that the run is repeatable.
+   */
   get owner(): { readonly label: string; readonly host?: string; readonly pid?: number } {
     if (this.root !== this) return this.root.owner;
     const isReal = this.random === PLATFORM_RANDOM || SYSTEM_RANDOMS.has(this.random);
     return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
   }
 
-  /** Text without "/" that no other call, in any process, returns. */
+  /** Returns an id that no other call returns, in any process. It contains no "/", so it can be part of a key. */
   uniqueId(): string {
     if (this.root !== this) return this.root.uniqueId();
     this.#idCount += 1;
     return `${this.#ownId()}-${this.#idCount.toString(36)}`;
   }
 
-  /** `PREFIX/KIND/NAME/`. @throws AspenError `invalid_request`, `key_too_large` */
+  /**
+   * Returns the key prefix of one primitive, which is `PREFIX/KIND/NAME/`.
+   * @throws AspenError `invalid_request`, `key_too_large`
+   */
   prefixOf(kind: string, name: string): string {
     return `${this.prefix}${kind}/${escapeName(`the ${kind} name`, name)}/`;
   }
@@ -126,7 +144,7 @@ export class Context {
   }
 
   close(): Promise<void> {
-    // The listeners of `closing` may call this again.
+    // `#closed` is set before the `closing` signal aborts, because its listeners may call `close` again.
     if (this.#closed !== undefined) return this.#closed;
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#closed = promise.finally(() => this.#unregister?.forEach((unregister) => unregister()));
@@ -141,12 +159,16 @@ export class Context {
     return this.#closed;
   }
 
-  /** On first use, so that a client knows only the contexts that have something to end. */
+  /**
+   * Makes this context close when its client does. It is called at the first use of the context, so that the client
+   * keeps no reference to contexts that have nothing to clean up.
+   */
   #closeWithClient(): void {
     if (this.#unregister !== undefined || this.#closed !== undefined) return;
     const outer = environmentOf(this.origin);
     try {
-      // Closing has two phases here too, so the client waits for it in both of its own.
+      // A context also closes in two phases, first work and then leases, so the client waits for it in both of its
+      // phases.
       this.#unregister = [outer.onClose(() => this.close(), "work"), outer.onClose(() => this.close(), "leases")];
     } catch (error) {
       if (!AspenError.isCode(error, "shutting_down")) throw error;
@@ -174,7 +196,10 @@ class ContextEnvironment extends ClientEnvironment {
   }
 }
 
-/** The same store as another object, which can carry another environment. */
+/**
+ * Returns a new object that forwards to the store, so that the context can attach its own environment (clocks and
+ * clean-ups) without changing the user's object.
+ */
 function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): KeyValueStore {
   const clusterTime = usesClusterTime ? store.clusterTime?.bind(store) : undefined;
   const write = askingWrite(store);

@@ -29,7 +29,9 @@ import { transact } from "./transactions/transact.ts";
 import type { Transaction, TransactOptions } from "./transactions/transaction.ts";
 import { WeakValues } from "./weak-values.ts";
 
-/** The primitives. A client has them as its own methods, and so has the result of {@link coordinate}. */
+/**
+ * Locks, queues and the other primitives. They are methods of every client, and of the result of {@link coordinate}.
+ */
 export interface Primitives {
   /**
    * Waits for the lock, in the order of arrival. Locks are not reentrant: a second call waits for the first.
@@ -45,7 +47,7 @@ export interface Primitives {
    */
   withLock<Value>(name: string, work: (hold: Hold) => Value): Promise<Awaited<Value>>;
   withLock<Value>(name: string, options: LockOptions | undefined, work: (hold: Hold) => Value): Promise<Awaited<Value>>;
-  /** Who holds the lock and who waits for it. */
+  /** Lists the callers that hold the lock and those that wait for it. */
   inspectLock(name: string, options?: WaitOptions): Promise<Claimants>;
   /** A semaphore with `limit` permits. */
   semaphore(name: string, options: SemaphoreOptions): Semaphore;
@@ -59,7 +61,7 @@ export interface Primitives {
   partitions(name: string, options: PartitionsOptions): Partitions;
   /** An integer that many clients change at once. */
   counter(name: string, options?: CounterOptions): Counter;
-  // Keeps `names.map(aspen.counter)` well typed.
+  // This overload lets `names.map(aspen.counter)` pass the type check, although `map` also passes an index.
   counter(name: string): Counter;
   /** A source of unique numbers. */
   sequence(name: string, options?: SequenceOptions): Sequence;
@@ -105,9 +107,10 @@ export function coordinate(store: KeyValueStore, options?: CoordinationOptions):
   return { ...primitivesOf(context), close, [Symbol.asyncDispose]: close };
 }
 
-/** The primitives as methods for a client, which ends them through the environment of its store. */
+/** Returns the primitives as methods for a client. They need no `close`, because they end when the client closes. */
 export function clientPrimitives(store: KeyValueStore): Primitives & Pick<ClientNamespace, "namespace"> {
-  // A deploy may remove the script while a page is open. After a failure, the first use tries again and reports it.
+  // A page downloads the on-demand script now, because a deploy may remove it from the server while the page is open.
+  // If the download fails, the first call that needs the script tries again and reports the error.
   loadOnDemand().catch(() => {});
   const context = new Context(store);
   const primitives = primitivesOf(context);
@@ -117,7 +120,7 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
     const methods = namespace as unknown as Record<string, unknown>;
     let own: Primitives | undefined;
     for (const name of Object.keys(primitives) as (keyof Primitives)[]) {
-      // On first use, because most namespaces only hold keys.
+      // The namespace's context and primitives are created at the first call, because most namespaces only hold keys.
       methods[name] = function (this: unknown, ...given: unknown[]): unknown {
         contexts ??= new WeakValues();
         own ??= primitivesOf(contexts.get(namespace.prefix, () => new Context(namespace, {}, context)));
@@ -145,7 +148,7 @@ function primitivesOf(context: Context): Primitives {
     service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }),
     partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }),
     counter(name: string, options?: CounterOptions | number) {
-      // A number is the index that `map` passes, or else a mistake.
+      // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
       if (typeof options === "number") assertNoSurplus("counter without options", 1, arguments, this);
       const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
       return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 });

@@ -1,9 +1,9 @@
 import type { KeyValueStore } from "@aspenjs/api";
 
 /**
- * The state that the primitives keep for one owner, which is a `Context` or a store. Each part of it is an instance of a
- * class, created at its first use. The owner has no field for each part, because it would then import every primitive:
- * that would be an import cycle, and would put code that a page loads on demand into the page's first load.
+ * The state that the primitives keep for one owner, which is a `Context` or a store. Each part of it is an instance of
+ * a class, created at its first use. The owner has no field for each part, because it would then import every
+ * primitive: that would be an import cycle, and would put code that a page loads on demand into the page's first load.
  */
 export class LazyState<Owner> {
   readonly #owner: Owner;
@@ -21,8 +21,9 @@ export class LazyState<Owner> {
 }
 
 /**
- * The state of each store. It cannot be a member of the store, because a store may be the user's own object. It cannot be
- * a member of one `Context` either, because separate calls of `coordinate(store)` must share the store's limited watches.
+ * The state of each store. It cannot be a member of the store, because a store may be the user's own object. It cannot
+ * be a member of one `Context` either, because separate calls of `coordinate(store)` must share the store's limited
+ * watches.
  */
 const STORE_STATES = new WeakMap<KeyValueStore, LazyState<KeyValueStore>>();
 

@@ -1,4 +1,4 @@
-/** What is held, waited for and registered in a store, for the programs of operators. Nothing here writes. */
+/** Lists the locks, semaphores, elections and services in a store, for the tools of operators. Nothing here writes. */
 import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
 import { claimantsOf, type Claimants } from "./holds/claimants.ts";
 import { WHOLE } from "./holds/line.ts";
@@ -10,13 +10,13 @@ import { jsonOrNothing } from "./transactions/codecs.ts";
 const LINE_KINDS = ["lock", "semaphore", "election"] as const;
 
 export interface ListingOptions extends CallOptions {
-  /** As given to `coordinate`. */
+  /** The prefix of the primitives' keys, as it was given to `coordinate`. */
   readonly prefix?: string;
-  /** Reads this one and no other. */
+  /** Restricts the listing to the one primitive of this kind and name. */
   readonly only?: { readonly kind: LineListing["kind"] | "service"; readonly name: string };
 }
 
-/** Where the holder of a ticket with these key prefixes most likely has its primitives. */
+/** Guesses the prefix of the primitives' keys for a client whose access ticket is limited to these key prefixes. */
 export function coordinationPrefixOf(keyPrefixes: readonly string[]): string {
   const [first] = keyPrefixes;
   if (first === undefined || keyPrefixes.some((prefix) => PREFIX_DEFAULT.startsWith(prefix))) return PREFIX_DEFAULT;
@@ -25,17 +25,17 @@ export function coordinationPrefixOf(keyPrefixes: readonly string[]): string {
   return `${first}${first.endsWith("/") ? "" : "/"}${PREFIX_DEFAULT}`;
 }
 
-/** The leader of an election is its only holder. */
+/** A lock, a semaphore or an election, with its holders and waiters. The only holder of an election is its leader. */
 export interface LineListing extends Claimants {
   readonly kind: (typeof LINE_KINDS)[number];
   readonly name: string;
-  /** Only of a semaphore. */
+  /** The number of permits. Only a semaphore has it. */
   readonly limit?: number;
 }
 
 export interface InstanceListing {
   readonly id: string;
-  /** `undefined` if the key does not hold JSON. */
+  /** The value that the instance has registered, or `undefined` if its key does not hold JSON. */
   readonly value: unknown;
   readonly key: string;
   readonly leaseId: number | undefined;
@@ -81,7 +81,7 @@ async function groupsOf(
   const groups = Map.groupBy(await entriesUnder(store, wanted, options), ({ key }) =>
     key.slice(0, key.indexOf("/", start.length) + 1),
   );
-  // Keys without a name belong to no primitive.
+  // A key that has no `NAME/` after the kind belongs to no primitive, and is left out.
   groups.delete("");
   return Array.from(groups, ([prefix, entries]) => ({
     name: unescapeName(prefix.slice(start.length, -1)),

@@ -1,10 +1,10 @@
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 
-/** The start of all keys, unless `coordinate` gets another. */
+/** The prefix of all keys of the primitives, unless `coordinate` is given another. */
 export const PREFIX_DEFAULT = "coordination/";
 
-/** Leaves room in a key for the prefix, a stamp and an id. */
+/** The longest escaped name. It leaves room in a key for the prefix, and for a suffix such as a stamp and an id. */
 const NAME_BYTES_MAX = 700;
 
 const ESCAPES: Readonly<Record<string, string>> = { "%": "%25", "/": "%2F", "\u0000": "%00" };
@@ -27,7 +27,7 @@ export function escapeName(what: string, name: string): string {
   });
 }
 
-/** The name that `escapeName` was given. */
+/** Reverses `escapeName`. */
 export function unescapeName(escaped: string): string {
   return escaped.replaceAll(/%(25|2F|00)/g, (escape) => decodeURIComponent(escape));
 }

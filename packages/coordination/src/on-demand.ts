@@ -1,6 +1,6 @@
 /**
- * Code that few pages use: all of a queue that a producer does not need, the members of partitions, and the receiving side of
- * topics. A page loads it at its first use.
+ * Code that few pages use: all of a queue that a producer does not need, the members of partitions, and the receiving
+ * side of topics. A page loads it at its first use.
  */
 export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue, wakeJob } from "./queue/jobs/control.ts";
 export { listDead, removeDead, retryAllDead, retryDead } from "./queue/jobs/dead-letters.ts";

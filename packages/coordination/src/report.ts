@@ -1,8 +1,11 @@
-/** The option of everything that works in the background. */
+/** The options of everything that works in the background, such as a registration or a member of partitions. */
 export interface BackgroundOptions {
-  /** Closes it at any time. */
+  /** Aborting this signal closes the background work, at any time. */
   readonly signal?: AbortSignal;
-  /** Gets the errors that no call can report. An outage is not one: it is waited out. Default: prints a warning. */
+  /**
+   * Gets the errors that no call can report. An outage is not reported, because it is waited out. Default: prints a
+   * warning.
+   */
   readonly onError?: (error: unknown) => void;
 }
 

@@ -37,7 +37,10 @@ export async function retryInOutage<Value>(
   }
 }
 
-/** Only a page can fail to load code. It reports that once, and keeps trying. */
+/**
+ * Loads on-demand code, and keeps trying until the signal aborts. Only a page can fail to load it; the first failure is
+ * reported.
+ */
 export function retryLoading<Code>(
   timing: Timing,
   signal: AbortSignal,

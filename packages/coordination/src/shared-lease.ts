@@ -10,7 +10,10 @@ interface Users {
   onNone?: () => void;
 }
 
-/** The one lease that all keys of a `Coordination` are bound to. The environment of the store revokes it. */
+/**
+ * The one lease that all keys of a `Coordination` are bound to. It is revoked when the `Coordination` or its client
+ * closes.
+ */
 export class SharedLease {
   readonly ttlMs: number;
   readonly #store: KeyValueStore;
@@ -29,7 +32,7 @@ export class SharedLease {
     this.#store = setEnvironment({ ...store, write }, inBackground(environmentOf(store)));
   }
 
-  /** A lease that is alive. The first call grants it, and so does the first call after it was lost. */
+  /** Returns a live lease. The first call grants it, and so does the first call after it was lost. */
   async current({ signal }: WaitOptions = {}): Promise<Lease> {
     throwIfAborted(signal);
     throwIfAborted(this.#closing());
@@ -56,8 +59,8 @@ export class SharedLease {
   }
 
   /**
-   * Declares work that relies on the lease, until the returned function is called, once. A lost lease is not revoked
-   * during that work, so the work has the last third of the time to live to stop before others take over.
+   * Declares that work relies on the lease. Call the returned function once when the work has ended. Until then a lost
+   * lease is not revoked, so the work has the last third of the time to live to stop before other processes take over.
    */
   retain({ id }: Lease): () => void {
     const users = this.#users.get(id) ?? { count: 0 };
@@ -87,7 +90,10 @@ export class SharedLease {
   }
 }
 
-/** The lease outlasts the locks that use it, so its renewals must not keep the process alive. A lock that is held has a watch. */
+/**
+ * Returns the environment with timers that do not keep the process alive. The lease outlasts the locks that use it, so
+ * its renewals must not prevent an exit. While a lock is held, its watch keeps the process alive.
+ */
 function inBackground(environment: StoreEnvironment): StoreEnvironment {
   const { clock, retryClock, random } = environment;
   return {

@@ -7,7 +7,10 @@ export interface WaitOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Shared, because a new error costs a stack trace. No caller sees it. */
+/**
+ * The default reason of `AnySignal.abort`, which no caller sees. It is shared, because each new error costs a stack
+ * trace.
+ */
 const NOT_NEEDED = new AspenError("timeout", "the call is no longer needed", { retryable: false });
 
 /** A signal that aborts with the first of several others. Its reason is always an `AspenError`. */
@@ -30,7 +33,7 @@ export class AnySignal {
     this.detach();
   }
 
-  /** Stops listening to the other signals, which usually live longer. */
+  /** Stops listening to the other signals. They usually live longer, and would otherwise collect listeners. */
   detach(): void {
     for (const remove of this.#removers) remove();
   }

@@ -1,21 +1,31 @@
 /**
  * All users of a semaphore, a barrier or a set of partitions must agree on one number. Their keys start with
- * `PREFIX/NUMBER/`, so a transaction can require that no other number is in use, and nothing remains when all have left.
+ * `PREFIX/NUMBER/`, so a transaction can require that no other number is in use, and nothing remains when all have
+ * left.
  */
 import type { KeyRange, OperationResult, RangeCompare, TransactionOperation } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 
-/** Holds if all keys with a number after the prefix have this one. */
+/**
+ * Returns conditions that hold if every key of the form `PREFIX/NUMBER/…` has this number, so that all users agree on
+ * it.
+ */
 export function onlyVariant(prefix: string, number: number): RangeCompare[] {
   return othersOf(prefix, number).map((range) => ({ range, target: "count", operator: "=", number: 0 }));
 }
 
-/** The steps that find the other number, for {@link variantConflict}. */
+/**
+ * Returns the scans that find a key with a different number after the prefix, for the message of {@link
+ * variantConflict}.
+ */
 export function findVariant(prefix: string, number: number): TransactionOperation[] {
   return othersOf(prefix, number).map((range) => ({ kind: "scan", range, limit: 1, keysOnly: true }));
 }
 
-/** @param what such as `the limit of the semaphore "a"` */
+/**
+ * Returns the error for a caller whose number, such as a limit, differs from the one that others use.
+ * @param what names the number, such as `the limit of the semaphore "a"`
+ */
 export function variantConflict(
   what: string,
   prefix: string,
@@ -32,7 +42,8 @@ export function numberConflict(what: string, given: number, actual: number): Asp
 }
 
 function othersOf(prefix: string, number: number): KeyRange[] {
-  // "0" follows "/", and ":" follows "9".
+  // The two ranges cover all keys that start with a digit, except those under `NUMBER/`. In ASCII, "0" follows "/" and
+  // ":" follows "9".
   return [
     { kind: "range", start: `${prefix}0`, end: `${prefix}${number}/` },
     { kind: "range", start: `${prefix}${number}0`, end: `${prefix}:` },

@@ -1,4 +1,7 @@
-/** Gives the same value for a key as long as anything else refers to that value, so keys may come from requests. */
+/**
+ * A cache that returns the same value for a key as long as anything else refers to that value. Unused values are
+ * collected, so it does not grow without bound when keys come from requests.
+ */
 export class WeakValues<Value extends object> {
   readonly #values = new Map<string, WeakRef<Value>>();
   readonly #collected = new FinalizationRegistry<string>((key) => {

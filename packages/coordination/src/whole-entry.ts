@@ -1,8 +1,9 @@
 import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
 
 /**
- * Scans and watches only name a large value, and `get` is the one way of the store's contract to read it.
- * @returns the entry itself if it has its value, or else the key as it is now
+ * Reads the full value of an entry from a scan or a watch, which carry only a reference to a large value. It uses
+ * `get`, because every store has that.
+ * @returns the entry itself if it has its value, or else the key's current entry
  */
 export async function wholeEntry(
   store: KeyValueStore,

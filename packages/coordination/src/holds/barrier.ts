@@ -9,12 +9,16 @@ import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { removeKeys, withClaim, type Joined } from "./claims.ts";
 import { lossOfKey, lossOfLease } from "./hold.ts";
 
-/** One `move` lets all parties pass, and its result has room for this many of the longest keys. */
+/**
+ * The most parties at a barrier. One `move` step lets them all pass, and its result must have room for all their keys.
+ */
 const PARTIES_MAX = Math.floor(limits.resultBytesMax / limits.keyBytesMax);
 
 /** How many parties a barrier waits for. */
 export interface BarrierOptions {
-  /** At most 4,096. All who wait at one time must give the same number. */
+  /**
+   * The number of callers that wait for each other, at most 4,096. All that wait at one time must give the same number.
+   */
   readonly parties: number;
 }
 
@@ -29,8 +33,9 @@ export interface Barrier {
 }
 
 /**
- * The write of the last party moves all claims from `waiting/` to `passed/`, where each party finds and deletes its
- * own. So a party that has missed the event still learns that it has passed.
+ * Creates a barrier. Each party that arrives writes a key, its claim, under `waiting/`. The write of the last party
+ * moves all claims to `passed/`, where each party finds and deletes its own. So a party whose watch has missed the move
+ * still learns that it has passed.
  */
 export function barrier(context: Context, name: string, options: BarrierOptions): Barrier {
   const prefix = context.prefixOf("barrier", name);
@@ -77,7 +82,10 @@ export function barrier(context: Context, name: string, options: BarrierOptions)
   };
 }
 
-/** @returns the revision at which the claim was moved, or `undefined` if it was deleted */
+/**
+ * Waits until the party's key has left `waiting/`.
+ * @returns the revision at which it was moved to `passed/`, or `undefined` if it was deleted
+ */
 function untilPassed(
   context: Context,
   keys: readonly string[],

@@ -1,8 +1,9 @@
 /**
- * Sends the writes that create and remove claims. Concurrent calls share a transaction, which costs the cluster far
- * less than one for each.
+ * Sends the writes that create and remove claims. A claim is the key that stands for one call in the waiting line of a
+ * lock, a semaphore, an election or a barrier. Concurrent calls share a transaction, which costs the cluster far less
+ * than one for each.
  *
- * COT1  A transaction creates at most one claim in a line, because a claim's revision is its token.
+ * COT1  A transaction creates at most one claim in a line, because a claim's revision is its fencing token.
  * COT2  Claims are first sent in the order of their calls. Removals come before them, and never wait for other writes.
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
@@ -14,21 +15,34 @@ import { stateOfStore } from "../lazy-state.ts";
 import { sendTogether, type BatchedCall } from "../transactions/write-batcher.ts";
 
 /**
- * Enough to fill the batches of a node. A larger burst would take all of a client's 1,000 calls, so that the renewals of
- * its lease would wait behind it, and on a slow cluster its writes would pass their deadlines together.
+ * How many writes may be in flight before new claims have to wait. This is enough to fill a node's batches. A larger
+ * burst would take all of a client's 1,000 concurrent calls and delay the renewals of its lease, and on a slow cluster
+ * its writes would all time out together.
  */
 const WRITES_AT_A_TIME_MAX = 128;
-/** A call has at most seven compares and steps, and reads at most 65 entries. */
+/**
+ * How many calls share one transaction. Each has at most seven compares and steps and reads at most 65 entries, so this
+ * many stay within the limits of a transaction.
+ */
 const CALLS_PER_WRITE_MAX = 64;
-/** Less than a write takes, so other clients can hardly get ahead meanwhile. */
+/**
+ * How long a new claim waits for an expected release of the lock, to share its write. It is shorter than a write takes,
+ * so other clients can hardly get ahead meanwhile.
+ */
 const RELEASE_WAIT_MS_MAX = 2;
 
 export interface ClaimWrite {
   readonly line: string;
   readonly command: TransactionCommand;
-  /** Only for a command that creates a claim. Runs at its turn; if it throws, the call fails and sends nothing. */
+  /**
+   * Is set only for a command that creates a claim, and is called just before the command is sent. If it throws, the
+   * call fails and nothing is sent.
+   */
   readonly assertWanted?: (() => void) | undefined;
-  /** The new claim cannot hold, and its call cannot end, before the current holder has released. */
+  /**
+   * Whether the new claim has to wait for the current holder's release in any case, so that a short delay costs
+   * nothing.
+   */
   readonly waitsForHolder?: boolean | undefined;
 }
 
@@ -44,8 +58,9 @@ export function writeClaims(context: Context, write: ClaimWrite): Promise<Transa
 }
 
 /**
- * Tells that the lock has passed to another call of this client. The next claim in the line then waits a moment to share
- * a write with the release, which would otherwise wait in the cluster until the claim's write is complete.
+ * Notes that a lock has just passed to another call of this client, which will probably release it soon. The next new
+ * claim for that lock then waits a moment to share a write with the release. Sent separately, the release would wait in
+ * the cluster until the claim's write is complete.
  */
 export function expectRelease(context: Context, line: string): void {
   stateOfStore(context.origin).get(ClaimWriter).releaseLine = line;
@@ -71,7 +86,8 @@ class ClaimWriter {
     const isOnlyCall = this.#removals.size + this.#joins.size === 1;
     const mayWait = call.waitsForHolder === true && call.line === this.releaseLine && isOnlyCall;
     if (call.line === this.releaseLine) this.releaseLine = undefined;
-    // Only while several lines are in use is it worth waiting for the other calls of this turn of the event loop.
+    // A transaction takes only one new claim for each line. So waiting for the other calls of this turn of the event
+    // loop pays off only while several lines are in use.
     const isAlone = this.#writeCount === 0 || call.line === this.#lastLine;
     this.#lastLine = call.line;
     if (mayWait) {
@@ -87,7 +103,7 @@ class ClaimWriter {
     });
   }
 
-  /** The waiting calls may be those of other requests than the current one. */
+  /** Sends the waiting calls outside the caller's asynchronous context, because they may belong to other requests. */
   #sendShared(): void {
     outsideContext(() => this.#sendWaiting());
   }
@@ -98,7 +114,10 @@ class ClaimWriter {
     for (let calls = this.#take(); calls.length > 0; calls = this.#take()) void this.#send(calls);
   }
 
-  /** COT1, COT2 */
+  /**
+   * Takes the calls for the next transaction: first removals, then new claims in the order of their calls (COT2), and
+   * at most one new claim for each line (COT1).
+   */
   #take(): Call[] {
     const calls: Call[] = [];
     for (const call of this.#removals) {
@@ -127,7 +146,8 @@ class ClaimWriter {
   async #send(calls: readonly Call[]): Promise<void> {
     this.#writeCount += 1;
     if ((await sendTogether(this.#store, calls)) === "refused") {
-      // COT3
+      // The store has refused the shared transaction, so each call is sent again alone and fails only for itself
+      // (COT3).
       for (const call of calls) {
         if (call.assertWanted === undefined) void outsideContext(() => this.#send([call]));
         else this.#refusedJoins.add(call);

@@ -2,29 +2,29 @@ import type { KeyValueEntry } from "@aspenjs/api";
 import { weightOf } from "./line.ts";
 import { claimOf } from "./claims.ts";
 
-/** One call that holds or waits. */
+/** A caller that holds or waits for a lock, permits of a semaphore, or a leadership. */
 export interface Claimant {
-  /** The token that its hold has or will have. */
+  /** The fencing token that this caller has as a holder, or will have once it holds. */
   readonly token: number;
-  /** The `label` of its `Coordination`, or else a random id of it. */
+  /** The option `label` of the caller's `Coordination`, or else a random id of that `Coordination`. */
   readonly label: string;
-  /** Its machine and process. A page and release 0.3.0 give neither. */
+  /** The caller's host name and process id. Both are missing for a web page and for a client of release 0.3.0. */
   readonly host?: string;
   readonly pid?: number;
-  /** `shared` also stands for permits of a semaphore. */
+  /** The mode of a lock. The permits of a semaphore are reported as `shared`. */
   readonly mode: "exclusive" | "shared";
-  /** Only in a semaphore. */
+  /** The number of permits that the caller has asked for. Only a semaphore has it. */
   readonly permits?: number;
-  /** Only in an election. */
+  /** The value that the candidate has given. Only an election has it. */
   readonly value?: unknown;
-  /** When it joined the line, by its own wall clock. */
+  /** When the caller joined the waiting line, in milliseconds since 1970 by its own clock. */
   readonly joinedAtMs: number;
-  /** Deleting this key takes its hold or its place away. */
+  /** The key that stands for the caller. Deleting it takes away the caller's hold or its place in the waiting line. */
   readonly key: string;
   readonly leaseId: number | undefined;
 }
 
-/** Who holds and who waits, each in the order of arrival. */
+/** The callers that hold and the callers that wait, each in the order of arrival. */
 export interface Claimants {
   readonly holders: readonly Claimant[];
   readonly waiters: readonly Claimant[];
@@ -45,7 +45,10 @@ export function claimantOf(entry: KeyValueEntry): Claimant {
   };
 }
 
-/** @param line all claims, in order */
+/**
+ * Splits a waiting line into the holders, which fit into the limit, and the waiters behind them.
+ * @param line the entries of all callers, in the order of arrival
+ */
 export function claimantsOf(line: readonly KeyValueEntry[], limit: number): Claimants {
   let room = limit;
   const firstWaiter = line.findIndex((entry) => (room -= weightOf(claimOf(entry))) < 0);

@@ -40,7 +40,9 @@ export interface Claim extends Demand {
   readonly joinedAtMs?: number;
 }
 
-/** A value that is no claim, such as one that a person has written, counts as an exclusive one. */
+/**
+ * Decodes the claim in an entry. A value that is no claim, such as one written by hand, counts as an exclusive claim.
+ */
 export function claimOf({ value }: KeyValueEntry): Claim {
   if (value.byteLength === 0) return {};
   try {
@@ -51,7 +53,10 @@ export function claimOf({ value }: KeyValueEntry): Claim {
   }
 }
 
-/** A node may be set to store even small values as blobs, which scans only name. */
+/**
+ * Returns the entries with their full values. A scan returns only a reference to a value that is stored as a blob, and
+ * a node may be configured to store even small values that way.
+ */
 export function whole<Entry extends KeyValueEntry | undefined>(
   store: KeyValueStore,
   entries: readonly Entry[],
@@ -72,11 +77,11 @@ export async function entriesUnder(
 
 export interface ClaimRequest extends Pick<ClaimWrite, "waitsForHolder"> {
   readonly demand: Demand;
-  /** All keys that the claim can have start with this. */
+  /** The prefix of every key that the claim can have, also after it was moved. */
   readonly prefix: string;
-  /** A transaction whose `success` begins by appending the claim. */
+  /** Builds the transaction that creates the claim. The first step of its `success` must append the claim. */
   readonly command: (claim: { readonly value: Uint8Array; readonly leaseId: number }) => TransactionCommand;
-  /** The keys that a claim may have been moved to, with its own. */
+  /** Returns all keys under which the claim may exist: the given key, and those to which it may have been moved. */
   readonly keysOf?: (key: string) => readonly string[];
   readonly signal: AbortSignal;
 }
@@ -84,7 +89,7 @@ export interface ClaimRequest extends Pick<ClaimWrite, "waitsForHolder"> {
 export interface Joined {
   readonly lease: Lease;
   readonly result: TransactionResult;
-  /** `undefined` if the compares did not hold. */
+  /** The key of the new claim, or `undefined` if the transaction's compares did not hold and no claim was created. */
   readonly key: string | undefined;
 }
 
@@ -99,7 +104,7 @@ export async function withClaim<Value>(
   const claim = { ...request.demand, id, ...context.owner, joinedAtMs: Math.floor(context.clock.wallMs()) };
   const value = CODEC.encode(claim as JsonValue);
   let removal: Promise<void> | undefined;
-  // The write is not aborted with the call: only its answer tells which key to remove.
+  // The caller's signal does not abort the write, because only the write's answer tells which key must be removed.
   const join = async (lease: Lease): Promise<Joined> => {
     let isSent = false;
     const assertWanted = (): void => {
@@ -131,16 +136,17 @@ export async function withClaim<Value>(
       ({ lease, key }) => remove(lease, key),
       () => removal,
     );
-    // The caller gets the first error. What cannot be removed ends with the lease.
+    // The caller gets the original error, even if the removal fails. A key that is left behind ends with the lease.
     await settledWithin(context.retryClock, REMOVAL_WAIT_MS, removed);
     throw error;
   }
 }
 
 /**
- * Deletes keys of the lease. It resolves after one attempt. If that meets an outage, more attempts follow for as long as
- * the lease lives. A lease that is lost or about to be revoked takes its keys with it.
- * @param guard is needed for a key that another may create again
+ * Deletes keys that are bound to the lease, and resolves after one attempt. If that meets an outage, more attempts
+ * follow in the background for as long as the lease lives. If the lease is lost or about to be revoked, nothing is
+ * sent, because the keys end with it.
+ * @param guard the condition of the deletion, which is needed for a key that another process may create again
  * @returns how many keys the first attempt has deleted, if that is known
  */
 export function removeKeys(
@@ -151,7 +157,7 @@ export function removeKeys(
 ): Promise<number | undefined> {
   return removeWith(context, lease, async () => {
     const steps = keys.map((key) => ({ kind: "delete", key }) as const);
-    // A key that can be created again is deleted at once, so that no later write of it gets ahead.
+    // A guarded key can be created again, so its deletion is not batched: a later write of the key could overtake it.
     const { results } = await (guard === undefined
       ? writeClaims(context, { line: folderOf(keys[0] ?? ""), command: transaction(steps) })
       : context.store.write(transaction(steps, [guard])));
@@ -159,7 +165,10 @@ export function removeKeys(
   });
 }
 
-/** As `removeKeys`. @param attempt deletes the keys, and returns how many there were */
+/**
+ * Runs a deletion of keys of the lease, with the retries that `removeKeys` describes.
+ * @param attempt deletes the keys, and returns how many there were
+ */
 export async function removeWith(
   context: Context,
   lease: Lease,
@@ -171,7 +180,8 @@ export async function removeWith(
   } catch (error) {
     if (!lease.isAlive || AspenError.isCode(error, "shutting_down")) return undefined;
     if (!isOutage(error)) throw error;
-    // If the keys cannot be deleted at all, they must not block others for as long as this process lives.
+    // If the retries fail for good, the lease is given up, so that the keys do not block others while this process
+    // lives.
     retryInOutage(context, lease.signal, attempt).catch(() => lease[Symbol.asyncDispose]());
     return undefined;
   }
@@ -182,7 +192,10 @@ interface Search {
   readonly found: ReturnType<typeof findClaims>;
 }
 
-/** The latest search of each lease and prefix. An outage fails many calls, and those that fail during a search share the next. */
+/**
+ * The latest search for claims, for each lease and prefix. An outage fails many calls at once, and all calls that fail
+ * during one search share the next one.
+ */
 class Searches {
   readonly byName = new Map<string, Search>();
 }
@@ -206,13 +219,14 @@ async function findClaim(context: Context, lease: Lease, prefix: string, id: str
   }
 }
 
-/** The keys of the lease's claims, by id. */
+/** Returns the keys of all claims under the prefix that are bound to the lease, by the ids of the claims. */
 async function findClaims(
   store: KeyValueStore,
   lease: Lease,
   prefix: string,
 ): Promise<ReadonlyMap<string | undefined, string>> {
-  // A read could overtake the write. After a later write of the same client, it has been applied or never will be.
+  // A plain read could overtake the write whose outcome is unknown. So an empty write goes first: once a later write of
+  // the same client is answered, the earlier one has been applied or never will be.
   await store.write({ kind: "transaction", compares: [], success: [{ kind: "get", key: prefix }], failure: [] });
   const own = (await entriesUnder(store, prefix)).filter(({ leaseId }) => leaseId === lease.id);
   return new Map(own.map((entry) => [claimOf(entry).id, entry.key]));

@@ -13,16 +13,18 @@ import { whole } from "./claims.ts";
 import { isCausedBy, runHolding, type Hold, type KeyHold } from "./hold.ts";
 import { enterLine, LINE_END } from "./line.ts";
 
-/** Candidates read each other's claims. */
+/**
+ * The largest value of a candidate. It is small because the value is stored in a key that the other candidates read.
+ */
 const VALUE_BYTES_MAX = 8 * 1_024;
 const CODEC = json<unknown>();
 
 /** The candidate that leads. */
 export interface Leader<Value> {
   readonly value: Value;
-  /** The token of its hold: higher than that of every earlier leader. */
+  /** The leader's fencing token, which is higher than that of every earlier leader. */
   readonly token: number;
-  /** The `label` of its `Coordination`, or else a random id of it. */
+  /** The option `label` of the leader's `Coordination`, or else a random id of that `Coordination`. */
   readonly label: string;
 }
 
@@ -32,14 +34,17 @@ export interface Election<Value> {
    * Runs the callback as the leader, and resigns and resolves when it returns. If the leadership is lost, `hold.signal`
    * aborts, and after the callback has ended the candidate joins the election again. It outlasts any outage.
    *
-   * The signal, or closing the client, aborts `hold.signal` of a leader, and rejects the call of a candidate that waits.
+   * The signal, or closing the client, aborts `hold.signal` of a leader, and rejects the call of a candidate that
+   * waits.
    */
   lead(value: Value, work: (hold: Hold) => unknown, options?: WaitOptions): Promise<void>;
-  /** Waits to be the leader once, as `lock` does. Releasing the hold resigns. */
+  /** Waits until this candidate is the leader, as `lock` waits for a lock. To resign, release the hold. */
   campaign(value: Value, options?: WaitOptions): Promise<Hold>;
-  /** `undefined` while there is no candidate. */
+  /** Returns the current leader, or `undefined` while there is no candidate. */
   leader(options?: WaitOptions): Promise<Leader<Value> | undefined>;
-  /** The current leader, and then each change. A slow reader skips to the latest. It ends when the client closes. */
+  /**
+   * Yields the current leader, and then each change. A slow reader skips to the latest. It ends when the client closes.
+   */
   observe(options?: WaitOptions): AsyncIterableIterator<Leader<Value> | undefined> & AsyncDisposable;
 }
 
@@ -54,7 +59,8 @@ export function election<Value>(context: Context, name: string): Election<Value>
   return {
     lead(value, work, options) {
       const leading: Promise<void> = lead(contest, value, work, options).catch((error: unknown) => {
-        // Programs start this call and forget it. To be stopped on purpose must not end their process.
+        // Programs often do not await `lead`. If it is stopped on purpose, its rejection is marked as handled, so that
+        // it does not end the process.
         if (context.closing.aborted || options?.signal?.aborted === true) {
           if (error instanceof AspenError && error.code !== "invalid_request") leading.catch(() => undefined);
         }
@@ -74,7 +80,10 @@ export function election<Value>(context: Context, name: string): Election<Value>
   };
 }
 
-/** A copy, so that later changes of the caller's object do not count. */
+/**
+ * Checks the size of a candidate's value and returns a copy, so that later changes of the caller's object have no
+ * effect.
+ */
 function checked(value: unknown): unknown {
   if (value === undefined) return undefined;
   const bytes = CODEC.encode(value);
@@ -128,7 +137,10 @@ async function campaignUntilElected(contest: Contest, value: unknown, signal: Ab
   }
 }
 
-/** @returns whether the work has ended of its own accord */
+/**
+ * Runs the leader's callback, and then resigns.
+ * @returns `true` if the callback has finished while it was still the leader
+ */
 async function serve(hold: KeyHold, work: (hold: Hold) => unknown, stop: AbortSignal): Promise<boolean> {
   const ignoreStop = onAbort(stop, () => hold.lose(abandonedError(stop)));
   try {
@@ -141,13 +153,17 @@ async function serve(hold: KeyHold, work: (hold: Hold) => unknown, stop: AbortSi
       return hold.loss === undefined;
     });
   } catch (error) {
-    // After the release, which finds a loss that a guard has reported before the watch did.
+    // This check comes after the release, because a failed guard may reveal the loss of the leadership before the watch
+    // does, and the release then aborts the signal.
     if (isCausedBy(hold.signal, error) || (hold.signal.aborted && mayFollowFromLoss(error))) return false;
     throw error;
   }
 }
 
-/** A call of the callback that fails for the same cause as the leadership must not end the candidacy. */
+/**
+ * Whether an error of the leader's callback may have the same cause as the loss of the leadership, such as an outage.
+ * After such an error the candidate joins the election again instead of failing.
+ */
 function mayFollowFromLoss(error: unknown): boolean {
   if (!(error instanceof AspenError)) return false;
   return isOutage(error) || error.code === "conflict" || error.details["isLost"] === true;
@@ -172,7 +188,7 @@ function observe<Value>(contest: Contest, options: WaitOptions | undefined): Ret
   assertOptions(options, ["signal"]);
   const closed = new AnySignal();
   const leaders = leadersOf<Value>(contest, closed.signal, options?.signal);
-  // A generator alone would let `return` wait for the next leader.
+  // A generator's own `return` would wait until the next leader is known, so the wait is aborted first.
   const end = (): Promise<IteratorResult<Leader<Value> | undefined>> => {
     closed.abort();
     return leaders.return();

@@ -1,6 +1,6 @@
 /**
- * Passes a lock to the next claim if that waits in the same context. The release itself then reads the front of the
- * line, which saves the waiter a read and a watch.
+ * Passes a lock from its holder to the next waiter if both belong to the same context. The transaction that releases
+ * the lock also reads the front of the waiting line, which saves the waiter a read and a watch.
  */
 import type { Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
@@ -10,7 +10,10 @@ import { transaction } from "../transactions/write-batcher.ts";
 import { expectRelease, writeClaims } from "./claim-writes.ts";
 import { removeWith } from "./claims.ts";
 
-/** After this time a waiter reads and watches by itself, so that it notices claims that others delete. */
+/**
+ * How long a waiter relies on the holder's release. After that it reads and watches the waiting line by itself, so that
+ * it notices when another process deletes a key in it.
+ */
 const WAIT_MS_MAX = 10;
 
 export class HandOver {
@@ -26,7 +29,11 @@ export class HandOver {
     this.#nextKey = nextKey;
   }
 
-  /** For the waiter. @returns a revision at which its claim was the first, if the release has shown one (COL2) */
+  /**
+   * The waiter calls this to wait for the holder's release.
+   * @returns a revision at which the waiter's key existed and was first in line (COL2), or `undefined` if the release
+   * has shown none in time
+   */
   async untilFirst(signal: AbortSignal): Promise<Revision | undefined> {
     const cancel = this.#context.retryClock.setTimer(WAIT_MS_MAX, () => {
       if (this.#state === "waiting") this.#ended.resolve(undefined);
@@ -39,7 +46,10 @@ export class HandOver {
     }
   }
 
-  /** For the holder, in place of `removeKeys`. @returns `undefined` if the waiter no longer relies on it */
+  /**
+   * The holder calls this to delete its key, and to tell the waiter whether that is now first in line.
+   * @returns `undefined` if the waiter no longer relies on this, and the holder must call `removeKeys` instead
+   */
   release(lease: Lease, key: string): Promise<number | undefined> | undefined {
     if (this.#state !== "waiting") return undefined;
     this.#state = "releasing";

@@ -10,7 +10,10 @@ import { AnySignal } from "../signals.ts";
 import { removeKeys } from "./claims.ts";
 import type { HandOver } from "./hand-over.ts";
 
-/** A hold that is released sooner needs no watch. A later watch still reports everything since the grant. */
+/**
+ * How long after the grant a hold starts to watch its key, so that a short hold needs no watch. The watch still reports
+ * every change since the grant.
+ */
 const WATCH_DELAY_MS = 10;
 
 /**
@@ -18,27 +21,37 @@ const WATCH_DELAY_MS = 10;
  * after another has taken over, so only `guard` and `token` protect data.
  */
 export interface Hold extends AsyncDisposable {
-  /** Higher than that of every earlier holder. Send it to other systems, so that they can refuse an earlier holder. */
+  /**
+   * The fencing token, which is higher than that of every earlier holder. Send it to other systems, so that they can
+   * refuse an earlier holder.
+   */
   readonly token: number;
-  /** A condition for transactions on the same store or namespace. It holds until the hold is released or has ended. */
+  /** A condition for transactions on the same store or namespace. It is true until the hold is released or lost. */
   readonly guard: Compare;
   /** Aborts when the hold is lost or its client closes, with an `AspenError`. A release does not abort it. */
   readonly signal: AbortSignal;
-  /** Reads the clocks on each access, so it is `false` after a long pause even before any timer has run. */
+  /**
+   * Whether the hold is still valid. Each access reads the clocks, so it is `false` after a long pause of the process
+   * even before any timer has run.
+   */
   readonly isHeld: boolean;
-  /** May be repeated. During an outage it resolves after one attempt, and keeps trying until the lease ends. */
+  /**
+   * Gives the hold up, and may be called again. During an outage it resolves after one attempt, and keeps trying in the
+   * background until the lease ends.
+   */
   release(): Promise<void>;
 }
 
 export interface Grant {
-  /** Such as `the lock "a"`. */
+  /** Names what is held in error messages, such as `the lock "a"`. */
   readonly what: string;
   readonly key: string;
   readonly token: Revision;
   readonly lease: Lease;
   /**
-   * A revision at which the claim existed. `undefined` for a key that is no claim: others may create it again, and the
-   * hold's owner reports its deletion by `lose`.
+   * A revision at which the key existed, from which the hold watches for its deletion. It is `undefined` for the key of
+   * a partition, which others may create again. The hold then does not watch, and its creator calls `lose` when the key
+   * is deleted.
    */
   readonly seenAt: Revision | undefined;
   readonly handOver?: HandOver | undefined;
@@ -54,7 +67,10 @@ export class KeyHold implements Hold {
   readonly #context: Context;
   readonly #grant: Grant;
   readonly #lost = new AbortController();
-  /** Listeners of the signal run in the context that asked for the hold, whoever notices its loss. */
+  /**
+   * Aborts the hold's signal in the asynchronous context of the call that took the hold, so that its listeners run
+   * there.
+   */
   readonly #abort = bindToContext((reason: AspenError) => this.#lost.abort(reason));
   readonly #detach: (() => void)[] = [];
   readonly #unretain: () => void;
@@ -97,14 +113,14 @@ export class KeyHold implements Hold {
     return this.#lost.signal.reason as AspenError | undefined;
   }
 
-  /** Tells the holder to stop. The key stays until the release. */
+  /** Marks the hold as lost and aborts its signal, which tells the holder to stop. The key stays until the release. */
   lose(reason: AspenError): void {
     this.#stopWatching();
     this.#abort(reason);
     this.#onEnded?.();
   }
 
-  /** Resolves when the hold is lost or released. For one caller. */
+  /** Resolves when the hold is lost or released. Only one caller may wait at a time. */
   untilEnded(): Promise<void> {
     return this.isHeld ? new Promise((resolve) => (this.#onEnded = resolve)) : Promise.resolve();
   }
@@ -112,7 +128,8 @@ export class KeyHold implements Hold {
   release(...given: unknown[]): Promise<void> {
     const refusal = refusalOfOptions("release", given);
     if (refusal !== undefined) return refusal;
-    // A holder that was paused learns of its loss here at the latest. Its listeners may call this method again.
+    // Reading `isAlive` checks the lease against the clock, so a holder whose process was paused learns of its loss
+    // here at the latest. That runs the signal's listeners, which may call `release` again.
     void this.#grant.lease.isAlive;
     this.#released ??= this.#release();
     return this.#released;

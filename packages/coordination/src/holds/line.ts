@@ -1,11 +1,16 @@
 /**
- * The waiting line of locks, semaphores and elections: claims under one prefix, in the order of their arrival.
+ * The waiting line of locks, semaphores and elections. Each call appends one key, its claim, under a common prefix, so
+ * the keys are in the order of arrival. A claim has a weight: its permits, 1 for a shared lock, or the whole limit for
+ * an exclusive one. No process grants anything: each waiter works out from the claims ahead of it whether it holds. If
+ * all waiters watched the whole line, each release would wake them all, which COL3 and COL4 avoid.
  *
  * COL1  A claim holds when its weight and the weights of all claims ahead fit into the limit. Claims ahead only
- *      disappear, so holds are granted in order, and an old view of the line can delay a grant but never cause a wrong one.
+ *       disappear, so holds are granted in order, and an old view of the line can delay a grant but never cause a wrong
+ *       one.
  * COL2  A grant rests on one revision at which the claim itself existed, and on a lease that is alive.
  * COL3  A waiter watches only the nearest claims that suffice to block it, and itself.
- * COL4  Of the waiters of one context in one line, only the first reads and watches. It need not while a `HandOver` lasts.
+ * COL4  Of the waiters of one context in one line, only the first reads and watches. It need not while a `HandOver`
+ *       lasts.
  */
 import {
   limits,
@@ -32,10 +37,12 @@ import { claimOf, removeKeys, whole, withClaim, type Demand, type Joined } from 
 import { HandOver } from "./hand-over.ts";
 import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";
 
-/** The limit of a lock or an election, and the weight of an exclusive claim. A shared one weighs 1. */
+/**
+ * The capacity of a lock or an election. An exclusive claim weighs this much and so fills it; a shared claim weighs 1.
+ */
 export const WHOLE = 2 ** 40;
 const FIRST_PAGE_MAX = 64;
-/** After all stamps. */
+/** A key suffix that sorts after every stamp that the store appends, and so marks the end of a waiting line. */
 export const LINE_END = "~";
 
 export function weightOf({ isShared, permits }: Demand): number {
@@ -44,11 +51,14 @@ export function weightOf({ isShared, permits }: Demand): number {
 }
 
 export interface LineRequest {
-  /** Such as `the lock "a"`. */
+  /** Names what is waited for in error messages, such as `the lock "a"`. */
   readonly what: string;
   readonly prefix: string;
   readonly demand: Demand;
-  /** The limit of a semaphore if the compares hold, and the key that stores a changed limit. */
+  /**
+   * Only a semaphore has this: its limit at the time of joining, the key that stores a changed limit, and a function
+   * that reads the limit from that key's entry.
+   */
   readonly limit?: { readonly initial: number; readonly key: string; of(entry: KeyValueEntry | undefined): number };
   /** The conditions for joining the line, and what to read if they do not hold. */
   readonly compares?: readonly (Compare | RangeCompare)[];
@@ -66,17 +76,20 @@ export type Outcome =
 interface View {
   readonly revision: Revision;
   readonly ahead: readonly { readonly key: string; readonly weight: number }[];
-  /** No claim is further ahead. */
+  /** Whether `ahead` reaches the front of the line. */
   readonly isComplete: boolean;
   readonly limit: number;
 }
 
-/** The waiters of each context, by line and in the order of their keys. */
+/** The waiters of one context, by the prefix of their line and in the order of their keys. */
 class Waiters {
   readonly byLine = new Map<string, Waiter[]>();
 }
 
-/** Joins the line, and resolves when the claim holds or may not wait. */
+/**
+ * Joins the waiting line. Resolves when the caller holds, when it would have to wait but may not, or when the request's
+ * compares fail.
+ */
 export async function enterLine(context: Context, request: LineRequest): Promise<Outcome> {
   const { prefix, demand, compares = [], failure = [] } = request;
   const stop = new AnySignal(request.signal, context.closing);
@@ -133,24 +146,26 @@ async function waitInLine(context: Context, request: LineRequest, joined: Joined
   }
 }
 
-/** COL2 */
+/** Throws if the call was aborted or the lease has ended, because a hold is granted only on a live lease (COL2). */
 function assertStillWanted(what: string, lease: Lease, signal: AbortSignal): void {
   throwIfAborted(signal);
   if (!lease.isAlive) throw lossOfLease(what, lease);
 }
 
-/** Any claim ahead blocks it, so their values do not matter. */
+/**
+ * Whether the request is exclusive. Any claim ahead then blocks it, so it needs only their keys and not their values.
+ */
 function isExclusive({ demand }: LineRequest): boolean {
   return weightOf(demand) === WHOLE;
 }
 
-/** The claim itself, and as many ahead as usually decide. */
+/** How many keys to read first: the caller's own claim, and as many ahead as usually decide whether it has to wait. */
 function firstPageSize({ demand, limit }: LineRequest): number {
   return 1 + Math.min(FIRST_PAGE_MAX, (limit?.initial ?? WHOLE) - weightOf(demand) + 1);
 }
 
 class Waiter {
-  /** To the next waiter, once this one holds. */
+  /** Once this waiter holds, its release passes the lock to the context's next waiter through this object. */
   handOver: HandOver | undefined;
   readonly #context: Context;
   readonly #request: LineRequest;
@@ -160,13 +175,13 @@ class Waiter {
   readonly #weight: number;
   /** Called when the waiter has become the first of its context. */
   #wake: (() => void) | undefined;
-  /** A revision at which a waiter ahead has seen that this claim holds. */
+  /** A revision at which this claim holds, if an earlier waiter of the same context has already found that out. */
   #heldAt: Revision | undefined;
-  /** The nearest claim ahead at the arrival. */
+  /** The key of the claim that was directly ahead when this one joined the line. */
   #keyAhead: string | undefined;
-  /** From the holder of that claim. */
+  /** The hand-over that the holder of `#keyAhead` has offered to this waiter. */
   #awaited: HandOver | undefined;
-  /** A read of an earlier revision would tell nothing new. */
+  /** The newest revision at which this waiter knows the line. A read of an earlier revision would tell nothing new. */
   #knownRevision: Revision;
 
   constructor(context: Context, request: LineRequest, own: { key: string; token: Revision; signal: AbortSignal }) {
@@ -179,7 +194,10 @@ class Waiter {
     this.#knownRevision = own.token;
   }
 
-  /** @returns a revision at which the claim held, or `undefined` if it may not wait */
+  /**
+   * Waits until the claim holds.
+   * @returns a revision at which it held, or `undefined` if it would have to wait and may not
+   */
   async untilHeld(atArrival: View): Promise<Revision | undefined> {
     const { prefix, mayWait } = this.#request;
     if (!mayWait) {
@@ -195,7 +213,7 @@ class Waiter {
     own.splice(own.findLastIndex((other) => other.#key < this.#key) + 1, 0, this);
     try {
       const isFirst = own[0] === this;
-      // COL4
+      // Only the context's first waiter in a line reads and watches (COL4). The others sleep until they are first.
       if (!isFirst) await unlessAborted(new Promise<void>((resolve) => (this.#wake = resolve)), this.#signal);
       if (this.#heldAt !== undefined) return this.#heldAt;
       const known = isFirst && this.#decides(atArrival) ? atArrival : await this.#untilHandedOver();
@@ -211,7 +229,10 @@ class Waiter {
     }
   }
 
-  /** @param page from the claim itself backwards @throws AspenError if the claim is gone */
+  /**
+   * Turns a scan, which runs from this waiter's own claim towards the front of the line, into a view.
+   * @throws AspenError if the claim is gone, or if the limit is now below its weight
+   */
   viewOf({ entries, isTruncated }: ScanPage, revision: Revision, limit: number): View {
     const { what } = this.#request;
     if (entries[0]?.key !== this.#key) throw lossOfKey(what);
@@ -223,7 +244,10 @@ class Waiter {
     return { revision, ahead, isComplete: !isTruncated, limit };
   }
 
-  /** Only where no limit can change, and where the next one cannot hold together with this one. */
+  /**
+   * Offers to pass the lock directly to the next waiter at the release. That waiter must be right behind this one and
+   * unable to hold together with it. Semaphores are left out, because their limit can change.
+   */
   #offerTo(next: Waiter | undefined): void {
     if (next === undefined || next.#keyAhead !== this.#key || next.#wake === undefined) return;
     if (this.#request.limit !== undefined || this.#weight + next.#weight <= WHOLE) return;
@@ -250,7 +274,7 @@ class Waiter {
     });
   }
 
-  /** COL1 */
+  /** Whether this claim holds: its weight and the weights of all claims ahead fit into the limit (COL1). */
   #fits(view: View): boolean {
     return view.isComplete && this.#blockerCount(view) === undefined;
   }
@@ -259,27 +283,38 @@ class Waiter {
     return view.isComplete || this.#blockerCount(view) !== undefined;
   }
 
-  /** How many of the nearest claims suffice to block this one. */
+  /**
+   * How many of the nearest claims ahead suffice to block this one, or `undefined` if those in the view do not block
+   * it.
+   */
   #blockerCount({ ahead, limit }: View): number | undefined {
     let room = limit - this.#weight;
     const position = ahead.findIndex(({ weight }) => (room -= weight) < 0);
     return position < 0 ? undefined : position + 1;
   }
 
-  /** Reads one page, so that all of it is of one revision (COL2). What the largest page does not decide has to wait. */
+  /**
+   * Reads the claims ahead in a single scan, so that they and this claim are seen at one revision (COL2). It repeats
+   * the scan with a larger limit until that decides whether the claim holds. If the largest scan does not, the claim
+   * waits.
+   */
   async #readView(): Promise<View> {
     const { prefix, limit: stored } = this.#request;
     const range = { kind: "range", start: prefix, end: `${this.#key}\u0000` } as const;
     for (let size = firstPageSize(this.#request); ; size = Math.min(size * 16, limits.scanLimitMax)) {
       const page = await this.#scan({ range, reverse: true, limit: size, keysOnly: isExclusive(this.#request) });
-      // After the line, so that permits that were released after a lower limit was set count against that limit.
+      // The limit is read after the line, so that permits that were released after it was lowered count against the new
+      // limit.
       const limit = stored?.of((await this.#context.store.get({ key: stored.key }, { signal: this.#signal })).entry);
       const view = this.viewOf(page, page.revision, limit ?? WHOLE);
       if (this.#decides(view) || size === limits.scanLimitMax) return view;
     }
   }
 
-  /** By COL1 any revision will do, so the node need not ask a quorum unless it is behind. */
+  /**
+   * Scans the line, first with a stale read, which needs no quorum. That is safe because an old view can only delay a
+   * grant (COL1). If the node is behind what this waiter already knows, a linearizable read follows.
+   */
   async #scan(request: ScanRequest): Promise<ScanResult> {
     const { store } = this.#context;
     const options = { signal: this.#signal };
@@ -291,7 +326,11 @@ class Waiter {
     return { ...page, entries: await whole(store, page.entries, options) };
   }
 
-  /** (COL3) @returns the view afterwards, if the changes alone tell it */
+  /**
+   * Watches this claim and the nearest claims that block it (COL3), until enough of those are gone or the limit
+   * changes.
+   * @returns the new view if the changes alone determine it, or `undefined` if the line must be read again
+   */
   async #untilUnblocked(view: View): Promise<View | undefined> {
     const { what, limit: stored } = this.#request;
     const count = this.#blockerCount(view);
@@ -321,11 +360,14 @@ class Waiter {
     return { ...view, revision, ahead: view.ahead.filter(({ key }) => blockers.has(key)) };
   }
 
-  /** Finds all waiters of this context that fit in too, by one read. Each would otherwise read all holders. */
+  /**
+   * Finds, with one read, the later waiters of this context that also fit into the limit, and marks them as holding.
+   * Otherwise each of them would read all holders for itself.
+   */
   async #admitFollowers(own: readonly Waiter[], view: View): Promise<void> {
     let room = view.limit - this.#weight - sum(view.ahead.map(({ weight }) => weight));
     if (room < 2 || (own[1] ?? this).#weight > room) return;
-    // The view's limit says nothing about those that came later.
+    // Waiters that joined after the view's revision are left out, because the limit may have changed by then.
     const followers = own.slice(0, room + 1).filter((other) => other.#key > this.#key && other.#token <= view.revision);
     const last = followers.at(-1);
     if (last === undefined) return;

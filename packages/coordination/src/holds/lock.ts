@@ -42,7 +42,8 @@ export async function withLock<Value>(
     const hold = await lock(context, name, isShort ? undefined : optionsOrWork);
     const value = await runHolding(hold, work);
     const { loss } = hold;
-    // While the client closes, the lock is kept for the callback.
+    // A closing client aborts the hold's signal but keeps the lock until the callback ends, so that is not reported as
+    // a loss.
     if (loss !== undefined && loss.code !== "shutting_down") throw loss;
     return value;
   });

@@ -19,13 +19,13 @@ const CODEC = json<StoredLimit>();
 
 /** The number of permits that a semaphore has. */
 export interface SemaphoreOptions {
-  /** All who use the semaphore at one time must give the same limit, or one that `setLimit` has set. */
+  /** The number of permits. All callers at one time must give the same limit, or one that `setLimit` has set. */
   readonly limit: number;
 }
 
 /** How many permits to take. The signal ends the wait only. */
 export interface AcquireOptions extends WaitOptions {
-  /** Default 1. They are taken together, and later calls do not overtake this one. */
+  /** The number of permits. They are taken together, and later calls do not overtake this one. Default: 1. */
   readonly permits?: number;
 }
 
@@ -33,19 +33,19 @@ export interface AcquireOptions extends WaitOptions {
 export interface Semaphore {
   /** Waits for permits, in the order of arrival. @throws AspenError `conflict` if others use another limit */
   acquire(options?: AcquireOptions): Promise<Hold>;
-  /** Takes the permits if they are free and nobody waits. */
+  /** Takes the permits if they are free and no other caller waits, and otherwise returns `undefined`. */
   tryAcquire(options?: AcquireOptions): Promise<Hold | undefined>;
   /**
-   * Changes the limit for everybody. Holders keep their permits when it is lowered. The new limit is stored in a key that
-   * stays, and it also applies to programs that still give an earlier limit.
+   * Changes the limit for everybody. Holders keep their permits when it is lowered. The new limit is stored in a key
+   * that stays, and it also applies to programs that still give an earlier limit.
    */
   setLimit(limit: number, options?: WaitOptions): Promise<void>;
-  /** Who holds permits and who waits. After the limit was lowered, holders beyond it are listed as waiters. */
+  /** Lists the holders and the waiters. After the limit was lowered, holders beyond it are listed as waiters. */
   claimants(options?: WaitOptions): Promise<Claimants & { readonly limit: number }>;
 }
 
 interface StoredLimit {
-  /** The limit before the first change. The line stays under this number. */
+  /** The limit before the first `setLimit`. It remains part of the key prefix of the waiting line. */
   readonly line: number;
   /** The current limit, then the earlier ones. */
   readonly limits: readonly number[];
@@ -71,7 +71,10 @@ export function semaphore(context: Context, name: string, options: SemaphoreOpti
   };
 }
 
-/** @param entries all that start with the prefix of one semaphore */
+/**
+ * Works out the holders, the waiters and the limit of a semaphore.
+ * @param entries all entries under the semaphore's prefix
+ */
 export function semaphoreOf(
   prefix: string,
   entries: readonly KeyValueEntry[],
@@ -173,7 +176,10 @@ class SemaphoreState {
     };
   }
 
-  /** After the conditions did not hold. @throws AspenError `conflict` unless that was due to a change of the limit */
+  /**
+   * Handles a write whose conditions have failed. If `setLimit` has changed the stored limit, this adopts the new one.
+   * @throws AspenError `conflict` otherwise, because other callers then use a different limit
+   */
   async #learn(seen: KeyValueEntry | undefined, results: readonly OperationResult[]): Promise<void> {
     const [entry] = await whole(this.#context.store, [results[0]?.kind === "get" ? results[0].entry : undefined]);
     if (entry?.modRevision !== seen?.modRevision) return this.#adopt(entry);

@@ -1,5 +1,8 @@
 /**
- * Members and owners of partitions are keys with leases, which every member mirrors.
+ * One member of a group that shares partitions of work. Each member has a key, and so has each partition that is owned.
+ * Both kinds of keys are bound to leases, and every member keeps a live copy of them all, its mirror. There is no
+ * coordinator: from these keys each member computes its share, claims free partitions, and gives up those it has too
+ * many.
  *
  * COP1  A handler runs only after its member has created the partition's key, which needs that key to be absent.
  * COP2  A member deletes the key of a partition only after the handler has ended.
@@ -19,13 +22,13 @@ import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";
 
-/** Each claim is four of the 1,000 items of a transaction. */
+/** How many partitions one transaction claims. Each takes four of the 1,000 items that a transaction may have. */
 const CLAIMS_PER_WRITE_MAX = 200;
 const CODEC = json<Note | null>();
 
 /** A member that takes its share of the partitions. */
 export interface PartitionMember extends AsyncDisposable {
-  /** The partitions that it holds now, in rising order. */
+  /** The numbers of the partitions that this member holds now, in rising order. */
   readonly held: readonly number[];
   /** Aborts the signals of its handlers, waits for them, and leaves its partitions to the others. May be repeated. */
   close(): Promise<void>;
@@ -35,16 +38,18 @@ export interface PartitionMember extends AsyncDisposable {
 interface Note {
   readonly member: string;
   readonly label?: string;
-  /** The revision that the member saw before it joined. */
+  /** The revision that the member saw before it joined. Members are ranked by it, the oldest first. */
   readonly joinedAfter?: number;
-  /** Tells a claim from earlier ones of the same member. */
+  /**
+   * A unique id of the write that took the partition, which tells it from earlier times that the same member owned it.
+   */
   readonly claim?: string;
 }
 
 interface Setup {
   readonly context: Context;
   readonly name: string;
-  /** Where the keys of all counts start, and those of this count. */
+  /** `variants` is the key prefix of this name for any number of partitions, and `prefix` is the one for `count`. */
   readonly variants: string;
   readonly prefix: string;
   readonly count: number;
@@ -97,7 +102,7 @@ class Member implements PartitionMember {
   readonly #setup: Setup;
   readonly #membership: Membership;
   readonly #keys: readonly string[];
-  /** A partition stays here until its handler has ended, also after its hold was lost. */
+  /** The partitions that this member has taken. Each stays until its handler has ended, even if its hold was lost. */
   readonly #owned = new Map<number, Owned>();
   readonly #ended: Promise<void>;
   #isChanged = true;
@@ -154,7 +159,10 @@ class Member implements PartitionMember {
     await Promise.all([following, presence.close(), ...Array.from(this.#owned.values(), ({ ended }) => ended)]);
   }
 
-  /** Notices deleted keys at once, also while a claim is under way. */
+  /**
+   * Follows the changes of the keys, so that the member notices a lost partition at once, even while it is claiming
+   * others.
+   */
   async #follow(): Promise<void> {
     const { mirror } = this.#membership;
     let seenRevision = 0;
@@ -167,12 +175,15 @@ class Member implements PartitionMember {
         await this.#nextTurn();
       }
     } catch (error) {
-      // The mirror has reported its failure, and its signal stops the member.
+      // If the mirror has failed, it has already reported the error, and its signal stops the member.
       if (!mirror.signal.aborted) throw error;
     }
   }
 
-  /** A look at all partitions is too costly for each change, so the changes of one turn of the event loop share one. */
+  /**
+   * Waits for the next turn of the event loop. Checking all partitions is costly, so the changes of one turn share one
+   * check.
+   */
   #nextTurn(): Promise<void> {
     return new Promise((resolve) => this.#setup.context.retryClock.defer(resolve));
   }
@@ -210,7 +221,10 @@ class Member implements PartitionMember {
     this.#isChanged = true;
   }
 
-  /** (COP1) A repeated attempt finds the keys that an earlier one has created. */
+  /**
+   * Creates the keys of the wanted partitions where they are absent, and starts handlers only for those (COP1). A retry
+   * after an outage recognizes the keys that an earlier attempt has created by the unique id in their value.
+   */
   async #claim(lease: Lease, wanted: readonly number[]): Promise<number> {
     const { context } = this.#setup;
     const claim = context.uniqueId();
@@ -258,10 +272,10 @@ class Member implements PartitionMember {
     };
     const hold = new KeyHold(this.#setup.context, grant);
     if (signal.aborted) hold.lose(abandonedError(signal));
-    // The handler starts after the partition is listed as held.
+    // The handler starts in a later microtask, so that the partition is already listed as held.
     const ended = Promise.resolve()
       .then(() => this.#serve(partition, hold))
-      // COP2
+      // The partition's key is deleted only after its handler has ended (COP2).
       .then(() => hold.release())
       .catch(this.#setup.onError)
       .finally(() => {
@@ -289,7 +303,7 @@ class Member implements PartitionMember {
   }
 }
 
-/** In the order in which they joined. */
+/** Returns the ids of the members, in the order in which they joined. */
 function membersOf(mirror: Mirror<Note | null>): string[] {
   const notes = [...mirror.values()].filter((note): note is Note => note?.joinedAfter !== undefined);
   notes.sort(

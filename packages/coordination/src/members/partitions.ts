@@ -10,7 +10,7 @@ const COUNT_MAX = 4_096;
 
 /** How many partitions there are. */
 export interface PartitionsOptions {
-  /** At most 4,096. All members at one time must give the same number. */
+  /** The number of partitions, at most 4,096. All members at one time must give the same number. */
   readonly count: number;
 }
 

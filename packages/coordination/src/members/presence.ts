@@ -28,13 +28,13 @@ export class Presence {
   #value: Uint8Array;
   /** The lease of the last write that was sent. */
   #lease: Lease | undefined;
-  /** Writes take turns, so that an earlier value cannot overwrite a later one. */
+  /** Runs the writes one after the other, so that an earlier value cannot overwrite a later one. */
   readonly #writes = new SerialQueue();
-  /** Aborting it has the key written again. */
+  /** The signal of the current watch of the key. Aborting it ends the watch, and the key is then written again. */
   #watching: AnySignal | undefined;
   #closed: Promise<void> | undefined;
 
-  /** Resolves when the key exists. */
+  /** Writes the key and starts to keep it present. Resolves when the key exists. */
   static async open(context: Context, request: PresenceRequest): Promise<Presence> {
     const presence = new Presence(context, request);
     try {
@@ -55,7 +55,10 @@ export class Presence {
     this.#stop = new AnySignal(request.signal, context.closing);
   }
 
-  /** If it fails in an outage, the value is written afterwards. */
+  /**
+   * Replaces the value. If the write fails because of an outage, the call rejects, but the value is still written
+   * later.
+   */
   async update(value: Uint8Array, signal: AbortSignal | undefined): Promise<void> {
     throwIfAborted(signal);
     await unlessAborted(this.#write(value), signal);
@@ -68,7 +71,7 @@ export class Presence {
     return this.#closed;
   }
 
-  /** Another process may have taken the key over, and then it stays. */
+  /** Deletes the key, unless another process has taken it over and bound it to its own lease. */
   async #remove(): Promise<void> {
     const { key } = this.#request;
     const lease = this.#lease;
@@ -97,7 +100,7 @@ export class Presence {
     this.#lease = lease;
     const success = [{ kind: "set", key, value: this.#value, leaseId: lease.id } as const];
     const { signal } = lease;
-    // Without the signal the client would go on sending it, and it could replace a later value.
+    // The lease's signal stops the client from retrying this write, which could otherwise overwrite a later value.
     const writing = this.#context.store.write({ kind: "transaction", compares, success, failure }, { signal });
     const result = await unlessAborted(writing, signal);
     if (condition !== undefined && !result.succeeded) throw condition.refusal(result);
@@ -129,7 +132,9 @@ export class Presence {
     }
   }
 
-  /** Resolves when the key is deleted or may have been, when the lease is lost, and when an update has failed. */
+  /**
+   * Resolves when the key must be written again: it is or may be deleted, its lease is lost, or an update has failed.
+   */
   async #untilGone(afterRevision: Revision): Promise<void> {
     const { key } = this.#request;
     const watching = new AnySignal(this.#stop.signal, this.#lease?.signal);

@@ -12,8 +12,9 @@ import { Presence } from "./presence.ts";
 /** The live instances of one service, each with a value in JSON, such as its address. */
 export interface Service<Value> {
   /**
-   * Lists an instance until it is closed or its process has gone. After a lost lease it returns by itself, with its latest
-   * value. It replaces an instance with the same id, such as the one from before a restart.
+   * Lists an instance until the registration is closed or its process has gone. After a lost lease the instance is
+   * registered again automatically, with its latest value. It replaces an instance with the same id, such as the one
+   * from before a restart.
    */
   register(id: string, value: Value, options?: BackgroundOptions): Promise<Registration<Value>>;
   /** The instances by id, in a map that stays current until it is closed. */
@@ -25,7 +26,7 @@ export interface Registration<Value> extends AsyncDisposable {
   readonly id: string;
   /** Replaces the value. If the call fails because of an outage, the value is still written afterwards. */
   update(value: Value, options?: WaitOptions): Promise<void>;
-  /** Removes the instance. May be repeated. */
+  /** Removes the instance from the registry. It may be called more than once. */
   close(): Promise<void>;
 }
 
@@ -34,9 +35,10 @@ export function service<Value>(context: Context, name: string): Service<Value> {
   const codec = json<Value>();
   return {
     async register(id, value, options) {
-      // It ends the key, so it is checked like a name but stays as it is.
+      // `escapeName` is called only to validate the id. The id is the last part of the key, so it needs no escaping.
       escapeName("the id of an instance", id);
-      // The list of instances is a namespace, which hides keys that start like the reserved ones.
+      // `instances` reads through a namespace, which hides keys that start with U+0000, so such an id would not be
+      // listed.
       if (id.startsWith("\u0000")) {
         throw new AspenError("invalid_request", "the id of an instance must not start with U+0000");
       }

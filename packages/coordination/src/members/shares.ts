@@ -3,13 +3,13 @@
 export interface Share {
   /** How many partitions the member should have. */
   readonly quota: number;
-  /** The free partitions that are meant for it. */
+  /** The free partitions that this member should take. */
   readonly toClaim: readonly number[];
 }
 
 /**
- * Quotas differ by at most one, and older members get the larger ones. So a join only lowers the quotas of the others and
- * a departure only raises them, and no partition moves between members that stay.
+ * Quotas differ by at most one, and older members get the larger ones. So a join only lowers the quotas of the others
+ * and a departure only raises them, and no partition moves between members that stay.
  * @param members in the order in which they joined
  * @param owners by partition; `undefined` for a free one
  */

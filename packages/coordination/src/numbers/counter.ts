@@ -36,7 +36,10 @@ export interface CounterState {
 export interface Counter {
   /** Adds the amount, which is 1 by default and may be negative. @returns the new value */
   add(amount?: number, options?: WaitOptions & { readonly min?: never; readonly max?: never }): Promise<number>;
-  /** @returns the new value, or `undefined` if it would be outside of the bounds; then nothing has changed */
+  /**
+   * Adds the amount only if the result stays within the bounds.
+   * @returns the new value, or `undefined` if it would be out of bounds and nothing has changed
+   */
   add(amount: number, options: CounterBounds): Promise<number | undefined>;
   /**
    * As `add`, and also tells when the counter ends. With `ttlMs`, this counts in fixed windows.
@@ -45,7 +48,9 @@ export interface Counter {
    */
   addWithTtl(amount?: number, options?: WaitOptions): Promise<CounterState>;
   get(options?: WaitOptions): Promise<number>;
-  /** The milliseconds until it ends: `Infinity` if it does not expire, `undefined` if it has not begun. */
+  /**
+   * Returns the milliseconds until the counter expires: `Infinity` if it never does, `undefined` if it has not begun.
+   */
   ttl(options?: WaitOptions): Promise<number | undefined>;
   /** Deletes the counter's key, so that it starts at 0 again. */
   reset(options?: WaitOptions): Promise<void>;
@@ -72,7 +77,7 @@ function beginIfAbsent(key: string, ttlMs: number): TransactionOperation {
   return transaction([{ kind: "set", key, value: textToBytes("0"), ttlMs }], [isAbsent]);
 }
 
-/** With `ttlMs`, a key that the step creates gets that lifetime. */
+/** Adds an amount to the integer in a key. If the key is new and `ttlMs` is given, the key gets that lifetime. */
 export async function addTo(
   context: Context,
   { ttlMs, ...step }: Omit<AddStep, "kind"> & { readonly ttlMs?: number | undefined },
@@ -141,7 +146,8 @@ export function createSequence(context: Context, name: string, sequenceOptions: 
   let taking: Promise<void> | undefined;
   let callCount = 0;
   const take = async (): Promise<void> => {
-    // Enough for all calls that wait, or a burst would need a round trip for each block.
+    // One write reserves enough blocks for all waiting calls, so that a burst does not need a round trip for each
+    // block.
     const block = Math.ceil(callCount / blockMin) * blockMin;
     try {
       last = (await addTo(context, { key, amount: block })).number;

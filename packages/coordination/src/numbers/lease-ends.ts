@@ -1,6 +1,7 @@
 /**
- * When the leases of counters end. No write reports that, so a client asks once for each lease, and then counts down by its own
- * clock. A counter that begins again has a new lease, so an answer never belongs to another window than the value beside it.
+ * Tells how long a counter with a lifetime still lasts. No write reports when a lease ends, so a client asks once for
+ * each lease, and then counts down by its own clock. A counter that begins again has a new lease, so a remembered
+ * answer never belongs to an earlier period of the counter.
  */
 import type { LeaseId } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
@@ -17,7 +18,10 @@ class Readings {
   readonly byLease = new Map<LeaseId, Reading | Promise<Reading>>();
 }
 
-/** @param grantedMs the lifetime, if the caller's write has just granted the lease */
+/**
+ * Returns the milliseconds until the lease ends.
+ * @param grantedMs the lease's time to live if the caller's write has just granted it, which saves asking the store
+ */
 export async function remainingMsOf(context: Context, leaseId: LeaseId, grantedMs?: number): Promise<number> {
   const { clock, store } = context;
   const readings = context.state.get(Readings).byLease;
@@ -31,14 +35,15 @@ export async function remainingMsOf(context: Context, leaseId: LeaseId, grantedM
     Math.max(0, Math.ceil(remainingMs - (clock.nowMs() - atMs)));
   if (grantedMs !== undefined) return remember(grantedMs).remainingMs;
   let reading = readings.get(leaseId);
-  // The cluster's time stands still during an outage, so a lease can outlast the reading.
+  // The store is asked again when the remembered time has run out. The cluster's time stands still during an outage, so
+  // the lease may still be alive.
   if (reading === undefined || ("atMs" in reading && leftOf(reading) === 0)) {
     reading = store.getLease({ leaseId }).then(
       ({ lease }) => remember(lease?.remainingMs),
       (cause: unknown) => {
         readings.delete(leaseId);
         if (!(cause instanceof AspenError)) throw cause;
-        // The amount has been added, so the caller must not take this for a refusal.
+        // The counter has already been changed, so the error must not suggest to the caller that nothing was applied.
         throw new AspenError(cause.code, cause.message, { details: { outcome: "unknown" }, retryable: false, cause });
       },
     );

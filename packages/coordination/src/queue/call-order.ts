@@ -1,39 +1,48 @@
 /**
- * Makes the calls of one client to one queue take effect in their order, also if the program does not wait for each. Most calls
- * read before they write, so a later one could overtake them.
+ * Makes the calls of one client to one queue take effect in their order, even if the program does not await each. Most
+ * calls read before they write, so a later one could otherwise overtake them.
  *
- * QO2  Jobs arrive in the order of the calls that add them. A change of an id, or of the whole queue, sees all earlier ones.
- *      Calls that only read wait for nothing.
+ * QO2  Jobs arrive in the order of the calls that add them. A change of an id, or of the whole queue, sees all earlier
+ *      ones. Calls that only read wait for nothing.
  */
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import type { AnyQueue, NewJob } from "./queue-parts.ts";
 
 /**
- * `add` must hand its jobs to the batcher at once, which keeps their order from then on. `change` concerns the job or schedule with one id,
- * and runs beside the changes of other jobs. `alone` runs between all earlier and all later calls.
+ * How a call on a queue is ordered among the others. An `add` must hand its jobs to the write batcher as soon as it
+ * starts, and the batcher keeps their order from then on. A `change` concerns the job or schedule with one id, and runs
+ * concurrently with changes of other ids. An `alone` call runs after all earlier calls and before all later ones.
  */
 export type CallKind = "add" | "change" | "alone";
 
-/** None of these promises rejects. */
+/** The calls on one queue that are under way, as promises that later calls wait for. These promises never reject. */
 interface Order {
-  /** All earlier calls besides changes have ended, apart from those of `run`. */
+  /**
+   * Resolves when all earlier calls of the kinds `add` and `alone` have ended, except those that `run` still counts.
+   */
   adds?: Promise<unknown> | undefined;
-  /** The latest calls of `add`, which have waited for nothing. They share one promise, because most calls are such. */
+  /**
+   * The latest calls of `add` that could start at once. Most calls are of this kind, so they share one promise, which
+   * resolves when `count` of them have all ended.
+   */
   run?: (PromiseWithResolvers<void> & { count: number }) | undefined;
-  /** The next job may be handed over. */
+  /** Resolves when the next `add` may hand its jobs to the write batcher. */
   gate?: Promise<unknown> | undefined;
-  /** The last change of each id has ended. */
+  /** For each id, a promise that resolves when the latest call that changes this id has ended. */
   readonly changes: Map<string | undefined, Promise<unknown>>;
-  /** Calls that have not ended. */
+  /** The number of calls that have not ended. */
   count: number;
   /**
-   * The latest call, if it is an `add` with `replace` that has not begun. Further such calls append their jobs to it, and
-   * so share its writes. Any other call ends this, because later jobs must not overtake that call.
+   * The latest call, if it is an `add` with `replace` that has not begun. Further such calls append their jobs to it,
+   * and so share its writes. Any other call ends this, because later jobs must not overtake that call.
    */
   joinable?: { readonly jobs: NewJob[]; readonly call: Promise<readonly unknown[]> } | undefined;
 }
 
-/** By the prefix of the queue, while it has calls under way. */
+/**
+ * The order of the calls of one context, by the key prefix of their queue. A queue is listed only while calls are under
+ * way.
+ */
 class Orders {
   readonly byQueue = new Map<string, Order>();
 }
@@ -42,7 +51,7 @@ export function orderOf({ context, keys }: AnyQueue): Order | undefined {
   return context.state.get(Orders).byQueue.get(keys.prefix);
 }
 
-/** Resolves when all calls so far besides changes have ended. */
+/** Returns a promise that resolves when all calls so far of the kinds `add` and `alone` have ended. */
 export function addsOf(order: Order | undefined): Promise<unknown> | undefined {
   if (order?.run !== undefined) {
     const { promise } = order.run;
@@ -76,7 +85,8 @@ export function inOrder<Value>(
   const start = ready && unlessAborted(ready, signal);
   const call = start?.then(work) ?? work();
   const ended = Promise.allSettled([ready, call]);
-  // This callback follows the one that starts the work.
+  // The next `add` may start as soon as this one has handed its jobs over. That has happened when the callbacks below
+  // run, because they are registered on `start` after `work`.
   const gate =
     kind === "add"
       ? start?.then(

@@ -111,7 +111,7 @@ async function addMany<Job>(
   if (!Array.isArray(jobs)) throw new AspenError("invalid_request", "addMany takes an array of jobs");
   const isShared = typeof options !== "function";
   if (isShared) assertOptions(options, ["delayMs", "runAt", "priority", "group", "attempts", "backoff", "signal"]);
-  // All are checked before the first is written.
+  // All jobs are validated before the first is written.
   const signals = new Set<AbortSignal | undefined>();
   const waiting: NewJob[] = Array.from(jobs as readonly Job[], (job, position) => {
     const own = isShared ? options : options(job, position);
@@ -139,7 +139,7 @@ async function addMany<Job>(
     });
   } catch (error) {
     if (added.length === 0 || !(error instanceof AspenError)) throw error;
-    // The outcome of the last write is not that of the call.
+    // Earlier writes have added some jobs, so the error must not say `not_applied`, even if the last write was refused.
     const details = { ...error.details, outcome: "unknown", addedCount: added.length };
     throw new AspenError(error.code, error.message, { details, retryable: false, cause: error });
   } finally {

@@ -8,15 +8,19 @@ import { AnySignal } from "../signals.ts";
 
 export interface Follower {
   /**
-   * Looks at the store, at the start and whenever changes may have been missed.
-   * @returns the key to watch, or a folder, which ends with "/". `undefined` ends the following.
+   * Reads the current state from the store. It is called at the start, and whenever changes may have been missed.
+   * @returns the key to watch, or a prefix that ends with "/", and the revision of the read; `undefined` to stop
    */
   read(): Promise<{ readonly key: string; readonly revision: Revision } | undefined>;
-  /** Without it, each change leads to another `read`. */
+  /** Receives the changes of each revision. If it is not given, each change leads to another call of `read`. */
   readonly onChanges?: (changes: readonly KeyChange[], revision: Revision) => Promise<void> | void;
 }
 
-/** Reads, then watches from there, through outages and gaps. @throws AspenError if the signal aborts, or for a refusal */
+/**
+ * Reads the store and then watches it from that revision. After an outage or missed changes, it starts again with a
+ * read.
+ * @throws AspenError if the signal aborts, or if the store refuses a call
+ */
 export async function follow(context: Context, signal: AbortSignal | undefined, follower: Follower): Promise<void> {
   const { onChanges } = follower;
   for (let failureCount = 0; ;) {

@@ -15,7 +15,10 @@ export function waitForSpace({ retryClock }: Timing, signal: AbortSignal): Promi
   return sleep(retryClock, SPACE_WAIT_MS, signal);
 }
 
-/** As `retryInOutage`, and also while the cluster is full, which it reports once. */
+/**
+ * Repeats the attempt during an outage and while the cluster is full, until the signal aborts. A full cluster is
+ * reported once.
+ */
 export async function retryUntilStored<Value>(
   timing: Timing,
   signal: AbortSignal,

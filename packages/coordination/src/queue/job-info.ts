@@ -1,32 +1,44 @@
-/** A job that waits for its group is `waiting`. One that waits for a retry or the end of a snooze is `delayed`. */
+/**
+ * The state of a job. A job that waits for earlier jobs of its group is `waiting`. A job that waits for a retry or for
+ * the end of a snooze is `delayed`.
+ */
 export type JobState = "waiting" | "delayed" | "active" | "completed" | "cancelled" | "dead";
 
 export const JOB_STATES: readonly JobState[] = ["waiting", "delayed", "active", "completed", "cancelled", "dead"];
 
-/** What is stored of an error. Long texts are cut. It is a JSON value. */
+/** The form in which an error is stored with a job. It is a JSON value, and long texts are cut. */
 export type JobError = {
   readonly name: string;
   readonly message: string;
   readonly stack?: string;
   readonly code?: string;
   readonly cause?: JobError;
-  /** Those of an `AggregateError`. */
+  /** The inner errors of an `AggregateError`. */
   readonly errors?: readonly JobError[];
 };
 
 /** Why a job does not run at the moment. Times are milliseconds since 1970. */
 export type JobHindrance =
-  /** `busy`: workers take the jobs before it first. `trial`: it was in two crashes, and waits to run apart from others that were. */
+  /**
+   * `busy` means that workers take other jobs first. `trial` means that the job was running in two crashes of workers,
+   * and waits to run apart from other such jobs.
+   */
   | { readonly kind: "paused" | "noWorker" | "busy" | "trial" }
-  /** `snooze` includes `sleep`. With `rateLimit`, the time is that of the next start of any job of the queue. */
+  /**
+   * The job waits until `untilMs`. `snooze` includes `sleep`. With `rateLimit`, the time is that of the next start of
+   * any job of the queue.
+   */
   | { readonly kind: "delay" | "backoff" | "snooze" | "rateLimit"; readonly untilMs: number }
-  /** The id is that of the job before it in its group. In a queue with more than 2,000 ids, it may be unknown. */
+  /**
+   * The job waits for the job with this id, which is before it in its group. In a queue with more than 2,000 ids, the
+   * id may be unknown.
+   */
   | { readonly kind: "group"; readonly id: string | undefined };
 
 /** A step that a job has finished. */
 export interface JobStep {
   readonly name: string;
-  /** Left out if it is large. */
+  /** The stored result of the step. It is left out if it is large. */
   readonly result: unknown;
 }
 
@@ -34,16 +46,19 @@ export interface JobStep {
 export interface JobInfo<Job = unknown, Result = unknown> {
   readonly id: string;
   readonly state: JobState;
-  /** `undefined` if the queue's codec cannot read it. */
+  /** The job's data, or `undefined` if the queue's codec cannot read it. */
   readonly job: Job | undefined;
   readonly priority: number;
   readonly group: string | undefined;
-  /** Those that are used up or under way. A run that ends with a snooze or a deploy does not count. */
+  /** The number of attempts that are used up or under way. A run that ends with a snooze or a deploy does not count. */
   readonly attempts: number;
   readonly addedAtMs: number;
-  /** Only while it is waiting or delayed. */
+  /** When the job may start. It is set only while the job is waiting or delayed. */
   readonly dueAtMs: number | undefined;
-  /** When the last attempt started. A running job has it after its first progress, or after 100 ms with `keep.completed`. */
+  /**
+   * When the last attempt started. For a running job it is known after the first call of `progress`, or after 100 ms if
+   * the queue has `keep.completed`.
+   */
   readonly startedAtMs: number | undefined;
   readonly endedAtMs: number | undefined;
   readonly progress: unknown;
@@ -52,16 +67,19 @@ export interface JobInfo<Job = unknown, Result = unknown> {
   readonly result: Result | undefined;
   /** The id of the worker, while the job is active. */
   readonly worker: string | undefined;
-  /** Only from `get`, for a job that has not ended and does not run. */
+  /** Why the job does not run. Only `get` reports it, for a job that has not ended and does not run. */
   readonly waitsFor?: JobHindrance | undefined;
-  /** Only from `get`, for a job that has stored steps. They are deleted when it is completed or cancelled. */
+  /**
+   * The steps that the job has finished. Only `get` reports them. They are deleted when the job is completed or
+   * cancelled.
+   */
   readonly steps?: readonly JobStep[] | undefined;
 }
 
 /** Jobs of one state. A job that changes its state between two pages may be missed or listed twice. */
 export interface JobPage<Job = unknown, Result = unknown> {
   readonly jobs: JobInfo<Job, Result>[];
-  /** `after` for the next page; `undefined` on the last. */
+  /** The value to pass as `after` to get the next page, or `undefined` on the last page. */
   readonly next: string | undefined;
 }
 
@@ -69,11 +87,14 @@ export interface JobPage<Job = unknown, Result = unknown> {
 export interface WorkerInfo {
   readonly id: string;
   readonly label: string;
-  /** Its machine and process. A page and release 0.3.0 give neither. */
+  /** The worker's host name and process id. Both are missing for a web page and for a worker of release 0.3.0. */
   readonly host?: string;
   readonly pid?: number;
   readonly concurrency: number;
-  /** Jobs and failed attempts since its start, up to a second old. */
+  /**
+   * How many jobs the worker has completed and how many attempts have failed since its start. Both are up to a second
+   * old.
+   */
   readonly completed: number;
   readonly failed: number;
 }

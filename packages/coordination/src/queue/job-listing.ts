@@ -1,4 +1,4 @@
-/** The jobs of one queue, for operators. It only reads. */
+/** Lists the jobs of one queue, for the tools of operators. Nothing here writes. */
 import type { KeyValueStore } from "@aspenjs/api";
 import { environmentOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
@@ -9,15 +9,15 @@ import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
 
 export interface JobListing {
   readonly id: string;
-  /** `delayed` follows from the wall clocks of the job's producer and this process. */
+  /** Whether a job counts as `delayed` is estimated from the wall clocks of its producer and of this process. */
   readonly state: "active" | "waiting" | "delayed";
   readonly priority: number;
   readonly group: string | undefined;
-  /** Those that have started. */
+  /** The number of attempts that have started. */
   readonly attempts: number;
   /** The error message of the last failed attempt. */
   readonly error: string | undefined;
-  /** `undefined` if the content of a large job is gone. */
+  /** The job's encoded data, or `undefined` if the job was stored as a large value whose content is gone. */
   readonly job: Uint8Array | undefined;
 }
 

@@ -2,15 +2,18 @@ import type { WaitOptions } from "../signals.ts";
 
 /** The wait before a retry. It doubles with each attempt, and up to a quarter is added at random. */
 export interface Backoff {
-  /** Before the second attempt. Default: 1,000. */
+  /** The wait before the second attempt. Default: 1,000. */
   readonly delayMs?: number;
-  /** Default: one hour, or `delayMs` if that is longer. */
+  /** The longest wait between two attempts. Default: one hour, or `delayMs` if that is longer. */
   readonly delayMsMax?: number;
 }
 
-/** How often a job is tried. The options of its producer come before those of the worker's queue. */
+/**
+ * How often a job is tried. The options with which it was added take precedence over those of the worker's queue
+ * object.
+ */
 export interface RetryOptions {
-  /** A crash of the worker counts as an attempt too. Default: 3. */
+  /** The most attempts that the job gets. A crash of the worker counts as an attempt too. Default: 3. */
   readonly attempts?: number;
   readonly backoff?: Backoff;
 }
@@ -19,11 +22,16 @@ export interface RetryOptions {
 export interface JobOptions extends RetryOptions, WaitOptions {
   /** While a job with this id waits or runs, no other is added. At most 256 bytes. Default: a new id. */
   readonly id?: string;
-  /** With an `id`: the job is not added either while one with this id is kept as completed, cancelled or dead. */
+  /**
+   * With an `id`, this also refuses the job while an earlier one with this id is kept as completed, cancelled or dead.
+   */
   readonly once?: boolean;
   /** The job does not start before this much of the cluster's time has passed. A negative number means now. */
   readonly delayMs?: number;
-  /** In place of `delayMs`: a date by the clocks of the cluster, or milliseconds since 1970. The past means now. */
+  /**
+   * When the job may start, in place of `delayMs`: a date or milliseconds since 1970, by the clocks of the cluster. A
+   * time in the past means now.
+   */
   readonly runAt?: Date | number;
   /** Jobs with a higher number start first. From -1,000 to 1,000. Default: 0. */
   readonly priority?: number;
@@ -34,8 +42,8 @@ export interface JobOptions extends RetryOptions, WaitOptions {
 /** The options of `add`. */
 export interface AddOptions extends JobOptions {
   /**
-   * Replaces the job with the same `id`, if that has not started. One that has started stays with `waiting`, and is aborted and
-   * replaced with `always`. With `next`, the new job runs after it; that excludes a `group`.
+   * Replaces the job with the same `id` if that has not started. If it has, `waiting` leaves it alone and adds nothing,
+   * `always` aborts and replaces it, and `next` runs the new job after it. `next` cannot be combined with a `group`.
    */
   readonly replace?: "waiting" | "next" | "always";
 }
@@ -46,11 +54,17 @@ export interface Retention {
   readonly count?: number;
 }
 
-/** Which jobs are kept after their end. A worker stores each bound with the queue, for all clients and for earlier jobs too. */
+/**
+ * Which jobs are kept after they have ended. A worker stores these limits with the queue, so they apply to all clients,
+ * and also to jobs that have ended earlier.
+ */
 export interface KeepOptions {
-  /** Also for cancelled jobs, which are counted apart. Default: none is kept. */
+  /**
+   * The limits for completed jobs. They also apply to cancelled jobs, which are counted separately. Default: none is
+   * kept.
+   */
   readonly completed?: Retention;
-  /** Default: all are kept. */
+  /** The limits for dead jobs, which have used up their attempts. Default: all are kept. */
   readonly dead?: Retention;
 }
 
@@ -61,7 +75,7 @@ export interface AddedJob {
   readonly isAdded: boolean;
 }
 
-/** A queue, as far as a producer needs it. */
+/** The part of a queue that is needed to add jobs. */
 export interface JobTarget<Job> {
   readonly name: string;
   add(job: Job, options?: JobOptions): Promise<AddedJob>;

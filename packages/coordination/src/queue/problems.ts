@@ -2,12 +2,15 @@ import { AspenError } from "@aspenjs/runtime";
 import type { JobError } from "./job-info.ts";
 
 const MESSAGE_LENGTH_MAX = 2_000;
-/** For all texts of an error together. A full cluster lets a failed job grow by 8 KiB. */
+/**
+ * The most characters that are stored for one error, with its stack and causes. A full cluster lets a failed job grow
+ * by only 8 KiB.
+ */
 const REASON_LENGTH_MAX = 5_000;
 const WORKER_FRAMES = /\n.*#runJobHandler[^]*/;
 const ERRORS_MAX = 10;
 
-/** A handler may throw anything. */
+/** Returns a message of limited length for any thrown value, because a handler may throw things that are not errors. */
 export function messageOf(error: unknown): string {
   let message: string;
   try {
@@ -19,7 +22,7 @@ export function messageOf(error: unknown): string {
   return message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
 }
 
-/** Also for one of another realm, as under Jest. */
+/** Whether the value is an `Error`, even one from another realm, as under Jest, where `instanceof` fails. */
 function isError(value: unknown): value is Error {
   return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 }
@@ -28,7 +31,10 @@ export function asError(thrown: unknown): Error {
   return isError(thrown) ? thrown : new Error(messageOf(thrown), { cause: thrown });
 }
 
-/** What is stored of an error. Each text gets at most a third of the room that is left, so the causes have some too. */
+/**
+ * Converts a thrown value into the form that is stored with a job. Each text gets at most a third of the room that is
+ * left, so that some remains for the causes.
+ */
 export function reasonOf(thrown: unknown): JobError {
   const seen = new Set<unknown>();
   let room = REASON_LENGTH_MAX;
@@ -48,7 +54,8 @@ export function reasonOf(thrown: unknown): JobError {
     try {
       const { name, stack, code, errors } = error as Error & { code?: unknown; errors?: unknown };
       const own = { ...plain, name: cut(name), ...(code !== undefined && { code: cut(code) }) };
-      // A long message must not push the frames out. Inner errors keep only their first frames.
+      // The message inside the stack is shortened, so that it leaves room for the frames. Inner errors keep only their
+      // first frames.
       const lines = stack
         ?.replace(error.message, () => plain.message.slice(0, 200))
         .replace(WORKER_FRAMES, "")
@@ -62,20 +69,20 @@ export function reasonOf(thrown: unknown): JobError {
         ...(Array.isArray(errors) && { errors: errors.flatMap(inner) }),
       };
     } catch {
-      // One of its getters has thrown.
+      // A getter of the error has thrown, so only the message is kept.
       return plain;
     }
   };
   return describe(thrown);
 }
 
-/** The error with its stack and its causes, on many lines. */
+/** Formats a stored error with its stack and its causes, on several lines. */
 export function errorText({ name, message, stack = "", cause, errors = [] }: JobError): string {
   const head = stack !== "" && stack.includes(message) ? stack : `${name}: ${message}\n${stack}`.trimEnd();
   return [head, ...errors.concat(cause ?? []).map((inner) => `caused by ${errorText(inner)}`)].join("\n");
 }
 
-/** Names and messages are quoted, because they may have control characters. */
+/** Prints a warning about a queue. The name and the message are quoted, because they may contain control characters. */
 export function warnOf(queueName: string, problem: string, error: unknown): void {
   const lines = isError(error) && !(error instanceof AspenError) ? errorText(reasonOf(error)).split("\n") : [];
   const details = lines.map((line) => `\n  ${line.replaceAll(/\p{Cc}/gu, " ")}`).join("");

@@ -16,7 +16,10 @@ export interface Subject {
   readonly keys: QueueKeys;
 }
 
-/** The first entry behind each `prefix + NAME/`, with one read for each name. */
+/**
+ * Lists each NAME that occurs in keys of the form `prefix + NAME/…`, with its first entry. It takes one read for each
+ * name.
+ */
 export async function firstEntries(
   store: KeyValueStore,
   prefix: string,
@@ -33,7 +36,10 @@ export async function firstEntries(
   }
 }
 
-/** Counts all states at one moment. That takes a transaction, so a ticket that cannot write gets an estimate. */
+/**
+ * Counts the jobs in all states at one moment. That takes a transaction, so a client with read-only access gets an
+ * estimate.
+ */
 export async function countJobs(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
   assertOptions(options, ["signal"]);
   const { context, keys } = subject;
@@ -53,7 +59,7 @@ export async function countJobs(subject: Subject, options?: WaitOptions): Promis
   }
 }
 
-/** Only reads. The states are counted one after the other, and wall clocks tell which jobs are delayed. */
+/** Counts the jobs without a write. The states are counted separately, and wall clocks tell which jobs are delayed. */
 export async function estimateCounts(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
   const { store } = subject.context;
   const totals = await Promise.all(stateRanges(subject.keys).map((range) => countKeys(store, range, options)));
@@ -80,13 +86,16 @@ export function spanOf(start: string, end: string = prefixEnd(start) ?? start): 
   return { kind: "range", start, end };
 }
 
-/** What is left of a prefix without these spans, which are in order. */
+/** Returns the key ranges under the prefix that lie outside the given ranges, which must be sorted. */
 export function spansBetween(prefix: string, spans: readonly Span[]): Span[] {
   const starts = [prefix, ...spans.map(({ end }) => end)];
   return starts.map((start, position) => spanOf(start, spans[position]?.start ?? prefixEnd(prefix)));
 }
 
-/** Where the jobs of a state are, in the order of keys. Without the log time, wall clocks tell which jobs are delayed. */
+/**
+ * Returns the key ranges that hold the jobs of a state, in key order. Without `logTimeMs`, the cluster's current time,
+ * wall clocks tell which jobs are delayed.
+ */
 export async function spansOf(
   subject: Subject,
   state: JobState,
@@ -124,7 +133,10 @@ export async function countState(
   return sum;
 }
 
-/** Only a write tells it. */
+/**
+ * Returns the log time, which is the cluster's clock for delays. Only a write reports it, so this sends an empty
+ * `move`.
+ */
 export async function readLogTime({ context, keys }: Subject, options?: WaitOptions): Promise<number> {
   const [time] = (await context.store.write(transaction([{ kind: "move", from: keys.waiting, limit: 0 }]), options))
     .results;

@@ -26,7 +26,10 @@ import { transaction } from "../transactions/write-batcher.ts";
 import { storedValue, type JobHeader, type StoredJob } from "./stored-job.ts";
 
 export const PRIORITY_MAX = 1_000;
-/** For a successor or the next job of a group, whose priority and delay the step that frees it cannot know. A worker sorts it in. */
+/**
+ * The lane, a key prefix, for jobs that are released when another job ends: the next job of a group, or one from
+ * `replace: "next"`. The step that moves such a job cannot know its priority and delay, so a worker files it later.
+ */
 export const UNSORTED_LANE = "!/";
 export const NO_BYTES = new Uint8Array();
 export const GENERATED_ID = /^\d{4}-[0-9a-z]{22}$/;
@@ -55,7 +58,10 @@ export function stampIn(key: string): string {
   return key.slice(-STAMP_LENGTH);
 }
 
-/** The origin of a job's data, if it may have any: a worker that has crashed could not write it into the header. */
+/**
+ * Returns the stamp under which the job's step results and status are stored, if it may have any. A worker that has
+ * crashed could not write that stamp into the header, so for a job that was ever claimed it is taken from the key.
+ */
 export function originOf({ key, version }: KeyValueEntry, header: JobHeader): string | undefined {
   return header.origin ?? (version > 1 ? stampIn(key) : undefined);
 }
@@ -64,12 +70,17 @@ export function isEmpty(prefix: string): RangeCompare {
   return { range: prefixRange(prefix), target: "count", operator: "=", number: 0 };
 }
 
-/** The id of a job without one in its header: its lane and stamp. */
+/**
+ * Returns the id of a job that was added without one. It consists of the last two parts of the key: priority and stamp.
+ */
 export function generatedId(key: string): string {
   return key.slice(-STAMP_LENGTH - "0000/".length).replace("/", "-");
 }
 
-/** The stamp of the key that was appended this many keys after the given one. */
+/**
+ * Returns the stamp, the unique key suffix, that the store gave to the key appended just after (1) or before (-1) this
+ * one.
+ */
 export function nearStamp(key: string, offset: 1 | -1): string | undefined {
   const stamp = stampOf(key);
   return stamp && formatStamp({ ...stamp, position: stamp.position + offset });
@@ -128,7 +139,9 @@ export class QueueKeys {
     return `${this.prefix}returns/${jobKey.slice(-STAMP_LENGTH)}`;
   }
 
-  /** Adds a new job in one step. With an id, that is a nested transaction, which fails if the id is taken. */
+  /**
+   * Returns the one step that adds a new job. With an id, it is a nested transaction, which fails if the id is taken.
+   */
   add(job: StoredJob, isOnce = false): TransactionOperation[] {
     const { id, group } = job.header;
     if (id === undefined) return this.putInLine(job);
@@ -143,7 +156,10 @@ export class QueueKeys {
     return [transaction([either], isFree)];
   }
 
-  /** Puts a job at the end of its lane. It must have no other key, and its group, if any, must be its own. */
+  /**
+   * Returns the steps that queue a job under its priority and due time. The job must have no other key, and if it has a
+   * group, it must be that group's current job.
+   */
   putInLine(job: StoredJob): TransactionOperation[] {
     const { priority = 0, delayMs = 0, runAt, used = 0 } = job.header;
     const due = runAt === undefined || used > 0 ? { delayMs } : { dueAt: runAt };

@@ -1,4 +1,4 @@
-/** The state of all queues, for operators. It only reads. */
+/** Describes the state of queues, for the tools of operators. Nothing here writes. */
 import { compareKeys, type KeyValueEntry, type KeyValueStore } from "@aspenjs/api";
 import { environmentOf } from "@aspenjs/api/internal";
 import { escapeName, PREFIX_DEFAULT, unescapeName } from "../names.ts";
@@ -15,32 +15,34 @@ export type WorkerListing = WorkerInfo;
 
 export interface QueueListing extends QueueCounts {
   readonly name: string;
-  /** Those that are kept. */
+  /** The numbers of completed and of cancelled jobs that are still kept. */
   readonly completed: number;
   readonly cancelled: number;
   readonly isPaused: boolean;
-  /** How long the job has been due that has waited longest, by the wall clocks of its producer and this process. */
+  /** How long the longest-waiting job has been due, by the wall clocks of its producer and of this process. */
   readonly oldestWaitMs: number | undefined;
   readonly workers: readonly WorkerListing[];
 }
 
 type QueueListingOptions = WaitOptions & { readonly prefix?: string };
 
-/** Keys of one scan for names. A small queue has few keys, so a scan finds many. */
+/** How many keys one scan for the names of queues reads. A small queue has few keys, so one scan finds many names. */
 const NAME_SCAN_KEYS = 200;
-/** The oldest job behind a group is looked for in this many pages, each of which reaches at least one further group. */
+/**
+ * How many pages are read to find the oldest job that its group blocks. Each page reaches at least one further group.
+ */
 const BLOCKED_PAGES_MAX = 50;
-/** Some of the oldest may have delays of their own. */
+/** How many of the oldest blocked jobs are read. One is not enough, because it may have a delay of its own. */
 const BLOCKED_READS_MAX = 8;
 
-/** Counting takes time in proportion to the number of jobs. */
+/** Describes all queues. Counting their jobs takes time in proportion to the number of jobs. */
 export async function listQueues(store: KeyValueStore, options: QueueListingOptions = {}): Promise<QueueListing[]> {
   const listings: QueueListing[] = [];
   for (const name of await listQueueNames(store, options)) listings.push(await describeQueue(store, name, options));
   return listings;
 }
 
-/** Takes at most one read for each queue, however many jobs it has. */
+/** Lists the names of all queues. It takes at most one read for each queue, however many jobs that has. */
 export async function listQueueNames(store: KeyValueStore, options: QueueListingOptions = {}): Promise<string[]> {
   const { prefix = PREFIX_DEFAULT, ...call } = options;
   const root = `${prefix}queue/`;
@@ -57,7 +59,7 @@ export async function listQueueNames(store: KeyValueStore, options: QueueListing
   }
 }
 
-/** Takes time in proportion to the number of jobs. */
+/** Describes one queue. Counting its jobs takes time in proportion to their number. */
 export async function describeQueue(
   store: KeyValueStore,
   name: string,
@@ -101,7 +103,10 @@ async function oldestBlocked(subject: Subject, options: WaitOptions): Promise<Ke
   return entries.filter((entry) => entry !== undefined);
 }
 
-/** What was done between two listings of a queue. The last work of a worker that has left is not known. */
+/**
+ * Returns how many jobs were completed and how many attempts failed between two listings of a queue's workers. The last
+ * work of a worker that has left meanwhile is missing.
+ */
 export function workSince(
   before: readonly WorkerListing[],
   now: readonly WorkerListing[],

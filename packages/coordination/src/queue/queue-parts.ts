@@ -34,29 +34,32 @@ const JOB_OPTIONS: readonly string[] = [
 ];
 export const JSON_CODEC: Codec<unknown> = withoutSorting(json<unknown>());
 const ID_BYTES_MAX = 256;
-/** A worker holds its jobs in memory, and writes one again for each retry. */
+/** The largest job. It is limited because a worker holds its jobs in memory, and writes a job again for each retry. */
 export const JOB_BYTES_MAX = 64 * 1_048_576;
 
 export type JobSettings = Omit<JobHeader, "at">;
 
 export interface NewJob {
-  /** `undefined` if the key will give the job its id. */
+  /** The job's id, or `undefined` if it will be derived from the key that the store chooses. */
   readonly id: string | undefined;
   readonly queue: AnyQueue;
   readonly stored: StoredJob;
-  /** They add the job if its id is free. */
+  /** The transaction steps that add the job if its id is free. */
   readonly steps: readonly TransactionOperation[];
   readonly replace?: AddOptions["replace"];
 }
 
-/** @param result of the step that adds the job */
+/**
+ * Turns the store's answer into the result of `add`.
+ * @param result the result of the transaction step that adds the job
+ */
 export function addedJob(id: string | undefined, result: OperationResult | undefined): AddedJob {
   if (result?.kind === "append") return { id: generatedId(result.key), isAdded: true };
   assert(id !== undefined && result?.kind === "transaction", "a job with an id is added by a nested transaction");
   return { id, isAdded: result.succeeded };
 }
 
-/** What all parts of one queue object share. */
+/** The context, the keys, the codec and the default options of one queue object, which all of its calls share. */
 export class QueueParts<Job> {
   readonly context: Context;
   readonly name: string;
@@ -85,7 +88,7 @@ export class QueueParts<Job> {
     if (id === undefined || once === true || (replace === "next" && group !== undefined)) {
       throw new AspenError("invalid_request", 'replace needs an id and excludes once, and "next" excludes a group');
     }
-    // A copy, because a successor is encoded later, and the caller may use its buffer again.
+    // The payload is copied, because with `replace: "next"` it is encoded later, and the caller may reuse its buffer.
     return { ...this.storeJob(settings, new Uint8Array(payload)), replace };
   }
 
@@ -105,7 +108,10 @@ export class QueueParts<Job> {
     throw new AspenError("value_too_large", message, { details: { size, max } });
   }
 
-  /** Any codec but the default may keep or change the bytes, which a retry stores again. So it gets a copy. */
+  /**
+   * Decodes a job. A custom codec gets a copy of the bytes, because it may keep or change them and a retry stores them
+   * again.
+   */
   decode(payload: Uint8Array, id: string): Job {
     return decodeWith(this.codec, this.codec === JSON_CODEC ? payload : new Uint8Array(payload), { id });
   }
@@ -131,7 +137,7 @@ export class QueueParts<Job> {
   }
 }
 
-/** For code that does not look into jobs. */
+/** A queue of any job type, for code that does not encode or decode jobs. */
 export type AnyQueue = Pick<QueueParts<unknown>, "context" | "keys" | "defaults" | "storeJob">;
 
 /** The object that a program gets as a queue. Its parts are private, but `tx.enqueue(queue, job)` needs them. */

@@ -17,31 +17,37 @@ export type AsJson<Value> = Value extends JsonValue
 /** What a handler gets besides the job. */
 export interface JobContext {
   readonly id: string;
-  /** 1 for the first. */
+  /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   readonly isLastAttempt: boolean;
-  /** By the producer's clock, in milliseconds since 1970. */
+  /** When the job was added, in milliseconds since 1970 by the producer's clock. */
   readonly addedAtMs: number;
   readonly group: string | undefined;
   /** For the job of a schedule: the time of its occurrence, in milliseconds since 1970. */
   readonly scheduledAtMs: number | undefined;
   /** Aborts when the attempt is over: it has timed out, or the job was cancelled or taken by another worker. */
   readonly signal: AbortSignal;
-  /** Its changes commit together with the end of the job, exactly once. After a conflict the handler runs again. */
+  /**
+   * A transaction whose changes commit together with the end of the job, exactly once. After a conflict the handler
+   * runs again.
+   */
   readonly tx: Transaction;
   /**
-   * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each step of a
-   * job needs its own name. Use `tx` only outside of steps.
+   * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each
+   * step of a job needs its own name. Use `tx` only outside of steps.
    */
   readonly step: <Value>(name: string, run: () => Value) => Promise<AsJson<Awaited<Value>>>;
   /**
-   * A step that ends after this many milliseconds or at this date, or when the job is woken. Until then it rejects as `snooze`
-   * throws, so the job takes no slot. Later runs pass it at once.
+   * A step that ends after this many milliseconds or at this date, or when the job is woken. Until then it rejects,
+   * which ends this run as `snooze` does, so the job does not occupy the worker. Later runs pass the step at once.
    */
   readonly sleep: (name: string, until: number | Date) => Promise<void>;
   /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
   readonly progress: (value: unknown) => Promise<void>;
-  /** Throws, and runs the job again after this many milliseconds or at this date. It uses no attempt, and drops `tx`. */
+  /**
+   * Ends this run by throwing, and runs the job again after this many milliseconds or at this date. It uses no attempt,
+   * and discards the changes of `tx`.
+   */
   readonly snooze: (until: number | Date) => never;
   /** Throws, and makes the job a dead letter without a retry. */
   readonly fail: (error: unknown) => never;
@@ -49,7 +55,7 @@ export interface JobContext {
 
 /** The options of a queue, for all jobs that are added or handled through this object. */
 export interface QueueOptions<Job> extends RetryOptions {
-  /** Default: JSON. */
+  /** Converts jobs to bytes and back. Default: JSON. */
   readonly codec?: Codec<Job>;
   readonly keep?: KeepOptions;
 }
@@ -63,11 +69,14 @@ export interface JobFailure {
 
 /** The options of a worker. Its signal closes it, as `close()` does. */
 export interface WorkOptions<Job = unknown, Result = unknown> extends WaitOptions {
-  /** How many jobs it runs at once, up to 10,000. Default: 1. */
+  /** How many jobs the worker runs at once, up to 10,000. Default: 1. */
   readonly concurrency?: number;
-  /** An attempt fails after this time. Its handler keeps its slot until it returns. Default: a job may take any time. */
+  /** An attempt fails after this time. Its handler counts against `concurrency` until it returns. Default: no limit. */
   readonly timeoutMs?: number;
-  /** Other workers take the jobs of this one when it has been silent for so long. Default: that of `coordinate`, 10,000. */
+  /**
+   * Other workers take over this worker's jobs when it has been silent for so long. Default: the `ttlMs` of
+   * `coordinate`, which is 10,000 unless it is set.
+   */
   readonly ttlMs?: number;
   /** Limits the starts of all workers of the queue that have this option. Without `burst`, starts are spread evenly. */
   readonly rateLimit?: RateLimitOptions;
@@ -75,7 +84,9 @@ export interface WorkOptions<Job = unknown, Result = unknown> extends WaitOption
   readonly onStart?: (info: JobInfo<Job, Result>) => void;
   /** Called when the cluster has stored that a job is done. */
   readonly onComplete?: (info: JobInfo<Job, Result>) => void;
-  /** Called for each failed attempt, in place of the default warning. The state is `dead`, or `delayed` before a retry. */
+  /**
+   * Called for each failed attempt, in place of the default warning. The state is `dead`, or `delayed` before a retry.
+   */
   readonly onFail?: (info: JobInfo<Job, Result>, error: Error) => void;
   /**
    * Called for each failed attempt, and without `failure` for an error that stops the worker or a schedule, or makes
@@ -108,31 +119,33 @@ export interface QueueCounts {
 /** A job that has used up its attempts. */
 export interface DeadJob<Job> {
   readonly id: string;
-  /** `undefined` if the queue's codec cannot read it. */
+  /** The job's data, or `undefined` if the queue's codec cannot read it. */
   readonly job: Job | undefined;
   readonly attempts: number;
   /** The message of the last attempt's error. */
   readonly error: string;
-  /** That error with its name, stack and causes. */
+  /** The last attempt's error with its name, stack and causes. */
   readonly reason: JobError;
-  /** By the worker's clock, in milliseconds since 1970. */
+  /** When the last attempt failed, in milliseconds since 1970 by the worker's clock. */
   readonly failedAtMs: number;
 }
 
 /** The jobs that have used up their attempts. They stay until they are retried or removed, or as `keep` says. */
 export interface DeadLetters<Job> {
-  /** In the order of their ids. `after` is the last id of the previous page. The default limit is 100. */
+  /**
+   * Lists dead jobs in the order of their ids. `after` is the last id of the previous page. The default limit is 100.
+   */
   list(options?: WaitOptions & { readonly limit?: number; readonly after?: string }): Promise<DeadJob<Job>[]>;
   /**
-   * Adds the last dead job with this id again, which is the one that `get` shows, with all its attempts. `failedAtMs` chooses
-   * another one. Fails with `conflict` while another job with its id waits or runs.
+   * Adds the last dead job with this id again, which is the one that `get` shows, with all its attempts. `failedAtMs`
+   * chooses another one. Fails with `conflict` while another job with its id waits or runs.
    * @returns `false` if there is no such dead job
    */
   retry(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;
   /**
-   * Retries the jobs that are dead now: of each id the last one, unless that id is taken. The options choose those whose error
-   * message contains a text, or that have died between two dates.
-   * @returns their number
+   * Retries the jobs that are dead now. If several have the same id, only the last is retried, and none if a job with
+   * that id waits or runs. The options select jobs by a text in their error message, or by the time at which they died.
+   * @returns the number of retried jobs
    */
   retryAll(
     options?: WaitOptions & { readonly error?: string; readonly since?: Date | number; readonly until?: Date | number },
@@ -148,23 +161,29 @@ export interface IntervalOptions extends Omit<ScheduleOptions, "cron" | "timeZon
 
 /** When a schedule adds its job, and with which options. */
 export interface ScheduleOptions extends Omit<JobOptions, "id" | "once" | "delayMs" | "runAt"> {
-  /** Five fields from the minute to the day of the week, or six with the second first; or `@daily` and the like. */
+  /**
+   * A cron expression: five fields from the minute to the day of the week, six with the second first, or a name like
+   * `@daily`.
+   */
   readonly cron: string;
-  /** A name of the IANA database, such as `Europe/Berlin`. Default: `UTC`. */
+  /** The time zone of the cron expression, as an IANA name such as `Europe/Berlin`. Default: `UTC`. */
   readonly timeZone?: string;
   /**
    * For occurrences that passed while no process was there to add their jobs: add `all` of them, only the `last`, or
-   * `skip` those that are more than a minute old. Default: `last` with `everyMs` or `overlap: false`, and otherwise `all`.
+   * `skip` those that are more than a minute old. Default: `last` with `everyMs` or `overlap: false`, and otherwise
+   * `all`.
    */
   readonly missed?: "all" | "last" | "skip";
-  /** With `false`, an occurrence gets no job while the last one waits or runs. The jobs then have the id `schedule:ID`. */
+  /**
+   * With `false`, an occurrence gets no job while the last one waits or runs. The jobs then have the id `schedule:ID`.
+   */
   readonly overlap?: boolean;
 }
 
 /** A schedule of a queue. */
 export interface Schedule {
   readonly id: string;
-  /** For an interval, a text such as `@every 5000ms`. */
+  /** The cron expression. For a schedule with `everyMs`, it is a text such as `@every 5000ms`. */
   readonly cron: string;
   readonly everyMs?: number;
   readonly timeZone: string;
@@ -178,8 +197,8 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   add(job: Job, options?: AddOptions): Promise<AddedJob>;
   /**
    * Adds the jobs in order, up to 1,000 in a write. If it fails after the first write, `details.addedCount` tells how
-   * many of the first jobs are certainly stored. `options` may be a function,
-   * which gives each job its own, such as an id that makes the call safe to repeat.
+   * many of the first jobs are certainly stored. `options` may be a function that gives each job its own options, such
+   * as an id that makes the call safe to repeat.
    */
   addMany(
     jobs: readonly Job[],
@@ -204,13 +223,20 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   ): Promise<JobPage<Job, Result>>;
   /** The number of jobs in a state. Unlike `counts`, it only reads. */
   count(state: JobState, options?: WaitOptions): Promise<number>;
-  /** Ends a job that waits or runs. Its signal aborts, and its outcome does not count. @returns `false` if there is none */
+  /**
+   * Ends a job that waits or runs. Its signal aborts, and its outcome does not count.
+   * @returns `false` if there is none
+   */
   cancel(id: string, options?: WaitOptions): Promise<boolean>;
-  /** Makes a delayed job due now. If the job runs, a snooze of this run ends at once. @returns `false` if none waits or runs */
+  /**
+   * Makes a delayed job due now. If the job runs, a snooze of this run ends at once.
+   * @returns `false` if none waits or runs
+   */
   wake(id: string, options?: WaitOptions): Promise<boolean>;
   /**
-   * Deletes the jobs in these states, by default `waiting` and `delayed`. With `olderThanMs`, it spares the jobs that were added, put
-   * back or ended within that time. @returns their number
+   * Deletes the jobs in these states, by default `waiting` and `delayed`. With `olderThanMs`, it spares the jobs that
+   * were added, put back or ended within that time.
+   * @returns the number of deleted jobs
    */
   clear(
     options?: WaitOptions & { readonly states?: readonly JobState[]; readonly olderThanMs?: number },
@@ -223,13 +249,13 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   workers(options?: WaitOptions): Promise<WorkerInfo[]>;
   /** Removes a job that waits or is delayed. @returns `false` if it runs, is dead or does not exist */
   remove(id: string, options?: WaitOptions): Promise<boolean>;
-  /** Takes time in proportion to the number of jobs. */
+  /** Counts the waiting, delayed, active and dead jobs. It takes time in proportion to the number of jobs. */
   counts(options?: WaitOptions): Promise<QueueCounts>;
   /** Resolves when no job waits, is delayed or runs. */
   untilEmpty(options?: WaitOptions): Promise<void>;
   /**
-   * Adds the job once for each occurrence. The schedule is stored, and defining it again loses and repeats nothing. This
-   * client and all workers of the queue add the jobs, so one of them must run.
+   * Adds the job once for each occurrence. The schedule is stored, and defining it again loses and repeats nothing.
+   * This client and all workers of the queue add the jobs, so one of them must run.
    */
   schedule(id: string, options: ScheduleOptions | IntervalOptions, job: Job): Promise<void>;
   /** Deletes a schedule. Jobs that it has added stay. @returns `false` if there is no such schedule */

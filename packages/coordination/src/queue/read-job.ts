@@ -4,7 +4,7 @@ import type { JobHeader, Stored, StoredJob } from "./stored-job.ts";
 const LINE_FEED = 10;
 const decoder = new TextDecoder();
 
-/** `undefined` for a value that something else has written. */
+/** Splits a stored value into its JSON header and its payload. Returns `undefined` if the value has another format. */
 export function splitValue(value: Uint8Array): Stored<Readonly<Record<string, unknown>>> | undefined {
   const end = value.indexOf(LINE_FEED);
   if (end < 0) return undefined;
@@ -18,7 +18,10 @@ export function splitValue(value: Uint8Array): Stored<Readonly<Record<string, un
   }
 }
 
-/** A value without a header is all payload, so that it reaches a handler or the dead letters like any job. */
+/**
+ * Decodes a stored job. A value without a header counts as all payload, so that it reaches a handler or the dead
+ * letters.
+ */
 export function jobOf(value: Uint8Array): StoredJob {
   const stored = splitValue(value);
   if (typeof stored?.header["at"] !== "number") return { header: { at: 0 }, payload: value };

@@ -2,41 +2,64 @@
 import type { JobError } from "./job-info.ts";
 import type { KeepOptions, RetryOptions } from "./job-options.ts";
 
-/** Stored, so a field never changes its meaning. Fields with their default value are left out. */
+/**
+ * The line of JSON that is stored with a job. Other releases read it, so a field must never change its meaning. Fields
+ * with their default value are left out.
+ */
 export interface JobHeader extends RetryOptions {
-  /** When the job was put in line or has ended, by the wall clock. Only for people: order and delays use log time. */
+  /**
+   * When the job was last queued or has ended, by the wall clock. It serves listings; order and delays use the
+   * cluster's time.
+   */
   readonly at: number;
-  /** Without it, the id follows from the key. */
+  /** The job's id. If it is missing, the id is derived from the job's key. */
   readonly id?: string;
   readonly delayMs?: number;
-  /** Until its first attempt, this counts in place of `delayMs`, which the producer has estimated for listings. */
+  /**
+   * The date at which the job is due. Until the first attempt it overrides `delayMs`, which is then only the producer's
+   * estimate for listings.
+   */
   readonly runAt?: number | undefined;
   readonly priority?: number;
   readonly group?: string;
   readonly scheduledAt?: number;
-  /** Attempts before it was last put in line. A version of the key above 2 shows a crash since then. */
+  /**
+   * The attempts that were used before the job was last queued. If its key's version is above 2, a crash has followed
+   * since.
+   */
   readonly used?: number;
   readonly error?: string | undefined;
   readonly reason?: JobError | undefined;
-  /** A dead letter that stands for a job whose key was missing. */
+  /** Marks a dead letter that has no data, because it stands for a job whose key was lost. */
   readonly isLost?: true;
   readonly keep?: KeepOptions;
-  /** The first value of `at`. */
+  /** When the job was first added. It is missing until `at` changes for the first time. */
   readonly addedAt?: number;
   readonly startedAt?: number | undefined;
   readonly progress?: unknown;
   readonly result?: unknown;
-  /** Names its keys under `job-data/`, if it may have any. */
+  /**
+   * The part of the key, under `job-data/`, below which the job's step results and status are stored, if it may have
+   * any.
+   */
   readonly origin?: string | undefined;
-  /** The crashes of workers that it was in since its last outcome. */
+  /** How many crashes of workers the job was in since an attempt last ended normally. */
   readonly crashes?: number | undefined;
-  /** Its delay is a snooze, and not the backoff after a failure. */
+  /** Whether the job's delay comes from `snooze` or `sleep`, and is not the backoff after a failure. */
   readonly isSnoozed?: true | undefined;
-  /** The name of the last `sleep` that has put it in line. Once the job runs again, that sleep is over. */
+  /**
+   * The name of the last `sleep` that has put the job back in the queue. When the job runs again, that sleep is over.
+   */
   readonly asleep?: string | undefined;
-  /** The attempt that runs apart from all other jobs from a crash. */
+  /**
+   * The number of the attempt that runs isolated, which means with no other job from a crash beside it. See
+   * `trials.ts`.
+   */
   readonly trial?: number | undefined;
-  /** Unique for each time that the job is written again under the same stamp. */
+  /**
+   * A unique value for each rewrite of the job under the same key, by which a worker sees that another one has had the
+   * job.
+   */
   readonly mark?: string;
 }
 
@@ -49,7 +72,10 @@ export type StoredJob = Stored<JobHeader>;
 
 const encoder = new TextEncoder();
 
-/** Small values share memory, because an `ArrayBuffer` of their own costs more than all the rest of encoding them. */
+/**
+ * Small values are cut from a shared buffer of this size, because an `ArrayBuffer` for each costs more than encoding
+ * it.
+ */
 const SLAB_BYTES = 16_384;
 let slab = new ArrayBuffer(0);
 let slabEnd = 0;
@@ -64,7 +90,7 @@ function allocate(byteLength: number): Uint8Array {
   return new Uint8Array(slab, slabEnd - byteLength, byteLength);
 }
 
-/** Jobs that are added together mostly have the same header. */
+/** The header that was encoded last. It is cached because jobs that are added together mostly have the same header. */
 let last = { text: "", line: new Uint8Array() };
 
 export function storedValue({ header, payload }: Stored<object>): Uint8Array {

@@ -1,14 +1,15 @@
 /**
- * The batches of one topic that a subscriber in this client has yet to read. They form a linked list, and each subscriber points
- * at the slot that it reads next. So a batch is in memory once, and nobody waits for a slow subscriber. The list ends with an
- * empty slot, which the next batch fills. When the list is too large, its oldest slots are dropped, and their readers get `lagged`.
+ * The batches of one topic that a subscriber in this client has yet to read. They form a linked list of slots, and each
+ * subscriber points at the slot that it reads next. So a batch is in memory only once, and a slow subscriber holds up
+ * no other. The list ends with an empty slot, which the next batch fills. When the list is too large, its oldest slots
+ * are dropped, and the subscribers that point at them get the error `lagged`.
  */
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 
 const TOPIC_BYTES_MAX = 32 * 1_048_576;
 const CLIENT_BYTES_MAX = 256 * 1_048_576;
-/** About what the objects of a slot take. */
+/** An estimate of the memory that one slot of the list takes besides its messages. */
 const SLOT_BYTES = 400;
 
 type Content =
@@ -26,7 +27,7 @@ interface Slot {
   next?: Slot | undefined;
 }
 
-/** What the backlogs of one client share. */
+/** The bytes that all backlogs of one client hold together, and the backlogs that hold any. */
 export interface Budget {
   bytes: number;
   readonly backlogs: Set<Backlog>;
@@ -35,11 +36,13 @@ export interface Budget {
 /** The position of one subscriber. */
 export interface Cursor {
   slot: Slot;
-  /** Ends the subscriber's wait. */
+  /** Wakes the subscriber if it is waiting for the next batch. */
   wake?: () => void;
 }
 
-/** Reads the content of a large value, if the entry has one. */
+/**
+ * Decodes the messages in an entry, after downloading its value if that is large. `bytes` is the size of the download.
+ */
 type Load = (entry: KeyValueEntry) => Promise<{ readonly messages: Iterable<Uint8Array>; readonly bytes: number }>;
 
 const PENDING: Content = { kind: "pending" };
@@ -57,7 +60,7 @@ export class Backlog {
     this.#load = load;
   }
 
-  /** A cursor behind all batches that have arrived. */
+  /** Returns a cursor for a new subscriber, which starts after all batches that have arrived so far. */
   open(): Cursor {
     this.#newest.readerCount += 1;
     return { slot: this.#newest };
@@ -77,12 +80,15 @@ export class Backlog {
     this.#fill(slot, { kind: "stored", entry }, SLOT_BYTES + entry.value.length);
   }
 
-  /** The subscribers get the error after the batches before it. */
+  /** Ends the backlog with an error, which each subscriber gets after it has read the earlier batches. */
   fail(error: unknown): void {
     this.#fill(this.#newest, { kind: "failed", error }, 0);
   }
 
-  /** @returns the messages of the next batch after the revision, or a promise that resolves when it is worth asking again */
+  /**
+   * Returns the messages of the cursor's next batch that is newer than `afterRevision`. If none is ready, it returns a
+   * promise, after which the caller must call again.
+   */
   read(cursor: Cursor, afterRevision: Revision): Iterable<Uint8Array> | Promise<void> {
     while (cursor.slot.next && cursor.slot.revision <= afterRevision) this.#move(cursor, cursor.slot.next);
     const { slot } = cursor;
@@ -124,7 +130,10 @@ export class Backlog {
     while (this.#oldest.readerCount === 0 && this.#oldest.next) this.#dropOldest();
   }
 
-  /** The largest backlog gives way, so that a stalled subscriber of a busy topic does not cost those of other topics anything. */
+  /**
+   * Drops batches until this topic and the whole client are within their memory limits. For the client's limit, the
+   * largest backlog loses them, so that a stalled subscriber of a busy topic does not affect other topics.
+   */
   #makeRoom(): void {
     while (this.#bytes > TOPIC_BYTES_MAX) this.#dropSlowest();
     while (this.#budget.bytes > CLIENT_BYTES_MAX) {

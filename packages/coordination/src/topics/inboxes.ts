@@ -1,7 +1,8 @@
 /**
- * Receives the messages for all subscribers of one client. A topic has one inbox, which one watch fills. A client has at most
- * 1,000 watches, and queues and locks need some. So only the first topics get a watch of their own. Later ones share a watch of
- * all topics in their namespace. When there are too many namespaces as well, they share one of all keys that the ticket reaches.
+ * Receives the messages for all subscribers of one client. Each topic has one inbox, which one watch fills. A client
+ * has at most 1,000 watches, and queues and locks need some. So only the first topics get a watch of their own. Later
+ * ones share a watch of all topics in their namespace. When there are too many namespaces as well, they share a watch
+ * of all keys that the client may read.
  */
 import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/api";
 import { blobReaderOf, environmentOf, withWholeValues } from "@aspenjs/api/internal";
@@ -15,7 +16,10 @@ import { decodeMessageBatch } from "./message-batch.ts";
 const WATCHES_MAX = { ofTopics: 256, withNamespaces: 512 };
 const MESSAGES_PER_TURN = 4_096;
 
-/** @param store not a namespace, so that all views of a client get the same result */
+/**
+ * Returns the inboxes of a client.
+ * @param store the client's own store and not a namespace of it, so that all namespaces share the result
+ */
 export function inboxesOf(store: KeyValueStore): Inboxes {
   return stateOfStore(store).get(Inboxes);
 }
@@ -23,7 +27,7 @@ export function inboxesOf(store: KeyValueStore): Inboxes {
 class Inboxes {
   readonly store: KeyValueStore;
   readonly byKey = new Map<string, Inbox>();
-  /** By their prefix. */
+  /** The open watches, by the key prefix that each covers. */
   readonly watches = new Map<string, SharedWatch>();
   readonly budget: Budget = { bytes: 0, backlogs: new Set() };
   #messageCount = 0;
@@ -33,7 +37,7 @@ class Inboxes {
     this.store = store;
   }
 
-  /** The caller must call `leave` on the result, once. */
+  /** Adds a subscriber to the inbox of a topic's key. The caller must call `leave` on the result exactly once. */
   join(key: string): Inbox {
     const inbox = this.byKey.get(key) ?? new Inbox(this, key);
     this.byKey.set(key, inbox);
@@ -42,8 +46,9 @@ class Inboxes {
   }
 
   /**
-   * A burst for thousands of subscribers is seconds of promise callbacks, during which no lease would be renewed.
-   * @returns a promise if the next message has to wait for another turn of the event loop
+   * Limits the messages that are delivered in one turn of the event loop. A burst for thousands of subscribers would
+   * otherwise run promise callbacks for seconds, during which no lease is renewed.
+   * @returns a promise if the next message has to wait for another turn
    */
   pace(): Promise<void> | undefined {
     this.#messageCount += 1;
@@ -63,7 +68,7 @@ class Inbox {
   subscriberCount = 0;
   readonly #all: Inboxes;
   readonly #key: string;
-  /** The prefixes to watch instead if the ticket does not reach the current one. */
+  /** The narrower prefixes to try next if the client is not allowed to watch the current one. */
   readonly #narrower: string[];
   #watch: SharedWatch;
 
@@ -75,7 +80,10 @@ class Inbox {
     this.#watch = this.#attach();
   }
 
-  /** Resolves when the inbox gets every later message, with the revision after which a new subscriber reads. */
+  /**
+   * Resolves when the inbox is sure to get every later message. The result is the revision after which a new subscriber
+   * reads.
+   */
   async start(): Promise<Revision> {
     for (;;) {
       const watch = this.#watch;
@@ -114,7 +122,9 @@ class Inbox {
   }
 }
 
-/** One watch. It ends with its last inbox. */
+/**
+ * One watch of a key prefix, which fills the inboxes of the topics under it. It ends when the last inbox is removed.
+ */
 class SharedWatch {
   readonly prefix: string;
   readonly inboxes = new Map<string, Inbox>();
@@ -123,7 +133,7 @@ class SharedWatch {
   readonly #opened: Promise<Watch>;
   readonly #ending = new AnySignal();
   readonly #onEnded: () => void;
-  /** For the subscribers that ask before its request is sent. */
+  /** The starting revision for new subscribers. All that ask before the request for it is sent share this promise. */
   #nextRevision: Promise<Revision> | undefined;
 
   constructor(store: KeyValueStore, prefix: string, onEnded: () => void) {
@@ -147,10 +157,14 @@ class SharedWatch {
     );
   }
 
-  /** A watch that is already open may still deliver messages from before this call. A read tells where they end. */
+  /**
+   * Returns the store's current revision, after which a new subscriber starts. It is needed because a watch that is
+   * already open may still deliver messages from before this call.
+   */
   freshRevision(): Promise<Revision> {
     return (this.#nextRevision ??= this.#soon(async () => {
-      // The key does not exist, and every ticket that allows the watch allows it too.
+      // Only the revision of this read is needed. The key does not exist, and a client that may watch the prefix may
+      // read it.
       const [, { revision }] = await Promise.all([this.#opened, this.#store.get({ key: `${this.prefix}?` })]);
       return revision;
     }));
@@ -190,7 +204,10 @@ class SharedWatch {
   }
 }
 
-/** The prefixes that a new topic tries before its own key, the widest first. */
+/**
+ * Returns the prefixes that a new topic tries to watch before its own key, the widest first. There are none while
+ * watches are plentiful.
+ */
 function prefixesFor(key: string, watches: ReadonlyMap<string, SharedWatch>): string[] {
   if (watches.size < WATCHES_MAX.ofTopics) return [];
   // The last two parts of the key are the topic's name and "messages".

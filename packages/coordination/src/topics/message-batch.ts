@@ -1,4 +1,7 @@
-/** The value that carries messages: the number of its format, and then each message behind its length in four bytes. */
+/**
+ * Encodes a batch of messages as one value: a byte with the format's number, then each message after its four-byte
+ * length.
+ */
 import { AspenError } from "@aspenjs/runtime";
 
 const FORMAT = 1;
@@ -18,7 +21,11 @@ export function encodeMessageBatch(given: Iterable<Uint8Array>): Uint8Array {
   return batch;
 }
 
-/** Makes the views one at a time, because each takes more memory than a short message. @throws AspenError `unsupported` */
+/**
+ * Returns the messages of a batch as views of its bytes. They are created one at a time, because a view takes more
+ * memory than a short message.
+ * @throws AspenError `unsupported`
+ */
 export function decodeMessageBatch(batch: Uint8Array): Iterable<Uint8Array> {
   const view = new DataView(batch.buffer, batch.byteOffset);
   const endOf = (start: number): number => start + LENGTH_BYTES + view.getUint32(start);

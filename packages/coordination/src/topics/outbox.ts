@@ -1,6 +1,7 @@
 /**
- * The messages that a client has yet to write to one topic. One write is under way at a time, which keeps their order, and
- * those that arrive meanwhile share the next ones. A failed write takes all later messages with it, so a burst has no holes.
+ * The messages that a client has yet to write to one topic. One write is under way at a time, which keeps their order,
+ * and messages that arrive meanwhile share the next writes. When a write fails, all later waiting messages fail too, so
+ * that subscribers never see a burst with a gap in it.
  */
 import type { KeyValueStore } from "@aspenjs/api";
 import { isOutage, originOf } from "@aspenjs/api/internal";
@@ -10,13 +11,16 @@ import type { Context } from "../context.ts";
 import { stateOfStore } from "../lazy-state.ts";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 
-/** Small enough not to delay the writes of others. A larger message travels alone. */
+/** The most bytes in one write, so that it does not delay other clients' writes. A larger message is sent alone. */
 const BATCH_BYTES_MAX = 256 * 1_024;
 const WAITING_BYTES_MAX = 64 * 1_048_576;
 const WAITING_MESSAGES_MAX = 100_000;
-/** For all topics of a client. A message to each of thousands of topics must leave room for the client's other calls. */
+/**
+ * The most concurrent writes for all topics of a client. Publishing to thousands of topics must leave room for its
+ * other calls.
+ */
 const WRITES_AT_A_TIME = 500;
-/** Subscribers read the history of the key, so the key itself is not needed. */
+/** A topic's key expires quickly, because subscribers get its writes through a watch and never read the key itself. */
 const KEY_TTL_MS = 1_000;
 const NOT_APPLIED = { outcome: "not_applied" };
 
@@ -26,13 +30,15 @@ interface Batch extends PromiseWithResolvers<void> {
 }
 
 interface Outbox {
-  /** Without the one that is being written, which the sums include. */
+  /**
+   * The batches that wait. The batch that is being written is not among them, but `bytes` and `count` still include it.
+   */
   readonly batches: Batch[];
   bytes: number;
   count: number;
 }
 
-/** Only topics with waiting messages have one. */
+/** The outboxes of one context, by the topic's key. A topic has one only while it has messages to write. */
 class Outboxes {
   readonly byKey = new Map<string, Outbox>();
 }
@@ -59,7 +65,7 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
     batch = { ...Promise.withResolvers<void>(), messages: [], bytes: 0 };
     outbox.batches.push(batch);
   }
-  // A copy, because the caller may use its buffer again.
+  // The message is copied, because the caller may reuse its buffer.
   batch.messages.push(new Uint8Array(message));
   batch.bytes += bytes;
   outbox.bytes += bytes;
@@ -75,7 +81,7 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
 }
 
 async function writeNext({ store, origin, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
-  // The other messages of this turn of the event loop join.
+  // Waiting for the next turn of the event loop lets the other messages of this turn join the batch.
   await new Promise<void>((resolve) => retryClock.defer(resolve));
   const batch = outbox.batches.shift() as Batch;
   try {
@@ -103,7 +109,8 @@ async function inTurn(client: KeyValueStore, write: () => Promise<unknown>): Pro
   try {
     await write();
   } catch (cause) {
-    // Otherwise each group of writes would wait out a deadline of its own.
+    // In an outage the waiting writes fail at once, because each group of them would otherwise wait for its own
+    // deadline.
     if (isOutage(cause)) rejectAfter(cause, writes.waiting.splice(0));
     throw cause;
   } finally {

@@ -9,8 +9,9 @@ import { AnySignal, type WaitOptions } from "../signals.ts";
 import { decodeWith } from "../transactions/codecs.ts";
 
 /**
- * Messages in order, each once. Leaving a `for await` loop closes the subscription. The loop ends without an error when the
- * signal aborts or the client is closed. It throws `lagged` if the subscriber has fallen too far behind.
+ * The messages of a topic, in order and each once. Leaving a `for await` loop closes the subscription. The loop ends
+ * without an error when the signal aborts or the client is closed. It throws `lagged` if the subscriber has fallen too
+ * far behind.
  */
 export interface TopicSubscription<Message> extends AsyncIterable<Message>, AsyncDisposable {
   close(): Promise<void>;
@@ -45,7 +46,8 @@ export function subscribe<Message>(
   const started = start();
   const iterate = (): AsyncIterator<Message> => {
     const opened = started.then((subscription) => subscription[Symbol.asyncIterator]());
-    // `next` reports a failure, and a consumer may end without having called it.
+    // The rejection is marked as handled, because only `next` reports it, and a consumer may end without calling
+    // `next`.
     opened.catch(() => {});
     const unlessClosed = (error: unknown) => (isClosed ? DONE : Promise.reject(error));
     return iteratorOf(() => opened.then((messages) => messages.next(), unlessClosed), close);
@@ -53,7 +55,10 @@ export function subscribe<Message>(
   return Object.assign(started, { [Symbol.asyncIterator]: iterate });
 }
 
-/** A generator would queue `return` and `throw` behind a `next` that waits for a message. */
+/**
+ * Builds an iterator by hand, because a generator would queue `return` and `throw` behind a `next` that waits for a
+ * message.
+ */
 function iteratorOf<Message>(
   next: () => Promise<IteratorResult<Message>>,
   close: () => Promise<void>,
@@ -67,7 +72,10 @@ function iteratorOf<Message>(
   return iterator;
 }
 
-/** Resolves when the subscription has started. It holds its place in the inbox until `stop` aborts. */
+/**
+ * Subscribes to the topic's key, and resolves with an iterator once the subscription has started. It ends when `stop`
+ * aborts.
+ */
 async function messagesOf<Message>(
   context: Context,
   key: string,

@@ -1,6 +1,7 @@
 /**
- * A topic is one key. Publishers overwrite it with batches of messages, and subscribing clients watch it. The store applies each write
- * once, and a watch reports each revision once and in order, so both hold for messages too.
+ * A topic is one key. Publishers overwrite it with batches of messages, and subscribing clients watch it. The store
+ * applies each write once, and a watch reports each revision once and in order, so messages also arrive once and in
+ * order.
  */
 import { limitArguments } from "@aspenjs/api/internal";
 import { json, type Codec, type IterablePromise } from "@aspenjs/api/views";
@@ -13,11 +14,13 @@ import { subscribe, type TopicSubscription } from "./subscription.ts";
 
 /** The options of a topic. */
 export interface TopicOptions<Message> {
-  /** Default: JSON. */
+  /** Converts messages to bytes and back. Default: JSON. */
   readonly codec?: Codec<Message>;
 }
 
-/** Messages for all who are subscribed at the time. They all get the same order. */
+/**
+ * A channel whose messages reach everyone who is subscribed at the time. All subscribers get them in the same order.
+ */
 export interface Topic<Message> {
   /**
    * Resolves when the cluster has the message. The messages of a client keep the order of its calls, awaited or not.

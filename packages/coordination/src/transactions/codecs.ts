@@ -31,7 +31,9 @@ export function decodeWith<Value>(codec: Codec<Value>, bytes: Uint8Array, detail
   }
 }
 
-/** For keys that a person may have overwritten. */
+/**
+ * Decodes JSON, or returns `undefined` if the bytes are not JSON. It is for keys that a person may have overwritten.
+ */
 export function jsonOrNothing(bytes: Uint8Array): unknown {
   try {
     return json().decode(bytes);

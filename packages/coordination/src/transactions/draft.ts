@@ -21,7 +21,7 @@ import type { NewJob } from "../queue/queue-parts.ts";
 interface Change {
   /** The last `set` or `delete` of the key. */
   readonly step: Extract<TransactionOperation, { readonly kind: "set" | "delete" }> | undefined;
-  /** What is added after that step. */
+  /** The sum of the `tx.add` calls for the key since that `set` or `delete`. */
   readonly amount: number | undefined;
 }
 
@@ -32,9 +32,9 @@ const encoder = new TextEncoder();
 export class Draft {
   readonly context: Context;
   readonly compares: TransactionCommand["compares"][number][] = [];
-  /** May refuse a change by throwing. */
+  /** Is called before each change, and may refuse it by throwing. */
   onChange: (() => void) | undefined;
-  /** May refuse the read of a key or a prefix by throwing. */
+  /** Is called before each read, with its key or prefix, and may refuse it by throwing. */
   onRead: ((name: string) => void) | undefined;
   readonly jobs: NewJob[] = [];
   readonly #signal: () => AbortSignal;
@@ -43,7 +43,7 @@ export class Draft {
   readonly #changes = new Map<string, Change>();
   #isEnded = false;
 
-  /** @param signal ends the reads */
+  /** @param signal returns the signal that aborts the transaction's reads */
   constructor(context: Context, signal: () => AbortSignal) {
     this.context = context;
     this.#signal = signal;
@@ -54,12 +54,17 @@ export class Draft {
     return this.#revisions.size <= 1;
   }
 
-  /** Whether a job replaces another. That needs further reads, so `planJobs` builds the jobs' steps instead of `end`. */
+  /**
+   * Whether a job replaces another. That needs further reads, so `planJobs` builds the jobs' steps instead of `end`.
+   */
   get hasReplacements(): boolean {
     return this.jobs.some(({ replace }) => replace !== undefined);
   }
 
-  /** A job takes several of the items of a transaction, which the store's own message does not say. */
+  /**
+   * Adds advice to a `batch_too_large` error if the transaction adds jobs. The store's own message does not say that
+   * each job takes several of a transaction's items.
+   */
   explain(error: unknown): unknown {
     if (this.jobs.length === 0 || !AspenError.isCode(error, "batch_too_large")) return error;
     const room =
@@ -68,7 +73,10 @@ export class Draft {
     return new AspenError(error.code, message, { details: error.details, cause: error });
   }
 
-  /** @returns the steps that make the changes */
+  /**
+   * Ends the draft, which then refuses all calls.
+   * @returns the operations that apply its changes
+   */
   end(): TransactionOperation[] {
     this.#isEnded = true;
     const steps: TransactionOperation[] = [];
@@ -90,7 +98,7 @@ export class Draft {
     this.#assertOpen();
     this.onRead?.(prefix);
     const changes = [...this.#changes].filter(([key]) => key.startsWith(prefix));
-    // Each change may have deleted one of the first keys. So a changed key that lies behind them is beyond the limit.
+    // One more key is read for each pending change, because each may delete one of the keys that the scan returns.
     const values = new Map(await this.#readRange(prefix, limit + changes.length));
     for (const [key, change] of changes) {
       const value = changed(key, values.get(key), change);
@@ -139,7 +147,10 @@ export class Draft {
     return entry?.value;
   }
 
-  /** (QT1) A key that was changed or added is newer than the first page. If there is none, the count shows deletions. */
+  /**
+   * Reads a range, and records two conditions that hold only while it is unchanged (QT1). No key in it may be newer
+   * than the first page, which detects changed and added keys, and the count must be the same, which detects deletions.
+   */
   async #readRange(prefix: string, limit: number): Promise<Pair[]> {
     const { store } = this.context;
     const options = { signal: this.#signal() };
@@ -166,20 +177,25 @@ export class Draft {
     return entries.map(({ key, value }) => [key, value]);
   }
 
-  /** Scans only name large values. The store's contract has no call that reads those, except `get`. */
+  /**
+   * Fills in large values, of which a scan returns only a reference. A store without `readBlob` is asked with `get`.
+   */
   async #withValues(entries: readonly KeyValueEntry[]): Promise<readonly KeyValueEntry[]> {
     const readBlob = blobReaderOf(this.context.store);
     if (readBlob !== undefined) return withWholeValues(entries, readBlob, { signal: this.#signal() });
     const whole: KeyValueEntry[] = [];
     for (const entry of entries) {
       const value = entry.blob === undefined ? entry.value : await this.#stored(entry.key);
-      // A key that has gone since the scan is a conflict.
+      // If the key was deleted since the scan, any value will do, because the commit fails with a conflict.
       whole.push({ ...entry, value: value ?? entry.value });
     }
     return whole;
   }
 
-  /** A read that nobody waited for must not change a commit that is under way. */
+  /**
+   * Records the conditions of a read, unless the draft has ended: a read that was not awaited must not change the
+   * commit.
+   */
   #noteRead(revision: number, ...compares: TransactionCommand["compares"]): void {
     if (this.#isEnded) return;
     this.#revisions.add(revision);
@@ -203,7 +219,7 @@ function changed(key: string, stored: Uint8Array | undefined, change: Change | u
   throw new AspenError("conflict", "the value to add to is not an integer in decimal digits", { details: { key } });
 }
 
-/** The commit reads each key again. */
+/** Limits the size of a scan in a transaction, because the commit has to check each of its keys again. */
 function assertScanSize(count: number): void {
   const max = limits.comparedKeysMax;
   if (count <= max) return;

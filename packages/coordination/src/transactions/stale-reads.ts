@@ -3,8 +3,8 @@ import type { Draft } from "./draft.ts";
 import { transaction } from "./write-batcher.ts";
 
 /**
- * Whether a function may have failed only because it read keys at different moments (QT4). If the check fails too, the
- * function's error says more than that of the check.
+ * Whether a transaction's function may have thrown only because it read keys at different moments, so that it must run
+ * again (QT4). If this check itself fails, it returns `false`, because the function's error is the more useful one.
  */
 export async function hasStaleReads(draft: Draft, signal: AbortSignal): Promise<boolean> {
   if (draft.isConsistent || draft.compares.length === 0) return false;
@@ -18,7 +18,8 @@ export async function readsStillHold({ context: { store }, compares }: Draft, si
   try {
     return (await store.write(transaction([], compares), { signal })).succeeded;
   } catch (error) {
-    // A ticket that cannot write can still read single keys at one moment, but no ranges.
+    // A client with read-only access cannot send the transaction. It can still check single keys at one moment, but no
+    // ranges.
     const reads = compares.flatMap((compare) => ("key" in compare && "number" in compare ? [compare] : []));
     if (!AspenError.isCode(error, "forbidden") || reads.length < compares.length) throw error;
     const { entries } = await store.getMulti({ keys: reads.map(({ key }) => key) }, { signal });

@@ -56,7 +56,10 @@ export async function transact<Value>(
   }
 }
 
-/** @returns `undefined` after a conflict */
+/**
+ * Runs the function once and commits its changes.
+ * @returns the function's result, or `undefined` after a conflict
+ */
 async function runOnce<Value>(
   draft: Draft,
   run: (tx: Transaction) => Value | Promise<Value>,
@@ -79,7 +82,8 @@ async function runOnce<Value>(
 
 async function commit(draft: Draft, guard: Compare | undefined, signal: AbortSignal): Promise<boolean> {
   let steps = draft.end();
-  // QO2
+  // The commit waits for this client's earlier calls on the same queues, so that jobs arrive in the order of the calls
+  // (QO2).
   const earlier = draft.jobs
     .flatMap(({ queue, id }) => [addsOf(orderOf(queue)), orderOf(queue)?.changes.get(id)])
     .filter((call) => call !== undefined);

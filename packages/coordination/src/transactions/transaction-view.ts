@@ -58,7 +58,7 @@ class TransactionView<Value> implements Transaction<Value> {
     const binding = { ...(ttlMs === undefined ? {} : computedLifetime(ttlMs)), ...rest };
     if (binding.expiresAt !== undefined) binding.expiresAt = epochMsOf("expiresAt", binding.expiresAt);
     if (lease !== undefined) assertInteger("the id of the lease", lease?.id, 1, MAX_SAFE_INTEGER);
-    // A copy, because the caller may use its buffer again before the commit.
+    // The bytes are copied, because the caller may reuse its buffer before the commit.
     const bytes = new Uint8Array(encodeWith(this.#codec, value));
     this.#draft.put(this.#whole(key), bytes, lease === undefined ? binding : { ...binding, leaseId: lease.id });
   }

@@ -3,7 +3,9 @@ import type { Codec, JsonValue } from "@aspenjs/api/views";
 import type { AddOptions, JobTarget } from "../queue/job-options.ts";
 import type { WaitOptions } from "../signals.ts";
 
-/** How long a key exists that a transaction puts. At most one of them. Default: until it is deleted. */
+/**
+ * The lifetime of a key that a transaction puts. Give at most one of these options. Default: until the key is deleted.
+ */
 export interface TransactionPutOptions {
   readonly ttlMs?: number;
   readonly expiresAt?: Date | number;
@@ -17,7 +19,9 @@ export interface TransactionPutOptions {
  */
 export interface Transaction<Value = string> {
   get(key: string): Promise<Value | undefined>;
-  /** The keys with the prefix, in order. A key that another client adds among them is a conflict too. */
+  /**
+   * Returns the entries with the prefix, in key order. It is also a conflict if another client adds a key among them.
+   */
   scan(prefix?: string, options?: { readonly limit?: number }): Promise<{ key: string; value: Value }[]>;
   put(key: string, value: Value, options?: TransactionPutOptions): void;
   delete(key: string): void;
@@ -35,8 +39,12 @@ export interface Transaction<Value = string> {
 
 /** The options of `transact`. */
 export interface TransactOptions extends WaitOptions {
-  /** The `guard` of a lock or an election. If it no longer holds, the call fails with `conflict` and changes nothing. */
+  /**
+   * The `guard` of a lock or an election. If it no longer holds, the call fails with `conflict` and changes nothing.
+   */
   readonly guard?: Compare;
-  /** After this time, a conflict fails the call with `conflict` instead of running the function again. Default: 60,000. */
+  /**
+   * After this time, a conflict fails the call with `conflict` instead of running the function again. Default: 60,000.
+   */
   readonly deadlineMs?: number;
 }

@@ -26,7 +26,10 @@ import {
 import type { Context } from "../context.ts";
 import { mayHaveApplied } from "../retry.ts";
 
-/** Far below the limit of a command, so that a full transaction does not delay the other clients. */
+/**
+ * The most bytes in one batch. It is far below the limit of a command, so that a full batch does not delay other
+ * clients.
+ */
 const BATCH_BYTES_MAX = 1_048_576;
 
 export interface BatchedCall {
@@ -37,7 +40,10 @@ export interface BatchedCall {
 
 interface Call extends BatchedCall {
   state: "waiting" | "sent" | "aborted";
-  /** Sends in the caller's context. Only a call that finds the batcher idle has it, because others seldom travel alone. */
+  /**
+   * `sendTogether`, bound to the caller's asynchronous context, for when this call is sent alone. Only a call that
+   * finds the batcher idle gets it, because later ones almost always share a transaction.
+   */
   sendAlone?: typeof sendTogether;
 }
 
@@ -63,7 +69,8 @@ export function countFitting<Item>(
     if (commands.length > 0 && itemCount > limits.transactionItemsMax) break;
     commands.push(command);
   }
-  // Measuring the bytes takes much longer than counting the steps.
+  // A single item is sent whatever its size, so its bytes are not measured, which takes much longer than counting
+  // steps.
   if (commands.length <= 1) return commands.length;
   let byteLength = 0;
   const position = commands.findIndex((command) => (byteLength += transactionByteLength(command)) > BATCH_BYTES_MAX);
@@ -110,7 +117,8 @@ class WriteBatcher {
 
   async #sendAll(): Promise<void> {
     while (this.#waiting.length > 0) {
-      // The calls of this turn of the event loop join, such as those of callers that have just got their results.
+      // Waiting one turn of the event loop lets more calls join, such as the next calls of callers that have just got
+      // results.
       await new Promise<void>((resolve) => this.#context.retryClock.defer(resolve));
       const calls = this.#waiting;
       this.#waiting = [];
@@ -118,7 +126,8 @@ class WriteBatcher {
         const count = countFitting(calls, ({ command }) => command.success);
         const outage = await this.#send(calls.splice(0, count));
         if (outage === undefined) continue;
-        // Each further transaction would wait for a deadline of its own.
+        // After an outage the remaining calls fail at once, because each further transaction would wait for its own
+        // deadline.
         const error = new AspenError(outage.code, outage.message, {
           details: { outcome: "not_applied" },
           cause: outage,
@@ -129,7 +138,10 @@ class WriteBatcher {
     this.#isSending = false;
   }
 
-  /** @returns the error if the cluster could not be reached */
+  /**
+   * Sends a batch, and its calls one by one if the store refuses it.
+   * @returns the error if the cluster could not be reached
+   */
   async #send(batch: readonly Call[]): Promise<AspenError | undefined> {
     const calls = batch.filter(({ state }) => state !== "aborted");
     if (calls.length === 0) return undefined;
@@ -145,7 +157,8 @@ class WriteBatcher {
 
 /**
  * Sends the commands as one transaction, and settles each call with its part of the result.
- * @returns the error of an outage; or `refused` if no call is settled, and each must be sent alone (QB2, COT3)
+ * @returns the error of an outage; or `refused` if the store has refused the batch. No call is settled then, and each
+ * must be sent alone, so that it fails only for its own steps (QB2, COT3).
  */
 export async function sendTogether(
   store: KeyValueStore,

@@ -6,7 +6,10 @@ import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { foundAt, type Found } from "./find.ts";
 
-/** The outcome of one write is not that of a call with several. */
+/**
+ * Returns the error with the outcome `unknown`. It is for a call that makes several writes, of which earlier ones may
+ * have taken effect although this one has failed.
+ */
 export function partlyDone(error: unknown): unknown {
   if (!(error instanceof AspenError) || error.code === "forbidden") return error;
   const { code, message, retryable, details } = error;
@@ -14,8 +17,9 @@ export function partlyDone(error: unknown): unknown {
 }
 
 /**
- * Sends independent transactions in few writes. They take turns, because a client compares the ranges of all writes under way.
- * @returns how many have succeeded
+ * Sends independent transactions, packed into few writes. The writes go one after the other, because a client compares
+ * the key ranges of all its concurrent writes, which is slow for many.
+ * @returns how many of the transactions have succeeded
  */
 export async function writeAll(
   queue: AnyQueue,
@@ -27,7 +31,8 @@ export async function writeAll(
       const { results } = await queue.context.store.write(transaction(batch), options);
       return results.filter((result) => result.kind === "transaction" && result.succeeded).length;
     } catch (error) {
-      // Only the cluster knows how many steps the jobs have stored.
+      // A batch that is too large is split in half. Its size cannot be known beforehand, because only the cluster knows
+      // how many step results the jobs have stored.
       if (batch.length === 1 || !AspenError.isCode(error, "batch_too_large")) throw partlyDone(error);
       return (await write(batch.splice(0, batch.length / 2))) + (await write(batch));
     }
@@ -44,7 +49,10 @@ export async function writeAll(
   return count;
 }
 
-/** Changes the jobs that are in the range at the start, so it ends although more arrive. @returns their number */
+/**
+ * Applies `commandOf` to each job that is in the range when the call starts, so the call ends even if more jobs arrive.
+ * @returns the number of jobs that were changed
+ */
 export async function changeAll(
   queue: AnyQueue,
   range: KeyRange,
@@ -63,7 +71,7 @@ export async function changeAll(
       if (entry.createRevision > startRevision) continue;
       const command = await commandOf(await foundAt(queue, entry, options), entries[position + 1]);
       if (command !== undefined) commands.push(command);
-      // A page of large jobs would not fit into memory.
+      // The commands are sent after each large job, because a whole page of large jobs would not fit into memory.
       if (entry.blob !== undefined) count += await writeAll(queue, commands.splice(0), options);
     }
     count += await writeAll(queue, commands, options);

@@ -1,5 +1,5 @@
 /**
- * Changes jobs from outside of their workers.
+ * The calls that change jobs from outside of their workers, such as `cancel`, `wake` and `clear`.
  *
  * Invariants
  * QO1  Each change requires that the job is as it was read. A change of an active job also writes its worker's key, or
@@ -30,12 +30,18 @@ import { deadLetterIfLost } from "./lost-jobs.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 
-/** A worker of release 0.3.0 that ends the job leaves the note of its wake-up behind. */
+/**
+ * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
+ * delete that key when it ends the job.
+ */
 const WAKE_TTL_MS = 7 * 86_400_000;
 
 type Steps = readonly TransactionOperation[];
 
-/** (QO1) */
+/**
+ * Wraps the steps in a transaction that requires the job to be unchanged. For an active job, it also rewrites the key
+ * of the job's worker, or requires that key to be gone, so that the worker notices the change (QO1).
+ */
 export async function guarded(
   { context, keys }: AnyQueue,
   { id, entry }: Found,
@@ -58,7 +64,11 @@ export async function guarded(
   return transaction([...steps, { kind: "set", key, value: alive.value, keepLifetime: true }], [isAsRead, exists(key)]);
 }
 
-/** @param stepsOf returns the result of the call instead, if there is nothing to change */
+/**
+ * Finds a job that has not ended and applies steps to it, again and again until no other write comes in between.
+ * @param stepsOf returns the steps, or the result of the call if there is nothing to change
+ * @returns `undefined` if there is no such job
+ */
 async function change(
   queue: AnyQueue,
   id: string,
@@ -75,7 +85,10 @@ async function change(
   }
 }
 
-/** Deletes a job that has not ended, with its steps and its successor. */
+/**
+ * Returns the operations that delete a job that has not ended, with its stored step results and with its successor,
+ * which is the job that `replace: "next"` has queued behind it.
+ */
 export function removalOf({ keys }: AnyQueue, { entry, header }: Found): Steps {
   const { key, version } = entry;
   const notes = version === 1 ? [] : [keys.returns(key), keys.wakes + stampIn(key)];
@@ -112,13 +125,14 @@ export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptio
     const kept = { ...job, header: { ...job.header, used, startedAt, progress } };
     return [...removalOf(queue, found), ...keepAfterEnd(queue, "cancelled", kept, retention, logTimeMs)];
   }).catch((error: unknown) => {
-    // A full store may have no room to keep the job.
+    // A full store may have no room to keep the job as cancelled, so the job is simply deleted.
     if (isFull(error)) return change(queue, id, options, (found) => removalOf(queue, found));
     throw error;
   });
   if (retention?.count !== undefined) {
     await trimKept(queue, { state: "cancelled", count: retention.count }, options).catch((error: unknown) => {
-      // The job is cancelled, and the next call trims again.
+      // An outage is ignored here, because the job is already cancelled and the next `cancel` trims the kept jobs
+      // again.
       if (!isOutage(error)) throw partlyDone(error);
     });
   }
@@ -133,7 +147,7 @@ export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions
     const { entry, header } = found;
     const { key } = entry;
     const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
-    // It runs, or has returned from a worker that may take it back.
+    // The job is running, or was moved back from a worker that may reclaim it. So a separate key records the wake-up.
     if (entry.version > 1 && !isInGroup) {
       return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES, ttlMs: WAKE_TTL_MS }, emptyMove(keys)];
     }
@@ -179,7 +193,10 @@ export async function clearJobs(
   return count;
 }
 
-/** A job behind its group counts as waiting, and its stamp tells when it was added instead of when it is due. */
+/**
+ * Whether a job that waits for its group still has some of its own delay left. Such a job counts as waiting, and the
+ * time in its key is when it was added instead of when it is due.
+ */
 function hasDelayLeft({ keys }: AnyQueue, { entry: { key }, header }: Found, logTimeMs: number): boolean {
   const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
   return isInGroup && (stampOf(key)?.dueMs ?? 0) + (header.delayMs ?? 0) > logTimeMs && (header.delayMs ?? 0) > 0;

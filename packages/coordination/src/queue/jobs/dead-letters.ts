@@ -13,7 +13,9 @@ import { foundAt, idIn, infoOf, readJob, type Found } from "./find.ts";
 import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
 import { dropData } from "./job-steps.ts";
 
-/** Such a job was only moved, because the cluster had no room for its error. */
+/**
+ * The error shown for a dead job that has none stored. In a full cluster, a job is moved to the dead letters unchanged.
+ */
 const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
 
 export async function listDead<Job>(
@@ -32,7 +34,7 @@ export async function listDead<Job>(
     call,
   )) {
     const id = idIn(keys.dead, entry.key);
-    // An id may have died several times. A page has all its jobs, because the next one starts behind the id.
+    // Several dead jobs may have the same id. They all go on one page, because the next page starts after that id.
     if (jobs.length >= limit && id !== jobs.at(-1)?.id) break;
     const found = await foundAt(queue, entry, call);
     const { job, attempts, error: reason = NO_REASON } = infoOf(queue, id, "dead", found);
@@ -58,7 +60,7 @@ export async function removeDead(queue: AnyQueue, id: string, options: OneOption
   return (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), call, removal)) > 0;
 }
 
-/** The job keeps its steps. */
+/** Returns the transaction that puts a dead job back in the queue, with fresh attempts and its stored step results. */
 function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
   const {
     at: _at,

@@ -1,4 +1,7 @@
-/** Finds and reads single jobs. It only reads, and no index is kept for it: a job's id leads to its stamp. */
+/**
+ * Finds and reads single jobs, and never writes. No index says where a job is. But its id leads to its stamp, the
+ * unique end of its key, and the few places in which a key with that stamp can be are tried one after the other.
+ */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { blobReaderOf, STAMP_LENGTH, withWholeValues } from "@aspenjs/api/internal";
 import { scanAll, text } from "@aspenjs/api/views";
@@ -25,7 +28,10 @@ import type { QueueParts } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 
-/** A job slips through a round of a search only if it leaves a worker, which has closed or crashed, during that round. */
+/**
+ * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,
+ * because its worker has closed or crashed.
+ */
 const ROUNDS_MAX = 5;
 
 export interface Found extends StoredJob {
@@ -49,12 +55,15 @@ export async function readJob(
   return job;
 }
 
-/** Whether the content of a large job is gone or damaged. */
+/** Whether the error means that the content of a large job is gone or damaged. */
 export function isLost(error: unknown): boolean {
   return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt");
 }
 
-/** A large job whose content is gone has `NO_BYTES`, and says so in its `error`. */
+/**
+ * Reads the job in an entry, with its id. If the content of a large job is gone, the payload is `NO_BYTES`, and the
+ * header's `error` says why.
+ */
 export async function foundAt(queue: Subject, entry: KeyValueEntry, options?: WaitOptions): Promise<Found> {
   const { key } = entry;
   const { dead, jobs } = queue.keys;
@@ -67,12 +76,15 @@ export async function foundAt(queue: Subject, entry: KeyValueEntry, options?: Wa
   return { ...job, id, entry };
 }
 
-/** The id in `PREFIX/ID/STAMP`. */
+/** Returns the id from a key of the form `PREFIX/ID/STAMP`. */
 export function idIn(prefix: string, key: string): string {
   return unescapeName(key.slice(prefix.length, -STAMP_LENGTH - 1));
 }
 
-/** The header is lost with the content, so only a search finds the key that has the job's id and group (QK2). */
+/**
+ * Recovers the id and the group of a large job whose content, and with it the header, is lost. It scans `job-ids/` for
+ * the key whose stamp follows the job's, which every job with an id has (QK2).
+ */
 export async function lostHeader(
   { context, keys }: Subject,
   jobKey: string,
@@ -85,7 +97,7 @@ export async function lostHeader(
   return {};
 }
 
-/** Unlike `get`, it does not fetch a large value. */
+/** Returns the last entry whose key starts with the prefix. Unlike `get`, it does not download a large value. */
 export async function lastUnder(
   { context }: Subject,
   prefix: string,
@@ -100,7 +112,10 @@ export function workerOf({ active }: QueueKeys, key: string): string | undefined
 
 interface Search {
   readonly entry?: KeyValueEntry;
-  /** The id is taken, but its job was at none of these keys, nor with one of these workers. */
+  /**
+   * Is set if the key that reserves the id exists, but the job was neither at one of the `tried` keys nor with one of
+   * these `workers`.
+   */
   readonly missing?: {
     readonly idEntry: KeyValueEntry;
     readonly tried: readonly string[];
@@ -108,7 +123,10 @@ interface Search {
   };
 }
 
-/** Looks for a job that waits or runs, in the order in which a job passes its keys. */
+/**
+ * Looks for a job that has not ended. It tries the keys in the order in which a job moves through them: blocked by its
+ * group, waiting, and active.
+ */
 export async function searchJob(queue: Subject, id: string, options?: WaitOptions): Promise<Search> {
   const { context, keys } = queue;
   let missing: Search["missing"];
@@ -126,14 +144,15 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
     ) {
       return {};
     }
-    // A retry has given it another stamp.
+    // If a retry has given the job a new key, the count of rounds starts again.
     if (idEntry?.key !== missing?.idEntry.key) round = 0;
     if (revision === lastRevision || round === ROUNDS_MAX) return missing === undefined ? {} : { missing };
     lastRevision = revision;
     const { priority, group }: Partial<JobHeader> =
       idEntry === undefined ? {} : (await readJob(queue, idEntry, options)).header;
     const stamp = idEntry && nearStamp(idEntry.key, -1);
-    // The key of an id has a higher version if it was moved there with a successor.
+    // A job enters the queue in the lane for unsorted jobs if its group has released it, or if it was queued with
+    // `replace: "next"`. In the second case the key of its id was moved too, which has raised that key's version.
     const mayBeUnsorted = group !== undefined || (idEntry?.version ?? 0) > 1;
     const lanes = mayBeUnsorted ? [UNSORTED_LANE, laneOf(priority)] : [laneOf(priority)];
     const places = stamp === undefined ? [id.replace("-", "/")] : lanes.map((lane) => lane + stamp);
@@ -174,7 +193,7 @@ export async function findEnded(
   const folder = pointer && text().decode(pointer.value);
   const key = `${keys.prefix}${folder}${escapeName("the id of a job", id)}`;
   const kept = folder === undefined ? undefined : (await context.store.get({ key }, options)).entry;
-  // A kept job is written again when it gets another age, so only its creation tells when it has ended.
+  // The creation revisions tell which job has ended last, because a kept job is rewritten when its age limit changes.
   if (dead !== undefined && dead.createRevision > (kept?.createRevision ?? pointer?.modRevision ?? 0)) {
     return { ...(await foundAt(queue, dead, options)), state: "dead" };
   }
@@ -190,12 +209,13 @@ export async function findEnded(
 
 /** Whether a handler may have been called for the job. It may then have stored steps, or have had effects. */
 export function hasStarted(keys: QueueKeys, { entry: { key, version }, header }: Found): boolean {
-  // A worker claims an unsorted job only to put it into its lane.
+  // A version above 1 shows that the key was moved, which usually means that a worker has claimed the job. That does
+  // not count for a job in the unsorted lane, which a worker claims only to file it under its priority.
   const wasClaimed = version > 1 && !key.startsWith(keys.blocked) && !key.endsWith(UNSORTED_LANE + stampIn(key));
   return wasClaimed || header.startedAt !== undefined || header.origin !== undefined || (header.used ?? 0) > 0;
 }
 
-/** The state of a job that has not ended. Wall clocks tell whether it is delayed. */
+/** Returns the state of a job that has not ended. Whether it is delayed is estimated from wall clocks. */
 export function stateOf(
   { context, keys }: Subject,
   { entry: { key, version }, header: { at, delayMs = 0 } }: Found,
@@ -206,18 +226,25 @@ export function stateOf(
     : "waiting";
 }
 
-/** All crashes since the job was last written count as one attempt: a job from a crash is written again before it runs. */
+/**
+ * Returns the number of attempts that a job has used or is using. All crashes since the job was last written count as
+ * one attempt, because a worker rewrites a job that comes from a crash before it runs it.
+ */
 export function attemptsOf(
   keys: QueueKeys,
   { entry: { key, version }, header: { used = 0, attempts = Infinity } }: Found,
 ): number {
-  // The version of these keys says nothing of crashes. A kept job is written again when its age limit changes.
+  // For kept, blocked and unsorted jobs, a higher version of the key does not mean a crash. For example, a kept job is
+  // rewritten when its age limit changes.
   const isKept = !key.startsWith(keys.jobs) && !key.startsWith(keys.dead);
   if (isKept || key.startsWith(keys.blocked) || key.includes(UNSORTED_LANE + stampIn(key))) return used;
   return Math.min(attempts, used + Number(version > 2) + Number(key.startsWith(keys.active)));
 }
 
-/** Release 0.3.0 writes only `error`, and leaves an older `reason` in place. */
+/**
+ * Returns the job's last error. The detailed `reason` is used only if it matches the message in `error`, because
+ * release 0.3.0 writes only `error` and leaves an older `reason` in place.
+ */
 export function errorOf({ error, reason }: JobHeader): JobError | undefined {
   if (error === undefined) return undefined;
   return reason !== undefined && error.startsWith(reason.message.slice(0, -1))

@@ -1,4 +1,4 @@
-/** Answers why a job does not run, and which steps it has finished. It only reads. */
+/** Finds out why a job does not run, and which steps it has finished. Nothing here writes. */
 import { limits } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { entriesUnder } from "../../holds/claims.ts";
@@ -13,10 +13,13 @@ import type { Bucket } from "../worker/throttle.ts";
 import { foundAt, idIn, lastUnder, type Found } from "./find.ts";
 import { dataPrefix } from "./job-steps.ts";
 
-/** No key names the first job of a group, so it is looked for among this many ids. */
+/** How many ids are read to find the first job of a group. The search is needed because no key names that job. */
 const SEARCHED_IDS_MAX = 2_000;
 
-/** For a job that has not ended. The reasons that only a person can remove come first. */
+/**
+ * Returns why a job that has not ended does not run, or `undefined` if it runs. A paused queue comes first, and a
+ * missing worker comes before the reasons that pass by themselves, apart from the job's own delay.
+ */
 export async function hindranceOf(
   queue: Subject,
   found: Found,
@@ -25,7 +28,8 @@ export async function hindranceOf(
   const { context, keys } = queue;
   const { entry, header } = found;
   if (entry.key.startsWith(keys.active)) {
-    // A suspect is written again when its trial begins, which sets its version back.
+    // A job from repeated crashes is rewritten when its trial run begins, which resets the version of its key. So a
+    // high version means that it still waits for that run.
     return entry.version > 2 && (header.crashes ?? 0) > 0 ? { kind: "trial" } : undefined;
   }
   const [paused, workers] = await Promise.all([
@@ -48,7 +52,10 @@ export async function hindranceOf(
   return waitMs > 0 ? { kind: "rateLimit", untilMs: Math.ceil(context.clock.wallMs() + waitMs) } : { kind: "busy" };
 }
 
-/** A bucket has a time to live until it is empty. */
+/**
+ * Returns how long the queue's rate limit delays the next start. The bucket's key expires when the bucket has drained,
+ * so the time left on its lease tells how full it is.
+ */
 async function waitMsOf(
   { context: { store } }: Subject,
   bucket: Bucket | undefined,
@@ -76,7 +83,10 @@ async function jobBefore(queue: Subject, { entry, header }: Found, options?: Wai
   return first && idIn(keys.ids, first.key);
 }
 
-/** In the order in which they were stored. Results are left out beyond the first page, and when they are large values. */
+/**
+ * Returns the job's finished steps, in the order in which they were stored. Their results are left out beyond the first
+ * page of the scan, and when they are large values.
+ */
 export async function stepsOf(
   { context, keys }: Subject,
   { entry, header }: Found,

@@ -48,7 +48,10 @@ export async function getJob<Job, Result>(
   return { ...info, ...(waitsFor && { waitsFor }), ...(steps.length > 0 && { steps }) };
 }
 
-/** `dead.retry` may have revived the job between the two searches. */
+/**
+ * Whether the job exists after all. `dead.retry` may have put it back in the queue between the search among the live
+ * jobs and the search among the ended ones.
+ */
 async function isBack(queue: Subject, id: string, options?: WaitOptions): Promise<boolean> {
   if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) return false;
   return (await searchJob(queue, id, options)).missing === undefined;
@@ -82,7 +85,7 @@ async function describe<Job, Result>(
   return { ...infoOf<Job, Result>(queue, id, state, { header, payload }), worker: workerOf(keys, entry.key) };
 }
 
-/** Watches the job's key, and looks for the job again when that has changed. */
+/** Waits for the job's result. It watches the job's key, and looks for the job again whenever that key has changed. */
 export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
   assertOptions(options, ["signal"]);
   const { context, keys } = queue;
@@ -90,7 +93,8 @@ export async function awaitResult<Result>(queue: AnyQueue, id: string, options?:
   let liveRevision = 0;
   const hasEnded = async (): Promise<boolean> => {
     const last = await findEnded(queue, id, options);
-    // An earlier job may have had the same id.
+    // An ended job counts only if it is newer than the live job that was seen, because an earlier job may have had the
+    // same id.
     if (last !== undefined && last.entry.createRevision > liveRevision) ended = last;
     return ended !== undefined;
   };
@@ -185,7 +189,10 @@ export async function listWorkers({ context, keys }: Subject, options?: WaitOpti
   });
 }
 
-/** Watches only the job that is last in line, so that a busy queue does not report all its changes. */
+/**
+ * Waits until the queue has no jobs. It watches only the last key, so that it does not receive all changes of a busy
+ * queue.
+ */
 export function untilEmpty({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
   assertOptions(options, ["signal"]);
   return follow(context, options?.signal, {

@@ -1,4 +1,7 @@
-/** The steps that take a job out of its queue, and those for the job that follows it. `queue-keys.ts` has the layout. */
+/**
+ * Builds the transaction steps that take a job out of its queue, and that let the next job of its group or with its id
+ * follow. `queue-keys.ts` has the layout of the keys.
+ */
 import type { TransactionOperation } from "@aspenjs/api";
 import { escapeName } from "../../names.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -7,7 +10,10 @@ import { storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
 
 type Steps = TransactionOperation[];
 
-/** A step that changes nothing. A full store takes the small keys of a transaction with a move (FS6 of the cluster). */
+/**
+ * Returns a `move` that moves nothing. It gets a small write into a full store, because that still accepts small keys
+ * in a transaction that has a move (FS6 in the cluster's specification).
+ */
 export function emptyMove({ waiting }: QueueKeys): TransactionOperation {
   return { kind: "move", from: waiting, limit: 0 };
 }
@@ -20,7 +26,10 @@ export function dropData(keys: QueueKeys, origin: string | undefined): Steps {
   return origin === undefined ? [] : [{ kind: "deleteRange", range: prefixRange(dataPrefix(keys, origin)) }];
 }
 
-/** Deletes the keys of a job, and keeps its group for it. */
+/**
+ * Returns the steps that delete a job's key and free its id. Its group stays taken, so the next job of the group still
+ * waits.
+ */
 export function takeOut(keys: QueueKeys, key: string, { id }: Pick<JobHeader, "id">): Steps {
   const deletion = { kind: "delete", key } as const;
   return id === undefined ? [deletion] : [deletion, { kind: "deleteRange", range: prefixRange(keys.idPrefix(id)) }];
@@ -35,13 +44,18 @@ export function takeOutOfGroup(keys: QueueKeys, key: string, header: Pick<JobHea
   return [...steps, transaction([{ kind: "delete", key: groupKey }], [isEmpty(blocked)], [next])];
 }
 
-/** The same for a job that has completed or died, whose successor then takes its id. */
+/**
+ * Returns the steps that remove a job that has completed or died. They let the next job of its group follow, and queue
+ * the job that `replace: "next"` has stored for its id.
+ */
 export function finish(keys: QueueKeys, key: string, header: Pick<JobHeader, "id" | "group">): Steps {
   const steps = takeOutOfGroup(keys, key, header);
   return header.id === undefined ? steps : [...steps, ...promoteSuccessor(keys, header.id)];
 }
 
-/** Where the successors are, each under its id. */
+/**
+ * Returns the prefix of the successors: jobs from `replace: "next"`, which wait until the job with their id has ended.
+ */
 export function successorsPrefix({ prefix }: QueueKeys): string {
   return `${prefix}successors/`;
 }
@@ -50,7 +64,10 @@ function successorPrefix(keys: QueueKeys, id: string): string {
   return `${successorsPrefix(keys)}${escapeName("the id of a job", id)}/`;
 }
 
-/** The two keys get neighbouring stamps, as those of a job in line have, and keep them when they are moved. */
+/**
+ * Returns the steps that store a job to run after the current one with this id. The job's key and the key for its id
+ * get consecutive stamps, as those of any queued job have, and keep them when they are moved into the queue.
+ */
 export function storeSuccessor(keys: QueueKeys, id: string, job: StoredJob): Steps {
   const prefix = successorPrefix(keys, id);
   const idValue = storedValue({ header: { at: 0, priority: job.header.priority }, payload: NO_BYTES });
@@ -65,7 +82,10 @@ export function dropSuccessor(keys: QueueKeys, id: string): Steps {
   return [{ kind: "deleteRange", range: prefixRange(successorPrefix(keys, id)) }];
 }
 
-/** The id must be free. */
+/**
+ * Returns the steps that move the job that waits for this id, if there is one, into the queue. The id must be free by
+ * then.
+ */
 export function promoteSuccessor(keys: QueueKeys, id: string): Steps {
   const prefix = successorPrefix(keys, id);
   return [moveOne(`${prefix}job/`, keys.waiting + UNSORTED_LANE), moveOne(`${prefix}id/`, keys.idPrefix(id))];

@@ -1,7 +1,8 @@
 /**
- * Makes a new `ageMs` reach the jobs that have ended before it. The cluster deletes a kept job at the end of its time to live,
- * which was fixed when the job ended. So these jobs are written again, from the newest to the oldest. The oldest job then shows
- * whether that work is needed, also after an interruption.
+ * Applies a changed `keep.completed.ageMs` to the jobs that have already ended. The cluster deletes a kept job at the
+ * end of its time to live, which was fixed when the job ended. So these jobs are rewritten with a new time to live,
+ * from the newest to the oldest. The oldest job alone then shows whether that work is still needed, also after an
+ * interruption.
  */
 import { limits, type KeyValueEntry, type TransactionCommand } from "@aspenjs/api";
 import { scanPages } from "@aspenjs/api/views";
@@ -14,10 +15,13 @@ import type { AnyQueue } from "../queue-parts.ts";
 import { writeAll } from "./bulk.ts";
 import { keptPlaceOf, keptRemoval, type KeptState } from "./retention.ts";
 
-/** A time to live that was set later, and ends within this time of the right moment, stays. */
+/** A kept job is not rewritten if it already expires within this time of the moment that the age limit demands. */
 const TOLERANCE_MS = 2_000;
 
-/** @returns the time until the oldest job is gone, and the next one should be looked at */
+/**
+ * Gives the kept jobs of one state the lifetime that `ageMs` demands, unless the oldest job has it already.
+ * @returns the milliseconds until the oldest job expires, after which the caller should call this again
+ */
 export async function applyAge(
   queue: AnyQueue,
   state: KeptState,
@@ -30,7 +34,7 @@ export async function applyAge(
   if (oldest === undefined) return Infinity;
   const { leaseId } = oldest;
   const life = leaseId === undefined ? undefined : (await store.getLease({ leaseId }, options)).lease;
-  // It has ended meanwhile.
+  // The oldest job has expired since the scan, so the caller should look again.
   if (leaseId !== undefined && life === undefined) return 0;
   const { ttlMs = Infinity, remainingMs = Infinity } = life ?? {};
   if (ttlMs === ageMs) return remainingMs;
@@ -44,7 +48,7 @@ export async function applyAge(
       const leftMs = leftMsOf(listed);
       const entry = leftMs <= 0 ? undefined : await wholeEntry(store, listed, options);
       commands.push(entry === undefined ? keptRemoval(queue, listed) : renewal(queue, entry, leftMs));
-      // A page of large jobs would not fit into memory.
+      // The commands are sent after each large job, because a whole page of large jobs would not fit into memory.
       if (listed.blob !== undefined) await writeAll(queue, commands.splice(0), options);
     }
     await writeAll(queue, commands, options);
@@ -52,7 +56,10 @@ export async function applyAge(
   return Math.max(0, leftMsOf(oldest));
 }
 
-/** The key that names the last job of an id has the same revision as that job, and keeps it so. */
+/**
+ * Returns the transaction that rewrites a kept job with a new lifetime. If the job is the last one with its id, the key
+ * that points to it has the same revision. That key is then rewritten too, so that the revisions stay equal.
+ */
 function renewal(queue: AnyQueue, { key, value, modRevision }: KeyValueEntry, leftMs: number): TransactionCommand {
   const lifetime = leftMs === Infinity ? {} : { ttlMs: Math.max(limits.leaseTtlMsMin, Math.ceil(leftMs)) };
   const { pointer, folder } = keptPlaceOf(queue, key);

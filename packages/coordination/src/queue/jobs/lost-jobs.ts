@@ -1,4 +1,7 @@
-/** A lone node can lose a key to disk damage. The id and the group of such a job would stay taken for ever (QK2, QK3). */
+/**
+ * Repairs a queue after the key of a job was lost, which disk damage can cause on a single node. The keys that reserve
+ * the job's id (QK2) and its group (QK3) would otherwise stay for ever, and block all later jobs with that id or group.
+ */
 import type { TransactionCommand } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
@@ -14,10 +17,14 @@ import { writeAll } from "./bulk.ts";
 import { idIn, lastUnder, readJob, searchJob } from "./find.ts";
 import { promoteSuccessor, successorsPrefix, takeOutOfGroup } from "./job-steps.ts";
 
-/** A larger queue is searched only if a group waits. */
+/** A queue with more jobs than this is searched for lost jobs only if some job is blocked by its group. */
 const SEARCHED_JOBS_MAX = 10_000;
 
-/** Leaves a dead letter without content. @returns whether the job was lost */
+/**
+ * If the id is reserved but its job is nowhere, this frees the id and the group, and records a dead letter without
+ * data.
+ * @returns whether the job was lost
+ */
 export async function deadLetterIfLost(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
   const { context, keys } = queue;
   const { missing } = await searchJob(queue, id, options);
@@ -44,7 +51,10 @@ export async function deadLetterIfLost(queue: AnyQueue, id: string, options?: Wa
   return (await context.store.write(transaction(steps, [...isNowhere, ...(isStuck ?? [])]), options)).succeeded;
 }
 
-/** @returns conditions that hold while no job of the group is in line or active; `undefined` if one is */
+/**
+ * Checks that no job of the group is queued or active, so that nothing would ever release its blocked jobs.
+ * @returns the conditions that hold while this stays so, or `undefined` if the group has such a job
+ */
 async function ifGroupIsStuck(
   queue: AnyQueue,
   group: string,
@@ -77,7 +87,7 @@ async function stampsUnder(
   return stamps;
 }
 
-/** Compares the ids of a queue with its jobs. */
+/** Finds each reserved id whose job is missing, turns that job into a dead letter, and reports it. */
 export async function deadLetterLostJobs(
   queue: AnyQueue,
   report: (error: unknown) => void,
@@ -98,7 +108,10 @@ export async function deadLetterLostJobs(
   }
 }
 
-/** A worker of release 0.4.0 ends a job without letting its successor follow. */
+/**
+ * Queues the jobs from `replace: "next"` whose id is free. A worker of release 0.4.0 leaves them behind when it ends a
+ * job.
+ */
 export async function promoteLeftSuccessors(queue: AnyQueue, options: WaitOptions): Promise<void> {
   const { context, keys } = queue;
   const prefix = successorsPrefix(keys);

@@ -1,4 +1,7 @@
-/** Adds jobs that take the place of others with the same id. It reads those first, and the write requires them to be unchanged. */
+/**
+ * Adds jobs that take the place of others with the same id. It reads the old jobs first, and its write requires them to
+ * be unchanged.
+ */
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { isOutage } from "@aspenjs/api/internal";
 import { mayHaveApplied } from "../../retry.ts";
@@ -12,7 +15,7 @@ import { findLive, hasStarted } from "./find.ts";
 import { dropSuccessor, storeSuccessor } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
 
-/** A replacement takes up to 20 of the 1,000 items of a transaction. */
+/** How many jobs one transaction replaces. Each takes up to 20 of the 1,000 items that a transaction may have. */
 const JOBS_PER_WRITE = 50;
 
 type Steps = readonly TransactionOperation[];
@@ -20,33 +23,35 @@ type Steps = readonly TransactionOperation[];
 /** One transaction that adds several jobs. */
 export interface JobsPlan {
   readonly compares: TransactionCommand["compares"];
-  /** They take the replaced jobs out, and come before all other steps. */
+  /** The steps that delete the replaced jobs. They must come before all other steps of the transaction. */
   readonly removals: Steps;
-  /** One for each job, in their order. */
+  /** The steps that add the jobs, one for each job and in their order. */
   readonly steps: Steps;
 }
 
 interface JobPlan {
   readonly compares?: TransactionCommand["compares"];
   readonly removal?: Steps;
-  /** The job that goes waits behind another one of its group. */
+  /** Whether the job that is replaced waits behind another job of its group. */
   readonly isBlocked?: boolean;
   readonly steps: Steps;
 }
 
 /**
- * Of several jobs with one id, one that replaces takes the place of the earlier ones.
+ * Reads the jobs that are to be replaced, and plans the transaction that adds the new ones. If several new jobs have
+ * the same id, the last one with `replace` supersedes those before it.
  * @param ending the id prefix of a job that ends in the same transaction, and so counts as gone
  */
 export async function planJobs(jobs: readonly NewJob[], options: WaitOptions, ending?: string): Promise<JobsPlan> {
   const lastPlaces = new Map(jobs.flatMap((job, place) => (job.replace === undefined ? [] : [[nameOf(job), place]])));
   const left = jobs.filter((job, place) => place >= (lastPlaces.get(nameOf(job)) ?? 0));
   const plans = await Promise.all(left.map((job) => planJob(job, options, ending)));
-  // The end of a group's first job moves the next one, which must be gone by then if it is replaced too.
+  // Blocked jobs are removed first. Removing the first job of a group moves the next one to another key, where its own
+  // removal would miss it.
   const removals = plans.toSorted((a, b) => Number(b.isBlocked ?? false) - Number(a.isBlocked ?? false));
   return {
     compares: plans.flatMap(({ compares = [] }) => compares),
-    // Nested, because several of them may write the key of the same worker.
+    // Each removal is a nested transaction, because several of them may write the key of the same worker.
     removals: removals.flatMap(({ removal }) => (removal === undefined ? [] : transaction(removal))),
     steps: plans.flatMap(({ steps }) => steps),
   };
@@ -73,7 +78,7 @@ async function planJob(job: NewJob, options: WaitOptions, ending: string | undef
   }
   const isTaken = { ...isFree, operator: ">" } as const;
   if (replace === "next") return { compares: [isTaken], steps: [transaction(storeSuccessor(keys, id, job.stored))] };
-  // This condition never holds, so the step has the result of an id that is taken.
+  // The old job has started and stays. A count is never below 0, so this step fails just as it would for a taken id.
   return { steps: [transaction([], [{ ...isFree, operator: "<" }])] };
 }
 
@@ -86,7 +91,7 @@ export async function addFirstJobs(jobs: readonly NewJob[], options: WaitOptions
     0,
     countFitting(jobs.slice(0, JOBS_PER_WRITE), ({ steps }) => steps),
   );
-  // A job must see the one before it with the same id.
+  // The batch ends before the first repeated id, because that job must see the effect of the earlier one.
   const repeated = batch.findIndex(
     ({ id }, place) => id !== undefined && batch.findIndex((job) => job.id === id) < place,
   );
@@ -105,7 +110,7 @@ export async function addFirstJobs(jobs: readonly NewJob[], options: WaitOptions
   }
 }
 
-/** Adds the jobs of separate calls, which fail separately. */
+/** Adds the jobs of separate `add` calls in shared writes, and returns a result or an error for each job. */
 export async function addEach(
   jobs: readonly NewJob[],
   options: WaitOptions,
@@ -116,7 +121,7 @@ export async function addEach(
     try {
       results.push(...(await addFirstJobs(left, options)));
     } catch (error) {
-      // In an outage, each further write would wait for a deadline of its own.
+      // In an outage all remaining jobs fail at once, because each further write would wait for its own deadline.
       const count = isOutage(error) || mayHaveApplied(error) ? jobs.length - results.length : 1;
       for (let failed = 0; failed < count; failed += 1) results.push({ error });
     }

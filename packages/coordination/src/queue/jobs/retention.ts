@@ -1,4 +1,7 @@
-/** Completed and cancelled jobs. The cluster ends them by age, and clients trim them by count. */
+/**
+ * Keeps completed and cancelled jobs. The cluster deletes them when they are too old, and clients when there are too
+ * many.
+ */
 import { limits, type KeyValueEntry, type TransactionCommand, type TransactionOperation } from "@aspenjs/api";
 import { scanPages } from "@aspenjs/api/views";
 import { escapeName, unescapeName } from "../../names.ts";
@@ -15,15 +18,23 @@ import type { QueueSettings } from "./settings.ts";
 export type KeptState = "completed" | "cancelled";
 
 const JOBS_PER_WRITE = 200;
-/** The order of a kept job is two numbers of this many digits: the log time of its end, and a count. */
+/**
+ * The key of a kept job sorts by two base-36 numbers of this many digits: the cluster's time of its end, and a count.
+ */
 const DIGITS = 9;
 const encoder = new TextEncoder();
-/** Orders the jobs that end within one millisecond. */
+/**
+ * Counts the jobs that a context has kept. The count is part of their keys, and orders jobs that end in the same
+ * millisecond.
+ */
 class KeptJobCounter {
   count = 0;
 }
 
-/** (QT5) The bound of the job's producer counts only until the queue has one. */
+/**
+ * Returns the limits for keeping an ended job. The limits in the job's own header count only while the queue has none
+ * (QT5).
+ */
 export function retentionOf(
   settings: QueueSettings,
   header: JobSettings,
@@ -32,7 +43,10 @@ export function retentionOf(
   return settings.boundOf(state) ?? header.keep?.[state];
 }
 
-/** What the key of a kept job says. `folder` is the value of `pointer` while this is the last job with its id. */
+/**
+ * Parses the key of a kept job. `pointer` is the key that names the last ended job with this id, and `folder` is the
+ * value that it has while this job is that last one.
+ */
 export function keptPlaceOf({ keys }: AnyQueue, key: string): { endedMs: number; pointer: string; folder: Uint8Array } {
   const [state = "", order = "", id = ""] = key.slice(keys.prefix.length).split("/");
   const endedMs = Number.parseInt(order.slice(0, DIGITS), 36);
@@ -45,7 +59,10 @@ export function keptRemoval(queue: AnyQueue, { key, modRevision }: KeyValueEntry
   return transaction([deletion, { kind: "delete", key: pointer }], [isUnchanged(pointer, modRevision)], [deletion]);
 }
 
-/** @param job has its id in the header */
+/**
+ * Returns the steps that store an ended job, and the key through which its id finds it.
+ * @param job must have its id in the header
+ */
 export function keepAfterEnd(
   queue: AnyQueue,
   state: KeptState,
@@ -70,7 +87,10 @@ export function keepAfterEnd(
   ];
 }
 
-/** Deletes the jobs that have ended until this log time. Their keys are in that order. @returns their number */
+/**
+ * Deletes the kept jobs that have ended up to this time of the cluster. Their keys are sorted by that time.
+ * @returns the number of deleted jobs
+ */
 export async function clearKeptUntil(
   queue: AnyQueue,
   state: KeptState,
@@ -106,7 +126,7 @@ export async function trimKept(
       { range, limit: Math.min(excess - deletedCount, limits.scanLimitMax), keysOnly: true },
       options,
     );
-    // Counted again, because another worker may have trimmed meanwhile.
+    // The newer jobs are counted again, because another worker may have trimmed meanwhile.
     const newerCount =
       bound.count === 0
         ? 0
@@ -116,7 +136,8 @@ export async function trimKept(
         position < entries.length + newerCount - bound.count && createRevision <= (bound.revision ?? Infinity),
     );
     const commands = old.map((entry) => keptRemoval(queue, entry));
-    // All at once, to keep up with many workers. These writes have no ranges.
+    // The batches are sent concurrently, to keep up with many workers. That is cheap, because these writes have no key
+    // ranges that the client would have to compare.
     const batches = Map.groupBy(commands, (_, position) => Math.floor(position / JOBS_PER_WRITE));
     await Promise.all(Array.from(batches.values(), (batch) => writeAll(queue, batch, options)));
     deletedCount += old.length;

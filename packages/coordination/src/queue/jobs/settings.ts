@@ -1,7 +1,7 @@
 /**
  * The option `keep` is stored with its queue, so that all clients and the command line apply the same one.
  *
- * QT5  A stored bound comes before that of any queue object or job. Workers store theirs when they start.
+ * QT5  A stored limit takes precedence over that of any queue object or job. Workers store theirs when they start.
  */
 import type { Compare } from "@aspenjs/api";
 import { isFull } from "../full-store.ts";
@@ -14,10 +14,10 @@ import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
 import type { JobHeader } from "../stored-job.ts";
 import { emptyMove } from "./job-steps.ts";
 
-/** Stored, so a field never changes its meaning. */
+/** The settings as they are stored. Other releases read them, so a field must never change its meaning. */
 interface Stored {
   readonly keep?: KeepOptions;
-  /** When they were last changed, by the wall clock. */
+  /** When the settings were last changed, by the wall clock. */
   readonly at?: number;
 }
 
@@ -26,7 +26,7 @@ export class QueueSettings {
   readonly #key: string;
   #stored: Stored = {};
   #revision = 0;
-  /** What this worker has yet to store. */
+  /** The `keep` limits that this worker still has to write to the store. */
   #proposed: KeepOptions;
 
   constructor(queue: AnyQueue, proposed: KeepOptions = queue.defaults.keep ?? {}) {
@@ -35,7 +35,7 @@ export class QueueSettings {
     this.#proposed = proposed;
   }
 
-  /** Holds while the settings are as they were last read. */
+  /** A transaction condition that holds while the stored settings are as they were last read. */
   get guard(): Compare {
     return isUnchanged(this.#key, this.#revision);
   }
@@ -44,7 +44,9 @@ export class QueueSettings {
     return this.#proposed[state] ?? this.#stored.keep?.[state] ?? this.#queue.defaults.keep?.[state];
   }
 
-  /** A worker without `keep` adopts the `keep` in a job's header, unless the stored settings are newer than that job. */
+  /**
+   * A worker without `keep` adopts the `keep` in a job's header, unless the stored settings are newer than that job.
+   */
   noteJob({ keep, at, addedAt = at }: JobHeader, state: keyof KeepOptions): void {
     const wanted = keep?.[state];
     if (wanted === undefined || this.#queue.defaults.keep?.[state] !== undefined) return;
@@ -59,7 +61,10 @@ export class QueueSettings {
     this.#revision = entry?.modRevision ?? 0;
   }
 
-  /** Reads the settings, and stores what is proposed. In a full store, that is left to a later call. */
+  /**
+   * Reads the settings, and writes this worker's `keep` limits if they differ. If the store is full, a later call
+   * writes them.
+   */
   async define(options: WaitOptions): Promise<void> {
     const { context, keys } = this.#queue;
     for (;;) {

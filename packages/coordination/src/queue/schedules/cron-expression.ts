@@ -1,11 +1,11 @@
 /**
- * Reads a cron expression. Schedules are stored as text and run by every release, so the syntax must stay that of `croner`,
- * which earlier releases used. A test compares the two.
+ * Reads a cron expression. Schedules are stored as text and run by every release, so the syntax must stay that of
+ * `croner`, which earlier releases used. A test compares the two.
  *
- * A field is a list of items: `*`, a value or a range, each with an optional `/step`. The day of the month also takes `L`
- * (the last day), `LW` (the last weekday) and `15W` (the weekday nearest to the 15th). The day of the week also takes `5#2`
- * (the second Friday) and `5L` (the last one). If both days are restricted, either is enough, unless the day of the week
- * starts with `+`.
+ * A field is a list of items: `*`, a value or a range, each with an optional `/step`. The day of the month also takes
+ * `L` (the last day), `LW` (the last weekday) and `15W` (the weekday nearest to the 15th). The day of the week also
+ * takes `5#2` (the second Friday) and `5L` (the last one). If both days are restricted, either is enough, unless the
+ * day of the week starts with `+`.
  */
 import { AspenError } from "@aspenjs/runtime";
 
@@ -23,7 +23,7 @@ export interface CronExpression {
   readonly hasMinute: Test<number>;
   readonly hasHour: Test<number>;
   readonly hasDay: Test<Day>;
-  /** January is 1. */
+  /** Tests the number of a month, where January is 1. */
   readonly hasMonth: Test<number>;
   readonly hasYear: Test<number>;
   /** Whether the times of day are listed, as in `0 2,14 * * *`, without `*` or a step. */
@@ -34,7 +34,7 @@ interface Field {
   readonly name: string;
   readonly min: number;
   readonly max: number;
-  /** Words for the values from `min` on. */
+  /** The names of the values, such as `jan`, in order from `min` on. */
   readonly words?: readonly string[];
 }
 
@@ -123,7 +123,10 @@ function dayOfMonthOf(item: string): Test<Day> {
   return ({ day }) => isInRange(day);
 }
 
-/** A Saturday moves to Friday and a Sunday to Monday, unless that would leave the month. */
+/**
+ * Whether this day is the weekday nearest to the wanted day of the month. A Saturday moves to Friday and a Sunday to
+ * Monday, unless that would leave the month.
+ */
 function isNearestWeekday({ day, weekday, monthLength }: Day, wanted: number): boolean {
   if (wanted > monthLength || weekday === SATURDAY || weekday === SUNDAY) return false;
   if (weekday === FRIDAY && (day === wanted - 1 || (day === wanted - 2 && wanted === monthLength))) return true;

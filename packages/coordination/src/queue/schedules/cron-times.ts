@@ -1,14 +1,14 @@
 /**
  * The times of a cron expression in a time zone. They follow from the given times, and never from a clock.
  *
- * The search runs on wall time: what the clocks of the zone show, counted as if it were UTC. It assumes that the zone's offset
- * stays as it is, and starts again where the offset changes before the time that it has found. As in crontab, fixed times of
- * day occur once whatever the clocks do: a skipped one at the end of the gap, and a repeated one only the first time. Other
- * expressions follow the clocks.
+ * The search runs on wall time: what the clocks of the zone show, counted as if it were UTC. It assumes that the zone's
+ * offset stays as it is, and starts again where the offset changes before the time that it has found. As in crontab,
+ * fixed times of day occur once whatever the clocks do: a skipped one at the end of the gap, and a repeated one only
+ * the first time. Other expressions follow the clocks.
  */
 import { invalidCron, YEAR_MAX, type CronExpression } from "./cron-expression.ts";
 
-/** The first occurrence after a time; `undefined` if there is none. Times are milliseconds since 1970. */
+/** Returns the first occurrence after a time, or `undefined` if there is none. Times are milliseconds since 1970. */
 export type NextOccurrence = (afterMs: number) => number | undefined;
 
 type OffsetAt = (atMs: number) => number;
@@ -16,7 +16,9 @@ type OffsetAt = (atMs: number) => number;
 const SECOND_MS = 1_000;
 const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
-/** No time zone changes its offset twice within this time. */
+/**
+ * How far the search advances before it checks the time zone's offset again. No zone changes it twice within this time.
+ */
 const STRIDE_MS = 2 * DAY_MS;
 
 /** @throws AspenError `invalid_request` for an unknown time zone */
@@ -38,7 +40,8 @@ export function cronTimes(expression: CronExpression, timeZone: string): NextOcc
       } else if (foundMs === Infinity) {
         return undefined;
       } else if (foundMs > untilMs) {
-        // Changes of the offset on the way cannot move the occurrence by more than a day.
+        // The search jumps to shortly before the occurrence, because changes of the offset on the way move it by at
+        // most a day.
         afterMs = foundMs - STRIDE_MS;
         offsetMs = offsetMsAt(afterMs);
       } else if (expression.hasFixedTimes && isRepeated(offsetMsAt, foundMs)) {
@@ -50,7 +53,10 @@ export function cronTimes(expression: CronExpression, timeZone: string): NextOcc
   };
 }
 
-/** `Infinity` if there is no occurrence. */
+/**
+ * Returns the next matching time as the zone's clocks show it, treating that time as UTC, or `Infinity` if there is
+ * none.
+ */
 function nextOnWall(expression: CronExpression, afterMs: number): number {
   const time = new Date((Math.floor(afterMs / SECOND_MS) + 1) * SECOND_MS);
   while (time.getUTCFullYear() <= YEAR_MAX) {

@@ -17,12 +17,15 @@ const OPTIONS = [
   "backoff",
   "signal",
 ];
-/** Every worker keeps all schedules of its queue in memory. */
+/** The largest job of a schedule. It is small because every worker keeps all schedules of its queue in memory. */
 const JOB_BYTES_MAX = 32 * 1_024;
 
 export type Definition = Stored<Omit<ScheduleHeader, "next" | "last">>;
 
-/** A copy of the arguments, so that the caller may change them while the call waits. */
+/**
+ * Validates the arguments of `schedule` and copies them, so that the caller may change its objects while the call
+ * waits.
+ */
 export function definitionOf<Job>(
   parts: QueueParts<Job>,
   id: string,
@@ -51,7 +54,10 @@ export function definitionOf<Job>(
   };
 }
 
-/** The part of the check that needs no parser, which a page loads later. @throws AspenError `invalid_request` */
+/**
+ * Checks what can be checked of a cron expression and a time zone without the parser, which a page loads later.
+ * @throws AspenError `invalid_request`
+ */
 export function assertCronTexts(cron: string, timeZone: string): void {
   if (
     typeof cron !== "string" ||

@@ -1,4 +1,4 @@
-/** The occurrences of a schedule. They follow from the given times, and never from a clock. */
+/** Computes when a schedule is due. The results depend only on the times that are passed in, and never on a clock. */
 import { parseCron } from "./cron-expression.ts";
 import { cronTimes, type NextOccurrence } from "./cron-times.ts";
 import { assertCronTexts } from "./definition.ts";
@@ -15,7 +15,9 @@ export function occurrencesOf({
   return cronTimes(parseCron(cron), timeZone);
 }
 
-/** The last occurrence up to `untilMs`, by a binary search: a schedule may have missed millions. */
+/**
+ * Returns the last occurrence up to `untilMs`. It uses a binary search, because a schedule may have missed millions.
+ */
 export function lastOccurrence(next: NextOccurrence, firstMs: number, untilMs: number): number {
   let lastMs = firstMs;
   let highMs = untilMs;

@@ -1,5 +1,6 @@
 /**
- * Adds the jobs of a queue's schedules when the clocks of the cluster say so. Any number of processes may do it at once.
+ * Adds the jobs of a queue's schedules when the clocks of the cluster say so. Any number of processes may do it at
+ * once.
  *
  * Invariants
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
@@ -21,16 +22,22 @@ import { storedValue, type Stored } from "../stored-job.ts";
 import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf } from "./occurrences.ts";
 import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
-/** Timers do not follow the wall clock when it is set or the machine sleeps. */
+/**
+ * The longest sleep between two looks at the time. Timers do not notice when the wall clock is set or the machine
+ * sleeps.
+ */
 const TIMER_MS_MAX = 600_000;
 const SKIP_AFTER_MS = 60_000;
 const JOBS_MAX = 100;
-/** Many schedules are due at the same moment, such as midnight. Writes that are under way together share a sync. */
+/**
+ * How many schedules are advanced concurrently. Many are due at the same moment, such as midnight, and concurrent
+ * writes share one disk sync.
+ */
 const WRITES_AT_A_TIME = 64;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
 type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
-/** A worker, or the id of a schedule that was defined here. */
+/** What keeps a scheduler running: a worker, or the id of a schedule that this context has defined. */
 type User = object | string;
 
 class Schedulers {
@@ -62,7 +69,7 @@ class Scheduler {
   readonly #report: (error: unknown) => void;
   readonly #stopping: AnySignal;
   readonly #stopped: Promise<unknown>;
-  /** A schedule is left out from when it is due until the watch reports its change. */
+  /** The schedules by key. One that was due is removed from here until the watch reports its new state. */
   readonly #known = new Map<string, Known>();
   readonly #ahead = new Set<string>();
   #sleep: AnySignal | undefined;
@@ -94,7 +101,8 @@ class Scheduler {
     const range = prefixRange(keys.schedules);
     return follow(context, signal, {
       read: async () => {
-        // The watch may report changes that the scan has seen. A stale schedule adds no job (QC1).
+        // The watch starts before the full scan, so it may report older states again. That is harmless, because jobs
+        // are added only if the stored schedule is unchanged (QC1).
         const { revision } = await context.store.scan({ range, limit: 1, keysOnly: true }, { signal });
         this.#known.clear();
         for await (const entry of scanAll(context.store, { range }, { signal })) await this.#note(entry);

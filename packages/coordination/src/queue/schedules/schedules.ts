@@ -75,13 +75,15 @@ async function define(
     const isSame = stored?.cron === cron && stored.timeZone === timeZone;
     const before = stored && isAhead(nextAfter, isSame ? stored.next : stored.last, clusterMs) ? undefined : stored;
     const last = before?.last ?? 0;
-    // The same times keep their position, so a restart neither skips an occurrence nor repeats one.
+    // If the cron expression and the time zone are unchanged, the schedule keeps its next occurrence, so a restart
+    // neither skips an occurrence nor repeats one.
     const next = before && isSame ? before.next : nextAfter(Math.max(last, clusterMs ?? clock.wallMs()));
     if (next === undefined) {
       throw new AspenError("invalid_request", `the cron expression "${cron}" has no future occurrence`);
     }
     const step = { kind: "set", key, value: storedValue({ header: { ...settings, next, last }, payload }) } as const;
-    // Every copy of a service defines its schedules at its start. Writes would conflict, and wake all workers.
+    // An unchanged schedule is not written. Every instance of a service defines its schedules when it starts, and those
+    // writes would conflict and wake all workers.
     if (entry?.value.length === step.value.length && entry.value.every((byte, at) => byte === step.value[at])) return;
     const isUnchanged = { key, target: "modRevision", operator: "=", number: entry?.modRevision ?? 0 } as const;
     if ((await store.write(transaction([step], [isUnchanged]), call)).succeeded) return;

@@ -3,9 +3,15 @@ import type { JobSettings } from "../queue-parts.ts";
 import { splitValue } from "../read-job.ts";
 import type { Stored } from "../stored-job.ts";
 
-/** Stored, so a field never changes its meaning. Times are milliseconds since 1970. */
+/**
+ * The stored state of a schedule. Other releases read it, so a field must never change its meaning. Times are
+ * milliseconds since 1970.
+ */
 export interface ScheduleHeader {
-  /** With `everyMs`, a text that release 0.3.0 refuses, so that it leaves the schedule to others. */
+  /**
+   * The cron expression. With `everyMs` it is a text that release 0.3.0 cannot parse, so that a process of that release
+   * leaves the schedule to newer ones.
+   */
   readonly cron: string;
   readonly everyMs?: number;
   readonly timeZone: string;
@@ -17,7 +23,7 @@ export interface ScheduleHeader {
   readonly last: number;
 }
 
-/** `undefined` for a value that something else has written. */
+/** Decodes a stored schedule, or returns `undefined` if the value is not one. */
 export function scheduleOf(value: Uint8Array): Stored<ScheduleHeader> | undefined {
   const stored = splitValue(value);
   return typeof stored?.header["cron"] === "string" ? (stored as unknown as Stored<ScheduleHeader>) : undefined;

@@ -1,6 +1,7 @@
 /**
- * Carries out what the core decides for one claimed job: it reads the job, calls the handler, and turns the result into an
- * outcome. The state of the job is in the core, and each step here asks it again after a wait.
+ * Runs one job that a worker has claimed: it reads the job, calls the handler, and turns the result into an outcome,
+ * such as done or retried. `WorkerCore` decides when each of these happens, and holds the job's state. A timeout or a
+ * cancellation may end the attempt during any wait, so the code here asks the core again after each one.
  *
  * SPEC.md has the invariants QA1 to QA3.
  */
@@ -28,9 +29,11 @@ import type { CrashedJob } from "./trials.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
-/** A job that is kept stores its start once it has run for so long. */
+/**
+ * If completed jobs are kept, a job's start time is stored once it has run for this long. Shorter jobs save that write.
+ */
 const STATUS_DELAY_MS = 100;
-/** A job whose last handler still runs here is offered to all workers again after this time. */
+/** If this worker still runs a handler for the same id, the job goes back to the queue with this delay. */
 const OVERLAP_DELAY_MS = 1_000;
 
 export interface AttemptHost<Job> {
@@ -39,15 +42,18 @@ export interface AttemptHost<Job> {
   readonly pool: WorkerPool;
   readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
   readonly turns: { readonly prefix: string; readonly logTimeMs: number; readonly settings: QueueSettings };
-  /** The ids whose handlers run, which may be longer than their attempts. */
+  /** The ids of the jobs whose handlers are running. A handler may outlast its attempt, for example after a timeout. */
   readonly runningIds: Set<string>;
-  /** `undefined` if the worker has no reason to doubt that it has its jobs. */
+  /**
+   * Returns a promise if the worker may have lost its jobs, for example because its lease is overdue. It resolves when
+   * the worker knows again which jobs it has. Returns `undefined` if there is no need to wait.
+   */
   untilOwnershipConfirmed(): Promise<void> | undefined;
   tell(event: WorkerEvent<Attempt<Job>>): void;
   readonly fail: (error: unknown) => void;
 }
 
-/** What lasts from the first call of the handler through all conflicts. */
+/** The state of an attempt that lasts while the handler is called again after conflicts of its transaction. */
 interface Run {
   readonly startedAt: number;
   readonly deadlineMs: number;
@@ -58,7 +64,10 @@ export class Attempt<Job> {
   readonly claimed: ClaimedJob;
   readonly #host: AttemptHost<Job>;
   readonly #claimedAtLogMs: number | undefined;
-  /** The revisions of the last wake-up, and of the last one that has ended a wait in this worker. */
+  /**
+   * The revision of the last `wake` call for this job, and of the last one that has already ended a wait in this
+   * worker.
+   */
   readonly #wakes = { latest: 0, used: 0 };
   #run: Run | undefined;
   #endParking: (() => void) | undefined;
@@ -100,7 +109,10 @@ export class Attempt<Job> {
     else this.#continueAfter(this.#recordCrash(), () => this.#startInTurn());
   }
 
-  /** A conflict is no failure of the job, so the attempt and its time limit go on. */
+  /**
+   * Waits before the handler is called again after a conflict of its transaction. A conflict is not a failure of the
+   * job, so the attempt and its time limit go on.
+   */
   pause(): void {
     const count = this.#run === undefined ? 0 : this.#run.conflictCount++;
     const resume = (): void => this.#host.tell({ kind: "paused", job: this });
@@ -126,14 +138,14 @@ export class Attempt<Job> {
     this.noteWoken(this.#wakes.latest);
   }
 
-  /** Ends the attempt without counting it. The job keeps its place in line. */
+  /** Ends the attempt without counting it, and aborts the handler's signal. The job keeps its place in the queue. */
   giveBack(reason: unknown): void {
     if (this.#isOver) return;
     this.#return();
     this.#abort(reason);
   }
 
-  /** The cluster has refused the handler's transaction or result. */
+  /** Fails the attempt because the cluster has refused the handler's transaction or result. */
   refuse(error: unknown): void {
     this.#fail(this.#draft?.explain(error) ?? error);
   }
@@ -150,7 +162,10 @@ export class Attempt<Job> {
     if (revision > this.#wakes.used) this.#endParking?.();
   }
 
-  /** The steps that record the outcome. A wake-up may have arrived since the attempt has ended. */
+  /**
+   * Returns the transaction steps that record the outcome. If the job was woken since its run began, a snooze loses its
+   * delay.
+   */
   stepsOf({ kind, steps, job }: Outcome): readonly TransactionOperation[] {
     const { latest, used } = this.#wakes;
     if (latest === 0 && !this.claimed.wasMovedBack) return steps;
@@ -160,10 +175,11 @@ export class Attempt<Job> {
     return [...own, { kind: "delete", key: queue.keys.wakes + stampIn(this.claimed.key) }];
   }
 
-  /** Takes effect only while the worker has the job. */
+  /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
   write(steps: readonly TransactionOperation[]): Promise<void> {
     return new Promise((resolve, reject) => {
-      // Nested, because the outcome may change the same keys in the same transaction.
+      // The steps are nested in a transaction of their own, because the job's outcome may change the same keys in the
+      // same write.
       this.#host.tell({ kind: "write", job: this, write: { steps: [transaction(steps)], resolve, reject } });
     });
   }
@@ -180,7 +196,10 @@ export class Attempt<Job> {
     } else this.#host.tell({ kind: "prepared", job: this, past: claimed.past });
   }
 
-  /** The delay of such a job counts from when it was added. Without the log time, all of it is left. */
+  /**
+   * Files a job that was released into the lane for unsorted jobs under its own priority and due time. Its delay counts
+   * from when it was added. If the cluster's time of the claim is unknown, the whole delay applies.
+   */
   #sortIn(): void {
     const { delayMs = 0, runAt } = this.claimed.job.header;
     const nowMs = this.#claimedAtLogMs;
@@ -206,7 +225,10 @@ export class Attempt<Job> {
     this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.#claim).steps] });
   }
 
-  /** (QA1) Stores that the job has survived a crash, before it can cause the next one. */
+  /**
+   * Stores that the job was in a crash, before its handler can cause the next one. The write also records whether this
+   * run is isolated from other such jobs, because only a crash in an isolated run can make a job dead (QA1).
+   */
   async #recordCrash(): Promise<void> {
     const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), this.claimed.past === "suspect");
     await Promise.all([ready, this.#rewrite(isIsolated)]);
@@ -222,7 +244,7 @@ export class Attempt<Job> {
       await this.write([...steps, moveOne(claimed.place, claimed.key)]);
       claimed.noteRewritten(job);
     } catch (error) {
-      // The job may be what frees space.
+      // In a full store the job runs without this record, because running it may be what frees space.
       if (!isFull(error) && !this.#isOver) throw error;
     }
   }
@@ -248,14 +270,14 @@ export class Attempt<Job> {
       if (this.#isOver) return;
       const wait = host.untilOwnershipConfirmed();
       if (wait !== undefined) void wait.then(() => this.#startInTurn());
-      // QA2
+      // A worker never runs two handlers for one id (QA2), so the job is postponed while an earlier one still runs.
       else if (host.runningIds.has(this.claimed.id)) {
         this.#end(snoozed(host.parts.queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
       } else host.parts.inContext(() => this.#runJobHandler()).catch(host.fail);
     });
   }
 
-  /** `reasonOf` cuts stacks at this name. */
+  /** Calls the handler and ends the attempt. Keep the name: `reasonOf` cuts stored stack traces at this method. */
   async #runJobHandler(): Promise<void> {
     const host = this.#host;
     const { queue, handler } = host.parts;
@@ -296,7 +318,7 @@ export class Attempt<Job> {
     }
     if (decision?.kind === "snooze") return this.#end(snoozed(parts.queue, this.#claim, decision.change));
     const error = decision === undefined ? thrown : decision.error;
-    // QA3
+    // A handler that fails because the worker or its client is closing uses no attempt, and its job is returned (QA3).
     const isCutShort = signals.stopping.aborted && AspenError.isCode(error, "shutting_down");
     if (isCutShort || (signals.closing.aborted && decision === undefined)) this.#return();
     else this.#fail(error, decision !== undefined);
@@ -351,7 +373,9 @@ export class Attempt<Job> {
     else this.#timers.push(clock.setTimer(leftMs, expire));
   }
 
-  /** An error no longer matters once the attempt is over. */
+  /**
+   * Calls `goOn` when the work is done. If the attempt has ended meanwhile, it is not called, and an error is ignored.
+   */
   #continueAfter(work: Promise<void>, goOn: () => void): void {
     work.then(() => this.#isOver || goOn()).catch((error: unknown) => this.#isOver || this.#host.fail(error));
   }
@@ -397,7 +421,7 @@ export function attemptOver(): AspenError {
   return new AspenError("conflict", "the job was cancelled, or this worker has it no longer");
 }
 
-/** Its frames would show only the worker's timers. */
+/** Returns a timeout error without stack frames, because those would show only the worker's timers. */
 function timeoutOf(message: string): AspenError {
   return Object.assign(new AspenError("timeout", message), { stack: `AspenError: ${message}` });
 }

@@ -1,4 +1,6 @@
-/** What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are. */
+/**
+ * What the key and the header of a claimed job say about it: its attempt, its past crashes, and where its steps are.
+ */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { generatedId, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
@@ -8,9 +10,15 @@ import type { CrashHistory } from "./core/messages.ts";
 import type { Claim } from "./outcomes.ts";
 
 const ATTEMPTS_DEFAULT = 3;
-/** The version of a key that was written and then claimed once. Each move raises it, so a higher one shows a crash. */
+/**
+ * The version of a job's key that was written and then claimed once. Each move of the key raises its version, so a
+ * higher one shows that the job was moved back to the queue, as happens after a crash.
+ */
 const CLAIMED_VERSION = 2;
-/** Most crashes have no guilty job, so one is no reason for suspicion. */
+/**
+ * After this many crashes a job is suspected of causing them. One is not enough, because most crashes are no job's
+ * fault.
+ */
 const SUSPECT_CRASHES_MIN = 2;
 
 export class ClaimedJob {
@@ -22,13 +30,16 @@ export class ClaimedJob {
   readonly isUnsorted: boolean;
   /** The job as it is stored. A large job has no content until it has been read. */
   job: StoredJob;
-  /** The highest version that this worker may have given its key. */
+  /**
+   * The highest version that this worker's own moves may have given the job's key. A higher one shows another worker's
+   * claim.
+   */
   version: number;
   readonly #queue: AnyQueue;
-  /** What has happened to the job since its header was written. */
+  /** The attempts and crashes that the job's stored header does not count yet. */
   #unrecorded: { readonly attempts: number; readonly crashes: number };
 
-  /** @param prefix where the keys of the worker's jobs start */
+  /** @param prefix the prefix of the keys of the worker's active jobs */
   constructor(queue: AnyQueue, prefix: string, entry: KeyValueEntry) {
     this.#queue = queue;
     this.entry = entry;
@@ -59,7 +70,10 @@ export class ClaimedJob {
     return this.entry.version > CLAIMED_VERSION;
   }
 
-  /** Release 0.4.0 does not count crashes, and writes `trial` after the first. */
+  /**
+   * How many crashes the job was in. Release 0.4.0 stores no count, but writes `trial` after the first, which counts as
+   * one.
+   */
   get crashCount(): number {
     const { crashes, trial } = this.job.header;
     return (crashes ?? Number(trial !== undefined)) + this.#unrecorded.crashes;
@@ -70,18 +84,24 @@ export class ClaimedJob {
     return this.crashCount >= SUSPECT_CRASHES_MIN ? "suspect" : "crashed";
   }
 
-  /** (QA1) */
+  /**
+   * Whether the worker crashed during the job's last allowed attempt, while no other job from a crash ran beside it.
+   * Only then does a crash make a job dead (QA1).
+   */
   get hasCrashedAlone(): boolean {
     const { used = 0, trial } = this.job.header;
     return this.#unrecorded.crashes > 0 && trial === used + 1 && trial >= this.#attemptsMax;
   }
 
-  /** Names the keys of its steps, if earlier runs may have stored any. */
+  /**
+   * The part of the key under which earlier runs have stored the job's step results, or `undefined` if there can be
+   * none.
+   */
   get origin(): string | undefined {
     return this.job.header.origin ?? (this.wasMovedBack && !this.isUnsorted ? stampIn(this.key) : undefined);
   }
 
-  /** The job with what this attempt adds to its header. */
+  /** Returns the job with these changes to its header, in the form from which outcomes are built. */
   claimWith(change: Partial<JobHeader>): Claim {
     const { id, key, place, number, job } = this;
     const header = { ...job.header, origin: this.origin, crashes: this.crashCount || undefined, ...change };
@@ -95,7 +115,10 @@ export class ClaimedJob {
     this.#unrecorded = { attempts: 0, crashes: 0 };
   }
 
-  /** Workers have moved a large job back this often while they closed. A return and the next claim each raise the version. */
+  /**
+   * Notes that closing workers have moved this large job back `count` times. Each return and the following claim raise
+   * the key's version by two. If that explains the version, the job was in no crash.
+   */
   noteCleanReturns(count: number): void {
     if (this.version - 2 * count <= CLAIMED_VERSION) this.#unrecorded = { attempts: 0, crashes: 0 };
   }

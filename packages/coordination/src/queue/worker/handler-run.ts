@@ -28,25 +28,31 @@ export type Decision =
 type Facts = Omit<JobContext, "signal" | "tx" | "step" | "sleep" | "progress" | "snooze" | "fail">;
 
 /**
- * One call of a handler. Its signal and its transaction are created when they are first used: most handlers use neither,
- * and both cost more than the rest of an attempt.
+ * One call of a handler, with the `JobContext` that the handler gets. The signal and the transaction are created at
+ * their first use, because most handlers use neither, and both cost more than the rest of an attempt.
  *
- * QT6  A later run skips a stored step, and so would commit without checking what that step has read through `tx`. Such a read is
- *      therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store the names of these
- *      reads, and a run that skips them may commit only if it has made the same reads itself.
+ * QT6  A later run skips a stored step, and so would commit without checking what that step has read through `tx`. Such
+ *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
+ *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
  */
 export class HandlerRun {
   readonly jobContext: JobContext;
   draft: Draft | undefined;
   decision: Decision | undefined;
-  /** By name. */
+  /** The results of the `step` calls of this run, by the name of the step. */
   steps: Map<string, Promise<unknown>> | undefined;
   #isEnded = false;
-  /** The step whose function runs, if that is certain. Beside parallel steps, other code may use the transaction. */
+  /**
+   * The name of the step whose function is running. It is `undefined` when steps run in parallel, because a use of `tx`
+   * may then come from any of them, or from other code.
+   */
   #currentStep: string | undefined;
   #openStepCount = 0;
   #hasParallelSteps = false;
-  /** (QT6) What this run has read, in order, and what the steps that it has passed need it to read. */
+  /**
+   * `#reads` has the keys that this run has read through `tx`. `#neededReads` has the keys that were read during its
+   * stored steps, each with the step's name. The run may commit only if it has read those itself (QT6).
+   */
   #reads: string[] | undefined;
   #neededReads: Map<string, string> | undefined;
 
@@ -95,7 +101,10 @@ export class HandlerRun {
     };
   }
 
-  /** @returns the steps that make the changes of the transaction */
+  /**
+   * Ends the run, after which the handler's context refuses calls.
+   * @returns the operations that apply the changes of `tx`
+   */
   end(): TransactionOperation[] {
     this.#isEnded = true;
     const changes = this.draft?.end() ?? [];
@@ -113,7 +122,10 @@ export class HandlerRun {
     throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
   }
 
-  /** The cluster's time ends a sleep, by making the job due. The step only records that this has happened. */
+  /**
+   * Implements `sleep` as a step. The first run snoozes the job, and the cluster's time makes it due again. The next
+   * run finds the sleep's name in the job's header, and stores the step as done.
+   */
   async #sleep(context: Context, host: RunHost, given: [name: string, until: number | Date]): Promise<void> {
     assertNoSurplus("sleep", 2, given);
     const [asleep, until] = given;
@@ -146,7 +158,7 @@ export class HandlerRun {
       for (const read of stored.reads ?? []) (this.#neededReads ??= new Map()).set(read, name);
       return stored.result;
     } catch (error) {
-      // The handler may try it again.
+      // A failed step is forgotten, so that the handler may call it again under the same name.
       steps.delete(name);
       throw error;
     } finally {
@@ -168,7 +180,7 @@ export class HandlerRun {
     }
   }
 
-  /** A retry would repeat the step's effect, and then fail in the same way. */
+  /** Fails the job without a retry, because a retry would repeat the step's effect and then fail in the same way. */
   #refuse(message: string): never {
     return this.jobContext.fail(new AspenError("invalid_request", message));
   }

@@ -12,7 +12,7 @@ import { JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-/** They are deleted in the transaction that ends the job. */
+/** The most steps of one job. It is limited because the transaction that ends the job must delete all their results. */
 const STEPS_MAX = 5_000;
 const PROGRESS_BYTES_MAX = 4_096;
 
@@ -20,7 +20,7 @@ interface DataHost {
   readonly claimed: ClaimedJob;
   readonly signal: AbortSignal;
   readonly startedAt: number | undefined;
-  /** Takes effect only while the worker has the job. */
+  /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
   write(steps: readonly TransactionOperation[]): Promise<void>;
   untilOwnershipConfirmed(): Promise<void>;
 }
@@ -35,9 +35,9 @@ type Parts = Pick<WorkerParts<unknown>, "report"> & { readonly queue: AnyQueue }
 
 /** What a handler stores before its job ends: the results of steps, and its progress. */
 export class JobData {
-  /** Names the keys. */
+  /** The part of the key, under `job-data/`, below which this job's step results and status are stored. */
   readonly origin: string;
-  /** As in `Claim`. */
+  /** The writes of step results for which a full store had no room. They are sent again with the job's outcome. */
   readonly unstored: TransactionOperation[] = [];
   progress: unknown;
   readonly #parts: Parts;
@@ -57,7 +57,10 @@ export class JobData {
     if (origin === undefined) this.#stored = Promise.resolve(new Map());
   }
 
-  /** The first run gets the result from its JSON too, so that all runs see the same. */
+  /**
+   * Returns the stored result of a step, after running it if there is none. Even the first run gets the result decoded
+   * from JSON, so that all runs see the same value.
+   */
   async step(name: string, run: () => Promise<Uint8Array>): Promise<StoredStep> {
     const { signal } = this.#host;
     const key = `${this.#prefix}steps/${name}`;
@@ -81,8 +84,8 @@ export class JobData {
   }
 
   /**
-   * A full store takes small results. For others it may get room only when this job ends. So after a second try the job goes on,
-   * and keeps the result in memory. To wait would not protect the result from a crash either.
+   * Stores the result of a step. A full store may have no room for it until this very job ends. So after a second try
+   * the job goes on, and keeps the result in memory. Waiting longer would not protect the result from a crash either.
    */
   async #store(step: TransactionOperation): Promise<void> {
     const { queue, report } = this.#parts;
@@ -101,14 +104,16 @@ export class JobData {
     }
   }
 
-  /** One write is under way at a time, and the next has the latest value. */
+  /**
+   * Stores the job's progress. Only one such write is under way at a time, and the next one carries the latest value.
+   */
   report(progress: unknown): Promise<void> {
     try {
       const bytes = JSON_CODEC.encode({ progress });
       if (bytes.byteLength > PROGRESS_BYTES_MAX) throw new Error(`it exceeds ${PROGRESS_BYTES_MAX} bytes`);
       this.progress = (JSON_CODEC.decode(bytes) as { progress?: unknown }).progress;
     } catch (cause) {
-      // The job matters more than its progress.
+      // A value that cannot be stored is only reported, so that it does not fail the job.
       this.#parts.report(
         new AspenError("invalid_request", `the progress cannot be stored: ${messageOf(cause)}`, { cause }),
       );
@@ -119,7 +124,8 @@ export class JobData {
       this.#isReportWaiting = false;
       const value = JSON_CODEC.encode({ startedAt: this.#host.startedAt, progress: this.progress });
       return this.#host.write([{ kind: "set", key: `${this.#prefix}status`, value }]).catch((error: unknown) => {
-        // The attempt is over, and its outcome has the last progress.
+        // `conflict` means that the attempt is over. It is not reported, because the outcome includes the last
+        // progress.
         if (!AspenError.isCode(error, "conflict")) this.#parts.report(error);
       });
     });
@@ -132,7 +138,8 @@ export class JobData {
     const entries = await retryInOutage(context, signal, () =>
       entriesUnder(context.store, `${this.#prefix}steps/`, { signal }),
     );
-    // The steps may have been deleted with the job. Then the write makes the worker notice that, and rejects.
+    // If the job's key is gone, its step results may have been deleted with it, and must not be taken for steps that
+    // never ran. The write below makes the worker check its jobs, and rejects if it has lost this one.
     const own = await retryInOutage(context, signal, () =>
       lastUnder(this.#parts.queue, this.#host.claimed.key, { signal }),
     );

@@ -5,14 +5,23 @@ import type { Context } from "../../context.ts";
 import { AnySignal } from "../../signals.ts";
 import { follow } from "../follow.ts";
 
-/** A worker that has work closes its watch after this many changes: the watch would carry every job of a busy queue. */
+/**
+ * A worker that already knows of due jobs closes its watch after this many changes, so that it does not receive every
+ * job of a busy queue.
+ */
 const UNNEEDED_CHANGES_MAX = 256;
-/** For this long after a claim, the local clock tells log time well enough to see that a new job is not due. */
+/**
+ * For this long after a claim, the cluster's time is estimated from the local clock, to see that a new job is not due
+ * yet.
+ */
 const ESTIMATE_AGE_MS_MAX = 10_000;
 const ESTIMATE_MARGIN_MS = 1_000;
 const TIMER_MS_MAX = 86_400_000;
 
-/** Knows whether a claim may find a job, from the last claim, a watch and one timer. */
+/**
+ * Tells a worker when a job may be due, so that it need not poll. It uses the result of the last claim, a watch of the
+ * waiting jobs, and a timer for the next delayed job.
+ */
 export class JobNotifier {
   readonly #context: Context;
   readonly #prefix: string;
@@ -38,7 +47,7 @@ export class JobNotifier {
     return this.#hasWork;
   }
 
-  /** The claim that is sent now answers all notifications so far. */
+  /** Call it when a claim is sent. That claim will see all jobs that have been reported so far. */
   noteClaimSent(): void {
     this.#notifiedRevision = 0;
   }
@@ -49,13 +58,16 @@ export class JobNotifier {
     if (isTruncated) return;
     this.#emptyRevision = revision;
     this.#unneededCount = 0;
-    // The watch may have reported a delayed job that came after this claim.
+    // The timer stays if it was set for a delayed job that was added after this claim, because the claim has not seen
+    // that job.
     if (this.#timer !== undefined && this.#timer.revision <= revision) this.#cancelTimer();
     if (nextDueMs !== undefined) this.#notifyAt(nextDueMs, revision);
     this.#watching ??= this.#watch(revision);
   }
 
-  /** Makes the worker claim again, even if a claim is under way, unless that has seen the revision. */
+  /**
+   * Makes the worker claim again. A claim that is under way suffices only if it turns out to have seen this revision.
+   */
   notify(revision = Infinity): void {
     this.#notifiedRevision = Math.max(this.#notifiedRevision, revision);
     this.#hasWork = true;

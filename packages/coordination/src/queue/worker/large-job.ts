@@ -5,11 +5,14 @@ import type { QueueParts } from "../queue-parts.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 
 type LargeJob =
-  /** `returnCount` workers have closed before they had read it. */
+  /**
+   * The job was read. `returnCount` is how often a closing worker has moved it back to the queue without having read
+   * it.
+   */
   | { readonly kind: "read"; readonly job: StoredJob; readonly returnCount: number }
   | { readonly kind: "lost"; readonly error: unknown; readonly header: Pick<JobHeader, "id" | "group"> };
 
-/** Reads a job whose entry only names its content. */
+/** Reads a job that is stored as a large value, of which the claimed entry has only a reference. */
 export async function readLargeJob<Job>(
   queue: QueueParts<Job>,
   entry: KeyValueEntry,

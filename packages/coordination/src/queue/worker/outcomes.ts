@@ -17,15 +17,24 @@ const BACKOFF_MS_DEFAULT = 1_000;
 const BACKOFF_MS_MAX_DEFAULT = 3_600_000;
 
 export interface Outcome {
-  /** `committed` has the handler's transaction as its first step. `snoozed` and `returned` use no attempt. */
+  /**
+   * `committed` is `done` together with the changes of the handler's `tx`, in one nested transaction. `snoozed` and
+   * `returned` use no attempt.
+   */
   readonly kind: "done" | "committed" | "retried" | "dead" | "snoozed" | "returned";
   readonly steps: readonly TransactionOperation[];
-  /** In place of `steps`, one after the other, for a store that has no room for them. Each keeps less of the job. */
+  /**
+   * Alternatives to `steps` that are tried in order if the store has no room. Each stores less of the job than the one
+   * before.
+   */
   readonly fallbacks?: readonly Outcome["steps"][] | undefined;
-  /** The job afterwards, if anything needs it. */
+  /** The job as it is after this outcome. It is left out if neither a hook nor the store needs it. */
   readonly job?: StoredJob | undefined;
   readonly error?: unknown;
-  /** It may take other jobs from this worker, whose outcomes must then not follow it in the same transaction (QO1). */
+  /**
+   * Whether this outcome must be the last in its transaction. It may replace other jobs of this worker, whose outcomes
+   * must not be recorded before the worker has seen that change (QO1).
+   */
   readonly endsTurn?: boolean;
 }
 
@@ -33,10 +42,13 @@ export interface Outcome {
 export interface Claim extends StoredJob {
   readonly id: string;
   readonly key: string;
-  /** The key that it had before it was claimed. */
+  /** The key that the job had in the queue before it was claimed. */
   readonly place: string;
   readonly number: number;
-  /** The results of steps for which a full store had no room. An outcome after which the job may run again stores them too. */
+  /**
+   * The results of steps for which a full store had no room. An outcome after which the job may run again stores them
+   * too.
+   */
   readonly unstored?: readonly TransactionOperation[];
 }
 
@@ -64,7 +76,7 @@ export function completed<Job>(
       throw new Error("it exceeds 64 MiB");
     }
   } catch (cause) {
-    // The job has succeeded, so it must not run again.
+    // The job has succeeded and must not run again, so it is kept as completed, with an error in place of its result.
     const error = `the result of job "${claim.id}" cannot be stored: ${messageOf(cause)}`;
     report(new AspenError("invalid_request", error, { cause }));
     kept = changedJob(job, job.header.at, { result: undefined, error });
@@ -77,7 +89,10 @@ export function completed<Job>(
   };
 }
 
-/** Makes the end of a job and the changes of its handler's transaction one step, which requires that its reads still hold. */
+/**
+ * Combines the end of a job with the changes of its handler's `tx` into one step, which fails if what `tx` has read has
+ * changed.
+ */
 export function committed(done: Outcome, changes: JobsPlan, reads: TransactionCommand["compares"]): Outcome {
   const { removals, steps, compares } = changes;
   // The job ends before the other changes, so that the handler can add the next one with the same id.
@@ -101,7 +116,8 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
       ...finish(keys, key, header),
       { kind: "append", prefix: keys.deadPrefix(id), value: storedValue(job) } as const,
     ];
-    // The move replaces the deletion, for which a full cluster would count on free space.
+    // The fallback for a full cluster moves the job's key to the dead letters, without the error, because a move needs
+    // no free space. It takes the place of the first step of `finish`, which is the deletion.
     const moved = [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...finish(keys, key, header).slice(1)];
     return { kind: "dead", ...withUnstored(claim, steps, moved), job, error };
   }
@@ -112,7 +128,9 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
   return { ...snoozed(queue, claim, { ...change, delayMs }), kind: "retried", error };
 }
 
-/** Puts the job at the end of its lane. */
+/**
+ * Returns the outcome that queues the job again under a new key, behind the jobs of its priority that are due earlier.
+ */
 export function snoozed({ keys, context }: AnyQueue, claim: Claim, change: Partial<JobHeader>): Outcome {
   const { id, key, header, number } = claim;
   const job = changedJob(claim, context.clock.wallMs(), { id, used: number - 1, runAt: undefined, ...change });
@@ -121,7 +139,10 @@ export function snoozed({ keys, context }: AnyQueue, claim: Claim, change: Parti
   return { kind: "snoozed", steps, job };
 }
 
-/** Gives the job its place in line back. The version of its key starts again. */
+/**
+ * Returns the outcome that puts the job back at its old place in the queue without using an attempt. The job is
+ * rewritten and not moved, which resets the version of its key, so that the next worker does not assume a crash.
+ */
 export function returned({ context }: AnyQueue, claim: Claim, trial?: number): Outcome & { readonly job: StoredJob } {
   const { key, place, header, payload, number } = claim;
   const job = { header: { ...header, used: number - 1, trial, mark: context.uniqueId() }, payload };
@@ -129,7 +150,10 @@ export function returned({ context }: AnyQueue, claim: Claim, trial?: number): O
   return { kind: "returned", ...withUnstored(claim, steps, [moveOne(key, place)]), job };
 }
 
-/** The same for a large job that was not read. It cannot be written again, so a note tells that no crash has moved it. */
+/**
+ * Returns the outcome that puts back a large job that has not been read. Such a job can only be moved, which looks like
+ * a crash, so a counter under `returns/` records that it was none.
+ */
 export function movedBack({ keys }: AnyQueue, { key, place }: Claim): Outcome {
   return { kind: "returned", steps: [moveOne(key, place), { kind: "add", key: keys.returns(key), amount: 1 }] };
 }

@@ -1,8 +1,10 @@
 /**
- * Returns the jobs of workers whose leases have ended to their places in line.
+ * Moves the jobs of workers whose leases have ended back to their places in the queue. Every worker does this for the
+ * others.
  *
  * Invariants
- * QR1  A job is rescued only while the key of its worker is gone, and that worker can change nothing until it has looked at what is left (QS2).
+ * QR1  A job is rescued only while the key of its worker is gone, and that worker can change nothing until it has read
+ *      which jobs it still has (QS2).
  */
 import { limits } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
@@ -21,14 +23,18 @@ interface Subject {
   readonly keys: QueueKeys;
 }
 
-/** Runs until the signal aborts, and rejects then. It also tells the worker of changes to its own key. */
+/**
+ * Watches the keys of all workers, and moves the jobs of those that disappear back to the queue. It also tells this
+ * worker of changes to its own key. It runs until the signal aborts, and then rejects.
+ */
 export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSignal): Promise<void> {
   const { context, keys } = subject;
   const { store } = context;
   const filter = prefixRange(keys.workers);
   return follow(context, signal, {
     read: async () => {
-      // A worker that is not on this page costs a transaction that changes nothing.
+      // One page of workers is enough. A live worker beyond it is taken for dead, but the transaction that would move
+      // its jobs checks its key, and changes nothing.
       const { entries, revision } = await store.scan(
         { range: filter, limit: limits.scanLimitMax, keysOnly: true },
         { signal },
@@ -46,7 +52,7 @@ export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSigna
         if (change.kind !== "delete") continue;
         const worker = change.key.slice(keys.workers.length);
         const range = prefixRange(`${keys.active}${worker}/`);
-        // Most workers leave without jobs, and a read costs less than a write.
+        // The jobs are counted first, because most workers leave without any and a read costs less than a write.
         const { count } = await store.scan({ range, limit: 1, keysOnly: true }, { signal });
         if (count > 0) await rescue(subject, worker, revision, signal);
       }
@@ -61,7 +67,8 @@ async function rescue(
   signal: AbortSignal,
 ): Promise<void> {
   poolOf(context).workers.get(worker)?.noteChange(revision);
-  // A worker of this client was held up together with this one, and is about to register again.
+  // If the worker belongs to this client, it is not dead: the whole process was paused, and the worker is about to
+  // register again. So this waits for that.
   for (let count = 0; poolOf(context).workers.get(worker)?.isStale === true; count += 1) {
     throwIfAborted(signal);
     await backOff(context, count, signal);

@@ -18,21 +18,30 @@ import { prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { JobHeader } from "../stored-job.ts";
 
-/** Lets those who wait for a result read it, and collects many jobs for one write. */
+/**
+ * The delay between the end of a job and the clean-up. It lets callers of `result` read the job, and collects many jobs
+ * for one write.
+ */
 const DELAY_MS = 500;
 const DEAD_BATCH_MAX = 200;
 const SEARCH_INTERVAL_MS = 600_000;
 const IDLE_MS_MIN = 60_000;
 const TIMER_MS_MAX = 86_400_000;
 
-/** A worker's upkeep of its queue. It runs at the start and after jobs have ended, and when kept jobs may be too old. */
+/**
+ * A worker's background clean-up of its queue: it deletes the ended jobs that exceed `keep`, and repairs lost jobs. It
+ * runs when the worker starts, after jobs have ended, and when kept jobs may have become too old.
+ */
 export class Sweeper {
   readonly #queue: AnyQueue;
   readonly #report: (error: unknown) => void;
   readonly #settings: QueueSettings;
-  /** The states that may have too many jobs. */
+  /** The states whose kept jobs must be checked against the limits in the next clean-up. */
   readonly #due = new Set<keyof KeepOptions>(["completed", "dead"]);
-  /** The keys of dead jobs, the oldest last. Later deaths are newer, so they are read only when these are gone. */
+  /**
+   * The keys of dead jobs, the oldest last. Jobs that die later are newer, so the keys are read again only when this is
+   * empty.
+   */
   #dead: string[] = [];
   #revision = Infinity;
   #searchedAtMs = -Infinity;
@@ -53,7 +62,7 @@ export class Sweeper {
     this.#wake?.();
   }
 
-  /** Sweeps once more after `stopping` has aborted. */
+  /** Cleans up whenever that is due. After `stopping` has aborted, it finishes what is still due and resolves. */
   async run(stopping: AbortSignal, signal: AbortSignal): Promise<void> {
     const { context } = this.#queue;
     onAbort(stopping, () => this.#wake?.());
@@ -65,7 +74,8 @@ export class Sweeper {
         const hasDead = this.#due.delete("dead");
         await sleep(context.retryClock, DELAY_MS, stopping);
         await retryUntilStored(context, signal, this.#report, async () => {
-          // Another worker may have stored wider bounds since this one last had a turn.
+          // The settings are read again, because another worker may have raised the limits, and too many jobs would be
+          // deleted.
           await this.#settings.define({ signal });
           const kept = this.#settings.boundOf("completed");
           const dead = this.#settings.boundOf("dead");
@@ -91,7 +101,10 @@ export class Sweeper {
     });
   }
 
-  /** Spares the jobs that have ended after the revision. */
+  /**
+   * Applies the limits to the completed and the cancelled jobs. The limit on their count spares jobs that ended after
+   * `revision`.
+   */
   async #trimKept({ ageMs = Infinity, count }: Retention, revision: number, options: WaitOptions): Promise<void> {
     let nextMs = Infinity;
     for (const state of ["completed", "cancelled"] as const) {
@@ -112,7 +125,7 @@ export class Sweeper {
         this.#dead = all.sort((left, right) => compareKeys(stampIn(right), stampIn(left)));
       }
       const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
-      // Another worker may bury a job, and close.
+      // There is no dead job now, but this looks again later, because another worker may add one and then close.
       if (oldest[0] === undefined) return this.#lookAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
       const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
       const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);

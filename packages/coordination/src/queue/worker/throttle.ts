@@ -1,7 +1,7 @@
 /**
- * A worker's view of the rate limit of its queue. The limit is a bucket in the store, which each start fills and time drains.
- * The worker claims only as many jobs as the bucket had room for when it last saw it, so that jobs wait in line and not in a
- * worker. It then asks for one permit for each job that is about to start (QS4).
+ * A worker's view of the rate limit of its queue. The limit is a bucket in the store, which each start fills and time
+ * drains. The worker claims only as many jobs as the bucket had room for when it last saw it, so that jobs wait in the
+ * queue and not in a worker. It then asks for one permit for each job that is about to start (QS4).
  */
 import type { AddStep, OperationResult } from "@aspenjs/api";
 import type { CancelTimer } from "@aspenjs/runtime";
@@ -11,10 +11,13 @@ import type { Buckets } from "../../numbers/rate-limit.ts";
 
 const PERMITS_MAX = 256;
 
-/** The bucket of a queue. Workers publish this, so that `get` can say how long a job has to wait. */
+/**
+ * The token bucket of a queue's rate limit. Workers store this in their keys, so that `get` can say how long a job has
+ * to wait.
+ */
 export interface Bucket {
   readonly key: string;
-  /** How long the bucket needs to drain when it is full, and to drain one start. */
+  /** `maxUs` is the time in which a full bucket drains, and `startUs` the time that the start of one job adds to it. */
   readonly maxUs: number;
   readonly startUs: number;
 }
@@ -40,7 +43,10 @@ export class Throttle {
     this.#onOpen = onOpen;
   }
 
-  /** How many jobs may probably start now. Other workers may have been faster. */
+  /**
+   * An estimate of how many jobs may start now. Other workers may have taken permits since this one last saw the
+   * bucket.
+   */
   get permitCount(): number {
     const view = this.#view;
     if (view.kind !== "open") return Number(view.kind === "unknown");
@@ -54,7 +60,11 @@ export class Throttle {
     return Array.from({ length: count }, () => ({ kind: "add", key, amount, max, isDraining: true }));
   }
 
-  /** @param results of `stepsFor` @returns how many of the first permits were granted */
+  /**
+   * Updates the view of the bucket from the store's answers.
+   * @param results the results of the steps from `stepsFor`
+   * @returns how many permits were granted, counted from the first
+   */
   noteAnswers(results: readonly OperationResult[]): number {
     const answers = results.filter((result) => result.kind === "add");
     const levelUs = answers.at(-1)?.number;

@@ -1,18 +1,24 @@
 /**
- * Finds the job that kills its process, among the jobs of all workers of one client.
+ * Finds the job that crashes its process, among the jobs of all workers of one client.
  *
- * A crash does not say which job has caused it, and most crashes have no such job. So a job that has come back from one crash simply
- * runs again. A job that was there in two is a suspect. Suspects start one after the other, and each such run is a trial. A trial
- * is stored as isolated while no other job from a crash runs beside it. Only a crash in an isolated trial can make a job dead.
+ * A crash does not say which job has caused it, and most crashes are no job's fault. Making every job dead whose last
+ * attempt was in a crash would lose the innocent ones. So a job that comes back from one crash simply runs again. A job
+ * that was in two is a suspect. Suspects start one after the other, and each such run is called a trial. The store
+ * marks a trial as isolated while no other job from a crash runs beside it. Only a crash during an isolated trial can
+ * make a job dead.
  *
- * A suspect may run for ever, or wait for another one. So the next suspect waits only for a while, and then takes the isolation of
- * the first away before it starts. That patience grows with each crash. After a crash, the suspect that had started last goes
- * first. So the guilty job ends up with a trial that is first and long enough. Jobs that are no suspects never wait.
+ * A suspect may run for ever, or wait for another one. So the next suspect waits only for a limited time. It then
+ * removes the mark of the running trial, and starts beside it. That time grows with each crash, and after a crash the
+ * suspect that had started last goes first. So the guilty job eventually has a trial that is first and long enough.
+ * Jobs that are not suspects never wait.
  */
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 
-/** In leases. The jobs of one crash reach their workers at slightly different times, and the line needs all to choose the first. */
+/**
+ * How long the first job from repeated crashes waits for others, as a share of the lease's time to live. The jobs of
+ * one crash reach their workers at slightly different times, and all are needed to choose which runs first.
+ */
 const GATHER_TTLS = 1 / 100;
 const PATIENCE_TTLS_MIN = 1 / 10;
 const PATIENCE_TTLS_MAX = 60;
@@ -21,18 +27,21 @@ const PATIENCE_GROWTH = 8;
 /** A job that has come back from a crash. */
 export interface CrashedJob {
   readonly crashCount: number;
-  /** When its handler last started, by the wall clock. */
+  /** When the job's handler last started, by the wall clock. */
   readonly lastStartedAt: number;
   readonly ttlMs: number;
-  /** It is this suspect's turn. */
+  /** Is called when the job, which has waited because it was in repeated crashes, may start. */
   onTurn(): void;
-  /** Resolves when the store no longer shows its trial as isolated, or when that cannot matter any more. */
+  /**
+   * Removes the stored mark that this job runs with no other job from a crash beside it. Resolves when the mark is
+   * gone, or no longer matters.
+   */
   endIsolation(): Promise<void>;
 }
 
 export class Trials {
   readonly #clock: Clock;
-  /** The suspects that wait for their trial. The last element starts next. */
+  /** The jobs from repeated crashes that wait for their turn to run. The last element starts next. */
   readonly #line: CrashedJob[] = [];
   /** The jobs from a crash whose handlers run or are about to start, with their start times. */
   readonly #running = new Map<CrashedJob, number>();
@@ -52,8 +61,9 @@ export class Trials {
   }
 
   /**
-   * Call it before the handler of any job from a crash.
-   * @returns whether its trial is isolated, and a promise that the job must wait for
+   * Registers a job from a crash before its handler starts.
+   * @returns `isIsolated` if the job is a suspect and no other job from a crash runs; and `ready`, which the job must
+   * await, because an earlier job must first lose its mark as isolated
    */
   begin(
     crashedJob: CrashedJob,
@@ -68,7 +78,7 @@ export class Trials {
     return { isIsolated, ready };
   }
 
-  /** Its attempt is over, or has never started. */
+  /** Forgets a job whose attempt is over or will never start, so that the next waiting job can run. */
   leave(crashedJob: CrashedJob): void {
     const place = this.#line.lastIndexOf(crashedJob);
     if (place >= 0) this.#line.splice(place, 1);

@@ -1,4 +1,7 @@
-/** The store's side of a worker: it makes a transaction of each turn, and reads what the worker has when a guard has failed. */
+/**
+ * A worker's calls to the store. It sends each turn, which is one batch of outcomes, permits and claims, as a
+ * transaction. When the transaction's conditions fail, it reads which jobs the worker still has.
+ */
 import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { retryInOutage } from "../../retry.ts";
@@ -17,7 +20,7 @@ import { readWorkerJobs } from "./worker-jobs.ts";
 import { WorkerKeys } from "./worker-keys.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-/** The compares and steps of a transaction besides those of its items and permits. */
+/** The compares and steps that every transaction of a worker needs, besides those for outcomes, writes and permits. */
 const OWN_ITEMS = 6;
 
 export interface TurnsHost<Job> {
@@ -25,12 +28,15 @@ export interface TurnsHost<Job> {
   readonly core: WorkerCore<Attempt<Job>>;
   /** The claimed jobs, by their keys. */
   readonly attempts: ReadonlyMap<string, Attempt<Job>>;
-  /** Ends the work in the background. */
+  /** Aborts when the worker's loop has ended, and stops its background work. */
   readonly leaving: AbortSignal;
   tell(event: WorkerEvent<Attempt<Job>>): void;
-  /** @param logTimeMs of the claim, if that is known */
+  /**
+   * Receives each job that the worker has claimed.
+   * @param logTimeMs the cluster's time of the claim, if that is known
+   */
   onClaimed(entry: KeyValueEntry, logTimeMs: number | undefined): void;
-  /** Something has changed that the next plan depends on. */
+  /** Wakes the worker's loop, because something has changed that its next action depends on. */
   readonly wake: () => void;
   readonly fail: (error: unknown) => void;
   readonly reportFull: (error: unknown) => void;
@@ -39,7 +45,7 @@ export interface TurnsHost<Job> {
 export class Turns<Job> {
   readonly own: WorkerKeys;
   readonly settings: QueueSettings;
-  /** Where the keys of the worker's jobs start. */
+  /** The prefix of the keys of this worker's active jobs. */
   readonly prefix: string;
   readonly #host: TurnsHost<Job>;
   readonly #notifier: JobNotifier;
@@ -70,7 +76,10 @@ export class Turns<Job> {
     return { turn, isStale, isPaused: this.#isPaused, hasWork, permitCount, countFitting: this.#countFitting };
   }
 
-  /** (QS1) */
+  /**
+   * Sends one transaction, and tells the core the result. The transaction requires the worker's key to be unchanged and
+   * advances its sequence number, so it takes effect at most once, and never after the lease has ended (QS1).
+   */
   async send({ items, permits, claimLimit }: Turn<Attempt<Job>>, signal: AbortSignal): Promise<void> {
     const host = this.#host;
     const { context, keys } = host.parts.queue;
@@ -110,7 +119,10 @@ export class Turns<Job> {
     for (const entry of last.entries) host.onClaimed(entry, last.logTimeMs);
   }
 
-  /** (QS2) */
+  /**
+   * Reads which jobs the worker has, at its start and after a transaction's conditions have failed, and tells the core
+   * (QS2). It registers the worker if necessary, and finds out whether the last transaction has taken effect after all.
+   */
   async catchUp(signal: AbortSignal): Promise<void> {
     const host = this.#host;
     const { own } = this;
@@ -156,7 +168,10 @@ export class Turns<Job> {
     return last < 0 ? count : last + 1;
   };
 
-  /** The estimate stays as long as it fits the call, so an answer that is read late does not set it back. */
+  /**
+   * Updates the estimated offset between the local clock and the cluster's time. The old estimate stays if it fits some
+   * moment between the sending and the answer, so that an answer that is read late does not set it back.
+   */
   #noteLogTime(logTimeMs: number, sentMs: number): void {
     const leastMs = logTimeMs - this.#host.parts.queue.context.clock.nowMs();
     this.#logOffsetMs = Math.max(leastMs, Math.min(this.#logOffsetMs, logTimeMs + 1 - sentMs));

@@ -13,12 +13,18 @@ import type { WorkerKeys } from "./worker-keys.ts";
 interface WorkerJobs {
   /** The jobs that the worker has, by key. */
   readonly active: ReadonlyMap<string, KeyValueEntry>;
-  /** The stamps of jobs that were woken while they ran, with the revisions of that. */
+  /**
+   * The jobs that were woken while they ran. Each is listed by its stamp, the end of its key, with the revision of the
+   * wake-up.
+   */
   readonly woken: ReadonlyMap<string, number>;
   readonly isPaused: boolean;
 }
 
-/** Reads what a worker has (QS2). It takes back those of its jobs that were returned to the line and not claimed since. */
+/**
+ * Reads which jobs the store lists for a worker. First it takes back those of `jobs` that were moved to the queue while
+ * the worker seemed dead, unless another worker has claimed them since (QS2).
+ */
 export async function readWorkerJobs(
   queue: AnyQueue,
   own: WorkerKeys,
@@ -60,7 +66,8 @@ async function takingBack(queue: AnyQueue, claimed: ClaimedJob, options: WaitOpt
   if (entry === undefined || entry.version === 1 || entry.version > version + 1) return [];
   const { mark, used } = (await foundAt(queue, entry, options)).header;
   if (mark !== job.header.mark || used !== job.header.used) return [];
-  // The lease may end again before the next scan shows whether this move has taken effect.
+  // The version is raised before the move is confirmed, because the lease may end again before the next scan shows its
+  // effect.
   claimed.version = entry.version + 1;
   return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
 }

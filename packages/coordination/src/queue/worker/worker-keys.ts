@@ -14,12 +14,18 @@ import type { WorkerParts } from "./worker-parts.ts";
 import { poolOf } from "./worker-pool.ts";
 
 const TOTALS_DELAY_MS = 1_000;
-/** Tells others that this worker notices changes of its key (QO1). Release 0.3.0 writes no level. */
+/**
+ * The protocol level in a worker's key. It tells other clients that the worker notices when they change that key, which
+ * they need in order to cancel a running job (QO1). Release 0.3.0 writes no level.
+ */
 const LEVEL = 2;
 
 type Parts = Pick<WorkerParts<unknown>, "ttlMs" | "concurrency" | "rate"> & { readonly queue: AnyQueue };
 
-/** The keys that a worker has under its lease: that it lives, whose turn it is, and what it has done. */
+/**
+ * The keys that are bound to a worker's lease. One shows that the worker is alive, one has the sequence number of its
+ * next transaction (its turn) in its name, and one has its totals of completed and failed jobs.
+ */
 export class WorkerKeys {
   readonly id: string;
   readonly key: string;
@@ -31,7 +37,10 @@ export class WorkerKeys {
   readonly #onChange: (error?: unknown) => void;
   readonly #totals = { completed: 0, failed: 0 };
   #leaseId = 0;
-  /** The revisions of the worker's key: as last read or written, and as last reported by the watch. */
+  /**
+   * The revision of the worker's key as it was last read. `#changedRevision` is the latest change that the watch has
+   * reported.
+   */
   revision = 0;
   #changedRevision = 0;
   #cancelTotals: CancelTimer | undefined;
@@ -51,17 +60,23 @@ export class WorkerKeys {
     workers.set(this.id, this);
   }
 
-  /** The conditions of this turn's transaction (QS1). */
+  /**
+   * The conditions of the worker's next transaction: its key is unchanged, and that transaction has not been applied
+   * yet (QS1).
+   */
   get guard(): Compare[] {
     return [isUnchanged(this.key, this.revision), exists(this.#turnKey(0))];
   }
 
-  /** A move, because a node that is short of space still accepts that. */
+  /**
+   * The step that advances the sequence number of the worker's transactions. It is a move, because a full store accepts
+   * that.
+   */
   get turnStep(): TransactionOperation {
     return moveOne(this.#turnKey(0), this.#turnKey(1));
   }
 
-  /** The guard is known not to hold. */
+  /** Whether `guard` is known to fail, because the worker's key has changed or its lease has ended. */
   get isStale(): boolean {
     return this.#changedRevision > this.revision || this.#leaseId !== this.#lease.id;
   }
@@ -75,7 +90,10 @@ export class WorkerKeys {
     this.#onChange();
   }
 
-  /** Makes the guard hold again, under a new lease if the old one has ended. @returns whether this turn was taken */
+  /**
+   * Reads the worker's keys so that `guard` holds again, and writes them under a new lease if the old one has ended.
+   * @returns whether the transaction with the current sequence number had taken effect
+   */
   async refresh(signal: AbortSignal): Promise<boolean> {
     const { store, owner } = this.#context;
     for (;;) {
@@ -105,7 +123,7 @@ export class WorkerKeys {
     }
   }
 
-  /** If the signal aborts first, the keys end with the lease. */
+  /** Deletes the worker's keys. If the signal aborts first, they remain until the lease ends. */
   async deregister(signal: AbortSignal): Promise<void> {
     const context = this.#context;
     const { leases, workers } = poolOf(context);
@@ -123,13 +141,17 @@ export class WorkerKeys {
         await this.#lease.close(signal);
       } else await retryInOutage(context, signal, () => context.store.write(command, { signal }));
     } catch (error) {
-      // The other workers move to a new lease, so that this one's keys do not stay for as long as they run.
+      // The keys could not be deleted. The client's other workers move to a new lease, so that the old one expires with
+      // these keys.
       if (this.#leaseId !== 0) this.#lease.noteEnded(this.#leaseId);
       if (!signal.aborted) throw error;
     }
   }
 
-  /** For dashboards and metrics. A write that fails in an outage or a full cluster is made up for by the next one. */
+  /**
+   * Counts a job for dashboards and metrics, and stores the totals a moment later. If that write fails in an outage or
+   * a full cluster, the next one makes up for it.
+   */
   count(kind: "completed" | "failed"): void {
     this.#totals[kind] += 1;
     this.#cancelTotals ??= this.#context.clock.setTimer(TOTALS_DELAY_MS, () => {

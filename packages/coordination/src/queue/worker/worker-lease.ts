@@ -11,11 +11,14 @@ const RENEWALS_PER_TTL = 6;
 const RENEWAL_INTERVAL_MS_MAX = 10_000;
 
 /**
- * The lease of workers. Unlike that of a lock, it never gives up by its own clock: the store refuses the outcomes of a worker
- * that has lost its jobs, so only the store has to know.
+ * The lease that the workers of a client share. Unlike the lease of a lock, it is never given up because of the local
+ * clock. That is safe because the store refuses the outcomes of a worker that has lost its jobs.
  */
 export class WorkerLease {
-  /** They are called when the lease has ended, or with the error for which the cluster refuses to renew it. */
+  /**
+   * One callback for each worker. It is called when the lease has ended, or with the error if the cluster refuses a
+   * renewal.
+   */
   readonly users: Set<(refusal?: unknown) => void> = new Set();
   id: LeaseId | undefined;
   readonly #context: Context;
@@ -30,7 +33,7 @@ export class WorkerLease {
     this.#ttlMs = ttlMs;
   }
 
-  /** Whether enough of its time is left to start work. If not, it is renewed now. */
+  /** Whether the lease was renewed recently enough to start a job. If not, a renewal starts now. */
   checkFresh(): boolean {
     if (this.#confirmed === undefined) return false;
     const { calledAt, tookMs } = this.#confirmed;

@@ -1,4 +1,7 @@
-/** The shell of a worker. It asks the core for the next thing to do, tells it what happens, and carries out its effects. */
+/**
+ * The main loop of a worker, which does the I/O for `WorkerCore`. It asks the core for the next action, passes events
+ * to it, and carries out the effects that it returns.
+ */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unreachable } from "@aspenjs/runtime/internal";
@@ -18,7 +21,10 @@ import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import { poolOf, type WorkerPool } from "./worker-pool.ts";
 
 const FULL_REPORT_INTERVAL_MS = 60_000;
-/** How long an outcome waits for handlers that are about to start, and may end at once. */
+/**
+ * How long the next transaction waits for handlers that are about to start. If they end at once, their outcomes join
+ * it.
+ */
 const GATHER_MS = 25;
 const WORKER_CLOSED = new AspenError("shutting_down", "the worker was closed", { retryable: false });
 
@@ -30,12 +36,12 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly pool: WorkerPool;
   readonly attempts: Map<string, Attempt<Job>> = new Map();
   readonly runningIds: Set<string> = new Set();
-  /** Ends all calls. */
+  /** Aborts all of the worker's calls to the store. */
   readonly #ending: AnySignal;
   readonly #leaving = new AnySignal();
   readonly #sweeper: Sweeper;
   readonly #timers: Partial<Record<"givingUp" | "stuck", CancelTimer>> = {};
-  /** What the loop waits for before its next plan. */
+  /** What the loop waits for before it asks the core for the next action. */
   #wait: { readonly until: Promise<void>; readonly wake?: () => void } | undefined;
   #ownershipCheck: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
@@ -112,7 +118,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly wake = (): void => this.#wait?.wake?.();
 
   readonly fail = (error: unknown): void => {
-    // A closing client ends its watches before its workers have returned their jobs.
+    // Errors are ignored while the client closes, because it ends its watches before its workers have returned their
+    // jobs.
     if (!this.parts.queue.context.closing.aborted) this.#failure ??= { error };
     this.wake();
   };
@@ -189,7 +196,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     }
   }
 
-  /** What the signal of a handler says when its job is given back. */
+  /** The abort reason of a handler's signal when the worker returns the job to the queue. */
   get #reasonToLeave(): unknown {
     const { abandoning } = this.signals;
     if (this.#failure !== undefined) return this.#failure.error;
@@ -229,7 +236,10 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     );
   }
 
-  /** A closing worker that only waits for the cluster gives up when its lease would end. */
+  /**
+   * Restarts the timer after which a closing worker gives up. If it has only outcomes left to store and the cluster
+   * does not answer within the lease's time to live, the lease has ended anyway.
+   */
   #limitClosing(): void {
     if (this.#ending.signal.aborted || !(this.signals.stopping.aborted || this.leaving.aborted)) return;
     this.#timers.givingUp?.();

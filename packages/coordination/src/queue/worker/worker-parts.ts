@@ -8,25 +8,28 @@ export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onComplete" | "onFa
 export interface WorkerParts<Job> {
   readonly queue: QueueParts<Job>;
   readonly handler: (job: Job, context: JobContext) => unknown;
-  /** Runs a function in the asynchronous context of the call of `work`. Workers of a client start each other's jobs. */
+  /**
+   * Runs a function in the asynchronous context in which `work` was called. That is needed because the workers of a
+   * client share one queue of handler starts, so one worker's code may start another's handler.
+   */
   readonly inContext: <Result>(run: () => Result) => Result;
   readonly concurrency: number;
   readonly timeoutMs: number | undefined;
   readonly ttlMs: number;
   readonly rate: Buckets | undefined;
-  /** They never throw. */
+  /** The user's hooks, wrapped so that they never throw. */
   readonly hooks: Hooks<Job>;
   readonly report: (error: unknown, failure?: JobFailure) => void;
 }
 
 /** The stages in which a worker ends. */
 export interface WorkerSignals {
-  /** Take no more jobs, and end when those that run have ended. */
+  /** Aborts when the worker must take no more jobs. It then ends when the running ones have ended. */
   readonly stopping: AbortSignal;
-  /** The reason for that is that the client closes. */
+  /** Aborts when the worker stops because its client is closing. */
   readonly closing: AbortSignal;
   /** Aborts when the worker must abort its handlers and put their jobs back in the queue. */
   readonly abandoning: AbortSignal;
-  /** End at once. */
+  /** Aborts when the worker must end at once, without waiting for the store. */
   readonly ending: AbortSignal;
 }

@@ -3,22 +3,27 @@ import type { Context } from "../../context.ts";
 import { Trials } from "./trials.ts";
 import type { WorkerLease } from "./worker-lease.ts";
 
-/** Handlers that end at once share a turn of the event loop for this long. A turn costs more than such a handler. */
+/**
+ * For this long, handlers that end at once are started in the same turn of the event loop, because a new turn costs
+ * more than such a handler.
+ */
 const SHARED_TURN_MS = 1;
 /** Returns the pool of the client, which all its namespaces share. */
 export function poolOf(context: Context): WorkerPool {
   return context.root.state.get(WorkerPool);
 }
 
-/** The workers of one client. They share an event loop and crash together. */
+/** What the workers of one client share, because they run on one event loop and crash together. */
 export class WorkerPool {
   readonly workers: Map<string, { readonly isStale: boolean; noteChange(revision: number): void }> = new Map();
-  /** By their time to live. */
+  /** The leases of the workers, by their time to live. Workers with the same `ttlMs` share one. */
   readonly leases: Map<number, WorkerLease> = new Map();
   readonly trials: Trials;
   readonly #context: Context;
   readonly #starts: (() => void)[] = [];
-  /** When this turn of the event loop has started its first handler. `undefined` if no further turn is planned. */
+  /**
+   * When the current turn of the event loop started its first handler, or `undefined` if no further turn is scheduled.
+   */
   #turnStartMs: number | undefined;
 
   constructor(context: Context) {
@@ -30,7 +35,10 @@ export class WorkerPool {
     return this.#starts.length > 0;
   }
 
-  /** Calls back when no other handler of this turn of the event loop computes, so that leases are renewed between them. */
+  /**
+   * Queues the start of a handler. Handlers start in separate turns of the event loop, so that leases can be renewed
+   * between handlers that compute for long.
+   */
   inTurn(start: () => void): void {
     this.#starts.push(start);
     if (this.#turnStartMs === undefined) outsideContext(this.#nextTurn);

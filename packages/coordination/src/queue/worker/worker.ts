@@ -14,13 +14,22 @@ import type { Hooks, WorkerParts } from "./worker-parts.ts";
 
 const CONCURRENCY_MAX = 10_000;
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/** How long a closing client lets handlers run. It waits four times as long in all, which leaves time to return the jobs. */
+/**
+ * How long a closing client lets handlers run. The client waits four times as long in all, which leaves time to return
+ * the jobs.
+ */
 const CLIENT_CLOSE_GRACE_MS = 1_000;
-/** How long `close` waits for the return of aborted jobs. In an outage the return goes on, until the lease ends. */
+/**
+ * How long `close` waits until aborted jobs are back in the queue. In an outage the worker keeps trying until its lease
+ * ends.
+ */
 const RETURN_WAIT_MS = 2_000;
 
 const HOOKS = ["onStart", "onComplete", "onFail", "onError"] as const;
-/** Without a `burst`, the starts of this time may come together, so that a high rate needs no write for each. */
+/**
+ * The default `burst` of a rate limit is the number of starts in this time, so that a high rate needs no write for each
+ * start.
+ */
 const BURST_MS = 50;
 
 export function startWorker<Job>(
@@ -50,7 +59,7 @@ export function startWorker<Job>(
   );
 }
 
-/** What a hook throws or rejects with does not affect the job. */
+/** Wraps a user's hook, so that what it throws or rejects with is printed as a warning and does not affect the job. */
 function guarded(queueName: string, name: string, hook: ((...given: never[]) => unknown) | undefined): typeof hook {
   if (hook === undefined) return undefined;
   assertFunction(name, hook);
@@ -82,7 +91,7 @@ class QueueWorker<Job> implements Worker {
   readonly #stopping = new AnySignal();
   readonly #closing = new AnySignal();
   readonly #abandoning = new AnySignal();
-  /** Ends all calls: the client waits no longer. */
+  /** Aborts all of the worker's calls to the store when the closing client's deadline has passed. */
   readonly #ending = new AnySignal();
   readonly #ended: Promise<void>;
   #failure: { readonly error: unknown } | undefined;
@@ -108,7 +117,8 @@ class QueueWorker<Job> implements Worker {
     this.closed = this.#ended.then(() => {
       if (this.#failure !== undefined) throw this.#failure.error;
     });
-    // `report` has told of the failure, so a program need not wait for this promise.
+    // The rejection is marked as handled, because the failure has already been reported and a program need not await
+    // `closed`.
     this.closed.catch(() => undefined);
   }
 

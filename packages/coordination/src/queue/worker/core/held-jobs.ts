@@ -1,22 +1,31 @@
-/** The jobs that a worker holds, each in one state, and the slots that they take (QS3). SPEC.md has the drawing of these states. */
+/**
+ * The jobs that a worker holds, each in one state, and its slots, of which it has `concurrency`. A job takes a slot
+ * from its claim until its outcome is recorded and its handler has returned (QS3). SPEC.md has a drawing of the states.
+ */
 import { assert } from "@aspenjs/runtime/internal";
 import type { Outcome } from "../outcomes.ts";
 
 export type HeldState =
   /** The worker reads the job, and finds out whether it may run. */
   | { readonly kind: "preparing" }
-  /** It is a suspect that waits for its trial, or it waits for a retry that a full store could not record. */
+  /**
+   * The job waits without a slot: for its turn to run after repeated crashes, or for a retry that a full store could
+   * not record.
+   */
   | { readonly kind: "resting" }
-  /** Its rest is over, and it waits for a slot. */
+  /** The job's wait is over, and it needs a free slot. */
   | { readonly kind: "due" }
-  /** With `mayReturn`, it goes back in line if the rate limit refuses it. Otherwise it waits here. */
+  /**
+   * The job needs the rate limit's permit. If that is refused, it goes back to the queue with `mayReturn`, or else
+   * waits here.
+   */
   | { readonly kind: "needsPermit"; readonly mayReturn: boolean }
-  /** Its handler will be called in one of the next turns of the event loop. */
+  /** The job's handler will be called in one of the next turns of the event loop. */
   | { readonly kind: "starting" }
   | { readonly kind: "running" }
   /** The handler's transaction had a conflict, so the same attempt runs again after a pause. */
   | { readonly kind: "repeating" }
-  /** Its outcome is not recorded yet. */
+  /** The attempt is over, but its outcome is not stored yet. */
   | { readonly kind: "ended"; readonly outcome: Outcome };
 
 type Kind = HeldState["kind"];
@@ -29,18 +38,20 @@ const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   starting: ["running", "ended"],
   running: ["repeating", "ended"],
   repeating: ["needsPermit", "running", "ended"],
-  // The store may refuse an outcome, or find a conflict in it.
+  // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
   ended: ["ended", "repeating", "resting"],
 };
 
 export class HeldJobs<Job> {
-  /** The jobs in these two states, in the order in which they have entered them. */
+  /** The jobs in the states `due` and `needsPermit`, each in the order in which they have entered the state. */
   readonly due: Set<Job> = new Set();
   readonly needingPermits: Set<Job> = new Set();
   readonly #concurrency: number;
   readonly #states = new Map<Job, HeldState>();
   readonly #slots = new Set<Job>();
-  /** A handler may outlast its attempt, and even the worker's hold on its job. */
+  /**
+   * The jobs whose handlers are running. A handler may outlast its attempt, and even the worker's ownership of the job.
+   */
   readonly #handlers = new Set<Job>();
 
   constructor(concurrency: number) {
@@ -64,7 +75,7 @@ export class HeldJobs<Job> {
     return [...this.#states];
   }
 
-  /** `undefined` if the worker no longer has the job. */
+  /** Returns the job's state, or `undefined` if the worker no longer has the job. */
   stateOf(job: Job): HeldState | undefined {
     return this.#states.get(job);
   }

@@ -1,4 +1,7 @@
-/** What the core of a worker hears, and what it asks of its shell. `Job` is whatever the shell uses to name a claimed job. */
+/**
+ * The messages between `WorkerCore`, which decides, and `WorkerLoop`, which does the I/O: events go to the core, and
+ * plans and effects come back. The type parameter `Job` is whatever the loop uses to identify a claimed job.
+ */
 import type { TransactionOperation } from "@aspenjs/api";
 import type { Outcome } from "../outcomes.ts";
 
@@ -9,26 +12,29 @@ export interface Write {
   readonly reject: (error: unknown) => void;
 }
 
-/** A write of a job, or without one the job's outcome. */
+/** One thing that the worker has to store for a job: the given `write`, or the job's outcome if `write` is missing. */
 export interface Item<Job> {
   readonly job: Job;
   readonly write?: Write;
   sentInTurn?: number;
 }
 
-/** The parts of one transaction. */
+/**
+ * The contents of one transaction of a worker, which is called a turn: things to store, permits to ask for, jobs to
+ * claim.
+ */
 export interface Turn<Job> {
   readonly items: readonly Item<Job>[];
-  /** The jobs for which it asks the rate limit. */
+  /** The jobs that are about to start, for each of which the transaction asks the rate limit for a permit. */
   readonly permits: readonly Job[];
   readonly claimLimit: number;
 }
 
-/** What the shell knows of the queue when it asks for the next thing to do. */
+/** What the worker's loop knows about the queue when it asks the core for the next action. */
 export interface QueueStatus<Job> {
-  /** The number of the next turn. */
+  /** The sequence number of the worker's next transaction. */
   readonly turn: number;
-  /** The guard of that turn is known not to hold. */
+  /** Whether that transaction is known to fail, because the worker's key has changed or its lease has ended. */
   readonly isStale: boolean;
   readonly isPaused: boolean;
   /** Whether a job may be due, so that a claim is worth sending. */
@@ -43,7 +49,10 @@ export type Plan<Job> =
   | { readonly kind: "exit" | "catchUp" | "wait" }
   | { readonly kind: "send"; readonly turn: Turn<Job> };
 
-/** `crashed`: it has come back from one crash. `suspect`: it was there in two or more. */
+/**
+ * How often a job has come back from a crashed worker: `clean` for not this time, `crashed` for once, `suspect` for
+ * more.
+ */
 export type CrashHistory = "clean" | "crashed" | "suspect";
 
 export type JobEvent<Job> =
@@ -56,12 +65,15 @@ export type JobEvent<Job> =
 
 export type WorkerEvent<Job> =
   | JobEvent<Job>
-  /** `stop`: take no more jobs. `abandon`: also return those that run. `exit`: let go of all, without recording anything. */
+  /**
+   * The worker ends in three stages. `stop`: take no more jobs. `abandon`: also return the running jobs to the queue.
+   * `exit`: drop all jobs without recording anything.
+   */
   | { readonly kind: "stop" | "abandon" | "exit" | "spaceAwaited" | "guardFailed" }
   | {
       readonly kind: "answered";
       readonly revision: number;
-      /** For each item of the turn, whether its conditions held. */
+      /** For each item of the answered transaction, whether its own conditions held. */
       readonly hasSucceeded: readonly boolean[];
       readonly grantedCount: number;
     }
@@ -70,27 +82,40 @@ export type WorkerEvent<Job> =
       readonly kind: "caughtUp";
       /** The jobs whose keys the worker still has. */
       readonly present: ReadonlySet<Job>;
-      /** The jobs whose outcomes were in a turn that has taken effect. */
+      /** The jobs whose outcomes were in a transaction that turns out to have taken effect. */
       readonly sent: ReadonlySet<Job>;
-      /** Another client has changed the worker's key, perhaps to cancel a job. */
+      /** Whether another client has changed the worker's key, perhaps to cancel a job. */
       readonly isTouched: boolean;
     };
 
 export type WorkerEffect<Job> =
-  /** Each of these leads to an event of the job. `giveBack` ends the attempt without counting it. */
+  /**
+   * The loop answers each of these effects with an event for the job. `giveBack` ends the attempt without counting it.
+   */
   | { readonly kind: "prepare" | "awaitTrial" | "start" | "pause" | "giveBack"; readonly job: Job }
-  /** The job waits in this worker for the retry that its outcome could not record. */
+  /**
+   * A full store could not record the job's retry or snooze, so the job waits out its delay in this worker's memory.
+   */
   | { readonly kind: "park"; readonly job: Job; readonly outcome: Outcome }
   /** The store has refused the handler's transaction or result, so the attempt fails. */
   | { readonly kind: "fail"; readonly job: Job; readonly error: unknown }
-  /** The worker has the job no longer. `isCutShort`: its attempt had no outcome yet. */
+  /**
+   * The worker no longer has the job. `isCutShort` means that the attempt had no outcome yet, so its handler is
+   * aborted.
+   */
   | { readonly kind: "release"; readonly job: Job; readonly isCutShort: boolean }
   | { readonly kind: "announce"; readonly job: Job; readonly outcome: Outcome; readonly revision: number }
   | { readonly kind: "writeDone" | "writeDropped"; readonly write: Write }
   | { readonly kind: "writeRefused"; readonly write: Write; readonly error: unknown }
-  /** `crash` ends the worker. */
+  /** `report` passes an error on to the program, `reportFull` does so for a full store, and `crash` ends the worker. */
   | { readonly kind: "report" | "reportFull" | "crash"; readonly error: unknown }
-  /** `awaitSpace` leads to `spaceAwaited`. After `holdTurns`, the shell waits a moment before it asks for the next plan. */
+  /**
+   * Both wait a moment because the store is full. After `awaitSpace` the loop sends the event `spaceAwaited`. During
+   * `holdTurns` it sends no transaction.
+   */
   | { readonly kind: "awaitSpace" | "holdTurns" }
-  /** All slots belong to handlers whose attempts are over, or that is no longer so. */
+  /**
+   * `stuck` means that all slots are taken by handlers that still run although their attempts are over. `unstuck` ends
+   * that.
+   */
   | { readonly kind: "stuck" | "unstuck" };

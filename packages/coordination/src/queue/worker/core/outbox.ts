@@ -1,8 +1,9 @@
 /**
- * What a worker has to write, in order. An item stays here until its fate is known.
+ * What a worker has to write, in order. An item stays here until it is known to be stored or refused.
  *
- * The store refuses a transaction as a whole. To find the part that has caused a refusal, the worker sends the parts of that
- * transaction one by one. An outcome for which a full store has no room then steps aside, so that the others can free space.
+ * The store refuses a transaction as a whole. To find the part that has caused a refusal, the worker sends the parts of
+ * that transaction one by one. An outcome for which a full store has no room is then postponed, so that the others can
+ * free space.
  */
 import type { Item } from "./messages.ts";
 
@@ -15,7 +16,9 @@ export class Outbox<Job> {
     return this.#items;
   }
 
-  /** Whether the next transaction must have one part only. */
+  /**
+   * Whether the next transaction must have only one part, so that a refusal shows which part the store does not accept.
+   */
   get isSingle(): boolean {
     return this.#singleCount > 0;
   }
@@ -43,7 +46,10 @@ export class Outbox<Job> {
     this.#items.splice(0, count);
   }
 
-  /** @returns whether it is the first that waits for space */
+  /**
+   * Sets an item aside until the store has space.
+   * @returns whether it is the only such item, so that a wait must be started
+   */
   postpone(item: Item<Job>): boolean {
     return this.#postponed.push(item) === 1;
   }
@@ -52,13 +58,19 @@ export class Outbox<Job> {
     this.#items.push(...this.#postponed.splice(0));
   }
 
-  /** The jobs whose outcomes were in a transaction of this turn. Any copy of it may have taken effect. */
+  /**
+   * Returns the jobs whose outcomes were sent in a transaction with this sequence number. Several may have been sent
+   * with it, and any one of them may have taken effect.
+   */
   outcomesSentIn(turn: number): Job[] {
     const sent = [...this.#items, ...this.#postponed].filter(({ sentInTurn }) => sentInTurn === turn);
     return sent.flatMap(({ job, write }) => (write === undefined ? [job] : []));
   }
 
-  /** @returns the other items */
+  /**
+   * Removes the items of the jobs that the worker no longer has.
+   * @returns the removed items
+   */
   keepOnly(isHeld: (job: Job) => boolean): Item<Job>[] {
     this.resumePostponed();
     const dropped = this.#items.filter(({ job }) => !isHeld(job));

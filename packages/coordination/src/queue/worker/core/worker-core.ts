@@ -1,7 +1,9 @@
 /**
- * Decides what a worker does. It has no clock, no store and no promises: the shell tells it events, and carries out the effects
- * that it returns. Between them the shell asks for a plan, which is mostly one transaction. Such a turn records the outcomes of
- * attempts, asks the rate limit for the jobs that are about to start, and claims jobs for all free slots.
+ * Decides what a worker does. It is a state machine with no clock, no store and no promises, so that any order of
+ * events can be tested. `WorkerLoop` passes it events, and carries out the effects that it returns. In between, the
+ * loop asks for a plan, which is usually one transaction, called a turn. A turn records the outcomes of attempts, asks
+ * the rate limit for the jobs that are about to start, and claims jobs for all free slots, so a busy worker needs no
+ * separate write for each job.
  *
  * SPEC.md has the states and the invariants QS1 to QS4.
  */
@@ -12,13 +14,16 @@ import type { Item, JobEvent, CrashHistory, Plan, QueueStatus, Turn, WorkerEffec
 import { Outbox } from "./outbox.ts";
 
 const CLAIM_MAX = 1_000;
-/** Jobs that wait in the worker for their retry, because the store is full. */
+/** The most jobs that may wait for their retry in the worker's memory, because the store is too full to record it. */
 const PARKED_MAX = 10_000;
 
 /** A worker passes through these modes in this order, and never goes back. */
 export type Mode = "working" | "stopping" | "abandoning";
 
-/** `behind`: the worker does not know which jobs it has, and must read that before its next turn (QS2). */
+/**
+ * Whether a transaction is under way. `behind` means that the worker does not know which jobs it has, and must read
+ * that from the store before its next transaction (QS2).
+ */
 type TurnState<Job> = { readonly kind: "behind" | "idle" } | { readonly kind: "sending"; readonly turn: Turn<Job> };
 
 type EventOf<Job, Kind> = Extract<WorkerEvent<Job>, { readonly kind: Kind }>;
@@ -40,7 +45,7 @@ export class WorkerCore<Job> {
     return this.#turnState.kind === "behind";
   }
 
-  /** Whether nothing is left but to record outcomes. */
+  /** Whether all attempts have ended, so that the worker only has their outcomes left to store. */
   get isOnlyRecording(): boolean {
     return this.#jobs.entries().every(([, { kind }]) => kind === "ended");
   }
@@ -91,7 +96,7 @@ export class WorkerCore<Job> {
     if (isSingle && items.length > 0) return { items, permits: [], claimLimit: 0 };
     const permits = [...needingPermits].slice(0, status.permitCount);
     const freedCount = items.filter((item) => this.#freesSlot(item)).length;
-    // A turn that frees slots always claims, because it may have put jobs in line itself.
+    // A transaction that frees slots claims even if no job is known to be due, because its own outcomes may queue jobs.
     const mayClaim = this.#mode === "working" && !status.isPaused && (status.hasWork || freedCount > 0);
     if (!mayClaim || (isSingle && permits.length > 0)) return { items, permits, claimLimit: 0 };
     const startsMax = status.permitCount - needingPermits.size;
@@ -102,7 +107,9 @@ export class WorkerCore<Job> {
     };
   }
 
-  /** An attempt whose reads may conflict keeps its slot, because it may run again. */
+  /**
+   * Whether storing this item frees a slot. An outcome that may conflict does not, because its handler may run again.
+   */
   #freesSlot({ job, write }: Item<Job>): boolean {
     return write === undefined && this.#jobs.holdsOnlyItsSlot(job) && !mayConflict(this.outcomeOf(job));
   }
@@ -169,15 +176,19 @@ export class WorkerCore<Job> {
   }
 
   #onPrepared(job: Job, past: CrashHistory): void {
-    // A job that goes back in line would forget that it comes from a crash.
+    // Only a job that was in no crash may go back to the queue if it gets no permit, because the return would erase the
+    // crash.
     if (past !== "suspect" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
     this.#jobs.move(job, { kind: "resting" });
     if (past === "suspect") this.#emit({ kind: "awaitTrial", job });
-    // (QS3) While it was being claimed, a job whose rest was over has taken its slot.
+    // No slot is free, because a waiting job has taken it during the claim. So this job waits for the next one (QS3).
     else this.#jobs.move(job, { kind: "due" });
   }
 
-  /** (QS4) Every call of a handler passes here. */
+  /**
+   * Starts the job's handler, or first asks the rate limit. Every call of a handler passes here, so each has a permit
+   * (QS4).
+   */
   #admit(job: Job, mayReturn: boolean): void {
     if (this.#hasRateLimit) {
       this.#jobs.move(job, { kind: "needsPermit", mayReturn });
@@ -193,7 +204,10 @@ export class WorkerCore<Job> {
     this.#emit({ kind: this.#mode === "abandoning" ? "giveBack" : "pause", job });
   }
 
-  /** A worker that stops keeps only the jobs whose handlers have started, or which may have been charged a permit (QS4). */
+  /**
+   * Returns jobs to the queue while the worker stops. It keeps only those whose handlers have started, and those for
+   * which a permit of the rate limit may have been taken, so that no permit is wasted (QS4).
+   */
   #giveBackIdle(): void {
     if (this.#mode === "working") return;
     const asked = new Set(this.#turnState.kind === "sending" ? this.#turnState.turn.permits : []);
@@ -255,7 +269,8 @@ export class WorkerCore<Job> {
     } else if (isFull && this.#mode !== "abandoning") this.#postpone(item, outcome);
     else if (kind === "committed") {
       this.#jobs.move(job, { kind: "repeating" });
-      // A deploy must not cost an attempt because the store is full.
+      // The store is full while the worker closes. The job is returned instead of failed, so that a deploy costs no
+      // attempt.
       this.#emit(isFull ? { kind: "giveBack", job } : { kind: "fail", job, error });
     } else if (isFull) this.#release(job);
     else this.#emit({ kind: "crash", error });
@@ -272,11 +287,15 @@ export class WorkerCore<Job> {
     } else if (this.#outbox.postpone(item)) this.#emit({ kind: "awaitSpace" });
   }
 
-  /** (QS2) */
+  /**
+   * Drops the jobs that the store no longer lists for this worker, with their unsent writes and outcomes (QS2). If a
+   * job is gone because the worker's own transaction has ended it, its outcome is announced.
+   */
   #onCaughtUp({ present, sent, isTouched }: EventOf<Job, "caughtUp">): void {
     for (const [job] of this.#jobs.entries()) {
       if (present.has(job)) continue;
-      // After a conflict, the job may be gone because it was cancelled.
+      // If another client has changed the worker's key and the outcome could conflict, the job may be gone because it
+      // was cancelled. It is then not announced as done.
       if (sent.has(job) && !(isTouched && mayConflict(this.outcomeOf(job)))) this.#noteRecorded(job, Infinity);
       else this.#release(job);
     }
