@@ -11,12 +11,14 @@ import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from ".
 import type { Message } from "./messages.ts";
 import { ServerLink, type Receiver } from "./server-link.ts";
 
-/** As in the other adapters of Socket.IO. */
+/** How long a request waits for the other servers. The other adapters of Socket.IO have the same default. */
 const TIMEOUT_MS_DEFAULT = 5_000;
 
 /** The options of the adapter. The default namespace is `socket.io`. */
 export interface SocketAdapterOptions extends AdapterOptions {
-  /** Is told when messages were not sent or were missed, which Socket.IO does not report. Default: prints a warning. */
+  /**
+   * Is called when messages were not sent or were missed, which Socket.IO does not report. Default: prints a warning.
+   */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -30,9 +32,9 @@ export function createAdapter(
   options: SocketAdapterOptions = {},
 ): (namespace: { readonly name: string }) => Adapter {
   const keys = lazyNamespaceOf(client, options, "socket.io", ["onError"]);
-  // Several servers may be given the same result.
+  // Each Socket.IO server gets its own link, because one result of `createAdapter` may be given to several servers.
   const links = new WeakMap<object, ServerLink>();
-  // Socket.IO calls it with `new`.
+  // This cannot be an arrow function, because Socket.IO calls it with `new`.
   return function (namespace: { readonly name: string; readonly server?: object }) {
     const { server = namespace } = namespace;
     let link = links.get(server);
@@ -43,8 +45,9 @@ export function createAdapter(
 }
 
 /**
- * The base class serves local sockets only after the write. Then `socket.emit` would overtake a broadcast, and an outage would hold
- * up both. So each call tells the other servers itself, and leaves only the local part to the base class.
+ * The adapter of one Socket.IO namespace. Its base class would serve local sockets only after the message is published.
+ * A later `socket.emit` would then overtake a broadcast, and an outage would hold up local sockets too. So each call
+ * here tells the other servers itself, and leaves only the local part to the base class.
  */
 class TopicAdapter extends ClusterAdapter implements Receiver {
   readonly #name: string;
@@ -61,7 +64,10 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
     return this.#link.started;
   }
 
-  /** It can still send afterwards: Socket.IO closes an empty namespace before it calls the last socket's `disconnect` listeners. */
+  /**
+   * Stops receiving. The adapter can still send afterwards, because Socket.IO closes an empty namespace before it calls
+   * the last socket's `disconnect` listeners.
+   */
   override close(): Promise<void> {
     return this.#link.remove(this.#name, this);
   }
@@ -91,8 +97,9 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
   }
 
   /**
-   * Socket.IO reads `serverCount` right after this call, and waits for that many counts of clients. Servers may come and go
-   * meanwhile. So the counts are added up here, and Socket.IO gets the sum and a zero for each further server that it expects.
+   * Socket.IO reads `serverCount` right after this call, and waits for that many counts of clients. Servers may come
+   * and go meanwhile. So the counts are added up here, and Socket.IO gets the sum and a zero for each further server
+   * that it expects.
    */
   override broadcastWithAck(
     packet: unknown,
@@ -166,7 +173,7 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
 
   protected async doPublish(message: ClusterMessage | ClusterResponse): Promise<string> {
     this.#link.send(this.#name, message);
-    // Offsets are for connection state recovery.
+    // The result is the message's offset, which only connection state recovery needs. This adapter has none.
     return "";
   }
 
@@ -174,7 +181,10 @@ class TopicAdapter extends ClusterAdapter implements Receiver {
     await this.doPublish(response);
   }
 
-  /** @returns the options for the local part */
+  /**
+   * Sends the call to the other servers, unless it is local.
+   * @returns the options that restrict the call to this server
+   */
   #tellOthers(type: MessageType, options: BroadcastOptions, data: object): BroadcastOptions {
     if (options.flags?.local === true) return options;
     this.#link.send(this.#name, { type, data: { ...data, opts: plainOptions(options) } });

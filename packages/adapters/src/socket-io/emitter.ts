@@ -18,29 +18,36 @@ const RESERVED_EVENTS: ReadonlySet<unknown> = new Set([
 ]);
 
 /**
- * Reaches the sockets of all servers from a process that is no server. Its calls keep their order. Each resolves when the cluster has
- * the message, and rejects as `publish` of a topic does. `Events` is the map of events from server to client, as in Socket.IO.
+ * Reaches the sockets of all servers from a process that is not a server. Its calls keep their order. Each resolves
+ * when the cluster has the message, and rejects as `publish` of a topic does. `Events` is the map of events from server
+ * to client, as in Socket.IO.
  */
 export interface Emitter<Events = Record<string, (...values: unknown[]) => void>> {
-  /** All sockets of another namespace of Socket.IO. */
+  /** Returns an emitter for all sockets of another namespace of Socket.IO. */
   of(namespace: string): Emitter<Events>;
-  /** Only sockets in one of the rooms. Each socket is in a room with its id. */
+  /**
+   * Returns an emitter that reaches only the sockets in one of these rooms. Each socket is in a room named after its
+   * id.
+   */
   to(rooms: string | readonly string[]): Emitter<Events>;
   /** The same as `to`. */
   in(rooms: string | readonly string[]): Emitter<Events>;
-  /** No sockets in one of the rooms. */
+  /** Returns an emitter that leaves out the sockets in any of these rooms. */
   except(rooms: string | readonly string[]): Emitter<Events>;
-  /** Skips sockets that are not ready to receive. */
+  /** An emitter that skips sockets that are not ready to receive. */
   readonly volatile: Emitter<Events>;
   compress(compress: boolean): Emitter<Events>;
-  /** @throws AspenError `invalid_request` for a reserved event or an acknowledgement */
+  /**
+   * Sends an event to the selected sockets.
+   * @throws AspenError `invalid_request` for a reserved event or an acknowledgement
+   */
   emit<Event extends keyof Events>(
     event: Event,
     ...values: Events[Event] extends (...values: infer Values) => unknown ? Values : never
   ): Promise<void>;
   socketsJoin(rooms: string | readonly string[]): Promise<void>;
   socketsLeave(rooms: string | readonly string[]): Promise<void>;
-  /** With `true`, it also closes their connections. */
+  /** Disconnects the selected sockets. With `true`, it also closes their underlying connections. */
   disconnectSockets(close?: boolean): Promise<void>;
   /** Calls the listeners of the namespace on every server. @throws AspenError as `emit` does */
   serverSideEmit(event: string, ...values: unknown[]): Promise<void>;
@@ -91,7 +98,10 @@ function emitterOf<Events>(keys: Lazy<ClientNamespace>, nsp: string, opts: Selec
   };
 }
 
-/** A client closes its connection at an event whose name is reserved, or is neither text nor a number. */
+/**
+ * Refuses an event with a callback, and one whose name is reserved or is neither text nor a number. A Socket.IO client
+ * would close its connection on receiving such a name.
+ */
 function checked(event: readonly unknown[]): readonly unknown[] {
   const [name] = event;
   if (RESERVED_EVENTS.has(name) || (typeof name !== "string" && typeof name !== "number")) {

@@ -1,6 +1,7 @@
 /**
- * Messages travel as JSON, so the clients of other servers get what local ones do: `toJSON` applies, and functions are left out.
- * The text is `[message, paths]`. Binary values are in base64, and the paths say where, so that no payload can imitate one.
+ * Messages travel as JSON, so the clients of other servers get what local ones do: `toJSON` applies, and functions are
+ * left out. The text is `[message, paths]`. Binary values are in base64, and the paths say where, so that no payload
+ * can imitate one.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { bufferOf } from "../binary.ts";

@@ -7,7 +7,9 @@ import type { ClientNamespace } from "@aspenjs/coordination";
 import type { MessageType } from "socket.io-adapter";
 import { keyOf } from "../items.ts";
 
-/** `socket.io-adapter` does not count the sender of a message with this `uid` as a server. */
+/**
+ * The sender id of emitters. `socket.io-adapter` does not count the sender of a message with this `uid` as a server.
+ */
 export const EMITTER_UID = "emitter";
 /** The answer of a server that does not have the namespace of a request. */
 export const NO_NAMESPACE = "noNamespace";
@@ -23,7 +25,7 @@ export interface Content {
 export interface Message extends Content {
   readonly nsp: string;
   readonly uid: string;
-  /** The id under which the sender is registered. Emitters and servers of release 0.4.0 have none. */
+  /** The id under which the sending server is registered. Emitters and servers of release 0.4.0 have none. */
   readonly serverId?: string;
 }
 

@@ -1,15 +1,21 @@
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 
-/** A server of release 0.4.0 writes to each of its namespaces every five seconds, and forgets others after this time. */
+/**
+ * A server of release 0.4.0 counts as gone after this much silence, as it does among the servers of that release. It
+ * writes to each of its namespaces every five seconds.
+ */
 const SILENCE_MS_MAX = 10_000;
 const SWEEP_MS = 1_000;
 
-/** The other servers. Current ones are registered under a lease. Those of release 0.4.0 are known by their messages. */
+/**
+ * Tracks the other Socket.IO servers. Those of this release register under a lease, and those of 0.4.0 are known only
+ * by their messages.
+ */
 export class Peers {
   readonly #clock: Pick<Clock, "nowMs" | "setTimer">;
   readonly #onGone: (id: string) => void;
   readonly #registered = new Set<string>();
-  /** By namespace and id: when each server of release 0.4.0 was last heard. */
+  /** When each server of release 0.4.0 was last heard, by namespace and then by the server's id. */
   readonly #heardAtMs = new Map<string, Map<string, number>>();
   #cancelSweep: CancelTimer | undefined;
 
@@ -22,7 +28,7 @@ export class Peers {
     return this.#heardAtMs.size > 0;
   }
 
-  /** The servers that answer a request in the namespace. */
+  /** Returns the ids of the other servers that will answer a request in the namespace. */
   of(namespaceName: string): Set<string> {
     return new Set([...this.#registered, ...(this.#heardAtMs.get(namespaceName)?.keys() ?? [])]);
   }

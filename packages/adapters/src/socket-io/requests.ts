@@ -1,7 +1,8 @@
 /**
- * Requests that wait for an answer from every other server. A server reads messages and registrations from one watch, in the
- * order of the cluster's revisions. When it reads its own request there, it knows exactly who was registered at that revision.
- * Each of those was listening already, because a server listens before it registers. So the request waits for them alone.
+ * Requests that wait for an answer from every other server, although servers come and go. A server reads messages and
+ * registrations from one watch, in the order of the cluster's revisions. When it reads its own request there, it knows
+ * exactly which servers were registered at that revision. Each of those was listening already, because a server listens
+ * before it registers. So the request waits for exactly those servers.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
 import { MessageType } from "socket.io-adapter";
@@ -10,11 +11,14 @@ import { NO_NAMESPACE, type Message } from "./messages.ts";
 export interface Request {
   readonly timeoutMs: number;
   readonly onResponse: (response: Message) => void;
-  /** Whether the caller has all that it needs. It is asked once all servers have answered, and after each later response. */
+  /**
+   * Whether the caller has all that it needs. It is asked once all servers have answered, and after each later
+   * response.
+   */
   readonly isComplete?: () => boolean;
-  /** Every server has answered or is gone. */
+  /** Is called when every server has answered or is gone. */
   readonly onAnswered: () => void;
-  /** The request has failed before that. */
+  /** Is called if the request fails or times out before every server has answered. */
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -29,7 +33,9 @@ interface Pending {
   phase: Phase;
 }
 
-/** A server answers a request with one of these. The acknowledgements of its clients follow. */
+/**
+ * The message types of which each server sends one in answer to a request. Acknowledgements of its clients may follow.
+ */
 const ANSWERS: ReadonlySet<Message["type"]> = new Set([
   MessageType.FETCH_SOCKETS_RESPONSE,
   MessageType.SERVER_SIDE_EMIT_RESPONSE,
@@ -59,7 +65,7 @@ export class Requests {
     return this.#byId.has(id);
   }
 
-  /** The request is in the topic, and these servers will read it. */
+  /** Notes that the request has been published, and that it must wait for answers from these servers. */
   expect(id: string, servers: Set<string>): void {
     const pending = this.#byId.get(id);
     if (pending?.phase.kind !== "sending") return;
@@ -90,7 +96,7 @@ export class Requests {
     if (pending.phase.kind !== "answered") pending.request.onFailed(error);
   }
 
-  /** No more answers will arrive. The callers get those that have. */
+  /** Ends all pending requests as answered, so that their callers get the responses that have arrived so far. */
   close(): void {
     for (const [id, pending] of this.#byId) {
       this.#remove(id, pending);
@@ -112,7 +118,7 @@ export class Requests {
   }
 }
 
-/** The text is that of the other adapters of Socket.IO. */
+/** Returns the error for a request that has timed out, with the same message as in the other adapters of Socket.IO. */
 function timeoutError(phase: Phase): AspenError {
   const reason = phase.kind === "waiting" ? `missing ${phase.missing.size} responses` : "the request was not delivered";
   return new AspenError("timeout", `timeout reached: ${reason}`);

@@ -1,10 +1,11 @@
 /**
- * Connects all namespaces of one Socket.IO server to the other servers. It has one watch of all topics and one registration, so a
- * namespace costs the cluster nothing, and a new one hears the others at once. It also answers requests in namespaces that its
- * server does not have.
+ * Connects all namespaces of one Socket.IO server to the other servers. It has one watch of all topics and one
+ * registration, so a namespace costs the cluster nothing, and a new one hears the other servers at once. It also
+ * answers requests in namespaces that its server does not have.
  *
- * Servers of release 0.4.0 know no registrations. They count whoever has written to a namespace in the last ten seconds, and
- * write heartbeats. While one of them is heard, the link greets it and answers its heartbeats.
+ * Servers of release 0.4.0 do not register. They send heartbeats, and count every server that has written to a
+ * namespace in the last ten seconds. While such a server is heard, the link announces itself to it and answers its
+ * heartbeats.
  */
 import { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM } from "@aspenjs/api/internal";
 import type { Change } from "@aspenjs/api/views";
@@ -24,7 +25,10 @@ const SERVICE = "servers";
 const SERVERS_PREFIX = `${PREFIX_DEFAULT}service/${SERVICE}/`;
 const TOPICS_PREFIX = `${PREFIX_DEFAULT}topic/`;
 const REGISTER_RETRY_MS = 1_000;
-/** With a heartbeat of release 0.4.0 every five seconds, no pause between two answers reaches its ten. */
+/**
+ * The least time between two answers to heartbeats of release 0.4.0. Those come every five seconds, so this server is
+ * never silent for the ten seconds after which that release forgets it.
+ */
 const HEARTBEAT_PAUSE_MS = 2_500;
 
 /** The adapter of one namespace. */
@@ -48,10 +52,16 @@ export class ServerLink {
   readonly #peers = new Peers({ ...PLATFORM_CLOCK, ...BACKGROUND_CLOCK }, (id) => this.#requests.forgetServer(id));
   readonly #stop = new AbortController();
   readonly #started = Promise.withResolvers<void>();
-  /** Exists once the server listens. Its lease ends with the server, although the client may stay open. */
+  /**
+   * Holds the server's registration, and is set once the server listens. It has a lease of its own, which ends with the
+   * server even if the client stays open.
+   */
   #coordination: Coordination | undefined;
   #requestCount = 0;
-  /** An outage fails thousands of messages at once, and is reported once. */
+  /**
+   * The code of the last reported error, until a message is sent again. An outage fails thousands of messages, and is
+   * reported only once.
+   */
   #failingWith: string | undefined;
 
   constructor(keys: Lazy<ClientNamespace>, onError: (error: unknown) => void) {
@@ -79,7 +89,7 @@ export class ServerLink {
     if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.INITIAL_HEARTBEAT });
   }
 
-  /** The link closes with its last namespace. */
+  /** Removes the adapter of a namespace. When the last one is removed, the link closes. */
   async remove(name: string, receiver: Receiver): Promise<void> {
     if (this.#namespaces.get(name)?.receiver !== receiver) return;
     if (this.#peers.hasEarlierRelease) this.send(name, { type: MessageType.ADAPTER_CLOSE });
@@ -104,7 +114,10 @@ export class ServerLink {
     this.#ask(name, content, request, (text) => this.#publish(name, text));
   }
 
-  /** A server that knows no others confirms that by a read, which costs less than a write. Later messages may overtake the request. */
+  /**
+   * Sends a request like `ask`, unless there is no other server. A server that knows of none confirms that with a read,
+   * which costs less than a write. Later messages may overtake the request during that read.
+   */
   askUnlessAlone(name: string, content: Content, request: Request): void {
     this.#ask(name, content, request, async (text, requestId) => {
       const isAlone = this.serverCount(name) === 1 && (await this.#keys.use((keys) => this.#others(keys))).length === 0;
@@ -119,19 +132,22 @@ export class ServerLink {
     const requestId = `${this.#id}/${this.#requestCount}`;
     const send = async (): Promise<void> => {
       const text = this.#textOf(name, { type, data: { ...data, requestId } });
-      // A server that does not listen yet would miss the answers.
+      // The request waits until this server listens, because it would otherwise miss the answers.
       if (this.#coordination === undefined) await this.started;
       if (this.#requests.has(requestId)) await deliver(text, requestId);
     };
     this.#requests.add(requestId, request);
     send().catch((error: unknown) => {
       this.#report(error);
-      // When the client closes, the link closes next and answers the request.
+      // If the client is closing, the request does not fail: the link closes next, and ends it with the answers so far.
       if (!AspenError.isCode(error, "shutting_down")) this.#requests.fail(requestId, error);
     });
   }
 
-  /** Servers of release 0.4.0 must not count this one in a namespace that it does not have. */
+  /**
+   * Encodes a message. In a namespace that this server does not have, it poses as an emitter, so that servers of
+   * release 0.4.0 do not count it there.
+   */
   #textOf(nsp: string, content: Content): string {
     return textOf({ ...content, nsp, uid: this.#namespaces.has(nsp) ? this.#id : EMITTER_UID, serverId: this.#id });
   }
@@ -161,7 +177,8 @@ export class ServerLink {
     if (this.#coordination === undefined) {
       this.#coordination = coordinate(keys);
       void this.#register(this.#coordination);
-      // Every server has the main namespace, so those of release 0.4.0 all answer.
+      // This asks the servers of release 0.4.0 to announce themselves. They all answer, because every server has the
+      // namespace "/".
       this.send("/", { type: MessageType.INITIAL_HEARTBEAT });
     }
     return changes;
@@ -172,7 +189,10 @@ export class ServerLink {
     return entries.map(({ key }) => key.slice(SERVERS_PREFIX.length)).filter((id) => id !== this.#id);
   }
 
-  /** Once it has succeeded, the registration returns by itself after a lost lease. */
+  /**
+   * Registers this server, and retries until that succeeds or is forbidden. After a lost lease, the registration renews
+   * itself.
+   */
   async #register(coordination: Coordination): Promise<void> {
     while (!this.isClosed) {
       try {
