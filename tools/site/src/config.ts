@@ -49,6 +49,7 @@ export function siteConfig(files: readonly string[], contents: string): UserConf
     themeConfig: {
       nav: [
         { text: "Install", link: "/docs/operations/install" },
+        { text: "Concepts", link: "/docs/concepts" },
         { text: "Contents", link: "/docs/" },
         { text: "API", link: "/api/index.html", target: "_self" },
       ],
