@@ -6,11 +6,17 @@
  */
 import { AspenError, type Logger } from "@aspenjs/api";
 
-/** The codes of the operating system and of SQLite. Those of Node.js for bugs begin with `ERR_`. */
+/**
+ * Matches the error codes of the operating system and of SQLite. It excludes the `ERR_` codes with which Node.js
+ * reports bugs.
+ */
 const DISK_CODES = /^(E[A-Z0-9]+|SQLITE_\w+)$/;
 const STORAGE_CODES: ReadonlySet<string> = new Set(["corrupt", "disk_full", "internal"]);
 
-/** Converts a failed disk operation. @throws the error itself if it is a bug */
+/**
+ * Converts the error of a failed disk operation into an `AspenError`.
+ * @throws the error itself if it has any other cause, which means a bug
+ */
 export function asAspenError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (!(error instanceof Error && "code" in error && DISK_CODES.test(String(error.code)))) throw error;
@@ -19,7 +25,7 @@ export function asAspenError(error: unknown): AspenError {
 
 export class BackgroundFaults {
   readonly #logger: Logger;
-  /** The latest reason, by task. */
+  /** The latest error message of each failing task, by the name of the task. */
   readonly #reasons = new Map<string, string>();
 
   constructor(logger: Logger) {
@@ -42,7 +48,11 @@ export class BackgroundFaults {
     return true;
   }
 
-  /** @returns whether it is a storage fault, as opposed to a lost quorum or an absent peer @throws only for a bug */
+  /**
+   * Records the failure of a task.
+   * @returns whether it is a storage fault, as opposed to a lost quorum or an absent peer
+   * @throws only for a bug
+   */
   note(task: string, error: unknown): boolean {
     const { code, message: reason } = asAspenError(error);
     if (!STORAGE_CODES.has(code)) {
@@ -54,7 +64,10 @@ export class BackgroundFaults {
     return true;
   }
 
-  /** Lists a problem that the task logs itself. `undefined` ends it. */
+  /**
+   * Lists a task as failing without logging, for tasks that log their own problems. A reason of `undefined` removes the
+   * entry.
+   */
   show(task: string, reason: string | undefined): void {
     if (reason === undefined) this.#reasons.delete(task);
     else this.#reasons.set(task, reason);

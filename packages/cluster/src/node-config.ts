@@ -22,16 +22,19 @@ export interface NodeConfig extends LogRetention {
   /** The log is compacted when it can drop this many entries. */
   readonly compactionEntries: number;
   /**
-   * The memory that the node sizes its caches and unflushed changes for; at least 128 MiB. Connections and calls under way
-   * take more. Default: 160 MiB in `open`, and elsewhere a cache of an eighth of what the process may use.
+   * The memory that the node sizes its caches and unflushed changes for; at least 128 MiB. Connections and calls under
+   * way take more. Default: 160 MiB in `open`, and elsewhere a cache of an eighth of what the process may use.
    */
   readonly memoryBytesMax?: number | undefined;
-  /** Memory for entries of the state. `undefined`: it follows from `memoryBytesMax`. */
+  /** The memory for caching entries of the state. By default it follows from `memoryBytesMax`. */
   readonly cacheBytesMax: number | undefined;
-  /** Entries in one message to a follower, and such messages under way at a time. */
+  /**
+   * The most entries in one message to a follower. `inflightMessagesMax` limits how many such messages are unanswered
+   * at a time.
+   */
   readonly messageEntriesMax: number;
   readonly inflightMessagesMax: number;
-  /** Writes and reads of this node that wait for consensus. More are refused. */
+  /** The most writes of this node that may wait for consensus, and with `readsMax` the most reads. More are refused. */
   readonly proposalsMax: number;
   readonly readsMax: number;
   /** Minimum time between a change of the membership and the next promotion that is not forced. */
@@ -41,7 +44,7 @@ export interface NodeConfig extends LogRetention {
    * must run at the first start. Default: as many as vote now, and at least 3.
    */
   readonly voters?: number | undefined;
-  /** The leader promotes learners that have caught up. */
+  /** Whether the leader promotes learners to voters by itself when they have caught up. */
   readonly isPromotingLearners: boolean;
   /**
    * Clients that may be connected to this node; one ticket gets nine tenths of them. Default 10,000. A node with a data
@@ -51,29 +54,35 @@ export interface NodeConfig extends LogRetention {
   /** Watches of all clients of this node; one ticket gets nine tenths of them. Default 100,000. */
   readonly watchesMax?: number | undefined;
   /**
-   * For machines whose wall clock may be wrong at their start: times to live, delays and rate limits then pause while the
-   * cluster has no leader. Set it on all nodes. Default `false`.
+   * For machines whose wall clock may be wrong at their start: times to live, delays and rate limits then pause while
+   * the cluster has no leader. Set it on all nodes. Default `false`.
    */
   readonly isClockUnreliable?: boolean | undefined;
-  /** Changes that may be queued for one client. Beyond it the client's watches read the history later. */
+  /**
+   * The bytes of changes that may be queued for one client. Beyond that, the client's watches catch up from the history
+   * later.
+   */
   readonly watchQueueBytesMax: number;
-  /** Larger values are stored as blobs. At most 1 MiB. */
+  /** Values larger than this are stored as blobs, outside of the log. It can be at most 1 MiB. */
   readonly inlineValueBytesMax: number;
-  /** The largest value. */
+  /** The size of the largest value that the cluster accepts. */
   readonly valueBytesMax: number;
   /**
-   * Members that must have a large value before its write is answered. `undefined`: all voters that can be reached, at most
-   * three and at least two of three.
+   * Members that must have a large value before its write is answered. `undefined`: all voters that can be reached, at
+   * most three and at least two of three.
    */
   readonly valueReplicas: number | undefined;
-  /** How long the content of a large value stays after the last key has stopped naming it. */
+  /** How long the content of a large value stays after the last key has stopped referencing it. */
   readonly blobGraceMs: number;
   /**
-   * Free disk space that data must not take; at least 64 MiB. Default: an eighth of the disk, from 16 to 256 MiB, plus room
-   * for a snapshot of the state.
+   * Free disk space that data must not take; at least 64 MiB. Default: an eighth of the disk, from 16 to 256 MiB, plus
+   * room for a snapshot of the state.
    */
   readonly reserveBytes?: number | undefined;
-  /** Keys, large values and documents on this node together; at least 1 MiB. Default: no quota. */
+  /**
+   * The most bytes that keys, large values and documents may take on this node together; at least 1 MiB. Default: no
+   * quota.
+   */
   readonly quotaBytes?: number | undefined;
 }
 
@@ -140,9 +149,15 @@ export function clientProblem({ clientsMax = 1, watchesMax = 1 }: Partial<NodeCo
 }
 
 const MEMORY_BYTES_MIN = 128 * 1_048_576;
-/** What a busy node takes at any size: the heaps of its threads, the history, the end of the log and the pages of SQLite. */
+/**
+ * The memory that a busy node takes regardless of its data: the heaps of its threads, the history, the end of the log
+ * and the pages of SQLite.
+ */
 const FIXED_MEMORY_BYTES = 112 * 1_048_576;
-/** The rest is for memtables, whose bound follows from that of the cache. */
+/**
+ * The cache's share of the memory beyond the fixed part. The rest is for memtables (unflushed changes), whose limit
+ * follows from that of the cache.
+ */
 const CACHE_SHARE = 0.6;
 
 export function cacheBytesOf({ cacheBytesMax, memoryBytesMax }: Partial<NodeConfig>): number | undefined {

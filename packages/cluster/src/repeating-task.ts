@@ -13,7 +13,7 @@ export class RepeatingTask {
     });
   }
 
-  /** @returns the last run, which may not have ended */
+  /** Stops repeating. @returns the promise of the last run, which may still be running */
   stop(): Promise<unknown> {
     this.isStopped = true;
     this.#cancelTimer?.();

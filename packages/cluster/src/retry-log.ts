@@ -1,6 +1,6 @@
 import type { AspenError, ErrorCode, Logger } from "@aspenjs/api";
 
-/** Errors that waiting does not end, as opposed to a lost quorum or a busy node. */
+/** The error codes that do not go away by waiting, unlike those of a lost quorum or a busy node. */
 const LASTING: ReadonlySet<ErrorCode> = new Set([
   "corrupt",
   "disk_full",
@@ -11,7 +11,10 @@ const LASTING: ReadonlySet<ErrorCode> = new Set([
   "value_too_large",
 ]);
 
-/** Logs the failures of a task that is tried again and again. It warns once of each that is unlikely to pass. */
+/**
+ * Logs the failures of a task that is retried. Each kind of lasting error is logged once as a warning, and everything
+ * else at debug level.
+ */
 export class RetryLog {
   readonly #logger: Logger;
   readonly #message: string;

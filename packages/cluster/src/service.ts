@@ -15,7 +15,7 @@ export interface Service {
   readonly stop?: (reason: StopReason) => Promise<void> | void;
 }
 
-/** @param part `undefined` if this node lacks it */
+/** Makes a service of a part that has `start` and `stop`. @param part `undefined` if this node lacks it */
 export function serviceOf(
   name: string,
   part: Record<"start" | "stop", () => Promise<void> | void> | undefined,

@@ -27,9 +27,11 @@ export interface AdmissionDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly onAdmitted: (peerId: PeerId) => void;
-  /** Called once a connection, when the peer has admitted this node too, and so accepts its messages. */
+  /** Called once per connection, when the peer has admitted this node too, and therefore accepts its messages. */
   readonly onMutuallyAdmitted: (peerId: PeerId) => void;
-  /** Without it the node keeps the cluster id that it has. */
+  /**
+   * Lets an empty node adopt the cluster id of a peer. If it is left out, the node keeps the cluster id that it has.
+   */
   readonly learning?: ClusterIdLearning;
 }
 
@@ -58,12 +60,14 @@ export class AdmissionService {
   readonly #challenges = new AdmissionChallenges();
   readonly #exchanges = new Map<PeerId, Promise<AdmittedNode>>();
   readonly #mutuallyAdmitted = new Set<PeerId>();
-  /** Peers that have sent a right proof, and wait until this node has stored the id of their cluster. */
+  /** Peers that have sent a valid proof of the secret, and wait until this node has stored the id of their cluster. */
   readonly #proved = new Set<PeerId>();
   /** The name of the secret that each admitted peer has proved. */
   readonly #provenSecrets = new Map<PeerId, string>();
 
-  /** Resolves when a learned cluster id is durable. If it cannot be stored, no peer is admitted until the next start. */
+  /**
+   * Resolves when a learned cluster id is durable. If it cannot be stored, no peer is admitted until the next start.
+   */
   #learned: Promise<void> | undefined;
 
   constructor(deps: AdmissionDeps) {
@@ -78,7 +82,7 @@ export class AdmissionService {
   }
 
   /**
-   * Proves the secret to a connected peer, and has the peer prove it. Calls during an exchange share it.
+   * Proves the secret to a connected peer, and has the peer prove it. Concurrent calls for one peer share one exchange.
    * @throws AspenError `unauthorized`: there is no common secret; `forbidden`: the peer is not the node it claims to be
    */
   admit(peerId: PeerId): Promise<AdmittedNode> {
@@ -89,12 +93,16 @@ export class AdmissionService {
     return exchange;
   }
 
-  /** The exchange that has to end before the peer accepts calls of this node, if one is under way. */
+  /**
+   * Returns the running exchange of proofs that must end before the peer accepts calls from this node, if there is one.
+   */
   firstExchangeWith(peerId: PeerId): Promise<AdmittedNode> | undefined {
     return this.#mutuallyAdmitted.has(peerId) ? undefined : this.#exchanges.get(peerId);
   }
 
-  /** Peers that were admitted by a retired secret have to prove a valid one, or are disconnected. */
+  /**
+   * Makes every peer that was admitted with a now retired secret prove a valid one, and disconnects those that cannot.
+   */
   readmit(): void {
     const { keyring, transport, logger } = this.#deps;
     for (const [peerId, name] of this.#provenSecrets) {
@@ -107,7 +115,7 @@ export class AdmissionService {
     }
   }
 
-  /** The connection has ended. */
+  /** Forgets everything about a peer. Call it when its connection has ended. */
   forget(peerId: PeerId): void {
     this.#challenges.delete(peerId);
     this.#mutuallyAdmitted.delete(peerId);
@@ -135,7 +143,8 @@ export class AdmissionService {
       throw new AspenError("unauthorized", NO_COMMON_SECRET);
     }
     const proof = admissionProof(common.admissionKey, "dialer", transcript);
-    // A peer refuses another id without naming its own.
+    // A node that may still adopt a cluster id sends none, because a peer refuses a different id without revealing its
+    // own.
     const node = this.#canLearn ? { ...this.#self(), clusterId: undefined } : this.#self();
     const proven = await this.#request(peerId, { kind: "prove", proof, node });
     if (proven.kind !== "prove") throw unexpectedAnswerError();
@@ -143,7 +152,7 @@ export class AdmissionService {
       await this.#learnFrom(peerId, proven.node);
       this.#admit(peerId, proven.node, common);
     } catch (error) {
-      // The peer has admitted this node without knowing its cluster.
+      // This node sent no cluster id, so the peer has admitted it unchecked. Disconnecting undoes that admission.
       if (node.clusterId === undefined) await transport.disconnect(peerId);
       throw error;
     }
@@ -210,7 +219,10 @@ export class AdmissionService {
     return keyring.accepted.some(({ secret }) => clusterIdOf(secret) === identity.clusterId);
   }
 
-  /** @throws AspenError `unavailable`: the connection ended while the id was stored */
+  /**
+   * Adopts the cluster id of the peer if this node still may, and waits until an adopted id is on the disk.
+   * @throws AspenError `unavailable`: the connection ended while the id was being stored
+   */
   async #learnFrom(peerId: PeerId, { clusterId }: AdmittedNode): Promise<void> {
     const { identity, transport } = this.#deps;
     if (clusterId !== undefined && clusterId !== identity.clusterId && this.#canLearn) {
@@ -261,7 +273,10 @@ export class AdmissionService {
   }
 }
 
-/** Both nodes log it, so it names them by their ids. */
+/**
+ * Explains that two nodes belong to different clusters. Both nodes log this text, so it names them by id, and not as
+ * "this node".
+ */
 function otherClusterText(nodeId: number, clusterId: string, own: NodeIdentity): string {
   return (
     `it belongs to another cluster: node ${nodeId} has the cluster id ${clusterId}, and node ${own.nodeId} has ` +

@@ -12,7 +12,7 @@ import { isInitialized, type NodeFoundation } from "../node/node-parts.ts";
 
 export type Authentication = ReturnType<typeof createAuthentication>;
 
-/** Checks peers by the cluster secret, and clients by their tickets. */
+/** Creates the parts that authenticate peers by the cluster secret, and clients by their tickets. */
 export function createAuthentication(foundation: NodeFoundation) {
   const { transport, directory, state, knownPeers, relayIds = [], clock, random, identityStore } = foundation;
   const { identity } = identityStore;
@@ -45,7 +45,8 @@ export function createAuthentication(foundation: NodeFoundation) {
     },
     keyring,
     revoked,
-    // A member shows a ticket for the program that runs it, and stays connected without one.
+    // A member also shows a client ticket, on behalf of the program that runs it. When that ticket ends, the member
+    // must stay connected.
     transport: {
       disconnect: async (peerId) => {
         if (!directory.isMember(peerId)) await transport.disconnect(peerId);
@@ -75,7 +76,9 @@ export function createAuthentication(foundation: NodeFoundation) {
   return { peerLogger, keyring, revoked, unauthenticated, admission, tickets, connections, peers };
 }
 
-/** For lines that unauthenticated peers can cause: they must not flood the log. */
+/**
+ * Creates a rate-limited logger for messages that unauthenticated peers can cause, so that they cannot flood the log.
+ */
 function createPeerLogger({ logger, clock }: NodeFoundation): Logger {
   const linesPerSecondMax = limits.unauthenticatedLinesPerSecondMax;
   const kindOf = (message: string, { reason }: LogFields): string => `${message} ${String(reason)}`;

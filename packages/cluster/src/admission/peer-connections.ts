@@ -17,14 +17,20 @@ export interface PeerConnectionsDeps {
   readonly directory: PeerDirectory;
   readonly admission: AdmissionService;
   readonly unauthenticated: UnauthenticatedPeers;
-  /** Relays that this node is reached through. They must know the node before it belongs to a cluster. */
+  /**
+   * The relays through which this node is reached. The node proves the secret to them even before it belongs to a
+   * cluster.
+   */
   readonly relayIds: readonly PeerId[];
   readonly clock: Pick<Clock, "setTimer">;
   readonly logger: Logger;
   readonly onDisconnected: (peerId: PeerId) => void;
 }
 
-/** Starts the admission of members that connect, and the time limit of all other peers. */
+/**
+ * Reacts to new connections: starts the proof of the secret with members, and the authentication timeout for all other
+ * peers.
+ */
 export class PeerConnections {
   readonly #deps: PeerConnectionsDeps;
   readonly #retries = new Map<PeerId, CancelTimer>();
@@ -59,12 +65,16 @@ export class PeerConnections {
     else if (!directory.isAdmitted(peerId)) unauthenticated.add(peerId);
   }
 
-  /** The member may not know yet that this node is one too. It listens once this node has proved the secret. */
+  /**
+   * Proves the secret to a member, and retries while it stays connected. The member may not know yet that this node is
+   * a member too, and accepts its messages only after the proof.
+   */
   #admit(peerId: PeerId): void {
     const { admission, transport, clock, logger } = this.#deps;
     admission.admit(peerId).catch((error: unknown) => {
       const isConnected = transport.connectedPeers.includes(peerId);
-      // A member with another secret disconnects at once: this line is the only one that says why.
+      // A member with another secret disconnects at once. That case is logged too, because no other log line gives the
+      // reason.
       const isWorthALine = isConnected || AspenError.isCode(error, "unauthorized");
       if (isWorthALine) logger.log("warn", "a member did not admit this node", { peerId, reason: String(error) });
       if (!isConnected) return;

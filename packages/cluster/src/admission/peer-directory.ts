@@ -32,22 +32,25 @@ import { limits } from "../limits.ts";
  */
 export class PeerDirectory implements RaftPeers, PeerGate {
   /**
-   * Whether nodes know where others reach them. If not, an operator may have recorded a forwarded port in the membership,
-   * which tickets need. @internal
+   * Whether the addresses that nodes announce are known to be reachable. If not, tickets also list the addresses
+   * recorded in the membership, where an operator may have entered a forwarded port.
+   * @internal
    */
   trustsAnnouncements = false;
   #membership: Membership = MEMBERSHIP_EMPTY;
   #nodeIds = new Map<PeerId, NodeId>();
   /** Addresses from the node registry, which may be newer than those of the membership. */
   #latestAddresses: ReadonlyMap<PeerId, readonly string[]> = new Map();
-  /** What connected nodes have said of themselves. The registry has it a few seconds later. */
+  /**
+   * The addresses that connected nodes have reported for themselves. The node registry gets them a few seconds later.
+   */
   readonly #describedAddresses = new Map<PeerId, readonly string[]>();
   readonly #admitted = new Map<PeerId, NodeId>();
   /** Clients that have shown a valid ticket. */
   readonly #greeted = new Set<PeerId>();
   /** Peers outside of the cluster that have proved that they may read a document. */
   readonly #documentReaders = new Set<PeerId>();
-  /** Members that left with the latest change. */
+  /** The members that the latest membership change has removed. */
   #leaving = new Map<PeerId, NodeId>();
 
   get membership(): Membership {
@@ -64,7 +67,10 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     this.#nodeIds = new Map(membership.nodes.map(({ peerId, nodeId }) => [peerId, nodeId]));
   }
 
-  /** Call it when the peer has proved the secret and claims a node id. @returns why that is refused, if it is */
+  /**
+   * Records that the peer has proved the secret and claims this node id.
+   * @returns the reason if the claim is refused
+   */
   admit(peerId: PeerId, nodeId: NodeId): string | undefined {
     const record = findNodeRecord(this.#membership, nodeId);
     if (record !== undefined && record.peerId !== peerId) return `node ${nodeId} belongs to another peer id`;
@@ -100,7 +106,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     return this.#nodeIds.has(peerId);
   }
 
-  /** Whether the peer is a member, was one a moment ago, or has proved the secret. */
+  /** Whether the peer is a member, was removed by the latest membership change, or has proved the secret. */
   isNode(peerId: PeerId): boolean {
     return this.isMember(peerId) || this.#leaving.has(peerId) || this.isAdmitted(peerId);
   }
@@ -109,7 +115,10 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     return this.#nodeIds.get(peerId) ?? this.#leaving.get(peerId) ?? this.#admitted.get(peerId);
   }
 
-  /** Includes admitted peers, so that a node without a membership can answer them (KP2). */
+  /**
+   * Returns the peer id of a node. It also finds non-members that have proved the secret, so that a node that knows no
+   * membership yet can answer them (KP2).
+   */
   peerIdOf(nodeId: NodeId): PeerId | undefined {
     const record = findNodeRecord(this.#membership, nodeId);
     if (record !== undefined) return record.peerId;
@@ -129,8 +138,8 @@ export class PeerDirectory implements RaftPeers, PeerGate {
   }
 
   /**
-   * The members as a ticket names them, also right after they have moved. A ticket has room for only a few, and a copy
-   * that has left is a learner for a while, so voters come first.
+   * Returns the members with their newest addresses, for writing into a ticket. Voters come first, because a ticket has
+   * room for only a few members, and an instance that has left stays listed as a learner for a while.
    */
   membersForTicket(own: Pick<Transport, "localPeerId" | "addresses">): readonly PeerAddress[] {
     const rank = ({ nodeId }: NodeRecord): number => Number(!this.#membership.voters.includes(nodeId));
@@ -150,11 +159,15 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     return this.withLatestAddresses(this.#membership).nodes;
   }
 
-  /** The membership with the latest address of each node first, then those that it records. */
+  /**
+   * Returns the membership with each node's addresses from the registry first, followed by the addresses in the
+   * membership itself.
+   */
   withLatestAddresses(membership: Membership): Membership {
     const nodes = membership.nodes.map((record) => {
       const latest = this.#latestAddresses.get(record.peerId) ?? [];
-      // Pages must not dial a former proxy. A recorded WebSocket stays only if members may have no other way.
+      // A recorded WebSocket address may belong to a former proxy, which browsers must not dial. It is kept only if the
+      // member has no newer address, or no other kind of recorded address.
       const direct = record.addresses.filter((address) => !isWebSocketAddress(address));
       const addresses = [...latest, ...(latest.length > 0 && direct.length > 0 ? direct : record.addresses)];
       return { ...record, addresses: selectAddresses(addresses) };
@@ -184,7 +197,8 @@ export class PeerDirectory implements RaftPeers, PeerGate {
     switch (protocol) {
       case PROTOCOL_IDS.admission:
       case PROTOCOL_IDS.client:
-      // Peers prove in each message which document they may read.
+      // These two protocols are open to all, because each message carries its own proof that the peer may read the
+      // document.
       case DOCUMENTS_PROTOCOL:
       case PRESENCE_PROTOCOL:
         return true;
@@ -205,7 +219,7 @@ export class PeerDirectory implements RaftPeers, PeerGate {
       case RELAYED_PROTOCOL:
         return this.isNode(peerId);
       case RELAY_PROTOCOL:
-        // Clients use it too: the leader may be reachable only through a relay.
+        // Clients may use the relay too, because the leader may be reachable only through a relay.
         return this.isNode(peerId) || this.#greeted.has(peerId);
       default:
         return false;

@@ -14,7 +14,7 @@ export interface UnauthenticatedPeersDeps {
  */
 export class UnauthenticatedPeers {
   readonly #deps: UnauthenticatedPeersDeps;
-  /** In the order in which they connected. */
+  /** The timeout of each unauthenticated peer, in the order in which the peers connected. */
   readonly #timers = new Map<PeerId, CancelTimer>();
 
   constructor(deps: UnauthenticatedPeersDeps) {
@@ -33,7 +33,7 @@ export class UnauthenticatedPeers {
     this.#timers.set(peerId, cancel);
   }
 
-  /** The peer has authenticated itself, or is gone. */
+  /** Cancels the timeout of a peer that has authenticated itself or has disconnected. */
   remove(peerId: PeerId): void {
     this.#timers.get(peerId)?.();
     this.#timers.delete(peerId);

@@ -13,9 +13,15 @@ export interface BackupServiceDeps extends Omit<BackupSourceDeps, "wallMs" | "is
   readonly access: ClientAccess;
 }
 
-/** The flags in the header of the stream. SPEC.md of `@aspenjs/protocol`, section 11. */
+/**
+ * A flag in the header of a backup stream: leave out lost large values. See section 11 of SPEC.md of
+ * `@aspenjs/protocol`.
+ */
 const SKIP_LOST_VALUES = 1;
-/** Clients of earlier releases fail on a chunk that they do not know. */
+/**
+ * A header flag with which the client asks for a report of omitted content. It is optional because clients of earlier
+ * releases fail on that unknown chunk.
+ */
 const REPORT_OMISSIONS = 2;
 const LOGGED_KEYS_MAX = 5;
 const NOT_ALL_KEYS = "a backup holds all keys, and this ticket is for some; use one without prefixes";
@@ -66,7 +72,9 @@ export function serveBackups(deps: BackupServiceDeps): void {
   });
 }
 
-/** The client hears from this node at least every `streamProgressMs`, even while the next bytes are being read. */
+/**
+ * Writes the backup to the stream. While the next bytes are being read, it sends a heartbeat every `streamProgressMs`.
+ */
 async function send(
   stream: TransportStream,
   source: AsyncGenerator<Uint8Array, void>,
@@ -75,7 +83,7 @@ async function send(
   try {
     for (let next = source.next(); ;) {
       const result = await waitAtMost(clock, limits.streamProgressMs, next);
-      // The ticket may have expired or been revoked.
+      // The ticket is checked again for each part, because it may have expired or been revoked during the backup.
       access.authorizeStream(BACKUP_STREAM, stream.peerId, undefined, NOT_ALL_KEYS);
       if (result === undefined) {
         await stream.write(BACKUP_WORKING);

@@ -3,7 +3,8 @@
  *
  * Invariants
  * KK1  A backup has everything that was acknowledged before it was asked for, and is the state as of one log entry.
- * KK2  The blobs that its entries name stay on this node until the backup has ended, even if no key names them any more.
+ * KK2  The blobs that its entries name stay on this node until the backup has ended, even if no key names them any
+ *      more.
  * KK3  Memory holds two parts at most, however large the state is.
  * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
  *      Keys of documents whose content is left out are reported.
@@ -22,40 +23,50 @@ import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts
 import { DocumentCopies, type CopiedDocuments, type DocumentContent } from "./document-copies.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 
-/** The blobs of this node. */
+/** The access that a backup needs to the blobs (large values) of this node. */
 export interface BackupBlobs {
-  /** Keeps these blobs here until `release`, whether or not they have arrived yet. */
+  /**
+   * Protects these blobs from garbage collection on this node until `release`, whether or not they have arrived yet.
+   */
   hold(blobs: readonly ValueBlob[]): { release(): void };
   readonly lost: Pick<LostValues, "keysOf">;
   isHere(blob: ValueBlob): boolean;
-  /** These blobs, and all that belong to them and are here. @throws AspenError */
+  /** Returns these blobs, plus those child blobs of directories among them that this node has. @throws AspenError */
   withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]>;
-  /** `undefined` if it is not here, or not complete. */
+  /** Returns the blob with this hash, or `undefined` if this node lacks all or part of it. */
   find(hash: string): ValueBlob | undefined;
-  /** Brings it here from other members. @throws AspenError */
+  /** Fetches the blob from other members to this node. @throws AspenError */
   fetch(blob: ValueBlob): Promise<void>;
-  /** The content, which is fetched from other members if it is not here. @throws AspenError */
+  /**
+   * Reads the content of the blob, which is first fetched from other members if this node lacks it.
+   * @throws AspenError
+   */
   read(blob: ValueBlob): AsyncIterable<Uint8Array>;
 }
 
 export interface BackupSourceDeps {
   readonly state: Pick<ConsensusGateway, "freshen">;
-  /** Without it the node stores no large values. */
+  /** `undefined` on a node that stores no large values. */
   readonly blobs: BackupBlobs | undefined;
-  /** Without it the node has no documents. */
+  /** `undefined` on a node that has no documents. */
   readonly documents: CopiedDocuments | undefined;
   readonly clusterId: string;
   readonly release: string;
   readonly wallMs: () => number;
-  /** The backup then has the keys of lost values without their content. */
+  /**
+   * Whether to go on if no member has the content of a large value. The backup then has its key without the content.
+   */
   readonly isSkippingLostValues: boolean;
   readonly onOmitted: (omissions: BackupOmissions) => void;
 }
 
-/** How often a newer snapshot may replace the one of a backup before it is open. */
+/** How often a backup tries to open a snapshot, which a newer snapshot may replace before it is open. */
 const ATTEMPTS_MAX = 5;
 
-/** @throws AspenError `unavailable` without a quorum; `unsupported`; `corrupt`, `disk_full` */
+/**
+ * Yields the bytes of a backup.
+ * @throws AspenError `unavailable` without a quorum; `unsupported`; `corrupt`, `disk_full`
+ */
 export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8Array, void> {
   const reader = await openSnapshotReader(deps);
   let held: ReturnType<BackupBlobs["hold"]> | undefined;
@@ -112,7 +123,10 @@ async function fetchBlobs(
   throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
 }
 
-/** Asks the members only once for content that none of them has. */
+/**
+ * Gives the backup of documents access to blobs. It remembers which blobs no member has, so that each is requested only
+ * once.
+ */
 function documentContentOf(blobs: BackupBlobs | undefined): DocumentContent {
   const absent = new Set<string>();
   return {
@@ -128,7 +142,10 @@ function documentContentOf(blobs: BackupBlobs | undefined): DocumentContent {
   };
 }
 
-/** What no member has is left out and reported: the document gets it when the peer that has it connects again. */
+/**
+ * Adds the blobs that documents reference to the list. A blob that no member has is left out and reported through
+ * `onOmitted`. The document gets it later, when the peer that has it connects again.
+ */
 function withDocumentBlobs(
   named: readonly ValueBlob[],
   copies: DocumentCopies | undefined,
@@ -144,7 +161,9 @@ function withDocumentBlobs(
   return [...all.values()];
 }
 
-/** (KK1) */
+/**
+ * Opens a snapshot after a linearizable read, so that the backup has every write that was acknowledged before it (KK1).
+ */
 async function openSnapshotReader({ state }: BackupSourceDeps): Promise<SnapshotReader> {
   const machine = await state.freshen("linearizable");
   if (machine.openReader !== undefined) {
@@ -168,7 +187,10 @@ async function openSnapshotReader({ state }: BackupSourceDeps): Promise<Snapshot
   }
 }
 
-/** After `unavailable` the client asks another node. */
+/**
+ * Reports a failed snapshot as `unavailable`, unless the disk is full, because that code makes the client ask another
+ * node.
+ */
 function noSnapshotError({ code, message }: { readonly code: string; readonly message: string }): AspenError {
   const reason = `this node cannot take a snapshot for the backup: ${message}`;
   return new AspenError(code === "disk_full" ? "disk_full" : "unavailable", reason);
@@ -194,17 +216,17 @@ function totalBytes(items: readonly { readonly byteLength: number }[]): number {
   return items.reduce((sum, { byteLength }) => sum + byteLength, 0);
 }
 
-/** The next entries are read while these are being sent. */
+/** Yields the key-value entries page by page, and reads the next page while the current one is being sent. */
 async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
   let next = reader.entriesAfter("");
   for (;;) {
     const page = await next;
     if (page === undefined) return;
     next = reader.entriesAfter(page.lastKey);
-    // The reader is closed in between if the client leaves.
+    // If the client disconnects, the reader is closed and this prefetch fails. That must not be an unhandled rejection.
     next.catch(() => undefined);
     const part = writer.part("entries", page.part);
-    // The reader of another backend may keep its bytes.
+    // `release` is optional, because the reader of another storage backend may keep the bytes of its pages.
     page.release?.();
     yield part;
   }

@@ -22,7 +22,7 @@ interface MissingKey {
 /** The content of the large values of documents. */
 export interface DocumentContent {
   isHere(hash: string): boolean;
-  /** Resolves also if no reachable member has it. @throws AspenError */
+  /** Fetches the blob from other members. It also resolves if no reachable member has it. @throws AspenError */
   fetch(blob: ValueBlob): Promise<void>;
 }
 
@@ -41,12 +41,12 @@ const FILE_SYSTEM: TemporaryFiles = {
   },
 };
 
-/** Copies of the documents that a snapshot lists, as files for temporary use. */
+/** Temporary files for a backup, into which the documents that a snapshot lists have been copied. */
 export class DocumentCopies {
   readonly documents: readonly BackupDocument[];
-  /** Hashes of large values that the documents name. */
+  /** The hashes of the large values that the documents reference. */
   readonly blobHashes: ReadonlySet<string>;
-  /** Those of them that this node lacks. */
+  /** The large values that the documents reference and this node lacks. */
   readonly missingBlobs: readonly ValueBlob[];
   /** The keys whose current value is one of the missing blobs. */
   readonly missingKeys: readonly MissingKey[];
@@ -68,7 +68,8 @@ export class DocumentCopies {
   }
 
   /**
-   * The copies are newer than the snapshot. If they were older, a restored cluster would delete keys that it has imported since.
+   * Copies each document into a temporary file. The files must be newer than the snapshot: if they were older, a
+   * restored cluster would delete the keys that it had imported from the document in between.
    * @param source `undefined` on a node without documents
    * @throws AspenError if a document of the snapshot cannot be copied
    */
@@ -97,7 +98,8 @@ export class DocumentCopies {
         const path = pathOf(directory, documentId);
         const copyOpen = async (document: SharedDocument): Promise<void> => {
           await fetchAwaited(document, content);
-          // Values may be replaced while the file is written.
+          // The referenced blobs are collected before and after, because values may be replaced while the file is
+          // written.
           values.add(name, document);
           await document.copyTo(path);
           values.add(name, document);
@@ -122,7 +124,10 @@ export class DocumentCopies {
   }
 }
 
-/** The copy lists the content that its document still waits for. A restored node has no peer that could end the wait. */
+/**
+ * Fetches the blobs that the document marks as missing, and clears those marks. Otherwise the marks would be in the
+ * backup, and a restored node would wait for content from a peer that it does not have.
+ */
 async function fetchAwaited({ replica }: SharedDocument, content: DocumentContent): Promise<void> {
   for (const position of Array.from(replica.set.blobs.missingPositions())) {
     const value = replica.set.readAt(position)?.entry.content;
@@ -132,7 +137,7 @@ async function fetchAwaited({ replica }: SharedDocument, content: DocumentConten
   }
 }
 
-/** The large values of documents. */
+/** Collects the large values that documents reference, and notes which of them this node lacks. */
 class NamedValues {
   readonly hashes = new Set<string>();
   readonly missing = new Map<string, ValueBlob>();
@@ -143,7 +148,10 @@ class NamedValues {
     this.#isHere = isHere;
   }
 
-  /** Asks the blob store, because the document does not know about content that the store has lost. */
+  /**
+   * Adds the large values of one document. It asks the blob store which are present, because the document does not know
+   * about content that the store has lost.
+   */
   add(name: string, document: SharedDocument): void {
     const { set } = document.replica;
     for (const { hash } of document.references()) {

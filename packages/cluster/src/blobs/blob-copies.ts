@@ -1,12 +1,12 @@
 /**
- * Copies blobs to the members that must store them.
+ * Replicates blobs to the members that must store them. Those members are called the homes of the blob.
  *
  * Invariants
- * KZ1  A write of a blob is proposed when the content is durable on as many members as the settings say. By default these are
- *      all voters that can be reached, at most three, and at least a majority of those three.
- * KZ2  Every member computes the same homes of a blob: the voters with the highest rank for its hash. Members that are lost
- *      do not count. Each home fetches what it lacks. A copy without a vote is a home of every blob: it must be able to take
- *      a vote at once, and its rank depends on which voters leave.
+ * KZ1  A write of a blob is proposed when the content is durable on as many members as the settings say. By default
+ *      these are all voters that can be reached, at most three, and at least a majority of those three.
+ * KZ2  Every member computes the same homes of a blob: the voters with the highest rank for its hash. Members that are
+ *      lost do not count. Each home fetches what it lacks. An instance without a vote is a home of every blob: it must
+ *      be able to take a vote at once, and its rank depends on which voters leave.
  */
 import { createHash } from "node:crypto";
 import {
@@ -43,13 +43,16 @@ export interface BlobCopiesDeps {
   readonly peers: Pick<PeerClient, "keepBlob">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** A member keeps a blob for this long after the last key has stopped naming it. */
+  /** A member keeps a blob for this long after the last key has stopped referencing it. */
   readonly graceMs: number;
-  /** `undefined`: the default of KZ1. */
+  /**
+   * How many members must store each blob. `undefined` means the reachable voters, at most three, and at least a
+   * majority of that number (KZ1).
+   */
   readonly replicas: number | undefined;
-  /** Members that have been away for so long that others take their place. */
+  /** Whether a member has been away for so long that other members take over its blobs. */
   readonly isLost: (nodeId: NodeId) => boolean;
-  /** More peers that may have a blob, if the node knows where to ask. */
+  /** Finds further peers that may have a blob. It is left out if the node has no DHT to ask. */
   readonly findProviders?: ((hash: string) => AsyncIterable<PeerAddress>) | undefined;
   /** Free space for content; `undefined` if the system does not report it. */
   readonly availableBytes: () => Promise<number | undefined>;
@@ -65,14 +68,17 @@ interface Confirmed {
 
 export class BlobCopies {
   readonly #deps: BlobCopiesDeps;
-  /** Blobs that were found on enough members a moment ago. */
+  /** The blobs that were recently confirmed to be on enough members, by hash. They need not be replicated again. */
   readonly #confirmed = new Map<string, Confirmed>();
 
   constructor(deps: BlobCopiesDeps) {
     this.#deps = deps;
   }
 
-  /** (KZ2) */
+  /**
+   * Whether this node must store the blob: it is among the voters with the highest rank for the hash, or is an instance
+   * without a vote. If there are no more voters than replicas, every member stores every blob (KZ2).
+   */
   isHome(hash: string, voters = this.#deps.directory.membership.voters): boolean {
     const { nodeId, directory, roster, replicas = REPLICAS_DEFAULT } = this.#deps;
     if (voters.length <= replicas) return isMember(directory.membership, nodeId);
@@ -80,14 +86,15 @@ export class BlobCopies {
     return this.#ranked(hash, voters).slice(0, replicas).includes(nodeId);
   }
 
-  /** Changes when blobs may have other homes. */
+  /** A string that changes whenever the assignment of blobs to members may have changed. */
   get homesKey(): string {
     const { voters, learners } = this.#deps.directory.membership;
     return JSON.stringify([voters.filter((voter) => !this.#deps.isLost(voter)), learners]);
   }
 
   /**
-   * (KZ1) Resolves when enough members have the blob and protect it.
+   * Replicates a blob, and resolves when enough members have it and protect it. Only then may its write be proposed
+   * (KZ1).
    * @throws AspenError `disk_full`, `unavailable`
    */
   async spread(blob: ValueBlob, ticketId?: string, signal?: AbortSignal): Promise<void> {
@@ -100,7 +107,7 @@ export class BlobCopies {
     const ranked = this.#ranked(blob.hash, voters);
     const wanted = Math.min(replicas ?? REPLICAS_DEFAULT, voters.length);
     const needed = replicas === undefined ? Math.floor(wanted / 2) + 1 : wanted;
-    // This node has the content already, or serves the others from one place.
+    // This node fetches the blob first if it lacks it, so that the other members can all fetch it from here.
     await this.fetchHere(blob, [], signal);
     const others = ranked.filter((other) => other !== nodeId);
     const asked = new CopyCount(ranked.includes(nodeId) ? 1 : 0, { wanted, needed, clock });
@@ -113,7 +120,8 @@ export class BlobCopies {
     };
     const asking = Promise.all(Array.from({ length: Math.max(0, wanted - asked.count) }, askNext));
     await asked.wait(asking, signal);
-    // A new voter has fetched only what keys named before, and an old one may leave.
+    // If the voters have changed meanwhile, replicate again: a new voter has fetched only the blobs that keys
+    // referenced before, and an old voter may leave.
     if (JSON.stringify(directory.membership.voters) !== members) return this.spread(blob, ticketId, signal);
     this.#forgetOldConfirmations();
     this.#confirmed.set(blob.hash, { atMs: clock.nowMs(), members });
@@ -124,12 +132,12 @@ export class BlobCopies {
     return Math.min(limits.blobConfirmedMs, this.#deps.graceMs / 2);
   }
 
-  /** Forgets that the blob was confirmed, because its copies may be gone. */
+  /** Forgets that the blob was confirmed on enough members, because its replicas may be gone. */
   forget(hash: string): void {
     this.#confirmed.delete(hash);
   }
 
-  /** Whether this node has a blob, and all that a sequence names. */
+  /** Whether this node has the whole blob and, if it is a sequence (a list of child blobs), all its children. */
   async isHere({ hash, format }: ValueBlob): Promise<boolean> {
     const { store, clock } = this.#deps;
     if (store.status(hash).kind !== "complete") return false;
@@ -150,7 +158,7 @@ export class BlobCopies {
   /** Fetches what this node lacks of a blob, first from these members. @throws AspenError `disk_full`, `unavailable` */
   async fetchHere(blob: ValueBlob, first: readonly PeerId[] = [], signal?: AbortSignal): Promise<void> {
     const { exchange, directory, transport, nodeId } = this.#deps;
-    // Another call may have recorded the blob, and not synced it yet.
+    // Flush even if the blob is present, because a concurrent call may have recorded it without syncing yet.
     if (await this.isHere(blob)) return this.#deps.store.catalog.flush();
     await this.assertRoom(blob.byteLength);
     const connected = new Set(transport.connectedPeers);
@@ -184,7 +192,10 @@ export class BlobCopies {
     );
   }
 
-  /** Leaves space for the log and the state, without which the node would stop. @throws AspenError `disk_full` */
+  /**
+   * Refuses a blob that would use up the space reserved for the log and the state, without which the node would stop.
+   * @throws AspenError `disk_full`
+   */
   async assertRoom(byteLength: number): Promise<void> {
     const availableBytes = await this.#deps.availableBytes();
     if (availableBytes === undefined || availableBytes - byteLength >= limits.blobReserveBytes) return;
@@ -209,7 +220,10 @@ export class BlobCopies {
     }
   }
 
-  /** All voters that are not lost, the best first. */
+  /**
+   * Sorts the voters by their rank for this hash, highest first (rendezvous hashing). Voters that have been away for
+   * long are left out.
+   */
   #ranked(hash: string, voters: readonly NodeId[]): NodeId[] {
     const { nodeId, isLost } = this.#deps;
     const present = voters.filter((voter) => voter === nodeId || !isLost(voter));
@@ -265,7 +279,10 @@ class CopyCount {
     if (this.#failure === undefined || isLackOfSpace(failure)) this.#failure = failure;
   }
 
-  /** Once there are as many as needed, a member that takes far longer than the others is left behind. */
+  /**
+   * Waits until the `needed` number of members has the blob. It then waits only a limited time for the `wanted` number,
+   * so that one slow member does not delay the write.
+   */
   async wait(asking: Promise<unknown>, signal: AbortSignal | undefined): Promise<void> {
     const { clock, wanted, needed } = this.#options;
     await unlessAborted(Promise.race([asking, this.#reached.promise]), signal);

@@ -2,8 +2,8 @@
  * Keeps the blobs of this node as the applied state needs them: fetches what is missing, and removes what no key names.
  *
  * Invariants
- * KX1  Garbage is collected only when this node knows all references, as of a moment at which it had applied everything that
- *      was acknowledged. Blobs of writes that were admitted later are protected by `BlobsUnderWay`.
+ * KX1  Garbage is collected only when this node knows all references, as of a moment at which it had applied everything
+ *      that was acknowledged. Blobs of writes that were admitted later are protected by `BlobsUnderWay`.
  * KX2  A failure leaves the blobs as they are, and the work is tried again.
  */
 import {
@@ -37,7 +37,7 @@ export interface BlobKeeperDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
-  /** Resolves when the content of all documents is protected from removal. @throws AspenError */
+  /** Resolves when the blobs of all documents are protected from garbage collection. @throws AspenError */
   readonly protectDocuments: () => Promise<void>;
   readonly graceMs: number;
 }
@@ -46,7 +46,7 @@ export interface ContentRequest {
   readonly voters: readonly NodeId[];
   readonly signal: AbortSignal;
   readonly isOnline: (nodeId: NodeId) => boolean;
-  /** At most this many blobs are still to be fetched. */
+  /** Reports progress, with an upper bound of the blobs that are still to be fetched. */
   readonly onLeft: (count: number) => void;
 }
 
@@ -58,9 +58,9 @@ const REPAIR = "the repair of large values";
 
 export class BlobKeeper {
   readonly #deps: BlobKeeperDeps;
-  /** Referenced, and not complete here as far as this node knows. */
+  /** The blobs that keys reference and that this node lacks in whole or in part, by hash. */
   readonly #missing = new Map<string, ValueBlob>();
-  /** Blobs among them that were complete before. */
+  /** The hashes of blobs that were complete on this node, and were then found damaged. */
   readonly #damaged = new Set<string>();
   /** Blobs whose last fetch failed because of a storage fault. */
   readonly #unstored = new Set<string>();
@@ -86,18 +86,19 @@ export class BlobKeeper {
     await this.#rounds.stop();
   }
 
-  /** Since the node started. */
+  /** The numbers of damaged and of repaired blobs since the node started. */
   get repairs(): BlobRepairs {
     return { damagedBlobs: this.#damagedCount, repairedBlobs: this.#repairedCount };
   }
 
-  /** Some parts of a complete blob were found to be damaged, and are missing now. */
+  /** Schedules the repair of a blob in which verification has found damaged parts. Those parts now count as missing. */
   noteDamage(hash: string, damagedBytes: number): void {
     const { references, logger, copies } = this.#deps;
     copies.forget(hash);
     const blob = references.find(hash);
     const hasSequences = references.blobs.some(({ format }) => format === "sequence");
-    // A blob that no key names will soon be collected, unless it belongs to a sequence.
+    // A blob that no key references will soon be garbage-collected and needs no repair, unless it may be the child of a
+    // sequence.
     if (blob === undefined && references.isScanned && !hasSequences) return;
     logger.log("warn", "a large value was damaged on the disk, and is fetched again", { hash, damagedBytes });
     if (!this.#damaged.has(hash)) this.#damagedCount += 1;
@@ -107,7 +108,10 @@ export class BlobKeeper {
     else this.#missing.set(hash, blob);
   }
 
-  /** Fetches all blobs of which this node is a home with these voters, except those that no running member has. */
+  /**
+   * Fetches all blobs that this node must store if the cluster has these voters, except those that no running member
+   * has.
+   */
   async fetchAll({ voters, signal, isOnline, onLeft }: ContentRequest): Promise<void> {
     const { references, copies, lost, clock } = this.#deps;
     if (!references.isScanned) await references.scan();
@@ -125,7 +129,10 @@ export class BlobKeeper {
     });
   }
 
-  /** @throws AspenError `unavailable` if this node does not know the current state */
+  /**
+   * Removes the blobs that nothing references any more.
+   * @throws AspenError `unavailable` if this node does not know the current state
+   */
   async collect(isDryRun: boolean): Promise<CollectedBlobs> {
     const { store, state, references, underWay } = this.#deps;
     await state.freshen("linearizable");
@@ -140,7 +147,10 @@ export class BlobKeeper {
     return Math.min(limits.blobCollectMs, Math.max(limits.blobKeepMs, this.#deps.graceMs));
   }
 
-  /** A step that fails does not keep the others from running (KX2). */
+  /**
+   * Runs one round: finds missing blobs, collects garbage and repairs. A step that fails is tried again in a later
+   * round (KX2), and does not stop the other steps once the references are known.
+   */
   async #work(): Promise<void> {
     const { references, store, clock, faults } = this.#deps;
     const nowMs = clock.nowMs();
@@ -159,7 +169,8 @@ export class BlobKeeper {
       await references.scan();
       this.#reviewAtMs = nowMs;
     }
-    // When a member is lost, others must take over its blobs.
+    // All blobs are checked again when the members change, because the others must take over the blobs of a lost
+    // member.
     const isReview = nowMs >= this.#reviewAtMs || copies.homesKey !== this.#homesKey;
     if (isReview) {
       this.#reviewAtMs = nowMs + limits.blobReviewMs;
@@ -173,7 +184,10 @@ export class BlobKeeper {
     if (isReview) faults.clear(REVIEW);
   }
 
-  /** A round ends when most fetches fail, or after so long that garbage and new references need attention. */
+  /**
+   * Fetches the missing blobs. It stops early when most fetches fail, or when it is time to collect garbage and look at
+   * new references again.
+   */
   async #repair(): Promise<void> {
     const { references, lost, clock, logger, faults } = this.#deps;
     const endMs = clock.nowMs() + limits.blobCollectMs;

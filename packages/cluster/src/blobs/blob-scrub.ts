@@ -2,8 +2,8 @@
  * Looks for damage in the blobs of this node, and has it repaired.
  *
  * Invariants
- * KJ1  Every complete blob is compared with its hash once in `blobScrubMs`, and at once when a member has received wrong
- *      content of it. On a large store, the speed limit makes a pass longer.
+ * KJ1  Every complete blob is compared with its hash once in `blobScrubMs`, and at once when a member has received
+ *      wrong content of it. On a large store, the speed limit makes a pass longer.
  * KJ2  Damaged groups count as missing from then on, so that no client and no member gets them.
  * KJ3  A pass that a client has asked for begins at once with the first blob, in place of one that is under way.
  */
@@ -17,30 +17,30 @@ export interface BlobScrubDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
-  /** Parts of this blob are missing now. */
+  /** Called when verification has found damaged parts in a blob, which count as missing from then on. */
   readonly onDamaged: (hash: string, damagedBytes: number) => void;
 }
 
 const SECOND_MS = 1_000;
-/** The speed limits hold for each of these periods. */
+/** The limits on bytes per second are enforced in time slices of this length. */
 const PACE_MS = 100;
 const PAGE_BLOBS = 100;
 const TASK = "the verification of large values";
-/** After a pass that could not list the blobs. */
+/** The delay before the next verification pass, if the last one could not list the blobs. */
 const RETRY_MS = 600_000;
 
 export class BlobScrub {
   readonly #deps: BlobScrubDeps;
-  /** Members have received wrong content of these. */
+  /** The hashes of blobs for which a member has received wrong content from this node. They are verified next. */
   readonly #doubtful = new Set<string>();
   readonly #stopping = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #wake: () => void = () => {};
   /** Bytes that may be read before the next pause. */
   #allowedBytes = 0;
-  /** The latest pass that a client has asked for. */
+  /** The progress of the latest verification pass that a client has asked for. */
   #requested: { -readonly [Field in keyof BlobVerification]: BlobVerification[Field] } = newVerification(false);
-  /** Why that pass ended early. */
+  /** The error that ended the verification pass that a client asked for, if it ended early. */
   #requestedFailure: AspenError | undefined;
   #unreadableCount = 0;
 
@@ -62,13 +62,19 @@ export class BlobScrub {
     if (this.#doubtful.size < limits.blobDoubtsMax) this.#doubtful.add(hash);
   }
 
-  /** @throws AspenError if the pass could not list the blobs, so that it does not look complete */
+  /**
+   * The progress of the pass that a client has asked for.
+   * @throws AspenError if the pass could not list the blobs, so that it does not look complete
+   */
   get verification(): BlobVerification {
     if (this.#requestedFailure !== undefined) throw this.#requestedFailure;
     return { ...this.#requested };
   }
 
-  /** Begins to compare all blobs now (KJ3), unless it does so already. */
+  /**
+   * Starts verifying all blobs at once, in place of the background pass (KJ3). It does nothing if a requested pass is
+   * running already.
+   */
   verifyNow(): void {
     if (this.#requested.isRunning) return;
     this.#requested = newVerification(true);
@@ -78,7 +84,7 @@ export class BlobScrub {
 
   /**
    * Compares some bytes of a blob with its hash.
-   * @returns the damaged bytes
+   * @returns the number of damaged bytes
    * @throws AspenError if the store cannot be read
    */
   async verify(hash: string, options: Omit<VerifyOptions, "signal">): Promise<number> {
@@ -100,7 +106,7 @@ export class BlobScrub {
     }
   }
 
-  /** @returns whether the blobs could be listed */
+  /** Verifies all blobs once. @returns whether the blobs could be listed */
   async #pass(): Promise<boolean> {
     const { faults } = this.#deps;
     const { isRunning: isRequested } = this.#requested;
@@ -137,12 +143,12 @@ export class BlobScrub {
       if (damagedBytes !== 0) progress.damagedBlobs += 1;
       await this.#verifyDoubtful();
     }
-    // Blobs may have come or gone.
+    // The total is corrected, because blobs may have been added or removed during the pass.
     progress.totalBytes = progress.verifiedBytes;
     progress.isRunning = false;
   }
 
-  /** All complete blobs, until the node stops. */
+  /** Yields all complete blobs, and ends early if the node stops. */
   async *#blobs(): AsyncGenerator<ListedBlob, void> {
     const { store } = this.#deps;
     for (let page = store.list({ limit: PAGE_BLOBS }); page.length > 0;) {
@@ -150,7 +156,7 @@ export class BlobScrub {
         if (this.#stopping.signal.aborted) return;
         if (blob.isComplete) yield blob;
       }
-      // A page takes the time of a database query, and there may be many.
+      // Yield to the event loop between pages, because each page is a synchronous database query and there may be many.
       await this.#pause(0);
       page = store.list({ limit: PAGE_BLOBS, after: page.at(-1)?.hash ?? "" });
     }
@@ -163,7 +169,10 @@ export class BlobScrub {
     }
   }
 
-  /** @returns the damaged bytes, or `undefined` if the disk fails */
+  /**
+   * Verifies one blob within the speed limit.
+   * @returns the number of damaged bytes, or `undefined` if the disk fails
+   */
   async #tryVerify(hash: string, onVerified: (byteLength: number) => void = () => {}): Promise<number | undefined> {
     try {
       return await this.verify(hash, {

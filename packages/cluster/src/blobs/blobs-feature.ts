@@ -19,10 +19,10 @@ interface Uses {
   readonly documents: () => NodeDocuments | undefined;
 }
 
-/** Members that have been away for this long do not count among the homes of a blob. */
+/** After a member has been away for this long, other members take over storing its blobs. */
 const LOST_MS = 600_000;
 
-/** Without a blob store, the node refuses all requests about large values. */
+/** Adds large values to a node. Without a blob store, the node refuses all requests about them. */
 export function blobsFeature(node: BlobNeeds, uses: Uses) {
   const largeValues = createLargeValues(node, uses);
   largeValues?.serve(uses.clients.local, uses.clients.access);
@@ -64,7 +64,7 @@ function createLargeValues(node: BlobNeeds, { registry, documents }: Uses): Larg
     isShared: (peerId, hash) => documents()?.sync.mayRead(peerId, hash) === true,
     protectDocuments: async () => await documents()?.protectContent(),
     content: node.discovery?.content,
-    // A node that measures its disk has its reserve instead.
+    // A node that measures its disk needs no such check, because `SpaceGuard` keeps its reserve of free space.
     availableBytes: async () => (node.measureDisk ? undefined : observation?.diskAvailableBytes()),
   });
 }

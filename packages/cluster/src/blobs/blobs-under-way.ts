@@ -3,14 +3,14 @@ import type { BlobHold, BlobStore } from "@aspenjs/blobs";
 
 interface BlobUnderWay {
   readonly hold: BlobHold;
-  /** The tickets under which clients have added it. */
+  /** The ids of the tickets of the clients that have uploaded this blob. */
   readonly ticketIds: Set<string>;
   untilMs: number;
 }
 
 /**
- * Blobs that are stored, and that no key names yet. Each is protected for `keepMs`, which is far longer than a write takes
- * once the leader has found enough copies.
+ * Protects blobs from garbage collection between their upload and the write that references them. Each is protected for
+ * `keepMs`, which is far longer than a write takes once the leader has found enough replicas.
  */
 export class BlobsUnderWay {
   readonly #store: BlobStore;
@@ -24,7 +24,10 @@ export class BlobsUnderWay {
     this.#keepMs = keepMs;
   }
 
-  /** Call it before the content is fetched or added, and again when a write needs it. */
+  /**
+   * Protects a blob for `keepMs` from now. Call it before the content is fetched or added, and again when a write needs
+   * it.
+   */
   keep({ hash, format }: ValueBlob, ticketId: string | undefined): void {
     let blob = this.#blobs.get(hash);
     if (blob === undefined) {
@@ -36,7 +39,10 @@ export class BlobsUnderWay {
     if (ticketId !== undefined) blob.ticketIds.add(ticketId);
   }
 
-  /** A key names the blob now. Another write of the same content may still be under way. */
+  /**
+   * Shortens the protection of a blob that a key now references. It does not end at once, because another write of the
+   * same content may still be running.
+   */
   noteNamed(hash: string, graceMs: number): void {
     const blob = this.#blobs.get(hash);
     if (blob !== undefined) blob.untilMs = Math.min(blob.untilMs, this.#clock.nowMs() + graceMs);

@@ -16,7 +16,8 @@ export async function fetchEach<Item>(
   })();
   const work = async (): Promise<void> => {
     for (const [position, item] of queue) {
-      // Content that is here already needs no I/O, which would let other work run.
+      // Yield to the event loop regularly. A blob that is present already needs no I/O, so the loop could otherwise
+      // block other work.
       if (position % ITEMS_PER_TURN === 0) await new Promise<void>((resolve) => clock.defer(resolve));
       await fetch(item);
     }

@@ -3,7 +3,7 @@
  *
  * Invariants
  * KQ1  Without the confirmation of every member, in the replicated state, no reference is proposed. Members that have
- *      confirmed once need not be up later, and neither do copies on the roster, whose release knows references.
+ *      confirmed once need not be up later, and neither do instances on the roster, whose release knows references.
  * KQ2  A client with key prefixes can only name blobs that it has added, or that its keys name.
  */
 import { AspenError, type NodeRecord, type ValueBlob } from "@aspenjs/api";
@@ -20,7 +20,7 @@ import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 import type { BlobCopies } from "./blob-copies.ts";
 
-/** What a request needs to say about its client. */
+/** The parts of a client's ticket that decide which blobs the client may use. */
 export interface BlobClientTicket {
   readonly id: string;
   readonly keyPrefixes: readonly string[];
@@ -39,9 +39,9 @@ export interface LargeValueGateDeps {
 export class LargeValueGate {
   readonly #deps: LargeValueGateDeps;
   readonly #members: SystemValue<readonly string[]>;
-  /** Writes that were admitted and have no result yet, by the hash that they name. */
+  /** For each blob hash, the number of writes that reference it, were admitted, and have no result yet. */
   readonly #admitted = new Map<string, number>();
-  /** Peer ids of members that this node knows to understand references. */
+  /** The peer ids of the members whose release is known to understand references to blobs. */
   readonly #confirmed = new Set<string>();
   #confirming: Promise<void> | undefined;
 
@@ -59,7 +59,10 @@ export class LargeValueGate {
     return this.#admitted.has(hash);
   }
 
-  /** Runs the write of a command with references, once their content is on enough members. @throws AspenError */
+  /**
+   * Checks that the client may reference these blobs, replicates them to enough members, and then runs the write.
+   * @throws AspenError
+   */
   async write<Result>(
     blobs: readonly ValueBlob[],
     ticket: BlobClientTicket,
@@ -68,7 +71,8 @@ export class LargeValueGate {
     await this.assertUnderstood();
     await this.#record();
     for (const { hash, format } of blobs) {
-      // A sequence can name the blobs of others.
+      // A ticket with key prefixes may not write a sequence (a list of blobs), because it could list the blobs of other
+      // clients.
       if (format === "sequence" && ticket.keyPrefixes.length > 0) throw sequenceError();
       if (this.#deps.mayRead(hash, ticket)) continue;
       const message = `this client has not added blob ${hash}. Add its content again`;
@@ -87,7 +91,10 @@ export class LargeValueGate {
     }
   }
 
-  /** (KQ1) @throws AspenError `value_too_large`, `unavailable` */
+  /**
+   * Checks that the release of every member understands references to blobs. None may be proposed before that (KQ1).
+   * @throws AspenError `value_too_large`, `unavailable`
+   */
   async assertUnderstood(): Promise<void> {
     this.#members.refresh();
     for (const peerId of this.#members.value ?? []) this.#confirmed.add(peerId);
@@ -96,7 +103,10 @@ export class LargeValueGate {
     await this.#confirming;
   }
 
-  /** (KQ1) Only the leader can write it down. */
+  /**
+   * Records in the replicated state that all current members understand references, so that they need not be up for
+   * later writes (KQ1). Only the leader can do this.
+   */
   async #record(): Promise<void> {
     const peerIds = this.#deps.directory.members.map(({ peerId }) => peerId);
     const isRecorded = (): boolean => peerIds.every((peerId) => this.#members.value?.includes(peerId) === true);

@@ -44,27 +44,30 @@ export interface LargeValuesDeps {
   readonly space?: SpaceGuard;
   readonly references: ReferencedBlobs;
   readonly state: ConsensusGateway;
-  /** Not started yet. */
+  /** The transport, which must not have been started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly peers: PeerClient;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
-  /** Resolves when the content of all documents is protected from removal. @throws AspenError */
+  /** Resolves when the blobs of all documents are protected from garbage collection. @throws AspenError */
   readonly protectDocuments: () => Promise<void>;
   readonly config: NodeConfig;
   readonly leader: () => NodeId | undefined;
   readonly roster: Pick<CopyRoster, "has">;
   readonly isLost: (nodeId: NodeId) => boolean;
   readonly availableBytes: () => Promise<number | undefined>;
-  /** Whether a peer that is not a node may read this blob, because a document that it shares names it. */
+  /** Whether a peer that is not a node may read this blob, because it shares a document that references the blob. */
   readonly isShared: (peerId: PeerId, hash: string) => boolean;
-  /** Where other nodes say which blobs they have. */
+  /** The DHT in which nodes announce which blobs they have, if the node uses one. */
   readonly content: ContentProviders | undefined;
 }
 
-/** Everything that a node does for values that lie outside of the replicated state. */
+/**
+ * Everything that a node does for large values. They are stored as blobs outside of the replicated state, which holds
+ * only references to them.
+ */
 export class LargeValues {
   readonly features: readonly string[] = [LARGE_VALUES];
   readonly lost: LostValues;
@@ -125,7 +128,7 @@ export class LargeValues {
     await Promise.all([this.#keeper.stop(), this.#scrub.stop(), this.#service?.stop(), this.#provided?.stop()]);
   }
 
-  /** Serves content to clients. */
+  /** Starts serving the uploads and downloads of clients. */
   serve(transport: Pick<Transport, "handle">, access: ClientAccess): void {
     this.#service = new ValueService({
       ...this.#deps,
@@ -141,14 +144,19 @@ export class LargeValues {
     });
   }
 
-  /** Keeps these blobs here until `release`, whether or not they have arrived yet. */
+  /**
+   * Protects these blobs from garbage collection on this node until `release`, whether or not they have arrived yet.
+   */
   hold(blobs: readonly ValueBlob[]): BlobHold {
     const hold = this.#deps.store.hold();
     for (const { hash, format = "raw" } of blobs) hold.protect({ hash, format });
     return hold;
   }
 
-  /** These blobs, and the children of the sequences among them, as far as those are here. @throws AspenError */
+  /**
+   * Returns these blobs, plus those children of the sequences (lists of blobs) among them that this node has.
+   * @throws AspenError
+   */
   async withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]> {
     const { store } = this.#deps;
     const all = new Map(blobs.map((blob) => [blob.hash, blob]));
@@ -166,25 +174,29 @@ export class LargeValues {
     return this.#deps.store.status(hash).kind === "complete";
   }
 
-  /** `undefined` if it is not here, or not complete. */
+  /** Returns the blob with this hash, or `undefined` if this node lacks all or part of it. */
   find(hash: string): ValueBlob | undefined {
     const status = this.#deps.store.status(hash);
     return status.kind === "complete" ? { hash, byteLength: status.byteLength } : undefined;
   }
 
-  /** Brings it here from other members. @throws AspenError */
+  /** Fetches the blob from other members to this node. @throws AspenError */
   fetch(blob: ValueBlob): Promise<void> {
     return this.lost.fetch(blob);
   }
 
-  /** The content, which is fetched from other members if it is not here. @throws AspenError */
+  /**
+   * Reads the content of the blob, which is first fetched from other members if this node lacks it.
+   * @throws AspenError
+   */
   async *read(blob: ValueBlob): AsyncGenerator<Uint8Array, void> {
     await this.lost.fetch(blob);
     try {
       yield* this.#deps.store.stream(blob.hash);
     } catch (error) {
       if (!AspenError.isCode(error, "corrupt")) throw error;
-      // The damaged parts then count as missing: another member has them, or the value is lost.
+      // Verifying marks the damaged parts as missing. The fetch then gets them from another member, or reports the
+      // value as lost.
       await this.#scrub.verify(blob.hash, {});
       await this.lost.fetch(blob);
       throw new AspenError("unavailable", `blob ${blob.hash} was damaged on this node, and is repaired`, {
@@ -196,12 +208,15 @@ export class LargeValues {
   /** Runs a write that puts references to these blobs into the state. @throws AspenError */
   write<Result>(blobs: readonly ValueBlob[], ticket: BlobClientTicket, write: () => Promise<Result>): Promise<Result> {
     const { leader, nodeId } = this.#deps;
-    // Another node would count the copies in vain.
+    // Refuse early on a follower, which would replicate the blobs and then be unable to propose the write.
     if (leader() !== nodeId) return Promise.reject(notLeaderError(leader()));
     return this.#gate.write(blobs, ticket, write);
   }
 
-  /** For another member: fetches the blob, and protects it for the write that needs it. @throws AspenError */
+  /**
+   * Fetches a blob at the request of another member, and protects it for the write that needs it.
+   * @throws AspenError
+   */
   async keep(peerId: PeerId, blob: ValueBlob, ticketId: string | undefined): Promise<void> {
     this.#underWay.keep(blob, ticketId);
     await this.#copies.fetchHere(blob, [peerId]);
@@ -229,7 +244,10 @@ export class LargeValues {
     return this.#keeper.repairs;
   }
 
-  /** @throws AspenError `conflict` */
+  /**
+   * Deletes this node's replica of a blob, and returns whether there was one.
+   * @throws AspenError `conflict` if keys still reference the blob
+   */
   async deleteHere(hash: string): Promise<boolean> {
     const { references, store, state } = this.#deps;
     // This node may not have applied the last deletion of a key yet.
@@ -250,7 +268,10 @@ export class LargeValues {
     throw new AspenError("unavailable", "this node is still scanning its keys for large values");
   }
 
-  /** A key that names a sequence lets its reader read the children. */
+  /**
+   * Whether the client may read a blob. A client that may read a key with a sequence (a list of blobs) may also read
+   * its children.
+   */
   async #mayReadContent(hash: string, ticket: BlobClientTicket): Promise<boolean> {
     if (this.#mayRead(hash, ticket)) return true;
     const isVisible = (key: string): boolean => ticket.keyPrefixes.some((prefix) => key.startsWith(prefix));
@@ -269,7 +290,7 @@ export class LargeValues {
     const { store, references } = this.#deps;
     const known = new Map<string, ValueBlob>();
     for (const blob of references.blobs) if (blob.hash > after) known.set(blob.hash, blob);
-    // Blobs without a key are there for clients that reach all keys.
+    // Blobs that no key references are listed only for clients whose ticket covers all keys.
     const stored = ticket.keyPrefixes.length > 0 ? [] : store.list({ limit, ...(after === "" ? {} : { after }) });
     for (const blob of stored) known.set(blob.hash, blob);
     const visible = [...known.values()].filter(({ hash }) => this.#mayRead(hash, ticket));
@@ -300,7 +321,7 @@ export class LargeValues {
 
   async delete(hash: string): Promise<number> {
     const { leader, nodeId, references, peers } = this.#deps;
-    // The leader knows the writes that are about to name it.
+    // Only the leader may delete a blob, because only it knows the pending writes that are about to reference the blob.
     if (leader() !== nodeId) throw notLeaderError(leader());
     if (references.keysOf(hash).length > 0 || this.#gate.isBeingWritten(hash)) {
       throw new AspenError("conflict", `keys name blob ${hash}. Delete them first`);
@@ -331,20 +352,20 @@ export class LargeValues {
     });
   }
 
-  /** `undefined` is this node. Members that are not connected are left out. */
+  /** Calls `run` for all members in parallel. For this node itself, the argument is `undefined`. */
   #onMembers<Result>(run: (member: NodeRecord | undefined) => Promise<Result>): Promise<Result[]> {
     const { directory, nodeId } = this.#deps;
     return Promise.all(directory.members.map((member) => run(member.nodeId === nodeId ? undefined : member)));
   }
 }
 
-/** A member that is away removes the blob with its garbage. */
+/** Ignores the failure to reach a member, because that member removes the blob later, in its own garbage collection. */
 function ignoreAbsence(error: unknown): false {
   if (error instanceof AspenError && error.retryable) return false;
   throw error;
 }
 
-/** A member that is away, or has an earlier release. */
+/** Ignores the failure of a request to a member that is unreachable or has an earlier release. */
 function ignoreFailure(error: unknown): [] {
   if (error instanceof AspenError) return [];
   throw error;

@@ -12,7 +12,10 @@ export interface LoneValuesDeps {
 /** Finds the large values that would be lost with the disk of this node. */
 export class LoneValues {
   readonly #deps: LoneValuesDeps;
-  /** For each value, its blobs that this node has. A directory consists of several. */
+  /**
+   * For the hash of each large value, the hashes of its blobs that this node has. A directory consists of several
+   * blobs.
+   */
   readonly #parts = new Map<string, readonly string[]>();
   readonly #confirmed = new Set<string>();
 
@@ -20,7 +23,10 @@ export class LoneValues {
     this.#deps = deps;
   }
 
-  /** The values that keys name and no peer has confirmed so far. It is valid before `ask` has resolved, too. */
+  /**
+   * The values that keys reference, that this node has, and that no peer has confirmed having so far. It may be read
+   * before `ask` has resolved.
+   */
   get blobs(): readonly ValueBlob[] {
     const { references, store } = this.#deps;
     const isLone = ({ hash }: ValueBlob): boolean =>

@@ -28,22 +28,25 @@ export interface FetchOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The limit of one question to a peer. */
+/** The most hashes that one request may ask a peer about. */
 export const ASKED_HASHES_MAX = 1_000;
 const KEYS_IN_MESSAGE_MAX = 5;
-/** So that the remedy fits into the message of an error. */
+/** Keys in an error message are cut to this length, so that the remedy still fits into the message. */
 const KEY_CHARACTERS_MAX = 80;
 
 export class LostValues {
   readonly #deps: LostValuesDeps;
-  /** By the hash that keys name: the blobs that no member has. These are its children if it is a directory. */
+  /**
+   * For the hash of each lost value, the hashes of the blobs that no member has. For a directory these are its missing
+   * children.
+   */
   readonly #lost = new Map<string, readonly string[]>();
 
   constructor(deps: LostValuesDeps) {
     this.#deps = deps;
   }
 
-  /** The hashes of the lost values that keys still name. */
+  /** The hashes of the lost values that keys still reference. */
   get hashes(): readonly string[] {
     const { references, store } = this.#deps;
     for (const [hash, parts] of this.#lost) {
@@ -60,12 +63,15 @@ export class LostValues {
       .sort();
   }
 
-  /** Whether a key names this blob, or a directory that has lost it. */
+  /** Whether a key references this blob, or references a directory of which this blob is a lost child. */
   isNamed(hash: string): boolean {
     return this.keysOf(this.#ownersOf(hash)).length > 0;
   }
 
-  /** Brings a blob here from other members. @throws AspenError `corrupt` if it is lost; as `BlobCopies.fetchHere` */
+  /**
+   * Fetches a blob from other members to this node.
+   * @throws AspenError `corrupt` if it is lost; as `BlobCopies.fetchHere`
+   */
   async fetch(blob: ValueBlob, { keyPrefixes, signal }: FetchOptions = {}): Promise<void> {
     const { copies, references, state } = this.#deps;
     try {
@@ -133,7 +139,7 @@ function awayError(keys: readonly string[], away: readonly NodeId[], cause: Aspe
   return new AspenError("unavailable", `${problem}. ${remedy}`, { cause, details: { away: away.join() } });
 }
 
-/** The only members that may have the content, if that is why a fetch has failed. */
+/** If a fetch failed because only unreachable members may have the content, returns the ids of those members. */
 export function awayMembersOf(error: unknown): readonly NodeId[] | undefined {
   const away = error instanceof AspenError ? error.details["away"] : undefined;
   return typeof away === "string" ? away.split(",").map(Number) : undefined;

@@ -1,4 +1,7 @@
-/** Clients of release 0.1.0 take any value for content. They get a refusal in place of a reference to a blob. */
+/**
+ * Whether a change involves a reference to a blob. Clients of release 0.1.0 would mistake the reference for the value
+ * itself, so they get an error instead.
+ */
 import {
   AspenError,
   decodeValueBlob,
@@ -25,7 +28,10 @@ export function largeValueError(details: ErrorDetails = {}): AspenError {
   return new AspenError("unsupported", message, { details });
 }
 
-/** @throws AspenError `unsupported` if the answer to a client has an entry with a reference */
+/**
+ * Checks an answer for a client that does not know large values.
+ * @throws AspenError `unsupported` if it has an entry whose value is a reference to a blob
+ */
 export function assertWithoutBlobs(answer: unknown): void {
   if (typeof answer !== "object" || answer === null) return;
   if ("entry" in answer) return assertSmall([answer.entry]);

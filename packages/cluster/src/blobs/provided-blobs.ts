@@ -1,5 +1,5 @@
 /**
- * Tells the cluster's DHT which blobs this node has whole, and finds others there.
+ * Announces in the cluster's DHT which blobs this node has in full, and looks up there which other nodes have a blob.
  *
  * Invariants
  * KV4  At most `providedBlobsMax` blobs are provided, and `provisionsPerRound` are added in a round. What is no longer
@@ -53,7 +53,8 @@ export class ProvidedBlobs {
     const room = Math.min(limits.provisionsPerRound, limits.providedBlobsMax - this.#provided.size);
     const page = room === 0 ? [] : store.list({ limit: 100, ...(this.#after === "" ? {} : { after: this.#after }) });
     const added = page.filter(({ hash, isComplete }) => isComplete && !this.#provided.has(hash)).slice(0, room);
-    // A full round continues behind its last blob, and the search begins again after the last one of all.
+    // If this round used up its allowance, the next one continues after the last blob added, and otherwise after this
+    // page. An empty page restarts the listing.
     this.#after = (added.length === room ? added : page).at(-1)?.hash ?? "";
     for (const { hash } of added) {
       if (this.#rounds.isStopped) return;

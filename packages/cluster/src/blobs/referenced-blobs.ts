@@ -1,11 +1,15 @@
 /**
- * The blobs that keys name. The state machine knows nothing of them: their references are ordinary values to it.
+ * Tracks which blobs the keys reference ("name"), and protects those blobs from garbage collection.
+ *
+ * The state machine cannot do this, because a reference is an ordinary value to it. So this class scans all keys once,
+ * and then looks for references in each applied log entry. It does not follow deletions. Instead, it later compares its
+ * list with the state.
  *
  * Invariants
- * KY1  Once the state was scanned, every blob that an applied entry names is here, and held in the store.
- * KY2  A blob that was named here may be one that no key names any more. `refresh` compares with the state.
- * KY3  A key counts for `graceMs` after it has stopped naming a blob, so that watches and slow readers find the content.
- *      The key of a blob ticket then only keeps the blob: deleting it takes the access back at once.
+ * KY1  Once the state was scanned, every blob that an applied entry names is listed, and held in the store.
+ * KY2  A listed blob may be one that no key names any more. `refresh` compares the list with the state.
+ * KY3  A key counts for `graceMs` after it has stopped naming a blob, so that watches and slow readers find the
+ *      content. The key of a blob ticket then only keeps the blob: deleting it takes the access back at once.
  */
 import {
   AspenError,
@@ -26,11 +30,11 @@ import { commandsOfEntry, decodeLogCommand, LARGE_VALUE_MEMBERS_KEY } from "@asp
 import { InterceptedMachine } from "../replication/intercepted-machine.ts";
 
 interface NamingKey {
-  /** Whether the key names the children of the blob, too. */
+  /** Whether the key references the blob as a sequence (a list of blobs), and so references its children too. */
   readonly isSequence: boolean;
-  /** The entry of the log that may have made the key name the blob. */
+  /** The index of the log entry that may have written the reference into the key. */
   readonly index: LogIndex;
-  /** Since when it no longer does. */
+  /** When the key was found to no longer reference the blob. `undefined` while it still does. */
   readonly releasedMs: number | undefined;
 }
 
@@ -48,15 +52,18 @@ export interface ReferencedBlobsDeps {
 }
 
 const SCAN_PAGE_KEYS = 200;
-/** Keys that are compared with the state in one turn of the event loop. */
+/** How many keys are compared with the state in one turn of the event loop. */
 const TURN_KEYS = 200;
-/** Between two commands that are searched together. In a message there is the head of an entry between them. */
+/**
+ * Two commands in one buffer are searched for references together if at most this many bytes lie between them. In a
+ * Raft message, that gap is the header of an entry.
+ */
 const GAP_BYTES_MAX = 64;
 
 export class ReferencedBlobs {
   readonly #deps: ReferencedBlobsDeps;
   readonly #named = new Map<string, NamedBlob>();
-  /** Named since `takeNew` was last called, perhaps again. */
+  /** The blobs that keys were written with since the last call of `takeNew`. A blob can appear more than once. */
   #new: ValueBlob[] = [];
   #nextIndex: LogIndex;
   #isScanned = false;
@@ -67,12 +74,15 @@ export class ReferencedBlobs {
     this.#nextIndex = deps.machine.appliedState.lastApplied.index + 1;
   }
 
-  /** `false` at the start, and after a snapshot was installed, until `scan` has ended. */
+  /**
+   * Whether all references are known. It is `false` at the start and after a snapshot was installed, until `scan` has
+   * ended.
+   */
   get isScanned(): boolean {
     return this.#isScanned && this.#deps.machine.appliedState.lastApplied.index < this.#nextIndex;
   }
 
-  /** In no particular order. */
+  /** The blobs that keys reference or recently referenced, in no particular order. */
   get blobs(): readonly ValueBlob[] {
     return [...this.#named.values()].map(({ blob }) => blob);
   }
@@ -85,13 +95,19 @@ export class ReferencedBlobs {
     return this.#named.get(hash)?.blob;
   }
 
-  /** A repair has replaced the state, perhaps at the same index. The old state may have lacked references. */
+  /**
+   * Demands a new scan, because a repair has replaced the state, perhaps at the same log index. The old state may have
+   * lacked references.
+   */
   noteStateReplaced(): void {
     this.#isScanned = false;
     this.#replacedCount += 1;
   }
 
-  /** The state machine that consensus applies entries to. Other entries cost one search in their bytes. */
+  /**
+   * Wraps the state machine for Raft, to note the references in applied entries. An entry without one costs a single
+   * search of its bytes.
+   */
   observe(): StateMachine<CommandResult> {
     const { machine } = this.#deps;
     return new InterceptedMachine(machine, (entries) => {
@@ -100,7 +116,10 @@ export class ReferencedBlobs {
     });
   }
 
-  /** Reads all keys, page by page. A state that never held a large value is not read. @throws AspenError */
+  /**
+   * Finds all references by reading all keys, page by page. A state that never held a large value is not read.
+   * @throws AspenError
+   */
   async scan(): Promise<void> {
     const { machine } = this.#deps;
     const { index } = machine.appliedState.lastApplied;
@@ -119,7 +138,7 @@ export class ReferencedBlobs {
     this.#isScanned = true;
   }
 
-  /** Compares all blobs with the state, and lets go of those that no key has named for the grace period. */
+  /** Compares all blobs with the state, and releases those that no key has referenced for the grace period. */
   async refresh(): Promise<void> {
     let count = 0;
     for (const [hash, named] of this.#named) {
@@ -131,7 +150,7 @@ export class ReferencedBlobs {
     }
   }
 
-  /** The keys that name a blob now. */
+  /** Returns the keys that reference this blob now. */
   keysOf(hash: string): readonly string[] {
     const named = this.#named.get(hash);
     if (named === undefined) return [];
@@ -139,7 +158,7 @@ export class ReferencedBlobs {
     return [...named.keys].flatMap(([key, { releasedMs }]) => (releasedMs === undefined ? [key] : []));
   }
 
-  /** Whether such a key names a blob, or did a moment ago. */
+  /** Whether a key that `isVisible` accepts references the blob, or did so within the grace period. */
   isNamedBy(hash: string, isVisible: (key: string) => boolean): boolean {
     const named = this.#named.get(hash);
     if (named === undefined) return false;
@@ -147,7 +166,7 @@ export class ReferencedBlobs {
     return [...named.keys.keys()].some((key) => isVisible(key) && !this.#isEndedShare(key, hash));
   }
 
-  /** The sequences whose children such keys name. */
+  /** Returns the hashes of the sequences (lists of blobs) that are referenced by keys that `isVisible` accepts. */
   sequencesOf(isVisible: (key: string) => boolean): readonly string[] {
     const hashes: string[] = [];
     for (const [hash, { blob, keys }] of this.#named) {
@@ -159,7 +178,10 @@ export class ReferencedBlobs {
     return hashes;
   }
 
-  /** Lets go of a blob that no key names now, without waiting for the grace period. @returns whether it is free */
+  /**
+   * Releases a blob that no key references now, without waiting for the grace period.
+   * @returns `false` if a key still references it
+   */
   release(hash: string): boolean {
     if (this.keysOf(hash).length > 0) return false;
     this.#named.get(hash)?.hold.release();
@@ -169,7 +191,7 @@ export class ReferencedBlobs {
   #noteEntries(entries: readonly LogEntry[]): void {
     const [first] = entries;
     if (first === undefined) return;
-    // A snapshot has replaced the state in between.
+    // A gap in the indexes means that a snapshot has replaced the state, so the keys must be scanned again.
     if (first.index > this.#nextIndex) this.#isScanned = false;
     this.#nextIndex = first.index + entries.length;
     if (!mayHaveReference(entries)) return;
@@ -185,7 +207,10 @@ export class ReferencedBlobs {
     }
   }
 
-  /** `append` and `move` store values under keys that only their results name. */
+  /**
+   * Applies the entries, and then looks for references in the keys that they created. `append` and `move` store values
+   * under keys that appear only in their results.
+   */
   async #applyAndFollow(entries: readonly LogEntry[]): Promise<ApplyOutcome<CommandResult>> {
     const outcome = await this.#deps.machine.apply(entries);
     if (outcome.kind !== "applied") return outcome;
@@ -208,7 +233,7 @@ export class ReferencedBlobs {
       if (entry !== undefined) this.#noteValue(key, entry.value, index);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // No blob is removed until the state has been read again.
+      // The key cannot be read, so a reference may be missed. Demanding a new scan stops garbage collection until then.
       this.noteStateReplaced();
     }
   }
@@ -254,7 +279,7 @@ export class ReferencedBlobs {
       const entry = this.#deps.machine.get(key);
       return entry !== undefined && decodeValueBlob(entry.value)?.hash === hash;
     } catch (error) {
-      // The entry cannot be read now: its blob stays.
+      // A key that cannot be read counts as still referencing the blob, so that the blob is kept.
       if (error instanceof AspenError) return true;
       throw error;
     }
@@ -265,7 +290,10 @@ export class ReferencedBlobs {
   }
 }
 
-/** The commands of a batch lie next to each other in a few buffers: to search those once takes less than each command. */
+/**
+ * Whether any command may contain a reference to a blob. The commands of a batch lie next to each other in a few
+ * buffers, and searching each buffer once is faster than searching each command.
+ */
 function mayHaveReference(entries: readonly LogEntry[]): boolean {
   let buffer: ArrayBufferLike | undefined;
   let start = 0;

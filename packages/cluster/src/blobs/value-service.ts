@@ -57,14 +57,20 @@ export interface ValueServiceDeps {
 }
 
 const WORKING = encodeBlobStreamEvent({ kind: "working" });
-/** Groups of one chunk: 256 KiB. */
+/** How many groups (the 16 KiB units in which a blob is verified) go into one chunk of the stream: 256 KiB. */
 const FRAME_GROUPS = 16;
-/** Groups of one read from the disk, and room for them with the pairs that prove them. */
+/**
+ * How many groups (16 KiB units of a blob) are read from the disk at once. The buffer has one group of extra room, for
+ * the hashes that prove them.
+ */
 const READ_GROUPS = 2 * FRAME_GROUPS;
 const READ_BYTES = (READ_GROUPS + 1) * GROUP_BYTES;
-/** Looked at where one group is damaged: others next to it may be, too. */
+/**
+ * When a damaged part of a blob is found, this many bytes from there on are verified, because neighbouring parts may be
+ * damaged too.
+ */
 const DOUBTED_BYTES = 16 * 1_048_576;
-/** Received between two looks at the free space. */
+/** During an upload, the free disk space is checked again each time that this many bytes have arrived. */
 const CHECKED_BYTES = 64 * 1_048_576;
 
 export class ValueService {
@@ -98,7 +104,8 @@ export class ValueService {
       if (request.kind === "read") await this.#read(stream, request, ticket, working);
       else await this.#write(stream, request, ticket, working);
     } catch (error) {
-      // A file of the blob is missing or too short.
+      // A read that fails with `corrupt` and no reason means that a file of the blob is missing or too short. That
+      // starts a repair.
       if (request.kind !== "read" || !AspenError.isCode(error, "corrupt") || "reason" in error.details) throw error;
       await this.#deps.verify(request.blob.hash, {});
       throw repairingError(request.blob.hash);
@@ -120,7 +127,7 @@ export class ValueService {
   ): Promise<void> {
     const { store, lost, mayRead } = this.#deps;
     const missing = () => new AspenError("not_found", `blob ${blob.hash} is not in this cluster, or was removed`);
-    // To a client that may not read it, the blob does not exist.
+    // A client that may not read the blob gets the same error as if the blob did not exist.
     if (!(await mayRead(blob.hash, ticket))) throw missing();
     try {
       await lost.fetch(blob, { keyPrefixes: ticket.keyPrefixes });
@@ -155,7 +162,10 @@ export class ValueService {
     }
   }
 
-  /** (KU3) The client continues on another member, or here when the content was fetched again. */
+  /**
+   * Starts a repair and fails the read, because damaged content is never sent (KU3). The client continues on another
+   * member, or on this one after the repair.
+   */
   async #onDamage({ hash, byteLength }: ValueBlob, group: number): Promise<never> {
     const start = group * GROUP_BYTES;
     await this.#deps.verify(hash, { start, end: Math.min(byteLength, start + DOUBTED_BYTES) });
@@ -206,7 +216,10 @@ export class ValueService {
   }
 }
 
-/** Tells the client from time to time that the node is working for it (KU1). */
+/**
+ * Sends the client a heartbeat every `streamProgressMs`, so that it knows that the node is still working on its request
+ * (KU1).
+ */
 class WorkingSigns {
   readonly #stream: TransportStream;
   readonly #clock: Clock;
@@ -220,7 +233,7 @@ class WorkingSigns {
     this.#plan();
   }
 
-  /** Resolves when the stream is free for other chunks. */
+  /** Stops the heartbeats, and resolves when the last one is written, so that the stream is free for other chunks. */
   async pause(): Promise<void> {
     this.stop();
     await this.#writing;
@@ -233,7 +246,7 @@ class WorkingSigns {
 
   #plan(): void {
     this.#cancelTimer = this.#clock.setTimer(limits.streamProgressMs, () => {
-      // The service meets the same error when it uses the stream.
+      // A failed heartbeat is ignored, because the service gets the same error when it next uses the stream.
       this.#writing = this.#stream.write(WORKING).catch(() => {});
       void this.#writing.then(() => {
         if (!this.#isStopped) this.#plan();

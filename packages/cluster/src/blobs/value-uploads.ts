@@ -1,9 +1,9 @@
 /**
- * Content that clients send. A client that has lost its connection continues where this node is.
+ * Resumable uploads of large values. A client that has lost its connection continues after the bytes that have arrived.
  *
  * Invariants
- * KM1  An upload reads from one stream at a time, in order: what a lost stream has brought is counted before the next one
- *      learns where to begin.
+ * KM1  An upload reads from one stream at a time, in order: what a lost stream has brought is counted before the next
+ *      one learns where to begin.
  * KM2  An upload without a stream ends after `uploadResumeMs`, and leaves nothing.
  */
 import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@aspenjs/api";
@@ -17,7 +17,10 @@ export interface ValueUploadsDeps {
   readonly store: BlobStore;
   readonly space?: Pick<SpaceGuard, "content">;
   readonly clock: Clock;
-  /** Called with the bytes that have arrived of an upload. @throws AspenError to end it */
+  /**
+   * Called after each chunk of an upload, with the total and the newly added bytes.
+   * @throws AspenError to end the upload
+   */
   readonly onReceived: (receivedBytes: number, addedBytes: number) => Promise<void> | void;
 }
 
@@ -30,7 +33,10 @@ export class ValueUploads {
     this.#deps = deps;
   }
 
-  /** The upload of this name, or a new one. @throws AspenError `resource_exhausted`, `shutting_down` */
+  /**
+   * Returns the upload with this name, or starts a new one.
+   * @throws AspenError `resource_exhausted`, `shutting_down`
+   */
   open(name: string, isDirectory: boolean): Upload {
     if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
     const known = this.#uploads.get(name);
@@ -59,14 +65,16 @@ export class ValueUploads {
 
 interface Attachment {
   readonly stream: TransportStream;
-  /** Resolves with the bytes that the node has. */
+  /** Resolves with the number of bytes that the node has already, which is where the client must continue. */
   readonly begun: PromiseWithResolvers<number>;
   /** Rejects when the stream is lost. */
   readonly lost: PromiseWithResolvers<never>;
 }
 
 export class Upload {
-  /** The content, when all of it has arrived. It is protected until `end`. */
+  /**
+   * Resolves with the blob when all its content has arrived. The blob is protected from garbage collection until `end`.
+   */
   readonly blob: Promise<ValueBlob>;
   readonly #deps: ValueUploadsDeps;
   readonly #onEnded: () => void;
@@ -74,7 +82,7 @@ export class Upload {
   readonly #claim: SpaceClaim | undefined;
   #receivedBytes = 0;
   #isComplete = false;
-  /** The stream of the client, and whether the content is read from it yet. */
+  /** The client's current stream. `#isTaken` says whether the upload has begun to read from it. */
   #current: Attachment | undefined;
   #isTaken = true;
   /** Resolves when there is another stream, or the upload has ended. */
@@ -96,14 +104,15 @@ export class Upload {
     this.blob.catch((error: unknown) => this.end(error instanceof Error ? error : new Error(String(error))));
   }
 
-  /** Whether the client was lost, and has not come back. */
+  /** Whether the client has lost its connection and has not resumed the upload yet. */
   get isWaiting(): boolean {
     return this.#current === undefined;
   }
 
   /**
-   * Takes the content from this stream, and from no other one any more (KM1).
-   * @param begin tells the client where to begin
+   * Continues the upload from this stream and aborts the previous one, because an upload reads one stream at a time
+   * (KM1).
+   * @param begin tells the client at which byte to continue
    */
   async receive(stream: TransportStream, begin: (receivedBytes: number) => Promise<void>): Promise<ValueBlob> {
     this.#cancelTimer();
@@ -118,7 +127,10 @@ export class Upload {
     return await Promise.race([this.blob, attachment.lost.promise]);
   }
 
-  /** The stream has ended. Without another one, the upload ends after a while (KM2). */
+  /**
+   * Notes that the stream has ended. Unless the client resumes on another stream, the upload ends after
+   * `uploadResumeMs` (KM2).
+   */
   release(stream: TransportStream): void {
     if (this.#current?.stream !== stream) return;
     this.#current = undefined;
@@ -131,7 +143,7 @@ export class Upload {
     this.#cancelTimer();
     this.#endError ??= error;
     this.#arrived.resolve();
-    // The content may still be read from it.
+    // Abort the stream, because an incomplete upload may still be waiting for its next chunk.
     if (!this.#isComplete) this.#current?.stream.abort(error);
     this.#hold.release();
     this.#onEnded();
@@ -162,7 +174,10 @@ export class Upload {
     return this.#current;
   }
 
-  /** @returns why the stream was lost, if the content is not complete */
+  /**
+   * Yields the chunks of one stream.
+   * @returns the error with which the stream was lost, if the content is not complete
+   */
   async *#chunksOf(stream: TransportStream, silence: Silence): AsyncGenerator<Uint8Array, unknown> {
     const chunks = stream[Symbol.asyncIterator]();
     for (;;) {
@@ -183,7 +198,10 @@ export class Upload {
   }
 }
 
-/** Gives up a client that sends nothing. The time in which the store works does not count. */
+/**
+ * Aborts the stream of a client that has sent nothing for `valueSilenceMs`. The time counts from when the store
+ * finished the last chunk.
+ */
 class Silence {
   readonly #stream: TransportStream;
   readonly #clock: Clock;

@@ -1,7 +1,7 @@
 import { decodeValueBlob, type ValueBlob, type WriteCommand } from "@aspenjs/api";
 import { visitCommandValues } from "@aspenjs/api/internal";
 
-/** The blobs that a command writes references to; `undefined` for most commands. */
+/** Returns the blobs to which a command writes references, or `undefined` if there are none, as for most commands. */
 export function writtenBlobs(command: WriteCommand): readonly ValueBlob[] | undefined {
   let blobs: ValueBlob[] | undefined;
   visitCommandValues(command, (value, use) => {

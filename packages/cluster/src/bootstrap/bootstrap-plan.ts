@@ -5,9 +5,11 @@ export interface BootstrapView {
   readonly self: NodeRecord;
   /** Reachable nodes that have proved the secret of this cluster, as they describe themselves. */
   readonly others: readonly NodeDescription[];
-  /** Why nodes with the secret have refused this one. They may be members of a cluster. */
+  /**
+   * The reasons with which nodes that know the secret have refused this node. Such nodes may be members of a cluster.
+   */
   readonly refusals?: readonly string[];
-  /** Why discovery may have missed a cluster. */
+  /** A reason to believe that a cluster exists although discovery has found no member. It prevents founding one. */
   readonly obstacle?: string | undefined;
   /** How many new nodes found a cluster together. `undefined`: this node only joins one. */
   readonly foundingNodeCount: number | undefined;
@@ -20,12 +22,12 @@ export type BootstrapPlan =
   | { readonly kind: "wait"; readonly reason: string };
 
 /**
- * Decides what a node without a cluster does next. A node agrees to one founding membership ever, so all nodes must
- * come to the same one.
+ * Decides what a node without a cluster does next. A node only ever agrees to one list of founding members, so all
+ * nodes must compute the same list.
  *
  * Invariants
- * KB1  A node founds no cluster while it can reach a member of one, or a node with the secret that refuses it, or
- *      after it has seen the DHT of another cluster id.
+ * KB1  A node founds no cluster while it can reach a member of one, or a node with the secret that refuses it, or after
+ *      it has seen the DHT of another cluster id.
  * KB2  Exactly `foundingNodeCount` new nodes found a cluster. With more of them, nodes could choose different ones.
  * KB3  The founding node with the lowest id asks the others. The others wait for it.
  */

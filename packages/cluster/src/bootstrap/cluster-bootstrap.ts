@@ -16,7 +16,7 @@ import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
 
 export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];
-  /** Why discovery may have missed a cluster. */
+  /** Returns a reason to believe that a cluster exists although discovery has found no member, if there is one. */
   readonly obstacle?: () => string | undefined;
   readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
   readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
@@ -27,12 +27,16 @@ export interface ClusterBootstrapDeps {
   readonly logger: Logger;
 }
 
-/** In a healthy start, a founding node may ask to join before the first leader has reached it, and is refused. */
+/**
+ * Failures are logged as warnings only after this long. Even in a healthy start, a founding node may ask to join before
+ * the first leader has reached it, and be refused.
+ */
 const QUIET_FAILURES_MS = 10_000;
 
 /**
  * Brings a node that knows only the cluster secret into a cluster: asks the discovered peers who they are, and joins
- * their cluster or founds one with them (KB1 to KB3). Ends when the node belongs to a cluster, in whichever way.
+ * their cluster or founds one with them if no cluster is in sight and exactly the expected number of new nodes has met
+ * (KB1 to KB3). It ends as soon as the node belongs to a cluster.
  */
 export class ClusterBootstrap {
   readonly #deps: ClusterBootstrapDeps;
@@ -46,7 +50,10 @@ export class ClusterBootstrap {
     this.#deps = deps;
   }
 
-  /** Only the first call has an effect. @param foundingNodeCount `undefined`: joins a cluster, and founds none */
+  /**
+   * Starts looking for a cluster. Only the first call has an effect.
+   * @param foundingNodeCount `undefined` if the node may only join a cluster
+   */
   start(foundingNodeCount: number | undefined): void {
     if (this.#hasStarted) return;
     this.#hasStarted = true;
@@ -95,7 +102,10 @@ export class ClusterBootstrap {
     }
   }
 
-  /** The reason if the peer has the secret and refuses; `undefined` if it cannot be reached or lacks the secret. */
+  /**
+   * Asks a peer to describe itself. Returns the reason as a string if the peer has the secret but refuses this node,
+   * and `undefined` if it cannot be reached or lacks the secret.
+   */
   async #describe(peer: PeerAddress): Promise<NodeDescription | string | undefined> {
     try {
       return await this.#deps.peers.describe(peer);
@@ -108,7 +118,10 @@ export class ClusterBootstrap {
     }
   }
 
-  /** @returns how long the plan has been the same. Nodes that start together are discovered one after the other. */
+  /**
+   * Records the plan, and returns for how many milliseconds it has been the same. Founding waits for a stable plan,
+   * because nodes that start together are discovered one after the other.
+   */
   #note(plan: BootstrapPlan): number {
     const { knownPeers, clock, logger } = this.#deps;
     const text =

@@ -7,7 +7,10 @@ import { FOUNDING_LEARNED } from "@aspenjs/data-directory/internal";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import type { ListAgreement } from "../formation/list-agreement.ts";
 
-/** Only a node with an empty log is asked to agree. */
+/**
+ * Moving the directory aside is safe advice here, because only a node with an empty log is asked to agree to a
+ * founding.
+ */
 const TO_START_ANEW =
   "to start anew, move its data directory aside: it has no keys yet, and loses its identity and its stored secret";
 
@@ -16,11 +19,13 @@ const TO_START_ANEW =
  * digest, so that two founders cannot make two clusters with the same node.
  */
 export class FoundingAgreement {
-  /** Set for a node with a list of members, which may change before the cluster exists. */
+  /**
+   * Further rules for a node with a configured list of members, because that list may change before the cluster exists.
+   */
   list: ListAgreement | undefined;
   readonly #store: IdentityStore;
   readonly #otherCluster: () => string | undefined;
-  /** The last answer. The next one waits until it is on the disk. */
+  /** Answers founders one at a time, so that each agreement is on the disk before the next request is considered. */
   readonly #answers = new SerialQueue();
 
   /** @param otherCluster describes a cluster with the same secret that this node has seen */
@@ -29,12 +34,19 @@ export class FoundingAgreement {
     this.#store = store;
   }
 
-  /** Durable when it resolves. @returns why this node does not agree, if so */
+  /**
+   * Agrees to found a cluster with these members, and resolves when that is durable.
+   * @returns the reason if this node does not agree
+   */
   agree(membership: Membership): Promise<string | undefined> {
     return this.#answers.run(() => this.#agree(membership));
   }
 
-  /** A founder calls it in the turn in which it writes the first entry. @throws AspenError `unavailable` */
+  /**
+   * Checks that the agreement still holds. The founder calls it in the same turn of the event loop in which it writes
+   * the first log entry.
+   * @throws AspenError `unavailable`
+   */
   assertAgreed(membership: Membership): void {
     this.list?.assertCurrent(membership);
   }

@@ -1,6 +1,7 @@
 /**
- * Checks the writes of one request, and proposes them in their order. Each succeeds or fails alone. Most writes need only checks
- * that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which they have arrived.
+ * Checks the writes of one request, and proposes them in their order. Each succeeds or fails alone. Most writes need
+ * only checks that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which
+ * they have arrived.
  */
 import { assertWriteCommand, reachOfWrite, WRITE_LEVELS } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
@@ -14,11 +15,16 @@ import { acceptWrite, type IncomingWrite, type WriteDeps } from "./accept-write.
 
 type Outcomes = readonly WriteOutcome[];
 
-/** @param items as in `log-batch.ts` of the protocol @throws AspenError `invalid_request` if they cannot be read */
+/**
+ * Checks and proposes the writes of a batch.
+ * @param items the encoded writes, as in `log-batch.ts` of the protocol
+ * @throws AspenError `invalid_request` if they cannot be read
+ */
 export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: ShownTicket): Promise<Outcomes> {
   const writes = mustDecode(decodeBatchItems, items, "invalid_request", (why) => `not a batch of writes: ${why}`);
   const mayShareEntry = deps.writeLevel.has(WRITE_LEVELS.batches);
-  // The sessions and leases of a ticket with prefixes have other numbers in the log.
+  // Writes under a ticket with key prefixes cannot go into the log as encoded, because their session and lease numbers
+  // must be translated first.
   const mayGroup = ticket.keyPrefixes.length === 0 && mayShareEntry;
   const outcomes: Promise<Outcomes>[] = [];
   let group = { start: 0, end: 0, writeCount: 0, weight: 0 };
@@ -53,8 +59,8 @@ export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: Sh
 }
 
 /**
- * The checks of `acceptWrite` at the highest write level.
- * @returns `false` if the write names blobs, whose check takes time
+ * Runs the checks of `acceptWrite` synchronously, for a cluster whose members all support batches.
+ * @returns `false` if the write references blobs, whose check is asynchronous
  * @throws AspenError
  */
 function admitAtOnce({ space }: WriteDeps, { command, start, end }: BatchItem): boolean {
@@ -64,7 +70,7 @@ function admitAtOnce({ space }: WriteDeps, { command, start, end }: BatchItem): 
   return true;
 }
 
-/** @throws AspenError */
+/** Checks and proposes a write that cannot be grouped with its neighbours. @throws AspenError */
 function acceptOne(deps: WriteDeps, write: IncomingWrite): Promise<Outcomes> {
   assertInScope(write.ticket.keyPrefixes, reachOfWrite(write.command));
   return acceptWrite(deps, write).then(

@@ -1,4 +1,7 @@
-/** Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what passes. */
+/**
+ * Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what
+ * passes.
+ */
 import { AspenError, type CommandResult, type WriteCommand } from "@aspenjs/api";
 import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
@@ -17,7 +20,7 @@ export interface WriteDeps {
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly sessions: SessionNumbers;
   readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
-  /** Without it the node refuses large values. */
+  /** `undefined` on a node that refuses large values. */
   readonly largeValues: Pick<LargeValues, "write"> | undefined;
 }
 
@@ -26,13 +29,16 @@ export interface IncomingWrite {
   readonly command: WriteCommand;
   /** The session and the command as the client has encoded them. */
   readonly cells: Uint8Array;
-  /** It reaches the keys of the command. */
+  /** The client's ticket, which has been checked to cover the keys of the command. */
   readonly ticket: ShownTicket;
-  /** It has come with others, and the cluster has the write level of batches. */
+  /** Whether the write may share a log entry with others: it arrived in a batch, and all members support batches. */
   readonly mayShareEntry: boolean;
 }
 
-/** Throws, or rejects, with `AspenError`. It is not `async`, so that most writes wait for no turn of the event loop here. */
+/**
+ * Checks a write and proposes it. It throws or rejects with `AspenError`. It is not `async`, so that most writes wait
+ * for no extra promise here.
+ */
 export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
   const { writeLevel } = deps;
   assertWriteCommand(write.command);

@@ -9,13 +9,16 @@ import type { WriteOutcome } from "../replication/write-batcher.ts";
 import type { BatchHandler, Handler, RequestContext } from "./request-handlers.ts";
 
 export interface BatchAnswerDeps {
-  /** Rejects with the error of a handler, and what the node knows about its cause. */
+  /** Rejects with the error of a handler, extended by what the node knows about its cause. */
   readonly refuse: (error: unknown) => Promise<never>;
   readonly activity: Pick<ActivityRecorder, "noteAnswer">;
   readonly clock: Pick<Clock, "nowMs">;
 }
 
-/** What each write may take in the answer in any case. The error for a result that does not fit is shorter. */
+/**
+ * The bytes reserved in the answer for each write. They are enough for the error that replaces a result that does not
+ * fit.
+ */
 const RESERVED_BYTES = 128;
 
 export function answeringBatches(
@@ -25,7 +28,8 @@ export function answeringBatches(
   return async (request, context) => {
     const startMs = clock.nowMs();
     const outcomes = await handler(request, context);
-    // The client learns the leader from the error of the whole request.
+    // If every write failed with `not_leader`, the whole request fails, because the client reads the leader's id from
+    // that error.
     const [first] = outcomes;
     if (first?.kind === "failed" && outcomes.every(isNotLeader)) return refuse(first.error);
     const durationMs = clock.nowMs() - startMs;
@@ -63,7 +67,10 @@ function errorAnswer(error: unknown): BatchedAnswer {
   throw error;
 }
 
-/** The results of several writes may be too large together. The client then repeats a write alone, and gets its first result. */
+/**
+ * Replaces results that would make the answer too large with an error. The client then repeats that write alone, and
+ * gets the result of its first attempt.
+ */
 function fitting(answers: readonly BatchedAnswer[]): readonly BatchedAnswer[] {
   let roomBytes = protocolLimits.clientAnswerBytesMax - (answers.length + 1) * RESERVED_BYTES;
   return answers.map((answer) => {

@@ -12,11 +12,13 @@ export interface ClientAccessDeps {
   readonly directory: PeerDirectory;
   readonly identity: NodeIdentity;
   readonly leader: () => NodeId | undefined;
-  /** Throws if this node cannot follow the log any more: what it has is out of date, and stays so. */
+  /** Throws if this node can no longer apply the log, so that its state is out of date and will stay so. */
   readonly assertApplying: () => void;
-  /** The leader has said so, and this node may not have the entry that removed it. */
+  /**
+   * Whether the leader has said that this node was removed. The node may never receive the log entry that removed it.
+   */
   readonly isRemoved: () => boolean;
-  /** The client has shown a valid ticket. */
+  /** Called when a client has shown a valid ticket. */
   readonly onGreeted: (peerId: PeerId) => void;
 }
 
@@ -41,7 +43,10 @@ export class ClientAccess {
     return { clusterId: identity.clusterId, nodeId: identity.nodeId, leader: leader(), nodes: directory.members };
   }
 
-  /** @param reason replaces the message for a ticket that does not reach the keys */
+  /**
+   * Checks that the client's ticket permits the request, and returns the ticket.
+   * @param reason replaces the message for a ticket that does not cover the keys
+   */
   authorize<Request>(permission: Permission<Request>, peerId: PeerId, request: Request, reason?: string): ShownTicket {
     const ticket = this.#deps.tickets.ticketWith(permission.access, peerId);
     // Most tickets are for all keys, and their requests need no list of keys.
@@ -49,7 +54,10 @@ export class ClientAccess {
     return ticket;
   }
 
-  /** Every stream depends on the replicated state. */
+  /**
+   * Like `authorize`, but also checks that the node still applies the log, because every stream depends on the
+   * replicated state.
+   */
   authorizeStream<Request>(
     stream: Permission<Request>,
     peerId: PeerId,
@@ -60,7 +68,10 @@ export class ClientAccess {
     return this.authorize(stream, peerId, request, reason);
   }
 
-  /** A node that was removed no longer learns what changes: its clients have to go to a member. */
+  /**
+   * Refuses a request that this node can no longer serve. A removed node learns of no more changes, so its clients have
+   * to go to a member.
+   */
   assertReady(needs: Routing["needs"]): void {
     if (needs === "nothing") return;
     const { directory, identity, isRemoved, assertApplying } = this.#deps;

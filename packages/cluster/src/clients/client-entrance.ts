@@ -15,7 +15,10 @@ export type ClientEntrance = ReturnType<typeof createClientEntrance>;
 
 type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" | "tickets" | "peerLogger">;
 
-/** Admits and counts clients. Features serve their streams on `local`, which also reaches the node's own program. */
+/**
+ * Creates the parts that admit and count clients. Features register their streams on the returned `local`, which serves
+ * both remote clients and the program that runs the node.
+ */
 export function createClientEntrance(
   node: Network & Needs<"raft" | "identity" | "config" | "observation" | "clock" | "random">,
   registry: Pick<RegistryKeeper, "isRemoved">,
@@ -57,8 +60,8 @@ export function createClientEntrance(
 }
 
 /**
- * Adds the remedy for damage on a lone node, where no other member can answer instead or repair it. An error with a `reason`, such as
- * that of a lost value, already names its own remedy.
+ * Adds the remedy for damage on a lone node, where no other member can answer instead or repair it. An error with a
+ * `reason`, such as that of a lost value, already names its own remedy.
  */
 function withLoneAdvice(error: unknown): unknown {
   if (!AspenError.isCode(error, "corrupt") || "reason" in error.details) return error;

@@ -9,7 +9,7 @@
 import { AspenError, type Logger, type PeerId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
-/** The places for clients, or those for watches. */
+/** Enforces a limit on the number of clients, or of watches, both in total and per ticket. Each one takes a place. */
 export class Places {
   readonly #what: "clients" | "watches";
   readonly #max: number;
@@ -28,7 +28,8 @@ export class Places {
   }
 
   /**
-   * (KCL1, KCL2)
+   * Takes a place, or refuses at once with the name of the setting (KCL1). One ticket gets at most nine tenths of the
+   * places (KCL2).
    * @param formerTicketId the ticket whose place is given up for this one
    * @throws AspenError `resource_exhausted`
    */
@@ -58,19 +59,22 @@ export class Places {
   }
 }
 
-/** The clients that have a place. */
+/** The connected clients that count towards the limit of clients. */
 export class ConnectedClients {
   readonly #places: Places;
   readonly #isExempt: (peerId: PeerId) => boolean;
   readonly #ticketIds = new Map<PeerId, string>();
 
-  /** @param isExempt (KCL3) */
+  /** @param isExempt whether a peer is a member or the node's own program, which do not count as clients (KCL3) */
   constructor(places: Places, isExempt: (peerId: PeerId) => boolean) {
     this.#places = places;
     this.#isExempt = isExempt;
   }
 
-  /** A client may send its hello again, also with another ticket. @throws AspenError `resource_exhausted` */
+  /**
+   * Counts a client. A client that repeats its hello, even with another ticket, counts once.
+   * @throws AspenError `resource_exhausted`
+   */
   add(peerId: PeerId, ticketId: string): void {
     if (this.#isExempt(peerId) || this.#ticketIds.get(peerId) === ticketId) return;
     this.#places.take(ticketId, this.#ticketIds.get(peerId));

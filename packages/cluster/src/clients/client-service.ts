@@ -18,7 +18,7 @@ export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;
   readonly access: ClientAccess;
   readonly handlers: Handlers;
-  /** Rejects with the error of a handler, and what the node knows about its cause. */
+  /** Rejects with the error of a handler, extended by what the node knows about its cause. */
   readonly refuse: (error: unknown) => Promise<never>;
   readonly activity: Pick<ActivityRecorder, "noteAnswer">;
   readonly clock: Pick<Clock, "nowMs">;
@@ -28,10 +28,13 @@ export interface ClientServiceDeps {
 export function serveRequests(deps: ClientServiceDeps): void {
   const { transport, access, handlers, refuse, activity, clock } = deps;
   const served = { ...handlers, writeBatch: answeringBatches(handlers.writeBatch, deps) };
-  // `Handlers` has matched each handler with the request and the answer of its kind.
+  // The cast is safe, because the type `Handlers` matches each handler with the request and the answer of its kind.
   const byKind = new Map(Object.entries(served)) as ReadonlyMap<string, Handler<RequestKind>>;
 
-  /** Throws, or rejects. It is not `async`, so that writes and reads lose no turn of the event loop here. */
+  /**
+   * Handles one request, and may throw or reject. It is not `async`, so that writes and reads wait for no extra promise
+   * here.
+   */
   function onRequest(incoming: IncomingRequest): Promise<Uint8Array> {
     const { request, deadlineMs } = decodeOrRefuse(incoming.body);
     if (request.kind === "hello") {
@@ -54,7 +57,8 @@ export function serveRequests(deps: ClientServiceDeps): void {
 }
 
 function decodeOrRefuse(body: Uint8Array): ClientCall {
-  // The body belongs to this request, and a write copies its values into the command for the log.
+  // Decoded values may point into the body without being copied, because nothing else uses the body, and a write copies
+  // its values into the log command.
   const decode = () => decodeClientCall(body, true);
   return mustDecode(decode, body, "invalid_request", (why) => `not a request of this protocol: ${why}`, {
     reason: "unknownRequest",

@@ -1,12 +1,13 @@
 /**
- * Tells a listener when the state of this node may be read without asking consensus. The only member of a cluster is the only
- * node that applies entries, and it answers a write after it has applied it. So no client can have seen a later state.
+ * Tells a listener when the state of this node may be read without asking consensus. The only member of a cluster is
+ * the only node that applies entries, and it answers a write after it has applied it. So no client can have seen a
+ * later state.
  *
  * Invariants
- * KAL1  The node counts as alone only after a linearizable read has succeeded while it led without other members. So it has
- *       applied all that earlier terms and members have committed, and has deleted the expired keys (KTI3).
- * KAL2  That ends with every change of its role or its members, before it can send anything to a new one. It ends for good
- *       when the node fails or begins to stop.
+ * KAL1  The node counts as alone only after a linearizable read has succeeded while it led without other members. So it
+ *       has applied all that earlier terms and members have committed, and has deleted the expired keys (KTI3).
+ * KAL2  That ends with every change of its role or its members, before it can send anything to a new one. It ends for
+ *       good when the node fails or begins to stop.
  */
 import { AspenError } from "@aspenjs/api";
 import type { RaftView } from "@aspenjs/raft";
@@ -29,7 +30,10 @@ export class LoneLeader {
     this.#listener = listener;
   }
 
-  /** (KAL2) The role or the members have changed. Both changes lead to an entry, so `noteApplied` follows. */
+  /**
+   * Stops treating the node as the only member, because its role or the members have changed (KAL2). Both changes lead
+   * to a log entry, so `noteApplied` will check again.
+   */
   noteChange(): void {
     if (this.#standing.kind !== "ended") this.#become({ kind: "unknown" });
   }
@@ -38,7 +42,7 @@ export class LoneLeader {
     if (this.#standing.kind === "unknown" && this.#leadsAlone()) void this.#read();
   }
 
-  /** (KAL2) */
+  /** Stops treating the node as the only member for good, because it has failed or begins to stop (KAL2). */
   end(): void {
     this.#become({ kind: "ended" });
   }
@@ -51,7 +55,10 @@ export class LoneLeader {
     return leading?.peers.length === 0 && membership.logId.index === applied.logId.index;
   }
 
-  /** (KAL1) */
+  /**
+   * Makes one linearizable read. Only after it succeeds may later reads skip consensus, because the node has then
+   * applied all committed entries (KAL1).
+   */
   async #read(): Promise<void> {
     const reading: Standing = { kind: "reading" };
     this.#become(reading);
@@ -60,7 +67,8 @@ export class LoneLeader {
       await this.#deps.state.freshen("linearizable");
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // Clients get the same refusal for their own reads. The next entry starts another attempt.
+      // The error can be dropped, because clients get the same one for their own reads. The next applied entry starts
+      // another attempt.
       next = { kind: "unknown" };
     }
     if (this.#standing === reading) this.#become(next);

@@ -41,7 +41,10 @@ export interface ReadHandlerDeps {
   readonly clock: Pick<Clock, "nowMs">;
 }
 
-/** Reads go to the state machine, once it is as fresh as the client asks for. */
+/**
+ * Creates the handlers of reads. Each waits until the state machine is as fresh as the client asks for, and then reads
+ * from it.
+ */
 export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "getTime"> {
   const { raft, state, leases } = deps;
   const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
@@ -52,11 +55,13 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       const machine = await state.freshen(consistency);
       return { ...labelOf(machine, consistency), entry: machine.get(key) };
     },
-    // The answer has a term if the client must confirm it by the witnesses.
+    // Witnesses are the followers that the client asks for their term in parallel. If the answer has a term, the client
+    // must confirm with them that this node still leads.
     async getWitnessed({ key, witnesses }, { incoming }) {
       assertUserKey(key);
       witnessPolicy.noteGet(incoming.peerId);
-      // Clients of every release then repeat the get without witnesses, and try them less and less often.
+      // After this error, clients of every release repeat the get as an ordinary read, and try reads with witnesses
+      // less and less often.
       if (!witnessPolicy.allowsWitnesses) {
         throw new AspenError("resource_exhausted", "this node has too many clients for reads with witnesses");
       }
@@ -107,7 +112,10 @@ async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: Scan
   return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
 }
 
-/** Another process runs the query, on a snapshot that is at least as new as what a read would see here now. */
+/**
+ * Runs an SQL query in another process, on a snapshot that is at least as new as what a read on this node would see
+ * now.
+ */
 async function runQuery(
   { state, clock }: ReadHandlerDeps,
   request: SqlQueryCallRequest,
@@ -136,7 +144,7 @@ function termOf({ hardState, leader }: RaftView): TermAnswer {
   return { term: hardState.term, leader };
 }
 
-/** The first keys, as many as fit in an answer. */
+/** Returns as many of the first keys as fit in one answer. */
 function keysOfOnePage(keys: readonly string[]): readonly string[] {
   let size = 0;
   const end = keys.findIndex((key) => {

@@ -8,7 +8,7 @@ export interface RequestContext {
   /** The request as it arrived. Its signal is aborted when the client no longer waits. Few requests read it. */
   readonly incoming: Pick<IncomingRequest, "body" | "peerId" | "signal">;
   readonly deadlineMs: number;
-  /** It has the access and reaches the keys that the definition of the operation asks for. */
+  /** The client's ticket, which has been checked for the access and the keys that the operation requires. */
   readonly ticket: ShownTicket;
 }
 
@@ -18,7 +18,9 @@ export type Handler<Kind extends RequestKind> = (
   context: RequestContext,
 ) => AnswerOfKind<Kind> | Promise<AnswerOfKind<Kind>>;
 
-/** Its outcomes include errors, which `answer-batch.ts` turns into the answer. */
+/**
+ * The handler of a batch of writes. It returns a result or an error for each write, and `answer-batch.ts` encodes them.
+ */
 export type BatchHandler = (
   request: RequestByKind["writeBatch"],
   context: RequestContext,

@@ -1,18 +1,31 @@
 /**
- * Decides whether clients may read with witnesses. Such a read is faster for a client that is alone, but it is a request to
- * several nodes, while one round of the leader confirms any number of ordinary reads. Only the leader sees which case it is.
+ * Decides whether clients may read with witnesses. In such a read, the client itself asks followers to confirm the
+ * leader's term. That is faster for a single client, but costs a request to several nodes, whereas one heartbeat round
+ * of the leader confirms any number of ordinary reads. Only the leader sees enough of the load to choose.
  */
 import type { Clock, PeerId } from "@aspenjs/api";
 
-/** Gets are judged in groups of this size. */
+/** The load is assessed once per this many gets. */
 const GROUP_GETS = 64;
-/** The gets of a group that takes longer rarely wait for the same round. */
+/**
+ * The node counts as busy only if `GROUP_GETS` gets arrive within this time. Slower gets would rarely share a heartbeat
+ * round.
+ */
 const BUSY_GROUP_MS = 128;
-/** With more readers than this, shared rounds cost the cluster less than witnesses. */
+/**
+ * With more reading clients than this, sharing the leader's heartbeat rounds costs the cluster less than each client
+ * asking followers.
+ */
 const READERS_MAX = 3;
-/** A verdict lasts this long, so that one short pause of the load does not invite all clients. */
+/**
+ * Once the node counts as busy, it stays so for this long, so that a short pause in the load does not switch all
+ * clients back to witnesses.
+ */
 const BUSY_MS = 1_000;
-/** A client stays connected to its witnesses. Beyond this number, those connections would burden the followers. */
+/**
+ * Beyond this many clients, reads with witnesses are refused, because each client would stay connected to followers
+ * too, and burden them.
+ */
 const CLIENTS_MAX = 256;
 
 export class WitnessPolicy {

@@ -14,7 +14,7 @@ export function comparisonFeature(node: ComparisonNeeds) {
     expectComparison: ({ comparisonId }) => comparison.expect(comparisonId),
     getChecksum: ({ comparisonId }) => comparison.checksumOf(comparisonId),
   };
-  // A node without `observation` sends only what consensus and clients need.
+  // A node without `observation` starts no comparisons, so that it sends only what consensus and clients need.
   const start = (): void => node.observation && comparison.start();
   return { name: "state comparison", start, stop: () => comparison.stop(), peerHandlers, comparison };
 }

@@ -27,7 +27,10 @@ type ComparedState = Pick<KeyValueStateMachine, "checksum" | "appliedState" | "m
 export type OnReached = (index: LogIndex, checksum: Promise<string>) => void;
 
 export class ComparisonPoint {
-  /** Whether the state may be wrong although it is not known to be. No snapshot of it is sent then. */
+  /**
+   * Whether members disagree about the state without a majority, so that this node's state may be wrong. No snapshot of
+   * it is sent then.
+   */
   isDisputed: () => boolean = () => false;
   readonly #state: ComparedState;
   #expected: { readonly cells: Uint8Array; readonly onReached: OnReached } | undefined;
@@ -36,7 +39,10 @@ export class ComparisonPoint {
     this.#state = state;
   }
 
-  /** Replaces an earlier expectation. */
+  /**
+   * Calls `onReached` when the entry that marks this comparison is applied. It replaces any comparison that was
+   * expected before.
+   */
   expect(comparisonId: number, onReached: OnReached): void {
     this.#expected = { cells: logCommandCells({ action: markerAction(comparisonId) }), onReached };
   }
@@ -45,7 +51,10 @@ export class ComparisonPoint {
     this.#expected = undefined;
   }
 
-  /** The state machine as consensus uses it. */
+  /**
+   * Wraps the state machine for Raft, to take the checksum at the marking entry, and to withhold snapshots of a
+   * disputed state.
+   */
   observe(machine: StateMachine<CommandResult>): StateMachine<CommandResult> {
     const apply = (entries: readonly LogEntry[]): Promise<ApplyOutcome<CommandResult>> =>
       this.#expected === undefined ? machine.apply(entries) : this.#apply(machine, entries);
@@ -55,7 +64,10 @@ export class ComparisonPoint {
     });
   }
 
-  /** A machine without `markDamaged` was written for an earlier port, whose checksum may include later entries. */
+  /**
+   * Computes the checksum of the state at this log index. A state machine without `markDamaged` implements an earlier
+   * interface, whose checksum may include later entries, so it counts only if none were applied meanwhile.
+   */
   async #checksumAt(index: LogIndex): Promise<string> {
     const state = this.#state;
     const checksum = await state.checksum();
@@ -83,7 +95,9 @@ export class ComparisonPoint {
   }
 }
 
-/** A command is its log time followed by its cells. */
+/**
+ * Whether the entry holds this encoded command. Only the end is compared, because an entry begins with its log time.
+ */
 function endsWith({ payload }: LogEntry, cells: Uint8Array): boolean {
   return payload.kind === "command" && Buffer.compare(payload.command.subarray(-cells.byteLength), cells) === 0;
 }

@@ -11,7 +11,7 @@ export type ChecksumAnswer = ClusterMessageAnswerOf<Extract<ClusterMessage, { re
 export interface RoundDeps {
   readonly nodeId: NodeId;
   readonly membership: Membership;
-  /** Also called for this node. */
+  /** Asks a member for its checksum. It is called for this node too. */
   readonly ask: (member: NodeRecord) => Promise<ChecksumAnswer>;
   /** Waits before members are asked again. Resolves with `false` if the round must end. */
   readonly wait: () => Promise<boolean>;
@@ -41,7 +41,7 @@ export async function collectVerdict(
   }
 }
 
-/** The member is away, or has an earlier release. */
+/** Counts a member as absent if the request failed, because it is unreachable or has an earlier release. */
 function asAbsent(error: unknown): ChecksumAnswer {
   if (error instanceof AspenError) return { kind: "absent" };
   throw error;

@@ -1,17 +1,17 @@
 export const comparisonTiming = {
   /** How often a node checks whether a comparison is due, and asks for checksums that are still being computed. */
   pollMs: 250,
-  /** After a start. Nodes that start together then share one comparison. */
+  /** The delay between a restart and the first comparison, so that nodes that start together share one comparison. */
   startDelayMs: 2_000,
   periodMs: 3_600_000,
   /** The period is at least this many times as long as a comparison takes. */
   periodFactor: 100,
-  /** After an attempt without a result. The delay doubles up to `retryMsMax`. */
+  /** The first delay after a comparison without a result. It doubles up to `retryMsMax`. */
   retryMsMin: 1_000,
   retryMsMax: 300_000,
-  /** The delay is at least this many times as long as that attempt took. */
+  /** The delay before a retry is at least this many times as long as the failed comparison took. */
   retryFactor: 4,
-  /** A member that has not applied the marking entry by then takes no part. */
+  /** A member takes no part in a comparison if it has not applied the log entry that marks it within this time. */
   reachMs: 10_000,
   roundMsMax: 3_600_000,
 } as const;
@@ -22,12 +22,15 @@ export class ComparisonSchedule {
   #retryMs: number = comparisonTiming.retryMsMin;
   #wasDamaged = false;
 
-  /** @param isRestart any restart counts as one after a crash: the files may also have been replaced meanwhile */
+  /**
+   * @param isRestart whether the node has run before. It then compares soon, even after a clean stop, because its files
+   * may have been replaced meanwhile.
+   */
   constructor(nowMs: number, isRestart: boolean) {
     this.#dueMs = nowMs + (isRestart ? comparisonTiming.startDelayMs : comparisonTiming.periodMs);
   }
 
-  /** @returns whether to ask now */
+  /** Returns whether a comparison is due now. If so, it also schedules the retry. */
   take(nowMs: number, isDamaged: boolean): boolean {
     if (isDamaged && !this.#wasDamaged) this.#dueMs = Math.min(this.#dueMs, nowMs + this.#retryMs);
     this.#wasDamaged = isDamaged;
@@ -42,7 +45,10 @@ export class ComparisonSchedule {
     this.#retryMs = comparisonTiming.retryMsMin;
   }
 
-  /** The state was not shown to be right. That includes a state that was just replaced. */
+  /**
+   * Schedules a retry after a comparison that did not confirm this node's state, which includes one that replaced the
+   * state.
+   */
   noteUnproven(nowMs: number, durationMs: number): void {
     this.#dueMs = nowMs + Math.max(this.#retryMs, comparisonTiming.retryFactor * durationMs);
   }

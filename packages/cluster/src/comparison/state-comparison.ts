@@ -54,7 +54,7 @@ export class StateComparison {
   readonly #stopping = new AbortController();
   readonly #counts = { matchedComparisons: 0, failedComparisons: 0, stateRepairs: 0 };
   #round: Round | undefined;
-  /** From the announcement of a round until its verdict is carried out. */
+  /** True from the announcement of a comparison until its verdict has been carried out. */
   #isBusy = false;
   #disputedWith: readonly NodeId[] = [];
   #cancelTimer: CancelTimer | undefined;
@@ -71,7 +71,10 @@ export class StateComparison {
     return { ...this.#counts, disputedWith };
   }
 
-  /** Without it the node only takes part in the comparisons that other members ask for. */
+  /**
+   * Starts asking for comparisons regularly. Without this call, the node only takes part in those that other members
+   * ask for.
+   */
   start(): void {
     this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(comparisonTiming.pollMs, () => {
       this.start();
@@ -106,10 +109,11 @@ export class StateComparison {
     }
   }
 
-  /** @returns whether this node takes part */
+  /** Prepares for a comparison that the leader has announced. @returns whether this node takes part */
   expect(comparisonId: number): boolean {
     const { comparisonPoint, clock, raft } = this.#deps;
-    // A new member has nothing to compare yet, and the checksum of the leader would delay the snapshot that it waits for.
+    // A new member has nothing to compare yet, and the checksum of the leader would delay the snapshot that it waits
+    // for.
     if (this.#isBusy || this.#stopping.signal.aborted || raft.view.last.index === 0) return false;
     this.#isBusy = true;
     const round: Round = {
@@ -161,7 +165,7 @@ export class StateComparison {
       member.nodeId === nodeId
         ? this.checksumOf(comparisonId)
         : peers.compare(member, { kind: "getChecksum", comparisonId });
-    // The other members may not have received the announcement yet.
+    // Wait once before asking for checksums, because the other members may not have received the announcement yet.
     const collected = (await wait()) && (await collectVerdict({ nodeId, membership: directory.membership, ask, wait }));
     if (this.#round?.reachByMs !== undefined) {
       this.#round.reachByMs = 0;
@@ -194,12 +198,16 @@ export class StateComparison {
         return this.#replace(verdict.sources, index);
       }
       case "repairable":
-        // The leader may have sent a snapshot meanwhile.
+        // Check for damage again, because a snapshot from the leader may have repaired the state meanwhile.
         if (state.machine.damage !== undefined) await this.#replace(verdict.sources, index);
     }
   }
 
-  /** Followers are asked first, to spare the leader the work. @throws AspenError the failure of the last source */
+  /**
+   * Replaces the state with a snapshot from one of these members. Followers are asked first, to spare the leader the
+   * work.
+   * @throws AspenError the failure of the last source
+   */
   async #replace(sources: readonly NodeId[], index: LogIndex): Promise<void> {
     const { raft, logger, onReplaced } = this.#deps;
     const { leader } = raft.view;
@@ -213,13 +221,14 @@ export class StateComparison {
         if (!(error instanceof AspenError) || source === ordered.at(-1)) throw error;
         logger.log("warn", "a member sent no usable snapshot", { source, reason: error.message });
       } finally {
-        // Also after a failure: the snapshot may have been installed before the connection was lost.
+        // This is reported after a failure too, because the snapshot may have been installed before the connection was
+        // lost.
         onReplaced();
       }
     }
   }
 
-  /** The schedule repeats work that has failed. */
+  /** Runs work in the background and only logs a failure, because the schedule of comparisons will try again. */
   #run(failure: string, work: () => Promise<unknown>, level: "debug" | "warn" = "warn"): void {
     void work().catch((error: unknown) => {
       if (this.#stopping.signal.aborted) return;

@@ -1,15 +1,22 @@
-/** Decides what the checksums of one comparison mean for one member. Keeps the invariants KCS1 and KCS2 of SPEC.md. */
+/**
+ * Decides what the checksums of one comparison mean for one member. A state is called wrong only if a majority of the
+ * voters has one other checksum (KCS1). A repair takes its snapshot from that majority, or from the undamaged voters if
+ * they all agree (KCS2).
+ */
 import type { Membership, NodeId } from "@aspenjs/api";
 
-/** What a member has said. Members that have said nothing are left out. */
+/**
+ * A member's answer in a comparison: its checksum, or that its state is damaged. A member that has not answered has no
+ * ballot.
+ */
 export type Ballot = { readonly kind: "damaged" } | { readonly kind: "computed"; readonly checksum: string };
 
 export type Verdict =
   | { readonly kind: "matches" }
   | { readonly kind: "differs"; readonly sources: readonly NodeId[] }
-  /** This member already knew of its damage, and may take a snapshot from these. */
+  /** This member already knew that its state is damaged, and may take a snapshot from one of the `sources`. */
   | { readonly kind: "repairable"; readonly sources: readonly NodeId[] }
-  /** These members have a checksum that differs from this one's, and no checksum has a majority. */
+  /** The `others` have a checksum that differs from this member's, and no checksum has a majority. */
   | { readonly kind: "disputed"; readonly others: readonly NodeId[] }
   | { readonly kind: "unknown" };
 
@@ -38,7 +45,10 @@ export function judge(self: NodeId, ballots: ReadonlyMap<NodeId, Ballot>, member
     : { kind: "matches" };
 }
 
-/** While the membership is joint, a majority must be one of both sets of voters. */
+/**
+ * Whether the group is a majority of the voters. During a joint membership change, it must be a majority of both the
+ * old and the new voters.
+ */
 function isMajority(group: readonly NodeId[], { voters, outgoingVoters }: Voters): boolean {
   const isMajorityOf = (set: readonly NodeId[]) => 2 * set.filter((voter) => group.includes(voter)).length > set.length;
   return isMajorityOf(voters) && (outgoingVoters.length === 0 || isMajorityOf(outgoingVoters));

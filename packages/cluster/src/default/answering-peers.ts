@@ -3,11 +3,11 @@ import { limits as discoveryLimits } from "@aspenjs/discovery";
 import { limits } from "../limits.ts";
 
 /**
- * Makes a function that finds the peer at an address without a peer id. It probes the address, because a second connection
- * to a peer would replace the first one, and end the requests on it.
+ * Makes a function that finds the peer at an address without a peer id. It probes the address, because a second
+ * connection to a peer would replace the first one, and end the requests on it.
  *
- * An answer is remembered only while the connection to that peer lasts. A peer that moves loses its connections, and another
- * one may have its address afterwards.
+ * An answer is remembered only while the connection to that peer lasts. A peer that moves loses its connections, and
+ * another one may have its address afterwards.
  */
 export function answeringPeers(
   transport: Pick<Transport, "addresses" | "connectedPeers" | "localPeerId" | "onPeerEvent" | "probe">,

@@ -13,36 +13,45 @@ import type { OwnSettings } from "../peers/own-addresses.ts";
 import { answeringPeers } from "./answering-peers.ts";
 import { resolveMember } from "./name-lookup.ts";
 
-/** Where a node searches for peers. Connected peers tell each other the addresses of others in any case. */
+/**
+ * Where a node searches for peers. Whatever is set here, connected peers also tell each other the addresses of other
+ * peers.
+ */
 export interface DiscoveryOptions {
   /** Finds nodes on the same network by multicast DNS. */
   readonly isMdnsUsed?: boolean;
-  /** Does so in the way of other programs of libp2p, which then find this node too. */
+  /** Finds nodes by libp2p's own form of multicast DNS, so that other libp2p programs find this node too. */
   readonly isLibp2pMdnsUsed?: boolean;
-  /** Multiaddrs that end with `/p2p/` and the peer id. */
+  /** The fixed addresses of peers, as multiaddrs that end with `/p2p/` and the peer id. */
   readonly peers?: readonly string[];
   /**
    * The addresses of all members, for `formCluster`: `host:port`, or multiaddrs that need no peer id. The node's own
    * address may be among them. A name stands for all its addresses.
    */
   readonly members?: readonly string[];
-  /** Names with `dnsaddr` text records, and names of SRV records. */
+  /** DNS names with `dnsaddr` text records. `dnsServices` takes the names of SRV records. */
   readonly dnsNames?: readonly string[];
   readonly dnsServices?: readonly string[];
-  /** Addresses of DNS servers; those of the system if left out. */
+  /** The addresses of the DNS servers to ask. The default is those of the system. */
   readonly dnsServers?: readonly string[];
-  /** The DHT of this cluster. */
+  /** Finds nodes through a distributed hash table (DHT) that is private to this cluster. */
   readonly dht?: DhtOptions;
   /** The earlier name of `dht`. */
   readonly hashTable?: DhtOptions;
 }
 
 export interface DhtOptions {
-  /** Where this node serves the DHT, on an endpoint of its own. */
+  /** The addresses at which this node serves the DHT, on an endpoint of its own. */
   readonly listen: readonly string[];
-  /** Where other nodes serve it, with or without peer ids. One that answers is enough. The first node needs none. */
+  /**
+   * The addresses at which other nodes serve the DHT, with or without peer ids. One that answers is enough. The first
+   * node needs none.
+   */
   readonly entrances?: readonly string[];
-  /** Sends new addresses to all nodes of the DHT at once. For more nodes than each can be connected to. */
+  /**
+   * Sends new addresses to all nodes of the DHT at once, by gossip. Use it when there are too many nodes for each to be
+   * connected to all.
+   */
   readonly isGossipUsed?: boolean;
   /** Members send each other small changes of documents by gossipsub, over the connections of the DHT. */
   readonly isDocumentGossipUsed?: boolean;
@@ -91,7 +100,7 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const changeCluster = (clusterId: string): void => {
     signing.clusterId = clusterId;
     book.announcements.changeCluster(clusterId);
-    // A change of the addresses makes it sign a new announcement.
+    // Clearing the addresses and setting them again makes the gossip sign a new announcement, with the new cluster id.
     gossip.setOwnAddresses([]);
     gossip.setOwnAddresses(transport.addresses);
   };
@@ -117,7 +126,10 @@ export function ownSettingsOf(
   return { listen, announce, peers, isSearching, dhtListen: dht?.listen ?? [] };
 }
 
-/** New nodes search under the id that they derive from the secret, so members with another id answer there too. */
+/**
+ * Creates the mDNS discovery. New nodes search under the cluster id that they derive from the secret, so a member whose
+ * cluster has another id answers under both.
+ */
 async function mdnsSources(context: DiscoveryContext): Promise<readonly PeerDiscovery[]> {
   const { MdnsDiscovery } = await import("@aspenjs/discovery/mdns");
   const { localPeerId: peerId } = context.transport;
@@ -153,14 +165,19 @@ function askedSources(options: DiscoveryOptions, context: DiscoveryContext): Pee
   return sources;
 }
 
-/** The key of the DHT is not enough: a removed node has it too, and it outlasts a replaced secret until a restart. */
+/**
+ * Creates the gossip of document changes, for members only. Knowing the key of the DHT is not enough, because a removed
+ * node knows it too, and it stays in use after a change of the secret until a restart.
+ */
 async function gossipOfMembers({ directory, logger }: DiscoveryContext) {
   const { PrivateDocumentGossip } = await import("@aspenjs/docs-crdt/gossipsub");
   logger.log("info", "using gossip for changes of documents");
   return new PrivateDocumentGossip((peerId) => directory.isMember(peerId));
 }
 
-/** Imported only when it is used: libp2p's DHT is as large as the rest of libp2p. */
+/**
+ * Creates the DHT discovery. Its module is imported only here, because libp2p's DHT is as large as the rest of libp2p.
+ */
 async function dhtSource(
   { entrances = [], ...options }: DhtOptions & Pick<DhtNodeOptions, "services">,
   context: DiscoveryContext,

@@ -4,7 +4,10 @@ import { diskSpace, fileLength, ifPresent, isShortage } from "@aspenjs/runtime/i
 import { dataPaths } from "@aspenjs/data-directory";
 import type { DiskUsage } from "../space/space-budget.ts";
 
-/** Parts of the directory may be on disks of their own: the fullest counts. */
+/**
+ * Measures the disk space of a data directory. If its subdirectories are on different disks, the one with the least
+ * free space counts.
+ */
 export async function measureDataDirectory(directory: string): Promise<DiskUsage> {
   const { log, state, blobs, documents } = dataPaths(directory);
   const snapshots = await fileSizes(join(state, "snapshots"));
@@ -17,7 +20,7 @@ export async function measureDataDirectory(directory: string): Promise<DiskUsage
     walBytes: (await fileLength(join(state, "state.sqlite-wal"))) ?? 0,
     snapshotBytes: totalOf(snapshots, () => true),
     incomingBytes: totalOf(snapshots, (name) => name.startsWith("incoming")),
-    // The index of documents has their sizes.
+    // Documents are not measured here, because the index of documents knows their sizes.
     documentBytes: 0,
   };
 }
@@ -27,7 +30,8 @@ type FileSizes = readonly { readonly name: string; readonly size: number }[];
 async function fileSizes(directory: string): Promise<FileSizes> {
   const names =
     (await ifPresent(readdir(directory)).catch((error: unknown) => {
-      // The other calls need no descriptor. Without a measurement, the node would not keep its reserve.
+      // Without a free file descriptor, skip the listing and let the rest of the measurement, which needs none, go on.
+      // Otherwise the node could not keep its reserve of disk space.
       if (isShortage(error)) return undefined;
       throw error;
     })) ?? [];

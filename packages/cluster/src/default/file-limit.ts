@@ -1,11 +1,17 @@
-/** Each client needs a file descriptor. A node without a free one could not open its next log segment, and would stop. */
+/**
+ * Fits the limit of clients to the limit of file descriptors. Each client needs a descriptor, and a node without a free
+ * one could not open its next log segment, and would stop.
+ */
 import { readFile } from "node:fs/promises";
 import type { Logger } from "@aspenjs/api";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 
-/** For files, members, and the handshakes that run. */
+/** The file descriptors that are kept free for data files, connections to members and running handshakes. */
 const RESERVED_FILES = 1_024;
-/** The transport lets half as many connections wait for their handshake as there may be clients. */
+/**
+ * Each client counts as one and a half descriptors, because the transport also lets half as many connections wait for
+ * their handshake.
+ */
 const FILES_PER_CLIENT = 1.5;
 
 /** The number of clients that fits the limit of open files. Logs a warning if it is less than wanted. */
@@ -19,7 +25,10 @@ export function clientsWithin(filesMax: number, wanted: number, logger: Logger):
   return clientsMax;
 }
 
-/** Node.js raises the soft limit to the hard one when it starts. `Infinity` if the system has none, as Windows. */
+/**
+ * Returns the limit of open files, or `Infinity` if the system has none, as on Windows. Node.js raises the soft limit
+ * to the hard one when it starts.
+ */
 export async function readFilesMax(): Promise<number> {
   if (process.platform === "win32") return Infinity;
   const table = await ifPresent(readFile("/proc/self/limits", "utf8"));
@@ -27,7 +36,10 @@ export async function readFilesMax(): Promise<number> {
   return Number(soft) > 0 ? Number(soft) : Infinity;
 }
 
-/** A report takes some milliseconds, and without `excludeNetwork` it would look up the name of each socket's peer. */
+/**
+ * Reads the limit of open files from the diagnostic report of Node.js, which takes some milliseconds. Without
+ * `excludeNetwork`, the report would look up the name of each socket's peer.
+ */
 function reportedLimit(): unknown {
   const report: typeof process.report & { excludeNetwork?: boolean } = process.report;
   const { excludeNetwork = false } = report;

@@ -1,10 +1,16 @@
 import { lookup } from "node:dns/promises";
 import { AspenError } from "@aspenjs/api";
 
-/** A name before a peer id means one node, and one before a WebSocket may be that of a proxy. */
+/**
+ * Matches a DNS multiaddr that may stand for several nodes. It excludes one with a peer id, which means a single node,
+ * and a WebSocket address, whose name may be that of a proxy.
+ */
 const NAME_AND_PORT = /^\/dns([46]?)\/([^/]+)(\/tcp\/\d+|\/udp\/\d+\/quic-v1)$/;
 
-/** A multiaddr for each IP address that the name in this one has now. @throws AspenError `unavailable` */
+/**
+ * Resolves the DNS name in a multiaddr, and returns one multiaddr for each of its IP addresses.
+ * @throws AspenError `unavailable`
+ */
 export async function resolveMember(member: string): Promise<readonly string[]> {
   const [, version, name, rest] = NAME_AND_PORT.exec(member) ?? [];
   if (name === undefined) return [member];

@@ -50,7 +50,10 @@ import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 
 /** Where a node keeps its data, which cluster it belongs to, and how it reaches other nodes. */
 export interface DefaultNodeOptions {
-  /** Holds identity, log and state. Created if it is missing. Only one process at a time can use it. */
+  /**
+   * The directory for the node's identity, log and state. It is created if it is missing. Only one process at a time
+   * can use it.
+   */
   readonly dataDirectory: string;
   readonly secret: ClusterSecret;
   /**
@@ -64,7 +67,10 @@ export interface DefaultNodeOptions {
    * a free port. With a member's address followed by `/p2p/ID/p2p-circuit`, this node is reached through that member.
    */
   readonly listen: readonly string[];
-  /** The addresses at which others reach this node. Left out: those it listens on. A URL replaces only WebSockets. */
+  /**
+   * The addresses at which others reach this node, by default those that it listens on. A URL replaces only the
+   * WebSocket addresses.
+   */
   readonly announce?: readonly string[] | undefined;
   /**
    * The origins whose pages may connect over WebSockets, such as `https://app.example.org`, `https://*.example.org` or
@@ -75,16 +81,19 @@ export interface DefaultNodeOptions {
   readonly isRelay?: boolean;
   /** Asks the router of this network, by UPnP, to forward the ports to this node. */
   readonly isPortMapped?: boolean;
-  /** For the first start; a random one if left out. */
+  /** The id that the node gets at its first start. The default is a random one. */
   readonly nodeId?: NodeId | undefined;
   /**
-   * The store of the Raft log in a new data directory, "segments" by default. An existing directory keeps its store, and
-   * is refused if this names the other one. `withLogStore` overrides it.
+   * The store of the Raft log in a new data directory, "segments" by default. An existing directory keeps its store,
+   * and is refused if this names the other one. `withLogStore` overrides it.
    */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly config?: Partial<NodeConfig>;
-  /** Left out: the node knows only the member addresses that the cluster has recorded. */
+  /**
+   * How the node finds peers. If it is left out, the node knows only the member addresses that the cluster has
+   * recorded.
+   */
   readonly discovery?: DiscoveryOptions;
   /** The differences between wall clocks that cause a warning and an error in the log. */
   readonly driftBounds?: DriftBounds;
@@ -96,11 +105,11 @@ export interface DefaultNodeOptions {
 /** The options of a node whose transport may be your own, and then need not name addresses. */
 export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly listen?: readonly string[];
-  /** @internal */
+  /** Whether clients on this machine have outlived the last run of the node, and so may still hold leases. @internal */
   readonly isTakeover?: boolean;
-  /** @internal */
+  /** A source of sockets that another HTTP server has accepted, which the transport serves as WebSockets. @internal */
   readonly upgrades?: Libp2pTransportOptions["upgrades"];
-  /** @internal */
+  /** How an instance without a list of members searches for the other instances. @internal */
   readonly search?: CopySearch | undefined;
 }
 
@@ -109,7 +118,7 @@ export interface LogStoreContext {
   readonly dataDirectory: string;
   /** Identifies the log of this node. Another log must be refused. */
   readonly storeId: string;
-  /** This node has had a log before: if the log is missing now, it was lost, and must be refused. */
+  /** Whether this node has had a log before. If so, a missing log was lost, and the store must refuse to open. */
   readonly mustExist: boolean;
   readonly logger: Logger;
 }
@@ -124,11 +133,14 @@ export interface StateMachineContext {
 export interface TransportContext {
   /** The node's Ed25519 key in libp2p's form. The transport's peer id must belong to it. */
   readonly privateKey: Uint8Array;
-  /** As the options say; empty if they leave it to the transport. */
+  /** The addresses to listen on, from the node's options. It is empty if they leave the choice to the transport. */
   readonly listen: readonly string[];
-  /** The transport's `addresses`, instead of those that it listens on; empty: those it listens on. */
+  /**
+   * The addresses that the transport should report as its `addresses`. If it is empty, it reports those that it listens
+   * on.
+   */
   readonly announce: readonly string[];
-  /** The origins whose pages the transport should accept; left out: all. */
+  /** The origins whose pages the transport should accept. If it is left out, it accepts all. */
   readonly allowedOrigins?: readonly string[] | undefined;
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
@@ -173,17 +185,17 @@ export class NodeBuilder {
     return this;
   }
 
-  /** The transport decides where it listens, and gets `listen` of the options if that is given. */
+  /** Uses a transport of your own. It decides where it listens, and receives the option `listen` if that is given. */
   withTransport(create: CreateTransport): this {
     this.#createTransport = create;
     return this;
   }
 
   /**
-   * The node does not listen before its `start`.
+   * Opens the node, which does not listen before its `start`.
    * @throws AspenError if the data directory cannot be used: `corrupt`, `disk_full`, `forbidden`, `conflict` (another
-   * process uses it), `unsupported` (a later release wrote it); `invalid_request`: it belongs to another node, has another log store, or the
-   * options are inconsistent
+   * process uses it), `unsupported` (a later release wrote it); `invalid_request`: it belongs to another node, has
+   * another log store, or the options are inconsistent
    */
   async open(): Promise<AspenNode> {
     const closers: Closer[] = [];
@@ -226,7 +238,8 @@ export class NodeBuilder {
       this.#options.discovery?.members !== undefined || Boolean(this.#options.announce?.length);
     const transport = await this.#openTransport({ privateKey, gate: directory, clock, random }, config.clientsMax);
     const ports = { transport, directory, clock, random, logger };
-    // The given secret may have been retired while the node was away.
+    // Discovery uses the current stored secret, because the one in the options may have been retired while the node was
+    // away.
     const [present = secret] = secrets.held.secrets;
     const discovery = await this.#openDiscovery({ ...ports, ...identity, dataDirectory, privateKey, secret: present });
     const created = await createAspenNode(
@@ -296,7 +309,8 @@ export class NodeBuilder {
       upgrades,
     } = this.#options;
     const logger = this.#logger.child({ part: "transport" });
-    // A client beyond the limit still gets as far as its hello, whose refusal names the setting.
+    // Allow more connections than clients, so that a client beyond the limit can still send its hello, and get an error
+    // that names the setting.
     const connectionsMax = Math.min(Number.MAX_SAFE_INTEGER, clientsMax + 2 * limits.unauthenticatedPeersMax);
     const reach = {
       listen,
@@ -311,7 +325,8 @@ export class NodeBuilder {
 
   #observationParts(): ObservationParts {
     const { dataDirectory, driftBounds = DRIFT_BOUNDS_DEFAULT } = this.#options;
-    // Not every system tells the free space. A disk that fails is noticed by the stores.
+    // A failure to measure the free space is ignored: not every system reports it, and the stores notice a failing disk
+    // themselves.
     return {
       driftBounds,
       diskAvailableBytes: () => availableBytes(dataDirectory).catch(() => undefined),
@@ -319,7 +334,7 @@ export class NodeBuilder {
         try {
           return process.memoryUsage.rss();
         } catch (error) {
-          // On Linux it opens a file.
+          // On Linux, measuring the memory opens a file, which fails when no file descriptor is free.
           if (isShortage(error)) return undefined;
           throw error;
         }
@@ -356,8 +371,8 @@ export function openDefaultNode(options: DefaultNodeOptions): Promise<AspenNode>
 }
 
 /**
- * A first start with a wrong secret has stored the cluster id of that secret. The other new nodes would learn this id,
- * and wait for a cluster that does not exist.
+ * Resets the stored cluster id of a node that is still empty. An earlier start with a wrong secret has stored the id of
+ * that secret. The other new nodes would adopt it, and wait for a cluster that does not exist.
  */
 async function forgetWrongStart(identityStore: IdentityFile, log: LogStore, clusterId: string): Promise<void> {
   const isNew = log.state.last.index === 0 && identityStore.canLearnClusterId;
@@ -370,9 +385,12 @@ async function createDefaultTransport(context: TransportContext): Promise<Transp
   throw new AspenError("invalid_request", "a node needs an address in `listen`, such as /ip4/0.0.0.0/tcp/7600");
 }
 
-/** Queries that run at the same time rarely need more. */
+/** How many processes for SQL queries are started in advance. Concurrent queries rarely need more. */
 const PREPARED_SQL_PROCESSES = 2;
-/** By then the node has answered its first calls, and cannot have grown large yet. */
+/**
+ * The processes for SQL queries are started after this delay. By then the node has answered its first calls, but cannot
+ * have grown large yet.
+ */
 const SQL_PREPARATION_DELAY_MS = 500;
 
 async function openSqliteState(
@@ -393,7 +411,10 @@ async function openSqliteState(
   return outcome.machine;
 }
 
-/** SQLite needs this much for the file that its readers share. */
+/**
+ * With less free space than this, the disk counts as full. SQLite needs this much for the shared-memory file of its
+ * readers.
+ */
 const STATE_BYTES_MIN = 65_536;
 
 /** SQLite reports some failed writes on a full disk as I/O errors. The free space shows whether the disk is full. */

@@ -6,7 +6,10 @@ interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings"
   readonly registry: Pick<RegistryKeeper, "leave">;
 }
 
-/** How a node leaves its cluster. */
+/**
+ * Adds the orderly departure of a node: before it stops, it hands its vote and its content over to the members that
+ * stay.
+ */
 export function departureFeature(
   node: Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger">,
   uses: Uses,

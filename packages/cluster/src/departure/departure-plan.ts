@@ -1,12 +1,13 @@
 /**
  * Decides when a node that closes may stop. SPEC.md draws these states, and has the rule in full.
  *
- * The node cannot know whether it will be restarted, replaced, or is part of a stop of all copies. So it assumes that its disk
- * is deleted afterwards, unless no other member stays: then no successor can take anything over, and waiting would not help.
+ * The node cannot know whether it will be restarted, replaced, or is part of a stop of all instances. So it assumes
+ * that its disk is deleted afterwards, unless no other member stays: then no successor can take anything over, and
+ * waiting would not help.
  *
  * Invariant
- * MF6  While another member may stay, a copy stops only with the consent of the leader, and after the members that stay have
- *      its content. If it cannot get both, it stops at the end of `departureMs`, and its program is told.
+ * MF6  While another member may stay, an instance stops only with the consent of the leader, and after the members that
+ *      stay have its content. If it cannot get both, it stops at the end of `departureMs`, and its program is told.
  */
 import type { Membership, NodeId } from "@aspenjs/api";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";
@@ -14,43 +15,52 @@ import { timing } from "../formation/timing.ts";
 import { limits } from "../limits.ts";
 import { isQuorum } from "../secrets/rotation-steps.ts";
 
-/** What a node that closes knows of another member. */
+/** What a closing node knows about another member. */
 export type Standing =
-  /** It is connected, and has not said that it closes. */
+  /** The member is connected, and has not said that it is closing. */
   | "staying"
-  /** It is connected, and has said that it closes. */
+  /** The member is connected, and has said that it is closing. */
   | "closing"
-  /** It has said that it closes, and is no longer connected. */
+  /** The member has said that it is closing, and is no longer connected. */
   | "left"
-  /** It has vanished recently without a word. It may run behind an outage, or be restarting. */
+  /**
+   * The member has disconnected recently without notice. It may be cut off by an outage, or be restarting. Later it
+   * counts as `gone`.
+   */
   | "unheard"
   | "gone";
 
-/** How far the members that stay have got the large values and documents of this node. */
+/** The progress of handing this node's large values and documents over to the members that stay. */
 export type ContentHandOver =
   | { readonly kind: "pending"; readonly reason: string }
-  /** They have all that this node had at this time. */
+  /** The members that stay have everything that this node had at the time `asOfMs`. */
   | { readonly kind: "done"; readonly asOfMs: number };
 
 export interface DepartureView {
   readonly nodeId: NodeId;
   readonly membership: Membership;
   readonly standings: ReadonlyMap<NodeId, Standing>;
-  /** All times count from the call of `close`. */
+  /** The time since the call of `close`. All other times in this view count from that call too. */
   readonly elapsedMs: number;
-  /** The latest answer of the leader, and since when it has answered in this way. `undefined` until it was asked. */
+  /**
+   * The leader's latest answer to the request to leave, and since when its answers have been of that kind. `undefined`
+   * until it was asked.
+   */
   readonly leader: { readonly answer: LeaderAnswer; readonly sinceMs: number } | undefined;
   readonly content: ContentHandOver;
 }
 
 export type DepartureState =
-  /** It does not offer its vote yet, because the copies that would take it may be about to close too. */
+  /** The node does not offer its vote yet, because the instances that would take it may be about to close too. */
   | { readonly kind: "deferring"; readonly reason: string }
-  /** It waits for the consent of the leader: until its vote has moved, or a majority stays without it. */
+  /**
+   * The node waits for the leader's consent, which comes when its vote has moved, or a majority of the voters stays
+   * without it.
+   */
   | { readonly kind: "handingOverVote"; readonly reason: string }
   | { readonly kind: "handingOverContent"; readonly reason: string }
   | { readonly kind: "handedOver" }
-  /** All copies stop together. */
+  /** All instances are stopping together, so there is no member to hand over to. */
   | { readonly kind: "allStop" }
   | { readonly kind: "failed"; readonly reason: string };
 
@@ -91,14 +101,16 @@ function handOverState(view: DepartureView): Exclude<DepartureState, { kind: "al
     return { kind: "handingOverVote", reason: `the leader does not answer: ${answer.error.message}` };
   }
   if (content.kind === "pending") return { kind: "handingOverContent", reason: content.reason };
-  // Until the consent, this node may have been one of the two that store a new value.
+  // A hand-over of content from before the leader's consent is not enough: until the consent, this node may have become
+  // one of only two members that store a new value.
   if (content.asOfMs < sinceMs) return { kind: "handingOverContent", reason: "the latest writes are being copied" };
   return { kind: "handedOver" };
 }
 
 /**
- * If votes move during a stop of all copies, the next start needs the copies that took them. That matters most when a majority of
- * the votes would move, because the former voters then cannot start by themselves.
+ * Returns how long a closing voter waits before it offers its vote. If votes move while all instances stop, the next
+ * start needs the instances that took them. The wait is longer when a majority of the votes would move, because the
+ * former voters then could not start by themselves.
  */
 function deferralMs(view: DepartureView): number {
   const { voters } = view.membership;

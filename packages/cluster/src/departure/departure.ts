@@ -30,7 +30,10 @@ export interface DepartureDeps extends Needs<"nodeId" | "raft" | "transport" | "
 
 type Ending = Extract<DepartureState, { kind: "handedOver" | "allStop" | "failed" }>;
 
-/** Takes a node that closes through the states of `DepartureState`, so that the cluster loses nothing if it never comes back. */
+/**
+ * Takes a node that closes through the states of `DepartureState`, so that the cluster loses nothing if it never comes
+ * back.
+ */
 export class Departure {
   readonly #deps: DepartureDeps;
   readonly #startMs: number;
@@ -42,14 +45,15 @@ export class Departure {
   constructor(deps: DepartureDeps) {
     this.#deps = deps;
     this.#startMs = deps.clock.nowMs();
-    // An operator looks after the vote of a node that is not a copy.
+    // A node that is not a managed instance does not ask for the leader's consent, because an operator looks after its
+    // vote.
     if (!deps.formation.isCopy) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
   }
 
   async run(): Promise<void> {
     const { formation, raft, standings } = this.#deps;
     formation.stop();
-    // A copy that never got to its cluster has nothing to hand over, and must not delay the error of `open`.
+    // An instance that never reached its cluster has nothing to hand over, and must not delay the error of `open`.
     const isOutside =
       formation.isCopy &&
       formation.state?.kind !== "ready" &&
@@ -60,12 +64,15 @@ export class Departure {
     const { term } = raft.view.hardState;
     const ending = await this.#handOver();
     this.#ending.abort(new AspenError("shutting_down", "the node stops"));
-    // Another node that stops may have made this one the leader.
+    // Transfer the leadership again, because another stopping node may have passed it to this one meanwhile.
     const transfer = raft.view.hardState.term > term ? transferLeadershipBeforeStop(this.#deps) : undefined;
     await Promise.all([this.#conclude(ending), transfer]);
   }
 
-  /** No program has written through a copy that is still new. A node whose state cannot be read may have content. */
+  /**
+   * Whether this node may have large values or documents to hand over. An instance that never became ready has none,
+   * because no program has written through it. If the state cannot be read, the answer is yes.
+   */
   get #hasContent(): boolean {
     try {
       return !this.#deps.formation.isNew && this.#deps.content.isShared;
@@ -90,7 +97,8 @@ export class Departure {
   async #handOver(): Promise<Ending> {
     const { standings, clock, logger, onWaiting } = this.#deps;
     for (let lastReason: string | undefined; ;) {
-      // The node leaves only on a consent that it has just got, so it asks again when all else is done.
+      // The leader is asked in every round, even after it has consented, because the node may leave only on a fresh
+      // consent.
       const { kind } = planDeparture(this.#view);
       if (kind !== "deferring" && kind !== "allStop" && kind !== "failed") await this.#askLeader();
       const state = planDeparture(this.#view);
@@ -137,12 +145,13 @@ export class Departure {
   async #conclude(ending: Ending): Promise<void> {
     const { content, standings, logger } = this.#deps;
     if (ending.kind === "handedOver") return;
-    // A member that has connected since the last exchange would otherwise take this node for one that has crashed.
+    // Tell the members once more that this node is closing. One that has connected since the last time would otherwise
+    // think that it has crashed.
     const farewell = standings.exchange();
     if (ending.kind === "failed") await this.#reportFailure(ending.reason);
     else {
       logger.log("info", "all copies stop, so their directories have the only data");
-      // The next start may have fewer copies, so the latest changes of documents go to all that still run.
+      // The next start may have fewer instances, so the latest changes of documents are sent to all that still run.
       if (this.#hasContent) await content.sendDocuments(timing.censusMs);
     }
     await farewell;

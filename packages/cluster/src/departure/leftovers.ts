@@ -4,7 +4,7 @@ import type { ContentCensus } from "../membership/member-content.ts";
 const KEYS_IN_MESSAGE_MAX = 5;
 
 /**
- * What a node takes with it after a failed hand-over, in words.
+ * Describes, for a warning, what the cluster still needs from this node's disk after a failed hand-over.
  * @param census an error if the state cannot be read, and `undefined` if the node has no content
  * @returns `undefined` if the cluster needs nothing of it
  */

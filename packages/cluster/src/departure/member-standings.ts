@@ -10,11 +10,14 @@ import type { Standing } from "./departure-plan.ts";
 interface Contact {
   hasSaidClosing: boolean;
   lostAtMs: number | undefined;
-  /** At its last dial, none of its addresses had its process. */
+  /** Whether the last attempt to dial the member showed that its process runs at none of its addresses. */
   isPortClosed: boolean;
 }
 
-/** Finds out which members stay. It needs no leader, because the cluster loses its leader while all copies stop. */
+/**
+ * Finds out which members keep running while this node closes. It asks them directly and needs no leader, because the
+ * cluster loses its leader while all instances stop.
+ */
 export class MemberStandings {
   readonly #deps: Needs<"nodeId" | "transport" | "directory" | "peers" | "clock">;
   readonly #contacts = new Map<PeerId, Contact>();
@@ -43,7 +46,10 @@ export class MemberStandings {
     return [...this.#contacts.values()].some(({ lostAtMs = -Infinity }) => nowMs - lostAtMs < limits.voterAwayMs);
   }
 
-  /** @param closingSinceMs when this node began to close */
+  /**
+   * Returns for each other member whether it stays, closes or is gone.
+   * @param closingSinceMs when this node began to close
+   */
   current(closingSinceMs: number): ReadonlyMap<NodeId, Standing> {
     return new Map(this.#others.map(({ nodeId, peerId }) => [nodeId, this.#standingOf(peerId, closingSinceMs)]));
   }
@@ -74,7 +80,8 @@ export class MemberStandings {
     const { hasSaidClosing = false, lostAtMs = -Infinity, isPortClosed = false } = this.#contacts.get(peerId) ?? {};
     if (transport.connectedPeers.includes(peerId)) return hasSaidClosing ? "closing" : "staying";
     if (hasSaidClosing) return "left";
-    // A closed port shows that the process has ended, and a restart takes only so long. Silence shows nothing.
+    // A closed port shows that the process has ended, so this node waits only as long as a restart takes. Mere silence
+    // may be a network outage, so it is given longer.
     const isRecent = isPortClosed
       ? clock.nowMs() - lostAtMs < limits.voterAwayMs
       : closingSinceMs - lostAtMs < limits.copyGoneMs;
@@ -103,7 +110,8 @@ export class MemberStandings {
 
   #note({ kind, peerId }: PeerEvent): void {
     const { directory, clock } = this.#deps;
-    // A new connection may lead to a new process. A member that still closes says so again.
+    // Forget what is known about a peer that connects, because it may be a new process. A member that is still closing
+    // says so again.
     if (kind === "connected") return void this.#contacts.delete(peerId);
     if (!directory.isMember(peerId)) return;
     for (const known of this.#contacts.keys()) if (!directory.isMember(known)) this.#contacts.delete(known);

@@ -1,4 +1,7 @@
-/** The requests that link a document to peers outside of the cluster, or to its keys. None of them outlasts its client ticket. */
+/**
+ * Handles the requests that link a document to peers outside of the cluster, or to the cluster's keys. No such link
+ * outlasts the client ticket of its request.
+ */
 import { AspenError, type Clock, type DocumentSettingsChange, type Random, type Transport } from "@aspenjs/api";
 import { decodeDocumentTicket } from "@aspenjs/docs-crdt";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
@@ -29,17 +32,20 @@ export interface DocumentAccessDeps {
   readonly random: Random;
 }
 
-/** About what the row of a ticket takes. */
+/** The approximate size of the row that records one document ticket. */
 const TICKET_BYTES = 256;
 
-/** Creates a document, joins one of others, or replaces the cluster's ticket for one. @throws AspenError */
+/**
+ * Creates a document, joins a document from outside of the cluster, or replaces the cluster's ticket for a joined one.
+ * @throws AspenError
+ */
 export async function addDocument(
   { documents, clock, random }: DocumentAccessDeps,
   { name, ticket, settings }: CreateDocumentRequest,
   shown: ShownTicket,
 ): Promise<CatalogedDocument> {
   if (Object.keys(settings).length > 0) assertMayTransfer(shown);
-  // In memory, only to get the keys and peers: every member opens a copy of its own.
+  // This document exists only in memory, to get the keys and peers. Every member later opens a replica of its own.
   const { id, keys, peers, author, replica } = createMemoryDocument(ticket === undefined ? { random } : { ticket });
   const expiresAtMs = endOfGrants(replica.membership.grants);
   if (ticket !== undefined) {
@@ -53,7 +59,7 @@ export async function addDocument(
   const row = await documents.catalog.add({ name, documentId: id, keys, peers }, settings, async (replaced) => {
     if (replaced !== undefined) assertReplaceable(replaced, shown);
     if (ticket === undefined) return;
-    // Until the new ticket is in the catalog, the row of the old one still counts.
+    // The record of the old ticket is kept, because that ticket stays in use until the new one is in the catalog.
     const before = replaced && createMemoryDocument({ keys: replaced.keys }).author;
     await documents.tickets.record(id, { author, issuerId: shown.id, expiresAtMs }, (other) => other !== before);
   });
@@ -68,7 +74,11 @@ function assertReplaceable(replaced: CatalogedDocument, shown: ShownTicket): voi
   if (isTransferred(replaced)) assertMayTransfer(shown);
 }
 
-/** The holder of a ticket for the document reads what is exported, and writes what is imported. @throws AspenError */
+/**
+ * Changes which keys a document exports or imports. Holders of the document's ticket can read exported keys and write
+ * imported ones, so a change that adds keys must not outlast the client's own ticket.
+ * @throws AspenError
+ */
 export async function changeDocument(
   { documents }: DocumentAccessDeps,
   { name, settings }: ChangeDocumentRequest,
@@ -85,7 +95,10 @@ export async function changeDocument(
   await documents.review();
 }
 
-/** Ending an export, disabling an import and changing its priority add no keys. */
+/**
+ * Whether a change may export or import more keys. Ending an export, disabling an import and changing its priority do
+ * not.
+ */
 function mayWiden({ imported }: CatalogedDocument, change: DocumentSettingsChange): boolean {
   const { exportedPrefixes = [], ...importChange } = change;
   if (exportedPrefixes.length > 0) return true;
@@ -93,7 +106,11 @@ function mayWiden({ imported }: CatalogedDocument, change: DocumentSettingsChang
   return imported === undefined || Object.keys(importChange).some((setting) => setting !== "priority");
 }
 
-/** @returns the ticket @throws AspenError */
+/**
+ * Issues a ticket for a document, and records which client ticket it came from.
+ * @returns the ticket
+ * @throws AspenError
+ */
 export async function shareDocument(
   { documents, directory, transport, clock, random, state, space }: DocumentAccessDeps,
   row: CatalogedDocument,
@@ -108,7 +125,8 @@ export async function shareDocument(
   });
   const issued = { author: decodeDocumentTicket(ticket).author.id, issuerId: shown.id, expiresAtMs };
   if (usesRows(state)) {
-    // Rows that expire make room for their successors, so that readers get tickets from a full cluster too.
+    // Only a ticket without an expiry needs free space. The rows of expired tickets make room for new ones, so readers
+    // get tickets from a full cluster too.
     if (ttlMs === undefined) await space?.content.admitDocumentWrite(TICKET_BYTES, false);
     await documents.tickets.recordInRow(row.documentId, issued);
   } else {

@@ -1,12 +1,14 @@
 /**
- * Which documents the cluster has, and what it does with them.
+ * The replicated catalog of the cluster's documents and their settings. A document is recorded either in one shared
+ * list, or in a system key of its own (a row). A linked document is one that is exported, imported or joined.
  *
  * Invariants
  * KI1  A document has one name in the cluster, and a name one document.
- * KI2  Members delete a copy only when the catalog says that the document was removed, not when it lacks the document: a
- *      node that has lost its state knows no document for a while.
- * KI3  A document is either in the list or in a row. Linked documents are in the list, and so are all others while a member
- *      may have a release that reads only the list. The list exists from the first document on, even if it is empty.
+ * KI2  Members delete a replica only when the catalog says that the document was removed, not when it lacks the
+ *      document: a node that has lost its state knows no document for a while.
+ * KI3  A document is either in the list or in a row. Linked documents are in the list, and so are all others while a
+ *      member may have a release that reads only the list. The list exists from the first document on, even if it is
+ *      empty.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -43,7 +45,10 @@ const EMPTY: Catalog = { documents: [], removedIds: [] };
 const NO_SETTINGS: DocumentSettings = { exportedPrefixes: [], imported: undefined };
 const IMPORT_DEFAULTS: DocumentImport = { priority: 100, isEnabled: true, prefixes: [], excludedPrefixes: [] };
 
-/** Documents of earlier releases that each change of the list moves to rows. */
+/**
+ * Each change of the shared list also moves up to this many documents, which earlier releases put there, into rows of
+ * their own.
+ */
 const MOVED_MAX = 100;
 const TRIES_MAX = 16;
 
@@ -60,12 +65,12 @@ export class DocumentCatalog {
     this.#state = state;
   }
 
-  /** The documents that members keep open, in the order of their names. */
+  /** The documents that are exported, imported or joined, sorted by name. Members keep these open. */
   get linked(): readonly CatalogedDocument[] {
     return this.#linked;
   }
 
-  /** The latest removals. It is another object after each change. */
+  /** The ids of the most recently removed documents. The array is a new object after each change. */
   get removedIds(): readonly string[] {
     return this.#list.removedIds;
   }
@@ -90,7 +95,10 @@ export class DocumentCatalog {
     return this.#byId.get(documentId);
   }
 
-  /** (KI2) */
+  /**
+   * Whether the catalog records that the document was removed. Only then may a replica be deleted; a missing entry is
+   * not enough (KI2).
+   */
   isRemoved(documentId: string): boolean {
     const entry = this.#state.machine.get(DOCUMENT_ID_PREFIX + documentId);
     if (entry !== undefined) return entry.value.byteLength === 0;
@@ -98,7 +106,7 @@ export class DocumentCatalog {
     return this.removedIds.includes(documentId);
   }
 
-  /** The first documents behind the name `after`, in the order of their names. */
+  /** Returns up to `limit` documents with this prefix whose names sort after `after`, in the order of their names. */
   page(prefix = "", after = "", limit = Infinity): CatalogedDocument[] {
     this.refresh();
     const listed = this.#list.documents.filter(({ name }) => name.startsWith(prefix) && compareKeys(name, after) > 0);
@@ -107,7 +115,10 @@ export class DocumentCatalog {
     return [...listed, ...rows].sort((left, right) => compareKeys(left.name, right.name)).slice(0, limit);
   }
 
-  /** Reads what this node has applied. @throws AspenError if the state cannot be read */
+  /**
+   * Reloads the list of documents from this node's own state, which may lag.
+   * @throws AspenError if the state cannot be read
+   */
   refresh(): void {
     const entry = this.#state.machine.get(DOCUMENT_CATALOG_KEY);
     if ((entry?.modRevision ?? 0) === this.#listRevision) return;
@@ -119,14 +130,18 @@ export class DocumentCatalog {
     this.#linked = documents.filter(isLinked);
   }
 
-  /** Reads what the cluster has applied. @throws AspenError as `RaftNode.readIndex` */
+  /**
+   * Reloads the list of documents after a linearizable read, so that it is current.
+   * @throws AspenError as `RaftNode.readIndex`
+   */
   async freshen(): Promise<void> {
     await this.#state.freshen("linearizable");
     this.refresh();
   }
 
   /**
-   * Adds a document. Other keys for the document that has this name replace its keys and peers.
+   * Adds a document. If the same document already has this name with other credentials (`keys`), its credentials and
+   * peers are replaced.
    * @param admit called before the change, with the row that it replaces
    * @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose`
    */
@@ -143,13 +158,16 @@ export class DocumentCatalog {
       if (isDeepStrictEqual(this.#replacedBy(added, change), admitted)) return document;
       throw new AspenError("conflict", `another client has just changed the document "${added.name}"; try again`);
     };
-    // New rows do not change the list, so they need not take turns.
+    // A document that gets a row of its own does not change the shared list, so it need not queue behind other changes.
     const isRow = usesRows(this.#state) && !isLinked(document);
     if (!isRow || !(await this.#replace(added.name, next))) await this.#update(added.name, next);
     return document;
   }
 
-  /** (KI1) @throws AspenError `conflict` */
+  /**
+   * Returns the entry that adding this document would replace. A document has one name, and a name one document (KI1).
+   * @throws AspenError `conflict`
+   */
   #replacedBy(
     { name, documentId, keys }: AddedDocument,
     change: DocumentSettingsChange,
@@ -161,12 +179,13 @@ export class DocumentCatalog {
       throw new AspenError("conflict", `the cluster has this document already, under the name "${same.name}"`);
     }
     const isNewTicket = named.documentId === documentId && Buffer.compare(named.keys, keys) !== 0;
-    // What clients have written to a plain document must not become keys by accident.
+    // A new ticket may not turn a plain document into an import or export, because what clients have written to it must
+    // not become keys of the cluster by accident.
     if (isNewTicket && (isTransferred(named) || Object.keys(change).length === 0)) return named;
     throw new AspenError("conflict", `the cluster has a document "${name}" already`);
   }
 
-  /** @throws AspenError `not_found`; as `RaftNode.propose` */
+  /** Changes the settings of a document. @throws AspenError `not_found`; as `RaftNode.propose` */
   async change(name: string, change: DocumentSettingsChange): Promise<CatalogedDocument> {
     await this.#update(name, () => {
       const document = this.#existing(name);
@@ -175,7 +194,11 @@ export class DocumentCatalog {
     return this.#existing(name);
   }
 
-  /** @param admit throws to refuse @throws AspenError `not_found`; as `RaftNode.propose` */
+  /**
+   * Removes a document from the catalog.
+   * @param admit throws to refuse
+   * @throws AspenError `not_found`; as `RaftNode.propose`
+   */
   async remove(name: string, admit: (removed: CatalogedDocument) => void): Promise<CatalogedDocument> {
     let removed: CatalogedDocument | undefined;
     await this.#update(name, () => {
@@ -193,7 +216,10 @@ export class DocumentCatalog {
     throw documentMissing(name);
   }
 
-  /** Changes of the list take turns, since each would make the others fail. */
+  /**
+   * Applies a change with retries. Changes run one at a time, because each is a compare-and-swap of the same list and
+   * would make the others fail.
+   */
   async #update(name: string, next: () => CatalogedDocument | undefined): Promise<void> {
     await this.#state.freshen("linearizable");
     const change = this.#changing.then(async () => {
@@ -204,7 +230,11 @@ export class DocumentCatalog {
     await change;
   }
 
-  /** (KI1, KI3) Gives the name to the result of `next`, or to no document. @returns false if another change came first */
+  /**
+   * Stores the result of `next` under this name, or removes the name if it is `undefined`. One transaction keeps names
+   * unique (KI1), and each document in either the list or a row (KI3).
+   * @returns false if another change came first
+   */
   async #replace(name: string, next: () => CatalogedDocument | undefined): Promise<boolean> {
     this.refresh();
     const [before, after] = [this.find(name), next()];
@@ -233,12 +263,18 @@ export class DocumentCatalog {
   }
 }
 
-/** Whether every member reads the rows of documents and tickets. */
+/**
+ * Whether the releases of all members can read documents and tickets that are stored in system keys of their own
+ * (rows).
+ */
 export function usesRows({ machine }: ConsensusGateway): boolean {
   return writeLevelIn(machine) >= WRITE_LEVELS.documentRows;
 }
 
-/** Such a document has work without any request: it transfers keys, or dials the peers of its ticket. */
+/**
+ * Whether a document must stay open without any request, because it exports or imports keys, or dials the peers of its
+ * ticket.
+ */
 function isLinked(document: CatalogedDocument): boolean {
   return isTransferred(document) || !hasOwnerKey(document.keys);
 }

@@ -1,40 +1,46 @@
 import type { DocumentOptions, SharedDocument, SortedStore } from "@aspenjs/docs-crdt";
 
-/** Where a node keeps its copies of documents. */
+/** Where a node keeps its replicas of documents. */
 export interface DocumentFiles {
-  /** @throws AspenError as `openDocument` of `@aspenjs/docs-crdt/sqlite` */
+  /** Opens the replica of a document. @throws AspenError as `openDocument` of `@aspenjs/docs-crdt/sqlite` */
   open(documentId: string, options: DocumentOptions): Promise<SharedDocument>;
-  /** Replaces a damaged copy that is closed. @throws AspenError as `repairDocument` of `@aspenjs/docs-crdt/sqlite` */
+  /**
+   * Replaces a damaged replica that is closed.
+   * @throws AspenError as `repairDocument` of `@aspenjs/docs-crdt/sqlite`
+   */
   repair?(
     documentId: string,
     options: DocumentOptions & { readonly keys: Uint8Array; readonly fetch: (copy: SharedDocument) => Promise<void> },
   ): Promise<void>;
-  /** Resolves when nothing is left of the copy, even if there was none. */
+  /** Resolves when nothing is left of the replica, even if there was none. */
   remove(documentId: string): Promise<void>;
-  /** The bytes that `writeProgress` was given last, or `undefined`. They may be lost. */
+  /** Returns the bytes last given to `writeProgress`, or `undefined`. They need not survive a crash. */
   readProgress(): Promise<Uint8Array | undefined>;
   writeProgress(bytes: Uint8Array): Promise<void>;
-  /** An empty directory that only this user can read. The caller removes it, or else the next start does. */
+  /** Creates an empty directory that only this user can read. The caller removes it, or else the next start does. */
   createTemporaryDirectory(): Promise<string>;
-  /** Without it, a node opens every copy once after each start. */
+  /** Access to replicas that are closed. If it is left out, the node opens every replica once after each start. */
   readonly closed?: ClosedFiles | undefined;
-  /** For temporary directories that are not in the file system. */
+  /** Access to temporary files. It is needed only if the temporary directories are not in the file system. */
   readonly temporary?: TemporaryFiles | undefined;
 }
 
-/** What a node needs to know its copies without opening them. */
+/** What a node needs to learn about its document replicas without opening them. */
 export interface ClosedFiles {
-  /** The store in which the node describes its copies. @param isReset whether to empty it first */
+  /** The store in which the node describes its replicas. @param isReset whether to empty it first */
   openIndex(isReset: boolean): Promise<SortedStore>;
-  /** The ids of all copies. */
+  /** The ids of all replicas. */
   list(): Promise<readonly string[]>;
-  /** `undefined` if there is no copy. */
+  /** Returns the size in bytes of a replica's files, or `undefined` if there is no replica. */
   sizeOf(documentId: string): Promise<number | undefined>;
-  /** As `copyTo` of the document, but for temporary use. @returns false if that takes opening it */
+  /**
+   * Copies a closed replica to a temporary file, like `copyTo` of an open document.
+   * @returns false if the replica has to be opened for that
+   */
   copy?(documentId: string, path: string): Promise<boolean>;
 }
 
-/** Reads and removes the copies that `copyTo` of a document has written. */
+/** Reads and removes the temporary files that `copyTo` of a document has written. */
 export interface TemporaryFiles {
   sizeOf(path: string): Promise<number>;
   read(path: string): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;

@@ -1,9 +1,9 @@
 /**
- * Brings what the other members have of the documents here, before this node copies them.
+ * Fetches the other members' changes of all documents, before this node copies the documents into a backup.
  *
  * Invariants
- * DP2  Afterwards this node has everything that each member had at the call, if it can reach that member. The call fails if a
- *      member answers, but does not compare its documents.
+ * DP2  Afterwards this node has everything that each member had at the call, if it can reach that member. The call
+ *      fails if a member answers, but does not compare its documents.
  */
 import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -21,13 +21,16 @@ export interface DocumentGatheringDeps {
   readonly members: MemberCopies;
 }
 
-/** @throws AspenError `unavailable` */
+/** Fetches the changes of documents from all reachable members. @throws AspenError `unavailable` */
 export async function gatherDocuments(deps: DocumentGatheringDeps): Promise<void> {
   const others = deps.directory.members.filter(({ peerId }) => peerId !== deps.transport.localPeerId);
   await Promise.all(others.map((member) => gatherFrom(deps, member)));
 }
 
-/** Failures of a moment are normal: a member may have just started, or be busy. */
+/**
+ * Fetches the changes of documents from one member. It retries for a while, because the member may have just started,
+ * or be busy.
+ */
 async function gatherFrom(
   { transport, clock, differences, members }: DocumentGatheringDeps,
   member: NodeRecord,

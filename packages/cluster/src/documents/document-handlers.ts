@@ -30,13 +30,16 @@ import type { TransferredDocument as OpenDocument } from "./transfers/key-compar
 
 type NamedRequest = DocumentRequest & { readonly name: string };
 
-/** More than fits is left for the next page. */
+/** The most bytes in one page of an answer. The rest is left for the next page. */
 const PAGE_BYTES_MAX = 1_048_576;
-/** About what the files of an empty document take. */
+/** The approximate size of the files of an empty document. */
 const NEW_DOCUMENT_BYTES = 32_768;
 const NEWS_BOUNDS = { countMax: protocolLimits.documentChangesMax, byteLengthMax: PAGE_BYTES_MAX };
 
-/** @param available without it the node refuses these requests */
+/**
+ * Creates the handlers of requests about documents.
+ * @param available `undefined` on a node that refuses these requests
+ */
 export function documentHandlers(available: DocumentAccessDeps | undefined): Handlers<"documents"> {
   const deps = (): DocumentAccessDeps => {
     if (available === undefined) throw new AspenError("unsupported", "this node has no documents");
@@ -91,7 +94,7 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     }),
     followDocument: onCopy(async ({ document }, request, context) => {
       const news = await follow(deps(), document, request, context.incoming.signal);
-      // The document may have become an export while the request waited.
+      // Check the ticket again, because the document may have begun to export keys while the request waited.
       if (context.ticket.keyPrefixes.length > 0) await find(request, context);
       return news;
     }),
@@ -100,7 +103,7 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
   };
 }
 
-/** For clients of earlier releases, which cannot ask for a second page. */
+/** Lists all documents in one answer, for clients of earlier releases, which cannot ask for a second page. */
 async function listAll({ documents }: DocumentAccessDeps, ticket: ShownTicket): Promise<readonly DocumentStatus[]> {
   const limit = protocolLimits.documentsMax;
   const page = await pageDocuments(documents, { prefix: "", after: "", limit, isWatched: false }, ticket);
@@ -129,7 +132,8 @@ async function follow(
   const { replica } = document;
   const peerId = transport.localPeerId;
   if (after === undefined) return { changes: [], position: { peerId, position: replica.durablePosition } };
-  // Positions of another copy mean nothing here.
+  // A position is valid only for the replica that gave it out. With a position from another node, the client starts
+  // from the beginning.
   const isOwn = after.peerId === peerId && after.position <= replica.durablePosition;
   const start = isOwn ? after.position : 0;
   const { next } = replica.news;
@@ -177,10 +181,14 @@ async function readValue(document: SharedDocument, key: string): Promise<Documen
   return { ...value, value: value.value ?? (await readContent(document, key)) };
 }
 
-/** The key exists, so content that the blob store lacks must not reach the client as `not_found`. */
+/**
+ * Reads a large value of a document. The key exists, so content that the blob store lacks must not reach the client as
+ * `not_found`.
+ */
 async function readContent(document: SharedDocument, key: string): Promise<Uint8Array | undefined> {
   const remedy = "the node fetches it from a peer that has it. Try again, or ask another node";
-  // (KTK4) The store may hold a blob with this hash for a key, or for another document.
+  // Do not read content that this document has not received itself (KTK4). The store may hold a blob with the same hash
+  // for a key or another document, which this client may not read.
   if (isContentAwaited(document, key)) {
     throw new AspenError("unavailable", `this node is waiting for the content of the value; ${remedy}`);
   }

@@ -1,4 +1,4 @@
-/** Lists the documents that a ticket reaches, without opening them. */
+/** Lists the documents that a ticket covers, without opening them. */
 import { compareKeys, type Clock, type DocumentStatus } from "@aspenjs/api";
 import { documentScopeKey } from "@aspenjs/api/internal";
 import { hasOwnerKey } from "@aspenjs/docs-crdt/internal";
@@ -19,12 +19,13 @@ interface PageRequest {
   readonly isWatched: boolean;
 }
 
-/** The same for all documents. */
+/** The cached summary of an empty document, which is the same for all documents. */
 let emptySummary: CopySummary | undefined;
 
 /**
- * @param clock with it, the page ends early if unread copies take long to open
- * @throws AspenError if a copy cannot be opened: a list must not leave it out
+ * Returns one page of the list of documents.
+ * @param clock if it is given, the page ends early when replicas take long to open
+ * @throws AspenError if a replica cannot be opened, because a list must not leave it out
  */
 export async function pageDocuments(
   documents: NodeDocuments,
@@ -50,7 +51,10 @@ export async function pageDocuments(
   return { documents: statuses, isTruncated: statuses.length < rows.length };
 }
 
-/** Reads only the names that the ticket reaches, and one more than the page takes. */
+/**
+ * Reads from the catalog only the names that the ticket covers. It reads one more than the limit, to tell whether the
+ * page is truncated.
+ */
 function reachedBy(
   { keyPrefixes }: ShownTicket,
   catalog: DocumentCatalog,
@@ -68,7 +72,10 @@ function reachedBy(
     });
 }
 
-/** Open copies come first, and the answer ends at its limit. */
+/**
+ * Lists the documents whose replicas lack entries or content, with the reasons. Open replicas come first, and the list
+ * is cut at its limit.
+ */
 export async function listHeldBack(
   { catalog, copies, sync }: NodeDocuments,
   ticket: ShownTicket,
@@ -89,7 +96,10 @@ export async function listHeldBack(
   return found.slice(0, protocolLimits.documentsMax);
 }
 
-/** @throws AspenError why the copy cannot be used */
+/**
+ * Returns the status of a document, from the index if its replica is closed.
+ * @throws AspenError why the replica cannot be used
+ */
 export async function statusOf(
   { copies, peers, transfers }: NodeDocuments,
   row: CatalogedDocument,
@@ -109,7 +119,7 @@ export async function statusOf(
   };
 }
 
-/** Whether the ticket reaches any key of the document. */
+/** Whether the ticket covers any key of the document. */
 function isVisible(name: string, { keyPrefixes }: ShownTicket): boolean {
   const scope = documentScopeKey(name);
   return keyPrefixes.length === 0 || keyPrefixes.some((prefix) => prefix.startsWith(scope) || scope.startsWith(prefix));

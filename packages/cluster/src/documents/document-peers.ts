@@ -2,8 +2,8 @@
  * The peers that a node shares documents with: members, and others that hold a ticket.
  *
  * Invariants
- * DP1  A node asks a member about documents after the member has announced that it knows them. Others are asked about a document
- *      after they have proved that they may read it, or when its ticket names them.
+ * DP1  A node asks a member about documents after the member has announced that it knows them. Others are asked about a
+ *      document after they have proved that they may read it, or when its ticket names them.
  */
 import {
   AspenError,
@@ -29,13 +29,13 @@ export interface DocumentPeersDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** The peer shares a document, and stays connected without a client ticket. */
+  /** Called when a peer shares a document, so that it may stay connected without a client ticket. */
   readonly onReader: (peerId: PeerId) => void;
-  /** Why the cluster's own ticket for a document has ended. */
+  /** Returns why the cluster's own ticket for a document is no longer valid, or `undefined` while it is. */
   readonly endOf: (documentId: string) => string | undefined;
 }
 
-/** What a peer has shown. */
+/** The identity and the rights that a peer has proved for a document. */
 interface Reader {
   readonly author: string;
   readonly grants: readonly Grant[];
@@ -51,11 +51,14 @@ interface Dialling {
 export class DocumentPeers {
   readonly #deps: DocumentPeersDeps;
   readonly #stopListening: () => void;
-  /** Whether a member knows documents. Missing: it has not told yet. */
+  /** Whether the release of each member supports documents. A member that has not answered yet has no entry. */
   readonly #members = new Map<PeerId, boolean>();
-  /** Members that are being asked. */
+  /** The pending requests that ask members whether they support documents. */
   readonly #questions = new Map<PeerId, Promise<boolean>>();
-  /** The documents that a peer outside of the cluster shares, by their ids. No reader: this node has begun the exchange. */
+  /**
+   * For each peer outside of the cluster, the documents that it shares, by id. The value is `undefined` if this node
+   * dialled the peer, which then has shown no proof.
+   */
   readonly #readers = new Map<PeerId, Map<string, Reader | undefined>>();
   readonly #dialling = new Map<string, Dialling>();
 
@@ -72,13 +75,19 @@ export class DocumentPeers {
     this.#stopListening();
   }
 
-  /** (DP1) */
+  /**
+   * Whether this node may send the peer requests about a document: it is a member that supports documents, or an
+   * outside peer that shares this one (DP1).
+   */
   mayAsk(peerId: PeerId, documentId: string): boolean {
     if (this.#members.get(peerId) === true) return true;
     return this.#readers.get(peerId)?.has(documentId) === true && this.#deps.endOf(documentId) === undefined;
   }
 
-  /** @returns whether the peer is outside of the cluster, and new to this document */
+  /**
+   * Records that a peer shares a document.
+   * @returns whether the peer is outside of the cluster, and new to this document
+   */
   noteReader(peerId: PeerId, documentId: string, reader?: Reader): boolean {
     const { directory, transport } = this.#deps;
     // The connection may have ended while the last answer was handled.
@@ -100,7 +109,7 @@ export class DocumentPeers {
     return [...this.#readers].flatMap(([peerId, shared]) => (shared.has(documentId) ? [peerId] : []));
   }
 
-  /** Why no peer of the ticket can be reached. */
+  /** Returns why none of the peers in the document's ticket could be reached, if so. */
   problemOf(documentId: string): string | undefined {
     return this.#dialling.get(documentId)?.problem;
   }
@@ -111,7 +120,7 @@ export class DocumentPeers {
   }
 
   /**
-   * Whether a connected member knows documents. It is asked if it has not told yet.
+   * Whether the release of a connected member supports documents. The member is asked once per connection.
    * @throws AspenError if it does not answer, as a node that has just started may do for a moment
    */
   async knowsDocuments(sync: DocumentSync, member: NodeRecord): Promise<boolean> {
@@ -124,7 +133,10 @@ export class DocumentPeers {
     return await question;
   }
 
-  /** Call it regularly. */
+  /**
+   * Drops the peers whose tickets have ended, and dials the peers of documents that have no connected one. Call it
+   * regularly.
+   */
   review(sync: DocumentSync, documents: readonly (readonly [CatalogedDocument, SharedDocument])[]): void {
     const { clock } = this.#deps;
     this.#askMembers(sync);
@@ -149,7 +161,10 @@ export class DocumentPeers {
     }
   }
 
-  /** A peer counts as sharing a document only while its ticket and that of the cluster are good. Without one it is disconnected. */
+  /**
+   * Stops sharing a document with peers whose ticket, or the cluster's own ticket, is no longer valid. An outside peer
+   * that then shares no document is disconnected.
+   */
   #dropEnded(
     sync: DocumentSync,
     [row, document]: readonly [CatalogedDocument, SharedDocument],
@@ -179,7 +194,7 @@ export class DocumentPeers {
     for (const member of directory.members) {
       if (this.#members.has(member.peerId) || !connected.includes(member.peerId)) continue;
       this.knowsDocuments(sync, member).catch((error: unknown) => {
-        // The next review asks again.
+        // The failure is ignored, because the next review asks the member again.
         if (!(error instanceof AspenError)) throw error;
       });
     }
@@ -202,7 +217,7 @@ export class DocumentPeers {
     return knowsDocuments;
   }
 
-  /** Connects to one peer of the ticket after the other, until one of them shares the document. */
+  /** Dials the peers in the document's ticket one after the other, until one of them shares the document. */
   async #connect(
     sync: DocumentSync,
     { documentId, peers }: CatalogedDocument,
@@ -215,7 +230,8 @@ export class DocumentPeers {
     for (const { peerId, addresses } of [...peers.slice(first), ...peers.slice(0, first)]) {
       try {
         await connectToPeer(transport, { peerId, addresses }, limits.dialMs);
-        // The first exchange may take longer than a peer without a ticket may stay connected.
+        // The peer counts as authenticated already, because the first synchronization may take longer than the timeout
+        // for unauthenticated peers.
         onReader(peerId);
         await sync.synchronize(document, peerId);
         this.noteReader(peerId, documentId);

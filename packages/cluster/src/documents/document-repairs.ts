@@ -1,4 +1,4 @@
-/** Repairs damaged copies of documents in the background, with the entries of the other members. */
+/** Repairs damaged replicas of documents in the background, with the entries of the other members. */
 import { AspenError, type Clock, type Logger, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
@@ -19,14 +19,17 @@ export interface DocumentRepairsDeps {
 
 const PAUSE_MS_MIN = 1_000;
 const PAUSE_MS_MAX = 600_000;
-/** Between attempts the damaged copy serves its intact keys. It gets this many times as long as an attempt took. */
+/**
+ * The pause between two repairs is at least this many times as long as the last one took. During the pause, the damaged
+ * replica serves its intact keys.
+ */
 const PAUSE_FACTOR = 10;
 
 export class DocumentRepairs {
-  /** Why copies cannot be opened, by the id of the document. */
+  /** Why replicas cannot be opened, by the id of the document. */
   readonly problems = new Map<string, AspenError>();
   readonly #deps: DocumentRepairsDeps;
-  /** By the id of the document. */
+  /** The running repairs, by the id of the document. */
   readonly #running = new Map<string, Promise<void>>();
   readonly #failed = new Map<string, { readonly count: number; readonly nextMs: number; readonly error: AspenError }>();
   #isStopped = false;
@@ -39,22 +42,30 @@ export class DocumentRepairs {
     return this.#running.has(documentId);
   }
 
-  /** @throws AspenError the damage that is being repaired */
+  /** Refuses the use of a replica that is being repaired. @throws AspenError the damage that is being repaired */
   assertNotRunning(documentId: string): void {
     const problem = this.problems.get(documentId);
     if (problem !== undefined && this.isRunning(documentId)) throw problem;
   }
 
-  /** A copy is open between two repairs, and still damaged. @throws AspenError */
+  /**
+   * Throws if any replica is damaged or cannot be opened. That includes a replica that is open between two attempts to
+   * repair it.
+   * @throws AspenError
+   */
   assertIntact(): void {
     const [failed] = this.#failed.values();
     if (failed !== undefined) throw failed.error;
     const [problem] = this.problems.values();
-    // Whatever keeps a copy closed is a fault of this node's storage, and belongs in its health.
+    // The code is always `internal`, so that any reason why a replica cannot be opened shows as a storage fault in the
+    // node's health.
     if (problem !== undefined) throw new AspenError("internal", problem.message, { cause: problem });
   }
 
-  /** The copy must be closed. @returns the error for those who want to use it */
+  /**
+   * Records that a replica cannot be opened, and starts a repair if it is damaged. The replica must be closed.
+   * @returns the error for callers that want to use the replica
+   */
   noteProblem(row: CatalogedDocument, cause: AspenError): AspenError {
     const { name, documentId } = row;
     const { logger, directory } = this.#deps;
@@ -71,7 +82,7 @@ export class DocumentRepairs {
     return error;
   }
 
-  /** After the copy was removed. */
+  /** Forgets the problems of a replica that was removed. */
   forget(documentId: string): void {
     this.problems.delete(documentId);
     this.#failed.delete(documentId);
@@ -82,7 +93,10 @@ export class DocumentRepairs {
     return this.#deps.clock.nowMs() >= (this.#failed.get(documentId)?.nextMs ?? -Infinity);
   }
 
-  /** The copy must be closed, and stay closed while the repair is running. */
+  /**
+   * Starts a repair unless it is too soon after the last one. The replica must be closed, and stay closed while the
+   * repair runs.
+   */
   #startIfDue(row: CatalogedDocument): void {
     if (!this.isDue(row.documentId)) return;
     const repairing = this.#repair(row).finally(() => this.#running.delete(row.documentId));

@@ -10,14 +10,17 @@ import type { OpenCopies } from "./copies/open-copies.ts";
 import type { DocumentCatalog } from "./document-catalog.ts";
 import type { DocumentTickets, DocumentTicketsDeps } from "./document-tickets.ts";
 
-/** (KTK2) The leader revokes the authors whose tickets come from revoked client tickets. It opens only their documents. */
+/**
+ * When a client ticket is revoked, the leader also revokes the document tickets that were issued with it (KTK2). It
+ * opens only the documents concerned.
+ */
 
 export interface DocumentRevocationsDeps extends Pick<DocumentTicketsDeps, "state" | "revoked"> {
   readonly isLeading: () => boolean;
   readonly catalog: DocumentCatalog;
   readonly copies: OpenCopies;
   readonly tickets: DocumentTickets;
-  /** @returns whether every member has what the copy has */
+  /** Sends the replica's changes to the other members. @returns whether every member now has them */
   readonly spread: (document: SharedDocument) => Promise<boolean>;
   readonly clock: Clock;
 }
@@ -26,7 +29,7 @@ const ENTRIES_PER_TURN = 256;
 
 export class DocumentRevocations {
   readonly #deps: DocumentRevocationsDeps;
-  /** The list of revocations for which `#due` was filled. */
+  /** The list of revoked client tickets for which `#due`, the set of documents to work on, was last filled. */
   #searched: object | undefined;
   readonly #due = new Set<string>();
   #applying: Promise<unknown> = Promise.resolve();
@@ -35,7 +38,10 @@ export class DocumentRevocations {
     this.#deps = deps;
   }
 
-  /** @throws AspenError; the next call does what is left */
+  /**
+   * Revokes the document tickets that came from revoked client tickets.
+   * @throws AspenError; the next call does what is left
+   */
   apply(): Promise<void> {
     const next = this.#applying.then(() => this.#apply());
     this.#applying = Promise.allSettled([next]);
@@ -48,7 +54,7 @@ export class DocumentRevocations {
     if (list.length === 0 || !isLeading()) return;
     if (this.#searched !== list) await this.#search();
     this.#searched = list;
-    // Connected peers get changes until they are revoked, so their documents come first.
+    // Open documents come first, because their connected peers keep receiving changes until they are revoked.
     const open = copies.all.map(({ document }) => document.id).filter((documentId) => this.#due.has(documentId));
     let failure: AspenError | undefined;
     await fetchEach([...new Set([...open, ...this.#due])], clock, async (documentId) => {
@@ -84,7 +90,7 @@ export class DocumentRevocations {
       await Promise.all(due.map(({ author }) => document.revoke(author)));
       return spread(document);
     });
-    // The rows would make each new leader open the document again.
+    // Delete the records of the revoked tickets, because they would make each new leader open the document again.
     if (isEverywhere) {
       await tickets.delete(ended.map(({ key }) => key).filter((key) => key !== documentIssuersKey(documentId)));
     }

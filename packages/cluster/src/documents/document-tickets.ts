@@ -3,8 +3,8 @@
  *
  * Invariants
  * KTK2  When a client ticket is revoked, the leader revokes the authors of the documents that it has shared.
- * KTK3  The cluster exchanges a document of others with peers outside only while its own ticket for it has not expired, and the
- *      client ticket that brought that ticket is not revoked.
+ * KTK3  The cluster exchanges a document of others with peers outside only while its own ticket for it has not expired,
+ *       and the client ticket that brought that ticket is not revoked.
  */
 import { AspenError, limits as apiLimits, type Clock, type KeyValueEntry } from "@aspenjs/api";
 import type { Grant, SharedDocument } from "@aspenjs/docs-crdt";
@@ -39,18 +39,24 @@ const EXPIRED_ROWS_MAX = 3;
 
 export class DocumentTickets {
   readonly #deps: DocumentTicketsDeps;
-  /** The list of revocations that each copy was last checked against. */
+  /** The list of revoked client tickets that each replica was last checked against. */
   readonly #checked = new WeakMap<SharedDocument, object>();
-  /** Copies whose own ticket came from a client ticket that is revoked. */
+  /** The replicas of joined documents whose ticket was added with a client ticket that is now revoked. */
   readonly #withdrawn = new WeakSet<SharedDocument>();
-  /** By document, while a write of its rows is under way. */
+  /**
+   * The tickets that wait to be recorded, by document id. A document has an entry while a write of its list of tickets
+   * is running.
+   */
   readonly #waiting = new Map<string, Addition[]>();
 
   constructor(deps: DocumentTicketsDeps) {
     this.#deps = deps;
   }
 
-  /** As `record`, in a row of its own. Needs `usesRows`. @throws AspenError */
+  /**
+   * Records a ticket like `record`, but in a system key of its own. Call it only if `usesRows` is true.
+   * @throws AspenError
+   */
   async recordInRow(documentId: string, added: Issuers[number]): Promise<void> {
     const { state, clock } = this.#deps;
     const firstValid = rowKey(documentId, { author: "", expiresAtMs: clock.wallMs() });
@@ -66,7 +72,8 @@ export class DocumentTickets {
   }
 
   /**
-   * Adds to the one list of the document, which every release reads. Call it before the ticket is handed out or used.
+   * Records a ticket in the document's single list of tickets, which every release can read. Call it before the ticket
+   * is handed out or used.
    * @param isOver whether the row of an earlier author is no longer needed
    * @throws AspenError `resource_exhausted`; `unauthorized` if the issuer is revoked by now; as `RaftNode.propose`
    */
@@ -80,14 +87,20 @@ export class DocumentTickets {
     this.#assertNotRevoked(added.issuerId);
   }
 
-  /** A revocation that came first in the log has not seen the new row. */
+  /**
+   * Checks the issuing client ticket again after the write, because a revocation that came earlier in the log has
+   * missed the new record.
+   */
   #assertNotRevoked(issuerId: string): void {
     const { revoked } = this.#deps;
     revoked.refresh();
     if (revoked.covers(issuerId)) throw ticketError("revoked");
   }
 
-  /** A server may ask for hundreds of tickets at once. They share writes, since each would make those of the others fail. */
+  /**
+   * Writes the waiting tickets in batches. A server may ask for hundreds of tickets at once, and separate
+   * compare-and-swaps of one list would make each other fail.
+   */
   async #writeAll(documentId: string, waiting: Addition[]): Promise<void> {
     this.#waiting.set(documentId, waiting);
     while (waiting.length > 0) {
@@ -121,12 +134,12 @@ export class DocumentTickets {
     }
   }
 
-  /** After the document was removed. @throws AspenError as `RaftNode.propose` */
+  /** Deletes the ticket records of a document that was removed. @throws AspenError as `RaftNode.propose` */
   async forget(documentId: string): Promise<void> {
     await this.delete(this.#entriesOf(documentId).map(({ key }) => key));
   }
 
-  /** @throws AspenError as `RaftNode.propose` */
+  /** Deletes these system keys, in batches. @throws AspenError as `RaftNode.propose` */
   async delete(keys: readonly string[]): Promise<void> {
     for (let start = 0; start < keys.length; start += apiLimits.batchItemsMax) {
       await this.#deps.state.propose({ kind: "deleteMulti", keys: keys.slice(start, start + apiLimits.batchItemsMax) });
@@ -144,7 +157,10 @@ export class DocumentTickets {
     return decodeDocumentIssuers(value).filter(({ issuerId }) => this.#deps.revoked.covers(issuerId));
   }
 
-  /** Whether the leader is going to revoke this author. With many documents that takes a while. */
+  /**
+   * Whether the leader is going to revoke this author, because its ticket came from a revoked client ticket. With many
+   * documents, that revocation takes a while.
+   */
   isEnding(documentId: string, { author, grants }: PeerProof): boolean {
     const { state, revoked } = this.#deps;
     return (
@@ -156,7 +172,10 @@ export class DocumentTickets {
     );
   }
 
-  /** (KTK3) Applies the revocations of client tickets, as of their last `refresh`, to a document of others. */
+  /**
+   * Ends the sharing of a joined document if the client ticket that added it is revoked (KTK3). It uses the revocations
+   * as of their last `refresh`.
+   */
   review(document: SharedDocument): void {
     const { list } = this.#deps.revoked;
     if (list.length === 0 || this.#checked.get(document) === list || document.isOwner) return;
@@ -164,7 +183,10 @@ export class DocumentTickets {
     this.#checked.set(document, list);
   }
 
-  /** (KTK3) Why the cluster's own ticket for the document has ended, and what to do. `undefined` while it is valid. */
+  /**
+   * Returns why the cluster's own ticket for the document has ended, and what to do, or `undefined` while it is valid.
+   * Without a valid ticket, the document is not exchanged with outside peers (KTK3).
+   */
   endOf(document: SharedDocument): string | undefined {
     const { membership, set } = document.replica;
     const endMs = endOfGrants(membership.grants);
@@ -192,12 +214,12 @@ export class DocumentTickets {
   }
 }
 
-/** The rows of a document sort by their expiry. */
+/** Returns the system key that records one ticket. The keys of a document's tickets sort by their expiry. */
 function rowKey(documentId: string, { author, expiresAtMs }: Omit<Issuers[number], "issuerId">): string {
   return `${documentIssuersKey(documentId)}/${expiresAtMs?.toFixed(0).padStart(16, "0") ?? "never"}/${author}`;
 }
 
-/** When the last of them expires. `undefined`: never. */
+/** Returns when the last of these grants expires, or `undefined` if one never does. */
 export function endOfGrants(grants: readonly Pick<Grant, "expiresAtMs">[]): number | undefined {
   const endMs = Math.max(0, ...grants.map(({ expiresAtMs = Infinity }) => expiresAtMs));
   return endMs === Infinity ? undefined : endMs;

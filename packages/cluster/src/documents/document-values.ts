@@ -3,10 +3,12 @@ import type { ValueStore } from "@aspenjs/docs-crdt";
 
 type Referrer = { references(): Iterable<Parameters<BlobHold["protect"]>[0]> };
 
-/** Keeps the large values of documents in the blob store of the node as long as an entry names them. */
+/** Keeps the large values of documents in the blob store of the node for as long as an entry references them. */
 export class DocumentValues implements ValueStore {
   readonly #store: BlobStore;
-  /** Holds the values that documents referred to at the last renewal, and those added since. */
+  /**
+   * Protects from garbage collection the values that documents referenced at the last `renew`, and those added since.
+   */
   #hold: BlobHold;
 
   constructor(store: BlobStore) {
@@ -22,10 +24,14 @@ export class DocumentValues implements ValueStore {
     return this.#store.read(hash);
   }
 
-  /** Call it before blobs are removed. Values that peers have sent are protected from then on. */
+  /**
+   * Protects exactly the blobs that these documents reference, including those that peers have sent. Call it before
+   * garbage collection. With `isComplete` false, the blobs that were protected before stay so.
+   */
   renew(documents: Iterable<Referrer>, isComplete = true): void {
     const hold = this.#store.hold();
-    // The values of a copy that is unread or damaged stay under the old hold.
+    // If a replica is unread or damaged, its references are unknown, so the old hold is kept, and extended, instead of
+    // being replaced.
     const failures: unknown[] = [];
     for (const document of documents) {
       try {
@@ -46,7 +52,10 @@ export class DocumentValues implements ValueStore {
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Protects every blob until the next complete renewal, for a damaged copy that cannot say which ones it names. */
+  /**
+   * Protects every blob until the next complete `renew`. It is for a damaged replica, which cannot say which blobs it
+   * references.
+   */
   protectAll(): void {
     for (let page = this.#store.list(); page.length > 0; page = this.#store.list({ after: page.at(-1)?.hash ?? "" })) {
       for (const { hash } of page) this.#hold.protect({ hash, format: "raw" });

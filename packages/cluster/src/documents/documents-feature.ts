@@ -11,7 +11,7 @@ import { NodeDocuments } from "./node-documents.ts";
 type DocumentNeeds = Needs<"documentFiles" | "blobStore" | "space" | "discovery" | "faults" | "revoked" | "config"> &
   Needs<"raft" | "state" | "transport" | "directory" | "peers" | "unauthenticated" | "clock" | "random" | "logger">;
 
-/** Without `documentFiles`, the node refuses all requests about documents. */
+/** Adds documents to a node. Without `documentFiles`, the node refuses all requests about them. */
 export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeValues: LargeValues | undefined }) {
   const documents =
     node.documentFiles &&

@@ -1,13 +1,19 @@
-/** What a node's copy of a document holds back, or its peers hold back of it, in sentences for users. */
+/**
+ * Explains to users why this node's replica of a document lacks entries or content that a peer has, or the other way
+ * round.
+ */
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 
-/** Why the entries of this copy differ from those of its connected peers, or of peers that have left. */
+/** Why the entries of this replica differ from those of its connected peers, or of peers that have left. */
 export function heldBackEntries(sync: Pick<DocumentSync, "statusOf">, document: SharedDocument): readonly string[] {
   const waiting = document.replica.incoming.waitingCount > 0 ? document.heldBack.slice(0, 1) : [];
   return [...new Set([...waiting, ...sync.statusOf(document).flatMap(({ heldBack = [] }) => heldBack)])];
 }
 
-/** @param mayNameKeys whether the ticket of the client reaches every key */
+/**
+ * Returns the reasons why this replica lacks entries or content.
+ * @param mayNameKeys whether the client's ticket covers every key, so that the reasons may mention keys
+ */
 export function heldBackOf(
   sync: Pick<DocumentSync, "statusOf">,
   document: SharedDocument,

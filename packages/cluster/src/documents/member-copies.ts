@@ -2,8 +2,8 @@
  * Keeps the entries of documents on more than one member while members come and go.
  *
  * Invariant
- * DP3  A client's change is answered when another voter has it too, with its content. Documents need no quorum, so it is
- *      also answered if no other voter is connected, or after `documentHandOnMs`.
+ * DP3  A client's change is answered when another voter has it too, with its content. Documents need no quorum, so it
+ *      is also answered if no other voter is connected, or after `documentHandOnMs`.
  */
 import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
@@ -34,7 +34,10 @@ export class MemberCopies {
     this.#deps = deps;
   }
 
-  /** (DP3) Call it after these keys were written. */
+  /**
+   * Waits until another voter has the change of these keys too, with its content, but at most `documentHandOnMs` (DP3).
+   * Call it after the keys were written.
+   */
   async handOn(document: SharedDocument, keys: readonly string[]): Promise<void> {
     const { clock, directory, transport } = this.#deps;
     const { nodes, voters } = directory.membership;
@@ -50,7 +53,7 @@ export class MemberCopies {
           return await this.#awaitContent(document, keys, member, end.signal);
         } catch (error) {
           if (!(error instanceof AspenError)) throw error;
-          // It may not have opened a new document yet.
+          // Retry after a pause, because the member may not have opened a new document yet.
           await sleep(clock, limits.pollMs);
         }
       }
@@ -58,18 +61,22 @@ export class MemberCopies {
     await waitAtMost(clock, limits.documentHandOnMs, Promise.race(others.map(handTo))).finally(() => end.abort());
   }
 
-  /** Afterwards both have the entries that either had at the call. @throws AspenError */
+  /**
+   * Synchronizes a document with a member. Afterwards both have the entries that either had at the call.
+   * @throws AspenError
+   */
   async exchange(document: SharedDocument, member: NodeRecord): Promise<void> {
     const { sync, knowsDocuments } = this.#deps;
     if (!(await knowsDocuments(member))) return;
     try {
-      // A comparison that is under way may have begun before the last write of the member.
+      // Synchronize twice if needed, because the first call may join a running comparison that began before the
+      // member's last write.
       if (sync.statusOf(document).some(({ peerId }) => peerId === member.peerId)) {
         await sync.synchronize(document, member.peerId);
       }
       await sync.synchronize(document, member.peerId);
     } catch (error) {
-      // The member has no copy that it can use.
+      // `not_found` means that the member has no usable replica, so there is nothing to exchange.
       if (!AspenError.isCode(error, "not_found")) throw error;
     }
   }
@@ -83,7 +90,8 @@ export class MemberCopies {
       const entry = replica.set.blobs.isMissing(position) ? replica.set.readAt(position)?.entry : undefined;
       if (entry?.content.kind !== "blob" || largeValues === undefined) return;
       const { hash, byteLength } = entry.content;
-      // (KTK4) Content that no member has is with an author who may stay offline.
+      // Fetch only content that the member has for an entry under the same grant (KTK4). Other content is skipped,
+      // because only its author has it, who may stay offline.
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
       if (!(await peers.hasDocumentContent(member.peerId, question).catch(asUnknown))) return;
       await largeValues.fetch({ hash, byteLength });
@@ -95,7 +103,7 @@ export class MemberCopies {
     const { sync, knowsDocuments } = this.#deps;
     const isEqual = () => sync.statusOf(document).some((status) => status.peerId === member.peerId && status.isEqual);
     if (!(await knowsDocuments(member))) return;
-    // The first call may join a comparison that began before the last change.
+    // Synchronize up to twice, because the first call may join a comparison that began before the last change.
     for (let count = 0; count < 2 && !isEqual(); count += 1) await sync.synchronize(document, member.peerId);
   }
 
@@ -116,7 +124,10 @@ export class MemberCopies {
   }
 }
 
-/** A member of an earlier release does not know the question. Its content arrives in the background. */
+/**
+ * Treats the refusal of a member with an earlier release, which does not know the request, as "no". Its content arrives
+ * in the background.
+ */
 function asUnknown(error: unknown): false {
   if (AspenError.isCode(error, "invalid_request")) return false;
   throw error;

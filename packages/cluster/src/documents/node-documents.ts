@@ -1,4 +1,4 @@
-/** Everything that a node does for documents: its copies, their exchange with peers, and the requests of clients. */
+/** Everything that a node does for documents: its replicas, their exchange with peers, and the requests of clients. */
 import {
   AspenError,
   type Clock,
@@ -47,14 +47,14 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly files: DocumentFiles;
   readonly space?: SpaceGuard;
   readonly discovery?: Pick<NodeDiscovery, "documentGossip"> | undefined;
-  /** Without it, values have up to 4 KiB. */
+  /** `undefined` on a node without a blob store. The values of documents are then limited to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
   readonly config: Pick<NodeConfig, "inlineValueBytesMax" | "valueBytesMax">;
   readonly largeValues: LargeValues | undefined;
-  /** Fetches values into the blob store. */
+  /** Fetches large values from peers into the blob store. */
   readonly exchange: BlobExchange | undefined;
   readonly state: ConsensusGateway;
-  /** Not started yet. */
+  /** The transport, which must not have been started yet. */
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent" | "request">;
@@ -63,13 +63,13 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly random: Random;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
-  /** The peer shares a document, and stays connected without a client ticket. */
+  /** Called when a peer shares a document, so that it may stay connected without a client ticket. */
   readonly onReader: (peerId: PeerId) => void;
 }
 
 const CHECK = "the check of documents";
 const REVOCATION = "the revocation of document tickets";
-/** A copy that fails with one of these is of no use to other members. */
+/** The error codes which mean that a replica is of no use to other members. */
 const UNUSABLE: ReadonlySet<string> = new Set(["corrupt", "internal", "unsupported", "conflict", "forbidden"]);
 
 export class NodeDocuments {
@@ -87,9 +87,12 @@ export class NodeDocuments {
   readonly #values: DocumentValues | undefined;
   readonly #repairs: DocumentRepairs;
   readonly #revocations: DocumentRevocations;
-  /** Background tasks that are under way. */
+  /** The names of the background tasks that are running. */
   readonly #running = new Set<string>();
-  /** Unread copies for which all blobs have been protected. */
+  /**
+   * The ids of unread replicas on whose behalf all blobs have been protected already, because their references are
+   * unknown.
+   */
   readonly #covered = new Set<string>();
   readonly #reviews = new SerialQueue();
   readonly #rounds = new RepeatingTask();
@@ -138,7 +141,7 @@ export class NodeDocuments {
     });
   }
 
-  /** The linked documents that this node has open, in the order of their names. */
+  /** The exported, imported or joined documents that this node has open, in the order of their names. */
   get open(): readonly OpenDocument[] {
     return this.catalog.linked.flatMap((row) => {
       const document = this.copies.get(row.documentId);
@@ -158,21 +161,29 @@ export class NodeDocuments {
     return document && this.tickets.endOf(document);
   }
 
-  /** For another member (KTK4). */
+  /**
+   * Tells another member whether this node has received a blob for an entry of this document under the given prefix.
+   * The member needs that proof before it may use the blob (KTK4).
+   */
   async hasContent(question: ContentQuestion): Promise<boolean> {
     const row = this.catalog.findById(question.documentId);
     if (row === undefined || this.#isUnusable(row)) return false;
     return this.copies.use(row, (document) => hasContent(document, question));
   }
 
-  /** Ends what revoked client tickets have left behind in documents (KTK2, KTK3). @throws AspenError */
+  /**
+   * Applies revoked client tickets to documents: revokes the document tickets issued with them (KTK2), and stops
+   * sharing the documents joined with them (KTK3).
+   * @throws AspenError
+   */
   async applyRevocations(): Promise<void> {
     this.#reviewTickets();
     await waitAtMost(this.#deps.clock, limits.documentWorkMs, this.#revocations.apply());
   }
 
   /**
-   * Resolves when the connected members have what this copy has. One that fails gets it with the next comparison.
+   * Resolves when the connected members have all that this replica has. A member that fails gets it with the next
+   * comparison.
    * @returns whether all members have it
    */
   async spread(document: SharedDocument): Promise<boolean> {
@@ -180,7 +191,7 @@ export class NodeDocuments {
     const members = directory.members.filter(({ peerId }) => this.peers.mayAsk(peerId, document.id));
     const outcomes = await Promise.allSettled(
       members.map(async ({ peerId }) => {
-        // The first call may join a comparison that began before the change.
+        // Synchronize twice, because the first call may join a comparison that began before the change.
         await this.sync.synchronize(document, peerId);
         await this.sync.synchronize(document, peerId);
       }),
@@ -207,14 +218,21 @@ export class NodeDocuments {
     await settled([this.copies.stop(), this.#repairs.stop(), this.#reviews.settled]);
   }
 
-  /** @throws AspenError `not_found`, also after this node has asked the cluster */
+  /**
+   * Finds a document by name.
+   * @throws AspenError `not_found` if it is missing even after a linearizable read of the catalog
+   */
   async find(name: string): Promise<CatalogedDocument> {
     const row = this.catalog.find(name) ?? (await this.catalog.freshen().then(() => this.catalog.find(name)));
     if (row === undefined) throw documentMissing(name);
     return row;
   }
 
-  /** For a client, whose document does not wait for its turn while this node catches up. @throws AspenError */
+  /**
+   * Opens a document for a client. If this node is still catching up with the members, this document is synchronized at
+   * once instead of waiting for its turn.
+   * @throws AspenError
+   */
   use<Result>(row: CatalogedDocument, work: (document: SharedDocument) => Result | Promise<Result>): Promise<Result> {
     const mayLag = this.copies.get(row.documentId) === undefined && this.differences.isCatchingUp;
     return this.copies.use(row, (document) => {
@@ -223,14 +241,17 @@ export class NodeDocuments {
     });
   }
 
-  /** @throws AspenError why a copy cannot be opened */
+  /** Checks that all replicas can be opened. @throws AspenError why one cannot */
   async assertReadable(): Promise<void> {
     await this.keeper.readAll();
     const [problem] = this.#repairs.problems.values();
     if (problem !== undefined) throw problem;
   }
 
-  /** The disk space of all copies. While the index fails it is the last known, so that the node keeps its reserve. */
+  /**
+   * Returns the disk space of all replicas. While the index fails, it returns the last known figure, so that the node
+   * keeps its reserve.
+   */
   async measure(): Promise<DocumentBytes | undefined> {
     await this.#deps.faults.run("the measurement of documents", async () => {
       this.catalog.refresh();
@@ -250,13 +271,18 @@ export class NodeDocuments {
     }
   }
 
-  /** For copies that are needed for a short time. The caller removes it. */
+  /**
+   * Creates a directory for temporary copies of the documents, if the disk has room for them. The caller removes it.
+   */
   async createTemporaryDirectory(): Promise<string> {
     await this.#deps.space?.content.admitDocumentCopies();
     return this.#deps.files.createTemporaryDirectory();
   }
 
-  /** (DP2) Fetches what the members had before the call. @throws AspenError why a copy cannot be used, or may lack something */
+  /**
+   * Fetches all changes of documents that the reachable members had before the call (DP2).
+   * @throws AspenError why a replica cannot be used, or may lack something
+   */
   async gather(): Promise<void> {
     await this.review();
     if (!this.catalog.isUsed) return;
@@ -265,7 +291,8 @@ export class NodeDocuments {
   }
 
   /**
-   * Call it before blobs are removed. A copy that is unread, for whatever reason, may name any blob.
+   * Protects the blobs of all documents. Call it before garbage collection. If a replica could not be read, all blobs
+   * are protected, because it may reference any.
    * @throws AspenError if the content of some document may be unprotected
    */
   async protectContent(): Promise<void> {
@@ -293,7 +320,7 @@ export class NodeDocuments {
     for (const documentId of unread) this.#covered.add(documentId);
   }
 
-  /** Makes the copies of this node those of the catalog. */
+  /** Opens and deletes replicas so that they match the catalog. */
   review(): Promise<void> {
     return this.#reviews.run(async () => {
       if (this.#rounds.isStopped) return;
@@ -317,7 +344,8 @@ export class NodeDocuments {
       withDocument: (peerId, { document, proof }, answer) => this.#answer(peerId, document, proof, answer),
       onReader: (peerId, documentId, reader) => {
         const document = find(documentId);
-        // Members pass on awareness after they have compared their copies.
+        // Compare with the members when a new outside reader appears, because members pass on its presence (awareness)
+        // only after they have compared their replicas.
         if (this.peers.noteReader(peerId, documentId, reader) && document) this.sync.compareTracked(document);
       },
     });
@@ -333,7 +361,8 @@ export class NodeDocuments {
     const { directory, transport, clock } = this.#deps;
     let row = catalog.findById(documentId);
     if (row === undefined && !catalog.isRemoved(documentId)) {
-      // The document may be newer than this node's state, and peers do not ask again after `not_found`.
+      // Refresh the catalog first, because the document may be newer than this node's state, and peers do not ask again
+      // after `not_found`.
       await catalog.freshen();
       row = catalog.findById(documentId);
     }
@@ -341,7 +370,8 @@ export class NodeDocuments {
     if (row === undefined || (isNode && this.#isUnusable(row))) throw documentNotFound();
     const isEnding = !isNode && this.tickets.isEnding(documentId, proof);
     if (isEnding || (!isNode && copies.get(documentId) === undefined)) {
-      // Only a valid ticket makes this node open a file.
+      // Check the peer's proof in memory first (the call throws), so that only a valid ticket makes this node open a
+      // file.
       readablePrefixes(
         createMemoryDocument({ keys: row.keys }).replica,
         proof,
@@ -379,7 +409,10 @@ export class NodeDocuments {
     this.#repairs.assertIntact();
   }
 
-  /** Work on many documents must not hold up the review. */
+  /**
+   * Starts a task in the background unless it is running already, so that work on many documents does not hold up the
+   * periodic review.
+   */
   #begin(task: string, work: () => Promise<void>): void {
     if (this.#running.has(task)) return;
     this.#running.add(task);
@@ -387,12 +420,15 @@ export class NodeDocuments {
   }
 }
 
-/** Below the write level of rows, an earlier release or a recovery may have been the last to write the files. */
+/**
+ * Whether the document files may have changed without their index. That is possible below the write level
+ * `documentRows`, where an earlier release or a recovery may have written them last.
+ */
 function mayHaveForeignChanges(state: ConsensusGateway): boolean {
   try {
     return !usesRows(state);
   } catch (error) {
-    // A node starts with a damaged state, so that it can be repaired.
+    // A damaged state must not throw here, because the node has to start in order to be repaired.
     if (error instanceof AspenError) return true;
     throw error;
   }

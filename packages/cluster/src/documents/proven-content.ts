@@ -1,11 +1,12 @@
 /**
- * Fetches the large values of documents. They share a store with those of all keys and other documents, and an entry names its
- * value by a hash alone.
+ * Fetches the large values of documents. They share a store with those of all keys and other documents, and an entry
+ * references its value by a hash alone. So an author who only knows a hash could otherwise read a blob that belongs to
+ * someone else.
  *
  * Invariants
- * KTK4  The content of an entry has arrived only if the cluster wrote the entry, a member has the content for an entry that
- *       the same grant reaches, or a peer outside of the cluster has shown that it has the content. Until then nothing reads
- *       it through this entry.
+ * KTK4  The content of an entry has arrived only if the cluster wrote the entry, a member has the content for an entry
+ *       that the same grant reaches, or a peer outside of the cluster has shown that it has the content. Until then
+ *       nothing reads it through this entry.
  */
 import { AspenError, type PeerId, type Random } from "@aspenjs/api";
 import type { BlobExchange } from "@aspenjs/blobs";
@@ -23,12 +24,16 @@ export interface ProvenContentDeps {
 
 export type ContentQuestion = Parameters<PeerClient["hasDocumentContent"]>[1];
 
-/** (KTK4) */
+/**
+ * Wraps the exchange of blobs so that content counts as arrived for an entry only with proof that its author, or a
+ * member on its behalf, really has it (KTK4).
+ */
 export function provenExchange({ exchange, directory, peers, random, find }: ProvenContentDeps): ValueExchange {
   const isVouchedFor = (member: PeerId, question: ContentQuestion): Promise<boolean> =>
     peers.hasDocumentContent(member, question).catch((error: unknown) => {
       if (!(error instanceof AspenError)) throw error;
-      // A member of an earlier release does not know the question, and may be the only one with the content.
+      // A member of an earlier release does not know the request. It is trusted, because it may be the only one with
+      // the content.
       return error.code === "invalid_request";
     });
   return {
@@ -37,10 +42,13 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
       const entry = document && findEntry(document, hash, ({ author }) => author === namedBy?.author);
       if (document === undefined || entry === undefined) throw new AspenError("unavailable", "the entry is gone");
       const question = { documentId: document.id, hash, prefix: entry.grant?.prefix ?? "" };
-      // The author's key in a ticket is known to its issuer, too.
+      // An entry counts as the cluster's own only if the cluster owns the document. In a joined document, the issuer of
+      // the ticket also knows the author's key.
       const isOwn = document.isOwner && entry.author === document.author;
       if (hasContent(document, question)) return exchange.fetch(hash, options);
-      const members = options.providers.filter(({ peerId }) => directory.isMember(peerId)); // A dead member still counts as connected for seconds. The writer would be answered before its value is safe (DP3).
+      const members = options.providers.filter(({ peerId }) => directory.isMember(peerId));
+      // All members are asked at once, because a dead one still counts as connected for seconds. Waiting for it would
+      // let the writer be answered before a second member has its value (DP3).
       const holder = await firstThat(members, ({ peerId }) => isVouchedFor(peerId, question));
       if (holder !== undefined) {
         return exchange.fetch(hash, { ...options, providers: [holder] }).catch((error: unknown) => {
@@ -52,7 +60,8 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
       const providers = options.providers.filter((provider) => !members.includes(provider));
       if (providers.length === 0) throw new AspenError("unavailable", "no member has the content yet");
       const fetched = await exchange.fetch(hash, { ...options, providers });
-      // The store had some or all of it before.
+      // If the store had some or all of the blob already, the peer has not shown that it has the content, and must
+      // answer a challenge.
       if (fetched.receivedBytes < fetched.byteLength) {
         await exchange.challenge(fetched, { ...options, providers }, random);
       }
@@ -61,7 +70,7 @@ export function provenExchange({ exchange, directory, peers, random, find }: Pro
   };
 }
 
-/** Does not wait for the other tests once one has passed. */
+/** Runs the test on all items in parallel, and resolves with the first that passes, without waiting for the others. */
 function firstThat<Item>(items: readonly Item[], test: (item: Item) => Promise<boolean>): Promise<Item | undefined> {
   return new Promise((resolve, reject) => {
     const tests = items.map(async (item) => {
@@ -76,7 +85,7 @@ export function hasContent(document: SharedDocument, { hash, prefix }: ContentQu
   return findEntry(document, hash, ({ key }, isAwaited) => !isAwaited && key.startsWith(prefix)) !== undefined;
 }
 
-/** The first entry that names the blob and passes the test. */
+/** Returns the first entry that references the blob and passes the test. */
 function findEntry(
   { replica: { set } }: SharedDocument,
   hash: string,

@@ -2,15 +2,17 @@ import type { PeerAddress } from "@aspenjs/api";
 import { isWebSocketAddress } from "@aspenjs/api/internal";
 import { limits as documentLimits } from "@aspenjs/docs-crdt";
 
-/** Enough to reach the cluster, and few enough for a QR code. */
+/** A document ticket lists this many members: enough to reach the cluster, and few enough for a QR code. */
 const PEERS_MAX = 5;
 const ADDRESSES_MAX = 3;
 const WEB_SOCKET_ADDRESSES_MAX = 2;
 
-/** The members that a document ticket names: the first few, and all that a page can reach. */
+/**
+ * Selects the members to list in a document ticket: the first few, and all that a browser can reach over WebSockets.
+ */
 export function ticketPeersOf(members: readonly PeerAddress[]): PeerAddress[] {
   const peers = members.map(({ peerId, addresses }, position) => {
-    // The peer is named already.
+    // Drop the peer id from the end of each address, because the ticket has it once already.
     const short = addresses.map((address) => address.replace(new RegExp(`(?<!p2p-circuit)/p2p/${peerId}$`), ""));
     const others = short.filter((address) => !isWebSocketAddress(address));
     const webSockets = short.filter(isWebSocketAddress).slice(0, WEB_SOCKET_ADDRESSES_MAX);

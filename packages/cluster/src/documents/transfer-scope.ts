@@ -1,4 +1,4 @@
-/** Which tickets may use a document whose keys are exported from the cluster, or imported into it. */
+/** Whether a document exports keys of the cluster, or imports keys into it. */
 import { AspenError, type DocumentSettings } from "@aspenjs/api";
 import type { ClientTicket } from "@aspenjs/protocol";
 import { allows, documentOperationOf, type DocumentRequest } from "@aspenjs/protocol/internal";
@@ -15,7 +15,8 @@ export function assertMayTransfer({ access, keyPrefixes }: ClientTicket): void {
 }
 
 /**
- * The key K of a document that is exported or imported is also the key K of the cluster, so the ticket has to reach both.
+ * The key K of a document that is exported or imported is also the key K of the cluster, so the ticket has to cover
+ * both.
  * @throws AspenError `forbidden`
  */
 export function assertInTransferScope(ticket: ClientTicket, request: DocumentRequest, row: DocumentSettings): void {

@@ -36,11 +36,14 @@ const TWO_COPIES =
 
 /** Takes this node through the states of `CopyState`, and keeps it a member for as long as it runs. */
 export class ClusterFormation {
-  /** `undefined` until `run` has taken its first step. */
+  /** The current state. It is `undefined` until `run` has taken its first step. */
   state: CopyState | undefined;
-  /** Known once the node is ready. */
+  /**
+   * What the user should know about the cluster, such as that it has only two voters. It is set when the node becomes
+   * ready.
+   */
   warning: string | undefined;
-  /** The node has started with an empty log, and is not ready yet. */
+  /** Whether the node has started with an empty log, and is not ready yet. */
   isNew = false;
   readonly #deps: ClusterFormationDeps;
   readonly #stopping = new AbortController();
@@ -52,12 +55,18 @@ export class ClusterFormation {
     this.#fetch = new ContentFetch({ ...deps, signal: this.#stopping.signal });
   }
 
-  /** Whether the leader manages the membership of this node. */
+  /**
+   * Whether this node is an instance whose membership the leader manages: it runs `formCluster` with a list of members
+   * or with discovery.
+   */
   get isCopy(): boolean {
     return this.#ready !== undefined && this.#deps.view().reports.length > 0;
   }
 
-  /** Whether a deploy may stop the next node. A learner that no leader manages would be taken for a voter. */
+  /**
+   * Whether this node has its content and votes or could take over a vote, so that a deploy may stop the next node. A
+   * learner that does not run `formCluster` does not count, because no leader would give it a vote by itself.
+   */
   isDependable(): boolean {
     this.#fetch.start({ mayFail: !this.isNew });
     if (this.#fetch.state.kind !== "complete") return false;
@@ -74,7 +83,7 @@ export class ClusterFormation {
     this.#stopping.abort();
   }
 
-  /** Tells the leader how this copy is. After `stop`, that asks whether it may leave. */
+  /** Reports this instance and its phase to the leader. After `stop`, the report asks whether it may leave. */
   announce(): Promise<LeaderAnswer> {
     const { calls, config } = this.#deps;
     const view = this.#deps.view();
@@ -99,7 +108,8 @@ export class ClusterFormation {
     const { signal } = this.#stopping;
     survey.isUrgent = true;
     this.isNew = view().membership === undefined;
-    // A node that has voted belongs to the cluster of that vote, even before it has an entry.
+    // A node that has voted in an election agrees to no founding, because it belongs to that cluster even before it has
+    // a log entry.
     founding.list = new ListAgreement(clock, () => (raft.view.hardState.term > 0 ? undefined : foundingPeers(view())));
     for (let lastReason: string | undefined; !signal.aborted;) {
       const state = await this.#step();
@@ -108,7 +118,8 @@ export class ClusterFormation {
       if (state.kind === "ready") return this.#noteReady();
       if (state.kind === "refused") {
         onWaiting(state.error.message);
-        // The other nodes can tell their operators what is wrong only if they have met this one.
+        // Keep running for a moment, because the other nodes can tell their operators what is wrong only if they have
+        // met this one.
         await sleep(clock, limits.refusalLingerMs, signal);
         throw state.error;
       }
@@ -118,8 +129,8 @@ export class ClusterFormation {
       }
       lastReason = state.reason;
       const isAskingAll = state.kind === "founding" || state.kind === "joining";
-      // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls, because
-      // it would otherwise ask the leader again after every entry.
+      // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls,
+      // because it would otherwise ask the leader again after every entry.
       const applied = this.isCopy ? undefined : nextApply.wait();
       await waitAtMost(clock, isAskingAll ? limits.formationPeriodMs : limits.pollMs, applied, signal);
     }
@@ -131,7 +142,8 @@ export class ClusterFormation {
     if (this.isCopy) await otherClusters.askStrangers();
     const view = this.#deps.view();
     const plan = planFormation(view);
-    // The leader's answer is about the content that was announced, and not about what has arrived since (MF5).
+    // Read the state of the content before asking the leader, because its answer holds for what was announced. Content
+    // that completes meanwhile must not make the instance ready while a voter is missing (MF5).
     const content: ContentState = this.isCopy ? this.#fetch.state : { kind: "complete" };
     const answer = await this.#carryOut(plan, view);
     return plan.kind === "found" && answer.kind === "agreed" ? this.#step() : copyStateOf(view, plan, content, answer);
@@ -139,7 +151,8 @@ export class ClusterFormation {
 
   async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderAnswer> {
     if (plan.kind === "found") return this.#found(plan.members);
-    // The leader has no say in these cases.
+    // The leader is not asked if it does not manage this node, if the node is refused anyway, or if the node is still
+    // looking for a cluster.
     if (!this.isCopy || plan.kind === "refuse" || (plan.kind === "wait" && membership === undefined)) return AGREED;
     if (plan.kind === "ready") this.#fetch.start({ mayFail: !this.isNew });
     return this.announce();
@@ -152,7 +165,7 @@ export class ClusterFormation {
       logger.log("info", "founded the cluster", { voters: founded.membership.voters.join(", ") });
       return AGREED;
     } catch (error) {
-      // Without a list, no other node can change the outcome.
+      // A node without a list of members fails at once, because no other node could make a retry succeed.
       if (!(error instanceof AspenError) || !this.isCopy) throw error;
       return { kind: "failed", error };
     }
@@ -173,7 +186,10 @@ export class ClusterFormation {
     void otherClusters.watch(this.#stopping.signal);
   }
 
-  /** Each new leader has to learn of this copy. A leader that has forgotten it during a partition adds it again. */
+  /**
+   * Repeats the announcement while the node runs, because each new leader has to learn of this instance. A leader that
+   * has removed it during a partition then adds it again.
+   */
   async #keepAnnouncing(): Promise<void> {
     const { raft, clock, logger } = this.#deps;
     const { signal } = this.#stopping;

@@ -31,8 +31,9 @@ export class ContentFetch {
   }
 
   /**
-   * Only the first call starts anything.
-   * @param mayFail a member whose disk is full or damaged must still open, so that its program can do something about that
+   * Starts the fetch. Only the first call has an effect.
+   * @param mayFail whether to stop waiting after repeated failures. A member whose disk is full or damaged must still
+   * open, so that its program can do something about that.
    */
   start({ mayFail }: { readonly mayFail: boolean }): void {
     if (!this.#hasStarted) void this.#run(mayFail);
@@ -55,8 +56,9 @@ export class ContentFetch {
   }
 
   /**
-   * A pass fetches what existed when it began, and on a slow link much is written meanwhile. So passes follow each other until
-   * one is short. If they do not get shorter, the link is too slow for the writes, and more passes would not help.
+   * A pass fetches what existed when it began, and on a slow link much is written meanwhile. So passes follow each
+   * other until one is short. If they do not get shorter, the link is too slow for the writes, and more passes would
+   * not help.
    */
   async #catchUp(): Promise<void> {
     const { content, clock, signal } = this.#deps;

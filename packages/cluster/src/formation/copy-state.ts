@@ -1,6 +1,6 @@
 /**
- * The states of a copy from its start until it is ready, as SPEC.md draws them. `departure/departure-plan.ts` has the states
- * that follow when it closes.
+ * The states of an instance from its start until it is ready, as SPEC.md draws them. `departure/departure-plan.ts` has
+ * the states that follow when it closes.
  */
 import type { AspenError } from "@aspenjs/api";
 import type { ContentState } from "./content-fetch.ts";
@@ -9,17 +9,17 @@ import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 
 export type CopyState =
-  /** Its log is empty, and it has found neither a member nor all founders. */
+  /** The log of the instance is empty, and it has found neither a member nor all founders. */
   | Waiting<"searching">
-  /** It asks the other founders to agree, and writes the first entry. */
+  /** The instance asks the other founders to agree, and writes the first log entry. */
   | Waiting<"founding">
-  /** Its log is empty, and it has asked the cluster to add it. */
+  /** The log of the instance is empty, and it has asked the cluster to add it. */
   | Waiting<"joining">
-  /** It has a log, and waits for a leader, or for enough voters. */
+  /** The instance has a log, and waits for a leader, or for enough voters. */
   | Waiting<"connecting">
-  /** It fetches the large values and documents, which are not in the log. */
+  /** The instance fetches the large values and documents, which are not in the log. */
   | Waiting<"fetching">
-  /** It waits until the leader has recorded it, and has given it a vote if one is free. */
+  /** The instance waits until the leader has recorded it, and has given it a vote if one is free. */
   | Waiting<"confirming">
   | { readonly kind: "ready" }
   | { readonly kind: "refused"; readonly error: AspenError };
@@ -31,7 +31,7 @@ interface Waiting<Kind extends string> {
 
 const UNHEARD = "this node waits to hear from the leader";
 
-/** The state of a copy that has made this plan, and has got this answer from the leader. */
+/** The state of an instance that has made this plan, and has got this answer from the leader. */
 export function copyStateOf(
   view: FormationView,
   plan: FormationPlan,
@@ -60,7 +60,10 @@ export function copyStateOf(
   }
 }
 
-/** The membership of a copy that knows no leader may be out of date. The members that it has asked then know better why it waits. */
+/**
+ * Returns a reason for waiting that comes from the other members, if any. An instance that knows no leader may have an
+ * outdated membership, so the members that it has asked may know better.
+ */
 function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | undefined {
   if (view.hasLeader || view.reports.length === 0) return undefined;
   if (answer.kind !== "failed") return UNHEARD;
@@ -68,7 +71,10 @@ function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | und
   return knowsMore ? `another member says: ${answer.error.message}` : undefined;
 }
 
-/** A leader denies a copy that was removed, and also a copy of another cluster. Only a leader of its own shows which it is. */
+/**
+ * Returns the state after a leader has said that this instance is not a member. Either it was removed, or that leader
+ * belongs to another cluster. Only a denial from its own cluster proves the removal.
+ */
 function afterDenial(view: FormationView, { isOwnCluster, by }: Extract<LeaderAnswer, { kind: "denied" }>): CopyState {
   if (isOwnCluster) return { kind: "refused", error: removedError() };
   const error = unknownToClusterError(by);

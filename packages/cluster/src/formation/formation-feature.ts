@@ -37,7 +37,7 @@ interface Uses {
   readonly warnings: NodeWarnings;
 }
 
-/** How a node founds or joins a cluster, and stays a member. */
+/** Adds formation to a node: it founds or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
   const { identity, discovery } = node;
   const { clients, controller, founding } = uses;
@@ -81,7 +81,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
         hasLeader: node.raft.view.leader !== undefined,
       }),
       announceCopy: (message, { peerId }) => {
-        // Copies of release 0.4.0 say only in this way that they close.
+        // Instances of release 0.4.0 have no other way to say that they are closing.
         if (message.phase === "leaving" && message.node.peerId === peerId) uses.standings.noteClosing(peerId);
         return calls.receive(message, peerId);
       },
@@ -139,11 +139,16 @@ function viewOf(
   };
 }
 
-/** A clone would take over the connections of the original, and vote a second time. @throws AspenError `conflict` */
+/**
+ * Refuses to start if another node runs on a copy of this data directory. The clone would take over the connections of
+ * the original, and vote a second time.
+ * @throws AspenError `conflict`
+ */
 async function assertNoClone(node: FormationNeeds, survey: MemberSurvey): Promise<void> {
   if (!isInitialized(node)) return;
   const { nodes } = node.directory.withLatestAddresses(node.raft.view.membership.membership);
-  // The clone of a lone node is a cluster of its own, unless its list says otherwise.
+  // The recorded address of a single-node cluster is not probed, because a clone of such a node is simply a cluster of
+  // its own. Listed addresses are still probed.
   const former = nodes.length > 1 ? (nodes.find(({ nodeId }) => nodeId === node.nodeId)?.addresses ?? []) : [];
   const address = await survey.findClone(former.map(withoutPeerId));
   if (address !== undefined) throw cloneError(address);
@@ -163,7 +168,10 @@ function createBootstrap(node: FormationNeeds, controller: LocalController): Clu
   });
 }
 
-/** A node without a cluster agrees to one founding membership, and to being added as a learner. */
+/**
+ * Answers a node that wants to make this one a member. Being added as a learner is always accepted. A founding is
+ * accepted only without a cluster, and for one list of members.
+ */
 async function prepareMember(
   node: FormationNeeds,
   founding: FoundingAgreement,

@@ -1,13 +1,15 @@
 /**
- * Decides the next step of a node that has a list of the members' addresses. The members are the listed nodes and the node
- * itself, so the list may name it or not. A node without a list takes the copies that `MemberSearch` has found for one.
+ * Decides the next step of a node that has a list of the members' addresses. The members are the listed nodes and the
+ * node itself, so the list may name it or not. A node without a list takes the instances that `MemberSearch` has found
+ * for one.
  *
  * Invariants
  * MF1  A cluster is founded only when every listed address leads to a node without a cluster, and each of them has the
- *      same members in mind. A node that has lost its directory therefore joins, or waits, but founds nothing. With
- *      a name for several nodes, the setting `voters` must say how many to wait for.
+ *      same members in mind. A node that has lost its directory therefore joins, or waits, but founds nothing. With a
+ *      name for several nodes, the setting `voters` must say how many to wait for.
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
- *      refused if it meets another cluster before that. So of two such directories at most one becomes ready. */
+ *      refused if it meets another cluster before that. So of two such directories at most one becomes ready.
+ */
 import {
   type AspenError,
   isMember,
@@ -24,31 +26,36 @@ import type { SearchView } from "./member-search.ts";
 import type { AddressReport } from "./member-survey.ts";
 import { cloneError, otherClusterError, refusal, removedError } from "./refusals.ts";
 
-/** The answer of a connected node that has the secret, and is not a member. */
+/**
+ * The answer of a stranger: a connected node that has the secret and is not a member. It says which cluster it belongs
+ * to.
+ */
 export type Stranger = ClusterMessageAnswerOf<{ readonly kind: "describeFounding" }>;
 
 export interface FormationView {
   readonly self: NodeRecord;
   readonly reports: readonly AddressReport[];
-  /** `undefined` while the log of this node is empty. */
+  /** The membership that this node knows, or `undefined` while its log is empty. */
   readonly membership: Membership | undefined;
   readonly connectedPeers: readonly PeerId[];
   readonly hasLeader: boolean;
   readonly isRemoved: boolean;
   readonly foundingId?: string | undefined;
   readonly strangers?: readonly Stranger[];
-  /** The setting. */
+  /** The configured number of voters, if the user has set one. */
   readonly voters?: number | undefined;
-  /** Copies that were members, and may come back. */
+  /** The instances that the leader has invited, such as former members that may come back. */
   readonly invited?: readonly NodeId[];
-  /** The node has had no time to connect to the others. */
+  /** Whether the node has started so recently that it may not have connected to the others yet. */
   readonly isStarting?: boolean;
-  /** A member has just lost its connection, and may be back in a moment. */
+  /** Whether a member has just lost its connection, and may be back in a moment. */
   readonly hasJustLostMember?: boolean;
-  /** Why other discovery may have missed a cluster. */
+  /** A reason to believe that a cluster exists although no member was found. It prevents founding one. */
   readonly obstacle?: string | undefined;
   readonly own?: OwnAddresses | undefined;
-  /** Present if the reports come from discovery, and not from a list. */
+  /**
+   * The state of the search for other instances. It is present if `reports` comes from discovery, and not from a list.
+   */
   readonly search?: SearchView | undefined;
 }
 
@@ -56,11 +63,14 @@ export type FormationPlan =
   | { readonly kind: "found"; readonly members: readonly NodeRecord[] }
   | { readonly kind: "join"; readonly addresses: readonly string[] }
   | { readonly kind: "wait"; readonly reason: string }
-  /** As far as this node can tell. The leader has the last word. */
+  /** The node is ready as far as it can tell by itself. The leader still has to agree. */
   | { readonly kind: "ready" }
   | { readonly kind: "refuse"; readonly error: AspenError };
 
-/** From this many voters on, a cluster can lose one, and is taken to be the one that its list means. */
+/**
+ * A cluster with this many voters survives the loss of one. It is assumed to be the cluster that the list of members
+ * means, without further checks.
+ */
 const ESTABLISHED_VOTERS = 3;
 
 const ODD_SECRET = "all other nodes of the list have another secret than this one; give every node the same secret";
@@ -90,12 +100,16 @@ export function planFormation(view: FormationView): FormationPlan {
   if (membership === undefined) return planEntry(view);
   const plan = isVoter(membership, self.nodeId) ? planVoter(view, membership) : planLearner(view, membership);
   if (plan.kind !== "ready" || view.isStarting !== true) return plan;
-  // Discovery takes a moment, in which a directory that ran alone could miss another one (MF2).
+  // A node with few voters waits for discovery to settle. Otherwise two directories that each ran alone could miss each
+  // other and both become ready (MF2).
   if (view.search?.isSettled === false && membership.voters.length < ESTABLISHED_VOTERS) return wait(SEARCHING);
   return mayHideCluster(view) ? wait("not all listed addresses have answered yet") : plan;
 }
 
-/** (MF7) Whether the list has an address that has not answered yet, or a stranger that has not named its founding yet. */
+/**
+ * Whether the list may still lead to another cluster: an address has not answered yet, or a non-member with a log has
+ * not told its founding id. A starting instance waits for that (MF7).
+ */
 function mayHideCluster(view: FormationView): boolean {
   const hasAnswered = (peerId: PeerId): boolean => view.strangers?.some(({ node }) => node.peerId === peerId) === true;
   return view.reports.some((report) => {
@@ -111,8 +125,9 @@ function planLearner(view: FormationView, { learners }: Membership): FormationPl
 }
 
 /**
- * (MF7) A cluster without a leader gives out nothing, and does not count here. Otherwise one old directory that is started again
- * and again would keep all copies of a healthy cluster from restarting.
+ * Returns an error if the list leads to a running cluster with another founding id (MF7). A cluster without a leader
+ * does not count, because it serves nothing. Otherwise one old directory that is started again and again would keep all
+ * instances of a healthy cluster from restarting.
  */
 function conflictOfFoundings({
   membership,
@@ -132,7 +147,10 @@ function conflictOfFoundings({
   return otherClusterError(`${own} and the node at ${addressOf(other.node)}`);
 }
 
-/** Whether a node belongs to the same founding as this one. It is unknown until both have a founding id. */
+/**
+ * Whether a peer belongs to the same cluster as this node. For a non-member, that is unknown until both have a founding
+ * id, the random number that tells clusters with one secret apart.
+ */
 export function kinshipOf(view: FormationView, peerId: PeerId): "own" | "other" | "unknown" {
   if (view.membership?.nodes.some((member) => member.peerId === peerId) === true) return "own";
   const foundingId = view.strangers?.find(({ node }) => node.peerId === peerId)?.foundingId;
@@ -144,7 +162,10 @@ export function isKnownMemberConnected(view: FormationView): boolean {
   return view.membership?.nodes.some(({ peerId }) => view.connectedPeers.includes(peerId)) === true;
 }
 
-/** The peers that this node would found a cluster with, itself included. `undefined` while it would found none (MF1). */
+/**
+ * Returns the peers that this node would found a cluster with, itself included. It is `undefined` until all expected
+ * nodes have answered, and if any of them has a cluster (MF1).
+ */
 export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
   const { self, reports, membership, search, voters = Infinity } = view;
   const nodes = answeringNodes(reports);
@@ -192,13 +213,19 @@ function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, unc
   return wait([...state, ...missingOf([...reports, ...uncounted]), ...explainOwnAddresses(own)].join("; "));
 }
 
-/** How many copies there will be, where the reports cannot show that. */
+/**
+ * Returns how many instances the settings expect, if the answers from the listed addresses cannot show that, and
+ * otherwise 0.
+ */
 function expectedCount({ reports, search, voters }: FormationView): number {
   if (search === undefined) return isCountUnknown(reports) ? (voters ?? 0) : 0;
   return Math.min(search.foundingNodeCount ?? 0, voters ?? Infinity);
 }
 
-/** Whether a name leads to several nodes, or may do so later because so far the list leads only to this one. */
+/**
+ * Whether the list does not reveal the number of nodes: a DNS name in it leads to several, or may do so later because
+ * so far it leads only to this one.
+ */
 function isCountUnknown(reports: readonly AddressReport[]): boolean {
   const isAlone = reports.every(({ kind }) => kind === "self");
   const nodeAt = (report: AddressReport) =>
@@ -233,7 +260,10 @@ function planVoter(view: FormationView, membership: Membership): FormationPlan {
   return membership.outgoingVoters.length > 0 ? wait("the voters are being changed") : { kind: "ready" };
 }
 
-/** Clusters with one secret may have the same id. A sole voter has added every node of its cluster, so it knows them. */
+/**
+ * Whether a listed node belongs to another cluster. Cluster ids cannot tell, because they follow from the secret. But a
+ * sole voter has added every node of its cluster itself, so an unknown node with a log is foreign.
+ */
 function isOfOtherCluster(
   report: AddressReport,
   { voters, nodes }: Membership,
@@ -263,7 +293,10 @@ export function missingMajority(view: FormationView): string | undefined {
   return [count, ...listed, ...(hasMoved ? [MOVED_VOTES_ADVICE] : []), ...recoveryAdvice(view, membership)].join("; ");
 }
 
-/** Votes move to copies that had none, and their former owners stay members for a while. */
+/**
+ * Whether votes may have moved to other instances. The sign is a running member without a vote, because an instance
+ * that gave its vote away stays a member for a while.
+ */
 function mayVotesHaveMoved({ self, connectedPeers }: FormationView, { nodes, voters }: Membership): boolean {
   return nodes.some(
     ({ nodeId, peerId }) => !voters.includes(nodeId) && [self.peerId, ...connectedPeers].includes(peerId),
@@ -271,13 +304,17 @@ function mayVotesHaveMoved({ self, connectedPeers }: FormationView, { nodes, vot
 }
 
 function recoveryAdvice(view: FormationView, membership: Membership): readonly string[] {
-  // A node with a log that this one does not know may be a later member of a healthy cluster.
+  // Do not advise a recovery if a node with a log answers that this one does not know: it may be a newer member of a
+  // healthy cluster.
   const isStale = answeringNodes(view.reports).some((node) => node.isInitialized && !isMember(membership, node.nodeId));
   const isEarly = view.isStarting === true || view.hasJustLostMember === true;
   return isStale || isEarly ? [] : [`a majority of the voters must run; ${RECOVERY_ADVICE}`];
 }
 
-/** The members that the list does not lead to. While an address is silent, any of them may be there. Discovery may miss any. */
+/**
+ * Returns the absent members that no listed address leads to. It returns none while an address is silent, because any
+ * member may be there, and none with discovery, which may miss any.
+ */
 export function unlistedMembers(view: FormationView): NodeId[] {
   const listed = answeringNodes(view.reports).map(({ nodeId }) => nodeId);
   if (view.search !== undefined || missingOf(view.reports).length > 0) return [];
@@ -302,13 +339,16 @@ function nameOf({ address, name = address }: AddressReport, reports: readonly Ad
   return shortAddress(name) + (hasSeveral ? ` at ${shortAddress(address)}` : "");
 }
 
-/** Each once, also if it has several addresses in the list. */
+/** Returns the nodes that have answered, each once even if the list has several of its addresses. */
 export function answeringNodes(reports: readonly AddressReport[]): NodeDescription[] {
   const nodes = reports.flatMap((report) => (report.kind === "node" ? [report.node] : []));
   return [...new Map(nodes.map((node) => [node.peerId, node])).values()];
 }
 
-/** An address without an answer counts as another member, which never makes a majority smaller. */
+/**
+ * Counts the members that the list stands for, including this node. An address without an answer counts as a further
+ * member, which can only overestimate the majority.
+ */
 export function memberCount(reports: readonly AddressReport[]): number {
   return 1 + answeringNodes(reports).length + missingOf(reports).length;
 }

@@ -6,9 +6,9 @@ import { SystemValue } from "../replication/system-value.ts";
 const ID_BYTES = 16;
 
 /**
- * Tells two clusters with one secret apart. Their cluster ids are equal, because those follow from the secret, and cannot
- * change, because tickets name them. So the first leader that hears from a copy stores a random number, also in a cluster that an
- * earlier release has founded.
+ * Tells two clusters with one secret apart. Their cluster ids are equal, because those follow from the secret, and
+ * cannot change, because tickets name them. So the first leader that hears from an instance stores a random number,
+ * also in a cluster that an earlier release has founded.
  */
 export class FoundingId {
   readonly #stored: SystemValue<string>;
@@ -24,7 +24,10 @@ export class FoundingId {
     });
   }
 
-  /** `undefined` until this node has applied it. While the state cannot be read, it is the id as it was last read. */
+  /**
+   * The founding id, or `undefined` until this node has applied it. While the state cannot be read, it is the id as it
+   * was last read.
+   */
   get value(): string | undefined {
     try {
       this.#stored.refresh();
@@ -34,7 +37,10 @@ export class FoundingId {
     return this.#stored.value;
   }
 
-  /** Call it on the leader. @throws AspenError as `SystemValue.update` */
+  /**
+   * Stores a random founding id unless there is one. Call it on the leader.
+   * @throws AspenError as `SystemValue.update`
+   */
   async ensure(): Promise<void> {
     const create = (): string => Buffer.from(this.#random.bytes(ID_BYTES)).toString("hex");
     await this.#stored.update(() => (this.#stored.value === undefined ? create() : undefined));

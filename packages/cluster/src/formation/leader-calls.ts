@@ -20,7 +20,7 @@ export type LeaderAnswer =
   | Verdict
   /** No leader was reached. */
   | { readonly kind: "failed"; readonly error: AspenError }
-  /** The leader behind the address `by` does not have this node as a member, and does not add it. */
+  /** The leader that was reached through the address `by` does not have this node as a member, and does not add it. */
   | { readonly kind: "denied"; readonly isOwnCluster: boolean; readonly by: string };
 
 export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport" | "peers" | "knownPeers" | "clock"> {
@@ -29,10 +29,13 @@ export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport
   readonly clients: Pick<ClientEntrance, "local" | "issuer">;
 }
 
-/** Takes the messages of copies to the leader, which their lists may not name. */
+/**
+ * Delivers the announcements and join requests of instances to the leader, through another member if their lists do not
+ * include it.
+ */
 export class LeaderCalls {
   readonly #deps: LeaderCallsDeps;
-  /** Thousands of requests may fail at once. */
+  /** A short-lived cache of the text that names the missing voters, because thousands of requests may fail at once. */
   #missing: { readonly text: string | undefined; readonly untilMs: number } | undefined;
 
   constructor(deps: LeaderCallsDeps) {
@@ -66,7 +69,10 @@ export class LeaderCalls {
     return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
   }
 
-  /** @returns the answer as it travels: what the copy has to wait for, if anything */
+  /**
+   * Handles the announcement of an instance.
+   * @returns the answer in its wire form: what the instance has to wait for, or `undefined` if the leader agrees
+   */
   receive(announcement: Announcement, sender: PeerId): Promise<string | undefined> {
     const { transport, knownPeers } = this.#deps;
     const { node } = announcement;
@@ -82,7 +88,11 @@ export class LeaderCalls {
     });
   }
 
-  /** Answers on the leader. Another member passes the message on, unless it was passed on already. @throws AspenError */
+  /**
+   * Calls `answer` if this node is the leader. Otherwise it forwards the message to the leader, unless it was forwarded
+   * once already.
+   * @throws AspenError
+   */
   async atLeader<Message extends Announcement | JoinAsLearnerMessage>(
     message: Message,
     sender: PeerId,
@@ -99,12 +109,13 @@ export class LeaderCalls {
     if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
     if (!isOwn) throw notLeaderError(leader);
     return peers.request(peerId, message).catch((error: unknown) => {
-      // A leader of an earlier release takes the message only from the node itself.
+      // A leader of an earlier release refuses forwarded messages, so the sender is redirected to ask the leader
+      // itself.
       throw AspenError.isCode(error, "forbidden") && !deniesMembership(error) ? notLeaderError(leader) : error;
     });
   }
 
-  /** Adds who is missing to an error that the lack of a majority may have caused. */
+  /** Adds the names of the missing voters to an error that the lack of a majority may have caused. */
   explain(error: unknown): unknown {
     if (!AspenError.isCode(error, "unavailable") && !AspenError.isCode(error, "not_leader")) return error;
     const { raft, view, clock } = this.#deps;
@@ -120,7 +131,10 @@ export class LeaderCalls {
     });
   }
 
-  /** Earlier releases tell only their clients where the leader is. */
+  /**
+   * Asks a member for the leader's address by greeting it as a client, because earlier releases tell only their clients
+   * where the leader is.
+   */
   async #leaderKnownTo(peerId: PeerId): Promise<readonly PeerAddress[]> {
     const { clients, transport } = this.#deps;
     const ticket = clientTicketBytes(
@@ -136,7 +150,7 @@ export class LeaderCalls {
     return nodes.filter(({ nodeId }) => nodeId === leader);
   }
 
-  /** Under a leader of release 0.3.0 or earlier, a copy joins and takes a free vote by itself. */
+  /** Under a leader of release 0.3.0 or earlier, an instance joins and takes a free vote by itself. */
   async #askEarlierRelease(
     { node, phase, voters = VOTERS_DEFAULT, unlisted }: Announcement,
     members: readonly PeerAddress[],
@@ -164,7 +178,10 @@ export class LeaderCalls {
   }
 }
 
-/** The listed nodes that may belong to the cluster of this node. Those that are most likely to reach a leader come first. */
+/**
+ * Returns the listed nodes that could forward a message to this node's leader. Those that are most likely to reach a
+ * leader come first.
+ */
 function messengersOf(view: FormationView): readonly NodeDescription[] {
   const rank = ({ peerId, isInitialized }: NodeDescription): number =>
     Number(isInitialized) + Number(view.strangers?.find(({ node }) => node.peerId === peerId)?.hasLeader !== false);

@@ -1,9 +1,10 @@
 /**
- * Lets a first start go on when copies are added or replaced during it.
+ * Lets a node change its agreement to found a cluster, so that a first start can go on when instances are added or
+ * replaced during it.
  *
  * Invariant
- * MF4  A node agrees to other founders than before only if the earlier founder can no longer succeed. Either that one is
- *      among them, and gives up when it agrees too, or `foundingMs` has passed, of which a founder uses only half.
+ * MF4  A node agrees to other founders than before only if the earlier founder can no longer succeed. Either that one
+ *      is among them, and gives up when it agrees too, or `foundingMs` has passed, of which a founder uses only half.
  */
 import { AspenError, type Clock, type Membership, type PeerId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
@@ -11,7 +12,10 @@ import { limits } from "../limits.ts";
 export class ListAgreement {
   readonly #clock: Pick<Clock, "nowMs">;
   readonly #foundingPeers: () => ReadonlySet<PeerId> | undefined;
-  /** The members of an agreement from before this start are not known. */
+  /**
+   * The last agreement and its time. After a restart, the members of the earlier agreement are unknown, and its time
+   * counts as the start.
+   */
   #last: { readonly membership?: Membership; readonly atMs: number };
 
   constructor(clock: Pick<Clock, "nowMs">, foundingPeers: () => ReadonlySet<PeerId> | undefined) {
@@ -20,7 +24,11 @@ export class ListAgreement {
     this.#last = { atMs: clock.nowMs() };
   }
 
-  /** (MF1, MF4) @throws AspenError `unavailable` */
+  /**
+   * Agrees to a founding only if it has the members that this node expects (MF1), and an earlier founder can no longer
+   * succeed (MF4).
+   * @throws AspenError `unavailable`
+   */
   agree(membership: Membership, isReplacing: boolean): void {
     const own = this.#foundingPeers();
     const areListed = ({ nodes }: Membership): boolean => nodes.every(({ peerId }) => own?.has(peerId));
@@ -34,7 +42,11 @@ export class ListAgreement {
     this.#last = { membership, atMs: this.#clock.nowMs() };
   }
 
-  /** (MF4) @throws AspenError `unavailable` */
+  /**
+   * Lets a founder go on only if this is still its latest agreement and half of `foundingMs` has not passed, because
+   * the others may later agree to another founding (MF4).
+   * @throws AspenError `unavailable`
+   */
   assertCurrent(membership: Membership): void {
     if (this.#last.membership === membership && this.#clock.nowMs() - this.#last.atMs < limits.foundingMs / 2) return;
     throw new AspenError("unavailable", "this attempt has taken too long, or another one has replaced it");

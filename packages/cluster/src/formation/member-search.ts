@@ -1,15 +1,17 @@
 /**
- * Finds the other copies for a copy that has no list of members, but discovery: multicast DNS, the DHT or DNS records.
+ * Finds the other instances for an instance that has no list of members, but discovery: multicast DNS, the DHT or DNS
+ * records.
  *
- * Discovery gives only hints. They arrive one after the other, outlast their nodes, and may name programs that are not Aspen. So this
- * asks each hinted peer which node it is, and the copies that prove the secret take the place of the list. Unlike a list, they are never
- * known to be complete: copies that start together could found a cluster with the first few that they find, while the rest found
- * another one. So a copy waits until the search has settled. By then the connected copies have told each other of all that they know,
- * and they found a cluster only if each of them has arrived at the same members (MF1).
+ * Discovery gives only hints. They arrive one after the other, outlast their nodes, and may name programs that are not
+ * Aspen. So this asks each hinted peer which node it is, and the instances that prove the secret take the place of the
+ * list. Unlike a list, they are never known to be complete: instances that start together could found a cluster with
+ * the first few that they find, while the rest found another one. So an instance waits until the search has settled. By
+ * then the connected instances have told each other of all that they know, and they found a cluster only if each of
+ * them has arrived at the same members (MF1).
  *
  * Invariant
- * MF10 A copy without a list founds a cluster, or agrees to one, only after it has found no further copy for `searchSettleMs`, and
- *      each hinted peer has answered or has been silent for `searchPatienceMs`.
+ * MF10 An instance without a list founds a cluster, or agrees to one, only after it has found no further instance for
+ *      `searchSettleMs`, and each hinted peer has answered or has been silent for `searchPatienceMs`.
  */
 import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -20,29 +22,36 @@ import { rootMessageOf, type AddressReport } from "./member-survey.ts";
 import { timing } from "./timing.ts";
 
 export interface SearchView extends CopySearch {
-  /** (MF10) */
+  /**
+   * Whether the search counts as complete: no new instance was found for a while, and each discovered peer has answered
+   * or timed out (MF10).
+   */
   readonly isSettled: boolean;
-  /** The hinted peers that do not count, because they cannot be reached or have another secret. */
+  /** The discovered peers that do not count as members, because they cannot be reached or have another secret. */
   readonly uncounted: readonly AddressReport[];
 }
 
 export interface MemberSearchDeps extends Needs<"transport" | "directory" | "peers" | "clock"> {
   readonly settings: CopySearch;
   readonly hints: () => readonly PeerAddress[];
-  /** Whether the copy is not ready yet, so that the reports are renewed often. */
+  /** Whether this instance is not ready yet, so that peers are asked more often. */
   readonly isUrgent: () => boolean;
 }
 
 interface Candidate {
   peer: PeerAddress;
   report: AddressReport;
-  /** When the peer was first hinted, or has last answered. */
+  /** When discovery first reported the peer or a new address of it, or when the peer last answered. */
   heardMs: number;
-  /** When the last question ended. It is infinite while one is under way. */
+  /**
+   * When the last request to the peer ended. It is infinite while a request is running, so that no second one starts.
+   */
   askedMs: number;
 }
 
-/** With this report, the others count as a list that names this node. */
+/**
+ * The report for this node itself. With it, the discovered peers look like a list of members that includes this node.
+ */
 const SELF: AddressReport = { address: "self", kind: "self" };
 
 export class MemberSearch {
@@ -55,7 +64,7 @@ export class MemberSearch {
     this.#deps = deps;
   }
 
-  /** This node, the peers that have the secret, and those that have not had the time to answer. */
+  /** The reports of this node, of the peers that have the secret, and of those that have not had time to answer. */
   get reports(): readonly AddressReport[] {
     return [SELF, ...this.#allReports.filter((report) => !isUncounted(report))];
   }
@@ -90,12 +99,15 @@ export class MemberSearch {
       for (const candidate of this.#candidates.values()) {
         if (clock.nowMs() - candidate.askedMs >= this.#pauseMsOf(candidate)) void this.#ask(candidate);
       }
-      // The formation begins just after the start.
+      // The first pause is short too, because formation, which sets `isUrgent`, begins just after the start.
       await sleep(clock, isFirst || isUrgent() ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
     }
   }
 
-  /** A copy that has dialled this one counts even without a hint, so that both know of each other. */
+  /**
+   * Updates the candidates from discovery. An instance that has dialled this one and proved the secret counts even if
+   * discovery has missed it, so that both know of each other.
+   */
   #takeHints(): void {
     const { hints, transport, directory, clock } = this.#deps;
     const callers = transport.connectedPeers.filter((peerId) => directory.isAdmitted(peerId));
@@ -118,7 +130,8 @@ export class MemberSearch {
     const { directory, clock } = this.#deps;
     if (report.kind === "refusing") return limits.surveyPeriodMs;
     if (directory.isAdmitted(peer.peerId)) return timing.searchPeriodMs;
-    // Both nodes log each refusal. A peer that is restarted with this secret dials this node by itself.
+    // A peer with another secret is not asked again, because both nodes would log each refusal. If it restarts with the
+    // right secret, it dials this node by itself.
     if (report.kind === "otherSecret") return Infinity;
     return clock.nowMs() - heardMs < timing.searchPatienceMs ? timing.searchPeriodMs : timing.searchPatienceMs;
   }
@@ -159,8 +172,9 @@ export class MemberSearch {
   }
 
   /**
-   * Another member may have taken over the address in an old hint, and a second session with it would replace the first one. A probe
-   * opens no session. @throws AspenError
+   * Finds the address at which this peer really answers, by probes, which open no session. Another member may have
+   * taken over an old address, and a second session with that member would replace the first.
+   * @throws AspenError
    */
   async #addressOf({ peerId, addresses }: PeerAddress): Promise<string> {
     const { transport, directory } = this.#deps;
@@ -181,7 +195,7 @@ function isUncounted({ kind }: AddressReport): boolean {
   return kind === "unreachable" || kind === "otherSecret";
 }
 
-/** A loopback address would not tell which machine is meant. */
+/** Names a peer for messages. It avoids loopback addresses, which would not tell which machine is meant. */
 function nameOf({ peerId, addresses }: PeerAddress): string {
   return addresses.find((address) => !address.startsWith("/ip4/127.")) ?? addresses[0] ?? `peer ${peerId}`;
 }

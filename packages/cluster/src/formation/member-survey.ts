@@ -8,19 +8,25 @@ import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 
-/** What this node has last found at one address. `name` is the entry of its list that has led there. */
+/**
+ * What this node has last found at one address. `name` is the entry in its list of members that resolved to this
+ * address.
+ */
 export type AddressReport = { readonly address: string; readonly name?: string } & (
   | { readonly kind: "unasked" | "self" | "otherSecret" | "clone" }
-  /** `refusing`: it has the secret, and does not admit this node. */
+  /** `refusing` means that the node at this address has the secret, but does not admit this node. */
   | { readonly kind: "unreachable" | "refusing"; readonly reason: string }
-  /** `hasSameName`: the lists of both nodes consist of one name, so it is not the name of one node. */
+  /**
+   * A node has answered. `hasSameName` means that the lists of both nodes consist of the same single name, which
+   * therefore stands for several nodes.
+   */
   | { readonly kind: "node"; readonly node: NodeDescription; readonly hasSameName?: boolean }
 );
 
 const HAD_OTHER_SECRET = "; it had another secret when it last answered";
 
 export interface MemberSurveyDeps {
-  /** Multiaddrs, with or without peer ids. */
+  /** The list of members, as multiaddrs with or without peer ids. */
   readonly addresses: readonly string[];
   readonly resolve?: NodeDiscovery["resolve"];
   readonly transport: Pick<Transport, "addresses" | "connectedPeers" | "localPeerId" | "probe" | "onPeerEvent">;
@@ -35,17 +41,20 @@ export interface MemberSurveyDeps {
  */
 export class MemberSurvey {
   readonly #deps: MemberSurveyDeps;
-  /** By the entry of the list, and by each of its addresses. */
+  /** The latest reports, by the entry in the list of members, and then by each address that the entry resolves to. */
   readonly #reports: Map<string, Map<string, AddressReport>>;
   readonly #stopping = new AbortController();
-  /** The reports whose node has lost its connection since. It may have come back at another address. */
+  /** The reports whose node has disconnected since. That node may have come back at another address. */
   readonly #outdated = new WeakSet<AddressReport>();
-  /** Someone waits for the reports, so they are renewed often, also for peers that stay connected. */
+  /**
+   * While it is set, formation is waiting for the reports, so they are renewed often, even for peers that stay
+   * connected.
+   */
   isUrgent = false;
 
   constructor(deps: MemberSurveyDeps) {
     this.#deps = deps;
-    // Each name and address has a listener.
+    // Lift the limit of listeners, because the loop of each name and of each address listens to this signal.
     setMaxListeners(0, this.#stopping.signal);
     this.#reports = new Map(
       deps.addresses.map((address) => [address, new Map([[address, { address, kind: "unasked" }]])]),
@@ -55,7 +64,8 @@ export class MemberSurvey {
   get reports(): readonly AddressReport[] {
     return [...this.#reports].flatMap(([name, byAddress]) => {
       const all = [...byAddress.values()].map((report) => ({ ...report, name }));
-      // A machine may have an IPv6 address and listen only on IPv4, or the other way round.
+      // Once one IP version of a name has answered, failures of the other are left out, because a machine may have an
+      // IPv6 address and listen only on IPv4, or the other way round.
       const heard = new Set(all.filter(({ kind }) => kind !== "unreachable" && kind !== "unasked").map(familyOf));
       return all.filter((report) => heard.size === 0 || heard.has(familyOf(report)) || report.kind === "unasked");
     });
@@ -76,13 +86,16 @@ export class MemberSurvey {
     this.#stopping.abort();
   }
 
-  /** The first of the listed and these addresses at which a clone of this node answers. Opens no session. */
+  /**
+   * Probes the listed addresses and `more`, and returns the first at which a node with this node's identity answers. It
+   * opens no session.
+   */
   async findClone(more: readonly string[]): Promise<string | undefined> {
     const clones: string[] = [];
     const end = new AbortController();
     const probe = (address: string) =>
       this.#peerAt(address, end.signal).catch((error: unknown) => void (isClone(error) && clones.push(address)));
-    // An address that fails in another way is the business of the survey.
+    // Other failures of an address are ignored here, because the regular survey reports them.
     const probes = [...this.#deps.addresses, ...more].map(async (name) =>
       Promise.all((await this.#resolve(name)).map(probe)),
     );
@@ -104,7 +117,10 @@ export class MemberSurvey {
     }
   }
 
-  /** A node may be unable to reach, or to look up, the name that it announces. */
+  /**
+   * Resolves a list entry to addresses. A name that this node announces itself stays unresolved, unless it stands for
+   * several nodes, because a node may be unable to look up or reach its own name.
+   */
   async #resolve(name: string): Promise<readonly string[]> {
     const resolving = this.#deps.resolve?.(name) ?? Promise.resolve([name]);
     if (!this.#isOwn(name)) return resolving;
@@ -118,11 +134,11 @@ export class MemberSurvey {
     reports.set(address, report);
     while (!signal.aborted && report.kind !== "self") {
       const next: AddressReport = await this.#ask(report, signal);
-      // The name no longer has this address.
+      // End this loop if the report was removed meanwhile, because the name no longer resolves to this address.
       if (reports.get(address) !== report) return;
       report = next;
       reports.set(address, report);
-      // Both nodes log each refusal.
+      // A node that has refused this one is asked less often, because both nodes log each refusal.
       const isSoon = this.isUrgent && report.kind !== "otherSecret" && report.kind !== "refusing";
       await sleep(this.#deps.clock, isSoon ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
     }
@@ -149,21 +165,25 @@ export class MemberSurvey {
       if (error.details["isOwnAddress"] === true) return { address, kind: "self" };
       if (error.code === "unauthorized") return { address, kind: "otherSecret" };
       if (error.code === "forbidden") return { address, kind: "refusing", reason: error.message };
-      // A node with another secret stops soon, and its secret remains the reason.
+      // A node with another secret soon stops itself. Keep mentioning the secret after that, because it is the real
+      // cause.
       const wasOtherSecret =
         last.kind === "otherSecret" || (last.kind === "unreachable" && last.reason.endsWith(HAD_OTHER_SECRET));
       return { address, kind: "unreachable", reason: rootMessageOf(error) + (wasOtherSecret ? HAD_OTHER_SECRET : "") };
     }
   }
 
-  /** A load balancer, or a DNS server that answers in turns, shows each node only one of the others. */
+  /**
+   * Whether another new node has the same single name as its list, so that the name stands for several nodes. Asking is
+   * necessary because a load balancer, or round-robin DNS, shows each node only one of the others.
+   */
   async #hasSameName({ peerId, isInitialized }: NodeDescription): Promise<boolean> {
     const { addresses, peers } = this.#deps;
     if (isInitialized || addresses.length > 1) return false;
     return peers
       .request(peerId, { kind: "hasOnlyName", addresses: selectAddresses(addresses) })
       .catch((error: unknown) => {
-        // An earlier release does not know the question.
+        // A node of an earlier release does not know this request.
         if (AspenError.isCode(error, "invalid_request")) return false;
         throw error;
       });
@@ -173,7 +193,10 @@ export class MemberSurvey {
     return this.#deps.transport.addresses.some((own) => own === address || own.startsWith(`${address}/p2p/`));
   }
 
-  /** A probe opens no session. A second session with a connected peer would replace the first one. */
+  /**
+   * Finds the peer id at an address by a probe, which opens no session. A second session with a connected peer would
+   * replace the first one.
+   */
   async #peerAt(address: string, signal: AbortSignal): Promise<PeerId> {
     const { transport } = this.#deps;
     return this.#isOwn(address)
@@ -190,7 +213,10 @@ function isClone(error: unknown): boolean {
   return error instanceof AspenError && error.details["isOwnAddress"] === false;
 }
 
-/** The system's error says the most: `connect ECONNREFUSED …` or `getaddrinfo ENOTFOUND …`. */
+/**
+ * Returns the message of the innermost cause, because the system's error says the most: `connect ECONNREFUSED …` or
+ * `getaddrinfo ENOTFOUND …`.
+ */
 export function rootMessageOf(error: Error): string {
   const cause: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
   return cause instanceof Error ? rootMessageOf(cause) : error.message;

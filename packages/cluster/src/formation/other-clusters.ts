@@ -1,10 +1,10 @@
 /**
- * Finds clusters that have the secret of this one, and tells the program and the health check of them. A stranger is a connected
- * node that has proved the secret and is not a member. Most strangers are copies that are about to join.
+ * Finds clusters that have the secret of this one, and tells the program and the health check of them. A stranger is a
+ * connected node that has proved the secret and is not a member. Most strangers are instances that are about to join.
  *
  * Invariant
- * MF7  A copy asks each stranger for its founding id for as long as it runs. It reports a stranger with another id, and does not
- *      become ready while its list leads to such a stranger that has a leader.
+ * MF7  An instance asks each stranger for its founding id for as long as it runs. It reports a stranger with another
+ *      id, and does not become ready while its list leads to such a stranger that has a leader.
  */
 import { AspenError, type PeerId } from "@aspenjs/api";
 import { OTHER_CLUSTER_TASK, shortAddress } from "@aspenjs/protocol/internal";
@@ -28,7 +28,10 @@ const ADDRESSES_IN_MESSAGE_MAX = 5;
 
 export class OtherClusters {
   readonly #deps: OtherClustersDeps;
-  /** The latest answers. They stay for a while, so that a stranger that is restarted again and again is reported once. */
+  /**
+   * The latest answer of each non-member. Answers stay for a while, so that a node that is restarted again and again is
+   * reported only once.
+   */
   readonly #answers = new Map<PeerId, { readonly stranger: Stranger | undefined; readonly atMs: number }>();
   /** Since when each listed address refuses this node, as the nodes of a restored or recovered cluster do. */
   #refusingSinceMs = new Map<string, number>();
@@ -38,12 +41,12 @@ export class OtherClusters {
     this.#deps = deps;
   }
 
-  /** The connected strangers that have answered. */
+  /** The answers of the connected nodes that have the secret and are not members. */
   get strangers(): readonly Stranger[] {
     return this.#connectedStrangers.flatMap((peerId) => this.#answers.get(peerId)?.stranger ?? []);
   }
 
-  /** Asks the strangers that have not just answered. */
+  /** Asks each connected non-member with the secret for its founding id, unless it has just answered. */
   async askStrangers(): Promise<void> {
     const { peers, clock } = this.#deps;
     for (const [peerId, { atMs }] of this.#answers) {
@@ -55,7 +58,8 @@ export class OtherClusters {
       const stranger = await peers
         .request(peerId, { kind: "describeFounding" }, limits.featuresMs)
         .catch((error: unknown) => {
-          // The stranger has an earlier release, or does not answer now.
+          // Keep the last answer if the request fails: the node has an earlier release, or does not answer at the
+          // moment.
           if (error instanceof AspenError) return last?.stranger;
           throw error;
         });
@@ -64,7 +68,7 @@ export class OtherClusters {
     await Promise.all(this.#connectedStrangers.map(ask));
   }
 
-  /** (MF7) Runs until the signal aborts. */
+  /** Keeps asking non-members for their founding ids, and reports any other cluster (MF7), until the signal aborts. */
   async watch(signal: AbortSignal): Promise<void> {
     for (; !signal.aborted; await sleep(this.#deps.clock, limits.surveyPeriodMs, signal)) {
       await this.askStrangers();
@@ -88,7 +92,8 @@ export class OtherClusters {
     const nowMs = this.#deps.clock.nowMs();
     const addresses = this.#deps.survey.reports.flatMap(({ kind, address }) => (kind === "refusing" ? address : []));
     this.#refusingSinceMs = new Map(addresses.map((address) => [address, this.#refusingSinceMs.get(address) ?? nowMs]));
-    // The survey has asked again by then. A single refusal may come from a node that is learning the id of this cluster.
+    // Only a refusal that lasts two survey periods counts, because a single one may come from a node that is just
+    // adopting the id of this cluster.
     const lasting = [...this.#refusingSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= 2 * limits.surveyPeriodMs);
     return lasting.map(([address]) => shortAddress(address));
   }

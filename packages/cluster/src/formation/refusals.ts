@@ -1,4 +1,4 @@
-/** Why a copy cannot open. Advice that can cost data says what it costs. */
+/** This file has the errors that say why an instance cannot open. Any advice that can lose data says what it loses. */
 import { AspenError } from "@aspenjs/api";
 import { shortAddress } from "@aspenjs/protocol/internal";
 
@@ -18,7 +18,7 @@ export function removedError(): AspenError {
   );
 }
 
-/** @param by where the node runs that has passed on the denial */
+/** The error for a node that a cluster does not know. @param by the address of the node that passed on the denial */
 export function unknownToClusterError(by: string): AspenError {
   return refusal(
     "forbidden",
@@ -28,7 +28,7 @@ export function unknownToClusterError(by: string): AspenError {
   );
 }
 
-/** @param problem names the two sides */
+/** The error for two clusters that share a secret. @param problem names the two sides, as the subject of the message */
 export function otherClusterError(problem: string): AspenError {
   return refusal("conflict", `${problem} belong to different clusters with the same secret. ${NEVER_MERGED}`, {
     reason: "otherCluster",

@@ -28,9 +28,9 @@ export interface VoterKeeperDeps extends Needs<
 interface Heard {
   readonly announcement: Announcement;
   readonly atMs: number;
-  /** When the copy first announced this phase. */
+  /** When the instance first announced this phase. */
   readonly sinceMs: number;
-  /** The last answer to the copy was that it may leave. */
+  /** Whether the leader's last answer to the instance was that it may leave. */
   readonly isReleased: boolean;
 }
 
@@ -43,7 +43,7 @@ export class VoterKeeper {
   readonly #substitutes = new Map<NodeId, NodeId>();
   #isBusy = false;
   #change: VoterChange | undefined;
-  /** A change that has just failed is not repeated at once. */
+  /** The last change that failed. It delays the next attempt, and its message is passed on to waiting instances. */
   #failure: (VoterChange & { readonly message: string; readonly atMs: number }) | undefined;
 
   constructor(deps: VoterKeeperDeps, term: LeaderTerm) {
@@ -57,7 +57,10 @@ export class VoterKeeper {
     return this.#term.isOver;
   }
 
-  /** @throws AspenError `forbidden`: the copy was removed, or belongs to another cluster */
+  /**
+   * Answers the announcement of an instance, and adds it if it is not a member.
+   * @throws AspenError `forbidden`: the instance was removed, or belongs to another cluster
+   */
   async receive(announcement: Announcement): Promise<Verdict> {
     const { node, phase } = announcement;
     if (!this.#isMember(node)) return phase === "leaving" ? AGREED : this.#add(announcement);
@@ -88,7 +91,10 @@ export class VoterKeeper {
       : verdict;
   }
 
-  /** Only an invitation shows that a log belongs to this cluster: other clusters may have the same secret and id. */
+  /**
+   * Adds an instance as a learner. One that already has a log needs an invitation in the roster, which alone shows that
+   * its log belongs to this cluster: other clusters may have the same secret and id.
+   */
   async #add({ node, phase }: Announcement): Promise<Verdict> {
     const { state, roster, controller, logger } = this.#deps;
     await state.freshen("linearizable");
@@ -135,7 +141,10 @@ export class VoterKeeper {
     }
   }
 
-  /** A member's invitation ends, so that it stays out if an operator removes it. */
+  /**
+   * Records the announced instances in the roster. Their invitations end, so that an instance stays out if an operator
+   * removes it later.
+   */
   async #record(): Promise<void> {
     const { raft, roster, foundingId, clock } = this.#deps;
     if (this.#heard.size > 0) await foundingId.ensure();
@@ -174,7 +183,10 @@ export class VoterKeeper {
     }
   }
 
-  /** The leader comes first. A copy whose promotion has just failed comes last, so that another one is tried. */
+  /**
+   * Describes the members for `planChange`. The leader comes first. An instance whose promotion has just failed comes
+   * last, so that another one is tried.
+   */
   #members(): readonly Member[] {
     const { raft, roster, transport, config, clock, nodeId: leader } = this.#deps;
     const { membership, leading } = raft.view;
@@ -186,7 +198,7 @@ export class VoterKeeper {
       const heard = this.#heard.get(nodeId);
       const flow = leading?.peers.find((peer) => peer.nodeId === nodeId)?.flow;
       const contactMs = flow === "lost" ? undefined : peers.find((peer) => peer.nodeId === nodeId)?.lastContactMs;
-      // Consensus counts in ticks.
+      // One tick is added, because Raft measures the time of the last contact only in whole ticks.
       const silenceMs = nodeId === leader ? 0 : (contactMs ?? Infinity) + config.tickMs;
       const isPresent = nodeId === leader || (connectedPeers.includes(peerId) && silenceMs < config.electionMsMax);
       return {

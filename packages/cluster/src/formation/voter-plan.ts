@@ -1,14 +1,16 @@
 /**
- * Decides how the leader changes the membership as copies come and go. A copy is a node with a list of members, or a search for them.
+ * Decides how the leader changes the membership as instances come and go. An instance is a node with a list of members,
+ * or a search for them.
  *
  * Invariants
- * MF3  A voter loses its vote only to a copy that has the log, so the number of voters never drops by itself. A voter
- *      that comes back while the same node leads gets its vote back.
- * MF5  A copy without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
- * MF8  The leader lets a voter leave with its vote only if a majority of the voters serves without it. A voter that closes counts
- *      as serving until the leader has let it go, so of several that close together, some leave at once and the others wait.
- * MF9  A vote moves without a wait for content only if the voters that stay are no majority. A voter that
- *      closes has seconds, and the fetch may take hours.
+ * MF3  A voter loses its vote only to an instance that has the log, so the number of voters never drops by itself. A
+ *      voter that comes back while the same node leads gets its vote back.
+ * MF5  An instance without a vote is not ready while a voter is missing, since a deploy would then stop the next one.
+ * MF8  The leader lets a voter leave with its vote only if a majority of the voters serves without it. A voter that
+ *      closes counts as serving until the leader has let it go, so of several that close together, some leave at once
+ *      and the others wait.
+ * MF9  A vote moves without a wait for content only if the voters that stay are no majority. A voter that closes has
+ *      seconds, and the fetch may take hours.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { ClusterMessage } from "@aspenjs/protocol/internal";
@@ -24,25 +26,30 @@ export interface Member {
   /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
   readonly presence: "present" | "silent" | "away";
   readonly silenceMs: number;
-  /** It leads, or gets the latest entries and no snapshot. */
+  /** Whether the member is the leader, or keeps up with the log without needing a snapshot. */
   readonly isFollowing: boolean;
   readonly announced: Omit<Announcement, "kind" | "node"> | undefined;
-  /** The leader has let it go, or a former leader may have. */
+  /** Whether the leader has allowed the member to leave, or a former leader may have. */
   readonly isReleased: boolean;
-  /** The voter that has taken over its vote. */
+  /** The voter that has taken over this member's vote. */
   readonly substitute: NodeId | undefined;
 }
 
 export interface VoterChange {
-  /** Each takes the vote of the demoted node at the same position, if there is one. */
+  /**
+   * The nodes that become voters. Each takes the vote of the node at the same position in `demoted`, if there is one.
+   */
   readonly promoted?: readonly NodeId[];
   readonly demoted?: readonly NodeId[];
   readonly forgotten?: NodeId;
-  /** The change does not wait for the content of the promoted nodes (MF9). */
+  /**
+   * Whether the change skips waiting for the promoted nodes to fetch their content, because the majority is at stake
+   * (MF9).
+   */
   readonly isUrgent?: boolean;
 }
 
-/** Whether a copy may become ready, or may leave. */
+/** The leader's answer to whether an instance may become ready, or may leave. */
 export type Verdict = { readonly kind: "agreed" } | { readonly kind: "wait"; readonly reason: string };
 
 export const VOTERS_DEFAULT = 3;
@@ -52,7 +59,10 @@ export function planChange(members: readonly Member[]): VoterChange | undefined 
   return planRescue(members) ?? planUsualChange(members);
 }
 
-/** (MF9) Copies with content take all votes that they can. Those that still fetch take only as many as the majority lacks. */
+/**
+ * Plans an urgent move of votes when the voters that stay are no majority (MF9). Instances that have their content take
+ * as many votes as they can. Those that still fetch take only as many as the majority lacks.
+ */
 function planRescue(members: readonly Member[]): VoterChange | undefined {
   const voters = members.filter(({ isVoter }) => isVoter);
   const leaving = voters.filter(isLeaving);
@@ -83,7 +93,7 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
   const shortage = wantedVoters(members) - voters.length;
   if (spare !== undefined) {
     if (unlisted !== undefined) return { promoted: [spare.nodeId], demoted: [unlisted], forgotten: unlisted };
-    // In one change, because copies that stop together have little time.
+    // All votes move in one membership change, because instances that stop together have little time.
     const firstOf = (all: readonly Member[]) =>
       all.slice(0, Math.min(old.length, spares.length)).map(({ nodeId }) => nodeId);
     if (old.length > 0) return { promoted: firstOf(spares), demoted: firstOf(old) };
@@ -91,14 +101,18 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
   }
   const back = spares.find(({ substitute }) => voters.some(({ nodeId }) => nodeId === substitute));
   if (back?.substitute !== undefined) return { promoted: [back.nodeId], demoted: [back.substitute] };
-  // Without the vote of a node that runs, a silent one might be needed for the majority.
+  // If there are too many voters, demote a silent one first. If a running one lost its vote, the silent one might be
+  // needed for the majority.
   const surplus = voters.find(({ presence }) => presence !== "present") ?? old[0] ?? voters.at(-1);
   if (shortage < 0 && surplus !== undefined) return { demoted: [surplus.nodeId] };
   const gone = members.find((member) => isGone(member, members));
   return gone && { forgotten: gone.nodeId };
 }
 
-/** Copies of earlier releases are not on the roster. They are known by a vote that was taken over, and by the lists. */
+/**
+ * Whether a non-voter has been silent for so long that it is removed. Instances of earlier releases are not on the
+ * roster; they are recognized by having lost their vote to another, and by missing from a list of members.
+ */
 function isGone(
   { nodeId, isVoter, isCopy, presence, silenceMs, substitute }: Member,
   members: readonly Member[],
@@ -107,7 +121,11 @@ function isGone(
   return isCopy || (substitute !== undefined && members.some(({ announced }) => announced?.unlisted.includes(nodeId)));
 }
 
-/** @param askingMs since when the copy asks. A voter that has not answered since may have just been stopped. */
+/**
+ * Decides whether an instance may become ready, or may leave.
+ * @param askingMs for how long it has been asking. A voter that has not answered in that time may have just been
+ * stopped.
+ */
 export function verdictOn(copy: Member, members: readonly Member[], askingMs: number): Verdict {
   if (isLeaving(copy)) return copy.isVoter ? verdictOnLeavingVoter(copy, members, askingMs) : AGREED;
   if (copy.isVoter || copy.announced?.phase !== "complete") return AGREED;
@@ -116,15 +134,19 @@ export function verdictOn(copy: Member, members: readonly Member[], askingMs: nu
     voters.length < wantedVoters(members) ||
     voters.some((voter) => isLeaving(voter) || voter.nodeId === copy.substitute);
   if (isNeeded) return wait("this copy is about to become a voter");
-  // A copy without a vote is not ready while a voter is missing (MF5).
+  // An instance without a vote is not ready while a voter is missing, because a deploy would then stop the next one
+  // (MF5).
   return voters.some(({ silenceMs }) => silenceMs > askingMs)
     ? wait("the leader checks whether all voters run")
     : AGREED;
 }
 
-/** (MF8) */
+/**
+ * A voter may leave with its vote only if no other instance can take it, and a majority of the voters serves without it
+ * (MF8).
+ */
 function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingMs: number): Verdict {
-  // A copy that is silent for a moment may be all that is left after a scale-down.
+  // Wait even for a spare instance that is silent for a moment, because it may be all that is left after a scale-down.
   if (members.some((member) => isSpare(member) && member.presence !== "away")) {
     return wait("another copy takes over the vote");
   }
@@ -145,7 +167,10 @@ export function wait(reason: string): Verdict {
   return { kind: "wait", reason };
 }
 
-/** The highest number that any member asks for, so it drops only when all have the lower setting. */
+/**
+ * Returns the highest number of voters that any member asks for, so that the number drops only when all have the lower
+ * setting.
+ */
 function wantedVoters(members: readonly Member[]): number {
   const count = members.filter(({ isVoter }) => isVoter).length;
   const wishes = members.map(({ announced, isVoter, presence }) => {

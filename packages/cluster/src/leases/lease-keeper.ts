@@ -9,9 +9,10 @@
  *      so one that was renewed in the meantime stays.
  * KL4  While there are leases, the leader of an idle cluster records log time, by which followers tell what is left.
  * KL5  Leases that are due together end in batches, one at a time, so that other writes get their turn in between.
- * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each other. It
- *      grows with their number, so a few holders do not keep the lease of a dead one.
- * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input first.
+ * KL6  The grace goes on while other holders return to the new leader, because many of them have to wait for each
+ *      other. It grows with their number, so a few holders do not keep the lease of a dead one.
+ * KL7  The leader does not end a lease whose keep-alive waits for its batch. After a long pause it reads its input
+ *      first.
  */
 import {
   AspenError,
@@ -42,23 +43,29 @@ import {
 } from "./lease-timing.ts";
 
 /**
- * (KL4) Carries a log time and changes nothing, because the key never exists. Every release can apply it, and watches and
- * log subscribers do not see it.
+ * The command with which an idle leader writes the current log time into the log (KL4). It changes nothing else,
+ * because the key never exists. Every release can apply it, and watches and log subscribers do not see it.
  */
 const RECORD_TIME: LogAction = { kind: "delete", key: `${SYSTEM_KEY_PREFIX}log-time` };
 
-/** More are under way only if the log is slow, and then a short wait saves entries. */
+/**
+ * With this many batches of keep-alives unanswered, the log is slow. Further keep-alives then wait briefly, so that
+ * they share entries.
+ */
 const RENEWING_BATCHES_MAX = 16;
 
 export interface LeaseKeeperDeps {
   readonly state: ConsensusGateway;
   readonly logClock: LogClock;
   readonly clock: Clock;
-  /** The node is alone in a test: no answer is ever on its way, and no other leader continues its log time. */
+  /**
+   * Ends leases exactly on time, without grace. It is for a single node in a test, where no answer is in flight and no
+   * other leader takes over.
+   */
   readonly isExact?: boolean;
   /** Whether so many peers are connected that their keep-alives are a load. */
   readonly isCrowded?: () => boolean;
-  /** `undefined` if log time does not count downtime. */
+  /** Returns the time without a leader before this term, or `undefined` if log time does not count downtime. */
   readonly outage?: () => Outage | undefined;
   readonly logger: Logger;
 }
@@ -72,15 +79,18 @@ export class LeaseKeeper {
   readonly #deps: LeaseKeeperDeps;
   readonly #retries: RetryLog;
   #term: LeaderTerm | undefined;
-  /** Log times before which leases must not end in this term, because a keep-alive was answered (KL2). */
+  /**
+   * For each lease, the log time before which this leader must not end it, because it lives its whole time from the
+   * answer to a keep-alive (KL2).
+   */
   #keptUntilMs = new Map<LeaseId, number>();
   #keptCountMax = 0;
   #start: TermStart | undefined;
   #returns = NO_RETURNS;
-  /** Keep-alives of the next batch. */
+  /** The callers of the keep-alives that wait for the next batch, by lease. */
   #waiting = new Map<LeaseId, Waiter[]>();
   readonly #batchTimer: DeadlineTimer;
-  /** Batches of keep-alives that have no answer yet. */
+  /** The number of proposed batches of keep-alives that have no answer yet. */
   #renewingCount = 0;
   #isBatchDeferred = false;
   #isStopped = false;
@@ -94,7 +104,7 @@ export class LeaseKeeper {
     });
   }
 
-  /** A duty of the leader. */
+  /** Starts ending expired leases, for one term of this node as the leader. */
   beginTerm(term: LeaderTerm): void {
     this.#keptUntilMs = new Map();
     this.#term = term;
@@ -104,7 +114,7 @@ export class LeaseKeeper {
     this.#pollLater(term, this.#start);
   }
 
-  /** Keep-alives that wait fail with `shutting_down`. */
+  /** Stops renewing leases. Keep-alives that are still waiting fail with `shutting_down`. */
   stop(): void {
     this.#isStopped = true;
     this.#batchTimer.stop();
@@ -113,7 +123,10 @@ export class LeaseKeeper {
     }
   }
 
-  /** @throws AspenError `not_found`, `shutting_down`; as `RaftNode.propose` */
+  /**
+   * Renews a lease, in one log entry with other keep-alives.
+   * @throws AspenError `not_found`, `shutting_down`; as `RaftNode.propose`
+   */
   keepAlive(leaseId: LeaseId): Promise<LeaseStatus> {
     if (this.#isStopped) return Promise.reject(new AspenError("shutting_down", "the node stops"));
     this.#noteReturn(leaseId);
@@ -135,7 +148,7 @@ export class LeaseKeeper {
     const { machine } = this.#deps.state;
     const nowMs = this.#nowMs();
     let earliestMs = Infinity;
-    // One batch need not have the earliest lease.
+    // Query again with an earlier bound while the batch is full, because one batch need not contain the earliest lease.
     for (let byMs = nowMs + withinMs; ; byMs = earliestMs - 1) {
       const leaseIds = machine.leasesDueBy(byMs, limits.expiryBatchMax);
       for (const leaseId of leaseIds) earliestMs = Math.min(earliestMs, machine.lease(leaseId)?.deadlineMs ?? byMs);
@@ -144,7 +157,10 @@ export class LeaseKeeper {
     return earliestMs === Infinity ? undefined : Math.max(0, earliestMs - nowMs);
   }
 
-  /** Does not wait for the next poll, and gives no grace. @throws AspenError as `RaftNode.propose` */
+  /**
+   * Ends all leases that are due now, without waiting for the next poll and without grace.
+   * @throws AspenError as `RaftNode.propose`
+   */
   async expireAllDue(): Promise<void> {
     for (;;) {
       const leaseIds = this.#deps.state.machine.leasesDueBy(this.#nowMs(), protocolLimits.leaseBatchMax);
@@ -153,7 +169,7 @@ export class LeaseKeeper {
     }
   }
 
-  /** Log time, as far as this node knows it. */
+  /** The current log time, the clock on which leases run. A follower knows only the time of the last applied entry. */
   #nowMs(): number {
     const { state, logClock } = this.#deps;
     const isLeading = this.#term?.isOver === false;
@@ -165,12 +181,15 @@ export class LeaseKeeper {
     const { isExact, isCrowded, state } = this.#deps;
     if (isExact === true) return 0;
     const lease = isCrowded?.() === true ? state.machine.lease(leaseId) : undefined;
-    // A share of the remaining time, so that the lease does not end while its keep-alive waits.
+    // Wait at most a hundredth of the remaining time, so that the lease does not end while its keep-alive waits.
     const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, lease ? this.statusOf(lease).remainingMs / 100 : 0);
     return Math.max(crowdedMs, this.#renewingCount < RENEWING_BATCHES_MAX ? 0 : limits.keepAliveBatchMs);
   }
 
-  /** Without a delay, the keep-alives of one turn of the event loop share an entry. A timer would add a millisecond. */
+  /**
+   * Schedules the next batch. With a delay of 0 it runs after this turn of the event loop, and not by a timer, which
+   * would add a millisecond.
+   */
   #planBatch(delayMs: number): void {
     const { clock } = this.#deps;
     if (delayMs > 0) return this.#batchTimer.ensure(clock.nowMs() + delayMs);
@@ -203,7 +222,10 @@ export class LeaseKeeper {
       );
   }
 
-  /** (KL6) */
+  /**
+   * Counts the first keep-alive of a lease under this leader. Each holder that returns extends the grace of those that
+   * have not yet (KL6).
+   */
   #noteReturn(leaseId: LeaseId): void {
     const start = this.#start;
     const nowMs = this.#nowMs();
@@ -226,7 +248,10 @@ export class LeaseKeeper {
     }
   }
 
-  /** (KL2) There may be a million sessions, so only late answers are remembered, and old ones are dropped in rare passes. */
+  /**
+   * Makes a lease live its whole time from this answer to its keep-alive (KL2). There may be a million leases, so only
+   * late answers are remembered, and old records are dropped in rare passes.
+   */
   #keep({ leaseId, ttlMs, deadlineMs }: StoredLease): void {
     const [kept, nowMs] = [this.#keptUntilMs, this.#nowMs()];
     if (nowMs + ttlMs <= deadlineMs + limits.leaseGraceMs) return void kept.delete(leaseId);
@@ -242,7 +267,8 @@ export class LeaseKeeper {
       if (!term.isOver) void this.#poll(term, start);
     };
     if (delayMs === Infinity) return term.setPoll(limits.leasePollMs, () => clock.defer(poll));
-    // KL7
+    // If the timer fires late, pending input is read first, so that keep-alives that arrived during the pause save
+    // their leases (KL7).
     term.setTimer(delayMs, () => afterInputIfLate(clock, dueAtMs, poll));
   }
 
@@ -259,7 +285,10 @@ export class LeaseKeeper {
     this.#pollLater(term, start, delayMs);
   }
 
-  /** (KL5) @returns when to look again; infinity if there are no leases */
+  /**
+   * Ends one batch of due leases, so that other writes get their turn between batches (KL5).
+   * @returns the delay until the next look, or infinity if there are no leases
+   */
   async #expireSome(start: TermStart): Promise<number> {
     const { state, logger } = this.#deps;
     const { machine } = state;
@@ -280,13 +309,14 @@ export class LeaseKeeper {
     return Math.max(1, nextMs - this.#nowMs());
   }
 
-  /** Some leases that are due by this log time, and when each may end. */
+  /** Returns a batch of leases that are due by this log time, each with the time from which it may be ended. */
   #endsOfDue(logTimeMs: number, start: TermStart): Map<LeaseId, number> {
     const { machine } = this.#deps.state;
     const query = [logTimeMs - limits.leaseGraceMs, limits.expiryBatchMax] as const;
     const ends = new Map(machine.leasesDueBy(...query).map((leaseId) => [leaseId, this.#endMs(leaseId, start)]));
     if (this.#deps.outage?.() === undefined || Math.max(...ends.values()) <= logTimeMs) return ends;
-    // KL1
+    // Leases in their grace may fill the batch, so keys with a time to live are looked up separately. They have no
+    // holder, and get no grace (KL1).
     for (const leaseId of machine.keyLeasesDueBy?.(...query) ?? []) ends.set(leaseId, this.#endMs(leaseId));
     return ends;
   }
@@ -294,7 +324,7 @@ export class LeaseKeeper {
   /** The log time from which this leader may end the lease. Without `start`, it gets no grace. */
   #endMs(leaseId: LeaseId, start?: TermStart): number {
     const lease = this.#deps.state.machine.lease(leaseId);
-    // KL7
+    // A lease whose keep-alive is waiting for its batch must not end (KL7).
     if (lease === undefined || this.#waiting.has(leaseId)) return Infinity;
     const dueMs = Math.max(lease.deadlineMs, start === undefined ? 0 : graceEndMs(lease, start, this.#returns));
     return Math.max(dueMs + limits.leaseGraceMs, this.#keptUntilMs.get(leaseId) ?? 0);

@@ -1,10 +1,16 @@
-/** When a leader may end a lease, and when it must record log time. All times are log times. */
+/** Computes when a leader may end a lease, and when it must record log time. All times are log times. */
 import type { StoredLease } from "@aspenjs/api";
 
-/** How long holders have to reconnect to a new leader. A lease with a shorter time to live gets that instead. */
+/**
+ * How long the holders of leases have to reconnect to a new leader. For a lease with a shorter time to live, the grace
+ * is that time.
+ */
 export const RECONNECT_GRACE_MS = 5_000;
 
-/** Holders count as still returning for this long after the last one. Each adds to the grace, up to the maximum. */
+/**
+ * After an election, the grace for reconnecting lasts while lease holders keep returning at most this far apart. Each
+ * one adds `GRACE_PER_RETURN_MS` to it, up to the maximum.
+ */
 export const RETURN_GAP_MS = 2_000;
 const GRACE_PER_RETURN_MS = 20;
 export const RETURN_GRACE_MS_MAX = 60_000;
@@ -12,11 +18,11 @@ export const RETURN_GRACE_MS_MAX = 60_000;
 /** While there are leases, the log time of followers is at most this much behind. */
 export const UNRECORDED_MS_MAX = 1_000;
 
-/** What a leader has found at its election. */
+/** What a new leader knows about the time before its election, in log time. */
 export interface Outage {
-  /** The latest time in the log. */
+  /** The latest log time that earlier leaders have written into the log. */
   readonly recordedMs: number;
-  /** Holders have had a leader to return to from this time until `recordedMs`. */
+  /** Lease holders have had a leader to reconnect to from this time until `recordedMs`. */
   readonly resumedMs: number;
 }
 
@@ -25,13 +31,16 @@ export interface TermStart extends Outage {
   readonly readyMs: number;
 }
 
-/** A grace that another outage has interrupted continues where it was. */
+/**
+ * Returns the `resumedMs` for a new term. If the last term was shorter than the grace for reconnecting, it is
+ * backdated, so that the grace continues instead of starting again.
+ */
 export function nextResumedMs({ recordedMs, resumedMs }: Outage, nowMs: number): number {
   const servedMs = recordedMs - resumedMs;
   return servedMs < RECONNECT_GRACE_MS ? nowMs - servedMs : nowMs;
 }
 
-/** The leases of earlier terms that were renewed in this one. */
+/** How many leases of earlier terms have been renewed under this leader, and when the last of them was. */
 export interface Returns {
   readonly count: number;
   readonly lastMs: number;
@@ -45,8 +54,9 @@ export function isInherited({ ttlMs, deadlineMs }: StoredLease, { recordedMs }: 
 }
 
 /**
- * (KL1, KL6) The time for which a lease was overdue under earlier leaders counts against its grace. Otherwise leaders that
- * change every few seconds would keep it for ever.
+ * Returns when the holder's grace for reconnecting to a new leader ends (KL1). The grace grows while other holders
+ * return (KL6). The time for which the lease was overdue under earlier leaders is deducted, because otherwise leaders
+ * that change every few seconds would keep it for ever.
  */
 export function graceEndMs(lease: StoredLease, start: TermStart, returns: Returns): number {
   const { readyMs, recordedMs, resumedMs } = start;
@@ -57,7 +67,10 @@ export function graceEndMs(lease: StoredLease, start: TermStart, returns: Return
   return readyMs + Math.max(graceMs, Math.min(earnedMs, lastMs + RETURN_GAP_MS - readyMs)) - overdueMs;
 }
 
-/** (KL4) Early in a term the intervals are shorter, so that short terms count too. */
+/**
+ * Whether the leader should write its log time into the log, from which followers tell what is left of a lease (KL4).
+ * Early in a term the intervals are shorter, so that short terms count too.
+ */
 export function shouldRecordTime(nowMs: number, recordedMs: number, { readyMs }: TermStart): boolean {
   return nowMs - recordedMs >= Math.min(UNRECORDED_MS_MAX, recordedMs - readyMs);
 }

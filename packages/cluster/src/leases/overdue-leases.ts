@@ -6,15 +6,18 @@ import { graceEndMs, NO_RETURNS, type Outage } from "./lease-timing.ts";
 
 interface Opening extends Outage {
   readonly isAlone: boolean;
-  /** Other processes can connect. If not, every holder has ended with the node. */
+  /**
+   * Whether other processes can connect to the node. If not, every lease holder has ended with the node's last run, and
+   * needs no grace.
+   */
   readonly isReachable: boolean;
 }
 
 const PROGRESS_BATCHES = 100;
 
 /**
- * (KTI3) Ends what has expired before a new leader serves: keys with a time to live, and on a lone node the leases that
- * have no grace left.
+ * Ends what has expired, before a new leader serves any read or write (KTI3): keys with a time to live, and on a lone
+ * node the leases that have no grace left.
  * @throws AspenError as `RaftNode.propose`
  */
 export async function endOverdue(
@@ -40,7 +43,8 @@ export async function endOverdue(
     if (result.kind !== "leasesTouched" || result.leaseIds.length === 0) {
       throw new AspenError("internal", `lease ${leaseIds[0]} is due, and does not end`);
     }
-    // Keys that expire during long work go too. A steady trickle must not keep the leader from serving.
+    // After a full batch, also delete the keys that have expired meanwhile. After a partial one, do not, or a steady
+    // trickle would keep the leader from serving.
     if (leaseIds.length === limits.expiryBatchMax) nowMs = logClock.nowMs();
     if (batchCount % PROGRESS_BATCHES === 0) {
       logger.log("info", "deleting expired keys before the first read", { count: batchCount * limits.expiryBatchMax });

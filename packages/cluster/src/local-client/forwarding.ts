@@ -6,7 +6,7 @@ import { limits } from "../limits.ts";
 /** Passes the requests and streams of a local client on to a member, over the node's own connection. */
 export function forwardingTo(transport: Transport, peerId: PeerId, protocol: string): ProtocolHandlers {
   return {
-    // The signal aborts at the deadline of the caller.
+    // The request gets the longest possible deadline, because the signal aborts at the caller's real one.
     onRequest: ({ body, signal }) =>
       transport.request(peerId, protocol, body, { deadlineMs: protocolLimits.deadlineMsMax, signal }),
     async onStream(near) {
@@ -22,7 +22,8 @@ export function forwardingTo(transport: Transport, peerId: PeerId, protocol: str
 }
 
 async function copy(from: TransportStream, to: TransportStream): Promise<void> {
-  // Leaving a `for await` would abort the source with another error than that of the target.
+  // The chunks are iterated by hand, because leaving a `for await` would abort the source with a different error than
+  // the target's.
   const chunks = from[Symbol.asyncIterator]();
   for (let next = await chunks.next(); next.done !== true; next = await chunks.next()) await to.write(next.value);
   await to.end();

@@ -20,7 +20,7 @@ export interface LocalClientDeps {
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly issuer: TicketIssuer;
-  /** Rejects with the error of a stream, and what the node knows about its cause. */
+  /** Rejects with the error of a stream, extended by what the node knows about its cause. */
   readonly refuse: (error: unknown) => Promise<never>;
   readonly clock: Clock;
   readonly random: Random;
@@ -40,17 +40,20 @@ export class LocalClient {
     this.#deps = deps;
   }
 
-  /** @throws AspenError `shutting_down`, if the program asks for it only after the node has stopped */
+  /**
+   * The key-value store of this client.
+   * @throws AspenError `shutting_down` if the program first asks for it after the node has stopped
+   */
   get store(): LargeValueStore {
     return this.#open().store;
   }
 
-  /** @throws AspenError as `store` */
+  /** The documents of this client. @throws AspenError as `store` */
   get documents(): DocumentClient {
     return this.#open().documents;
   }
 
-  /** Serves a protocol to other peers and to this client. */
+  /** Registers the handlers of a protocol, both for remote peers and for this in-process client. */
   handle(protocol: string, given: ProtocolHandlers): void {
     const { onStream } = given;
     const serve = async (stream: TransportStream) => onStream?.(stream);
@@ -72,7 +75,11 @@ export class LocalClient {
     return this.#client;
   }
 
-  /** For a client in another thread or process. @param address of a member; left out for this node @throws AspenError */
+  /**
+   * Returns the handlers through which a client in another thread or process reaches a node.
+   * @param address that of a member, or `undefined` for this node
+   * @throws AspenError
+   */
   async route(address: string | undefined): Promise<LocalRoute> {
     const { transport, issuer } = this.#deps;
     const { localPeerId } = transport;
@@ -91,7 +98,7 @@ export class LocalClient {
     };
   }
 
-  /** A further client, which its caller closes. It connects when it is first used. */
+  /** Creates a further in-process client, which the caller closes. It connects when it is first used. */
   createClient(options: LocalClientOptions = {}): AspenClient {
     const { transport: network, directory, issuer, clock, random, logger } = this.#deps;
     const { localPeerId } = network;
@@ -106,7 +113,7 @@ export class LocalClient {
       clock,
       random,
     });
-    // Each connection gets a ticket of its own, which the current secret has signed.
+    // Each connection gets a new ticket, so that it is signed with the current secret even after a rotation.
     const ticket = () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined });
     const nearest = transport.nodeAddress;
     return createClient({ ...options, ticket, nearest, transport, clock, random, logger, ownsTransport: true });

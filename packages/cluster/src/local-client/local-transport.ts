@@ -15,9 +15,9 @@ import { createMemoryNetwork } from "@aspenjs/transport/memory";
 type ClientTransport = ConnectClientOptions["transport"];
 
 export interface LocalTransportOptions {
-  /** Belongs to the node, which connects it and stops it. */
+  /** The node's network transport. The node connects it and stops it; this client only borrows it. */
   readonly transport: Transport;
-  /** Serves clients of the node, by protocol. */
+  /** The handlers with which the node serves its clients, by protocol. */
   readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
   /** The addresses at which other nodes and clients reach this node. */
   readonly ownAddresses: () => readonly string[];
@@ -31,7 +31,7 @@ export interface LocalTransportOptions {
  * connections that it has with them.
  */
 export class LocalTransport implements ClientTransport {
-  /** The address of the node for this client alone. */
+  /** The in-memory address of the node, which only this client can use. */
   readonly nodeAddress: string;
   readonly #options: LocalTransportOptions;
   readonly #server: Transport;
@@ -60,7 +60,10 @@ export class LocalTransport implements ClientTransport {
     return this.#client.connect(this.nodeAddress, options);
   }
 
-  /** The node itself decides how long it stays connected to others. */
+  /**
+   * Disconnects only from this client's own node. The connections to other nodes belong to the node, which decides when
+   * they end.
+   */
   async disconnect(peerId: PeerId): Promise<void> {
     if (peerId === this.#server.localPeerId) await this.#client.disconnect(peerId);
   }
@@ -89,7 +92,10 @@ export class LocalTransport implements ClientTransport {
   }
 }
 
-/** No peer of the network can have it, because their ids are keys. */
+/**
+ * Returns the peer id of a node's in-process client. No peer of the network can have this id, because theirs are
+ * derived from keys.
+ */
 export function localClientIdOf(nodePeerId: PeerId): PeerId {
   return `client-of-${nodePeerId}`;
 }

@@ -4,7 +4,10 @@ import { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "@aspenjs/pr
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
 
-/** The replicated list of the copies, so that a new leader knows those that are away too. */
+/**
+ * The replicated list of the instances whose membership the leader manages. It lets a new leader know the absent ones
+ * too.
+ */
 export class CopyRoster {
   readonly #stored: SystemValue<Roster>;
 
@@ -14,7 +17,7 @@ export class CopyRoster {
     this.#stored = new SystemValue(state, { key: ROSTER_KEY, decode, encode: encodeRoster, onChange: () => {} });
   }
 
-  /** While the state cannot be read, this is the roster as it was last read, and `update` fails. */
+  /** The current roster. While the state cannot be read, it is the roster as it was last read, and `update` fails. */
   get value(): Roster {
     try {
       this.#stored.refresh();
@@ -36,7 +39,7 @@ export class CopyRoster {
     return this.update(({ members, invited }) => ({ members, invited: [...new Set([...invited, nodeId])] }));
   }
 
-  /** Writes only a change. @throws AspenError as `SystemValue.update` */
+  /** Changes the roster, and writes nothing if the result is the same. @throws AspenError as `SystemValue.update` */
   async update(change: (roster: Roster) => Roster): Promise<void> {
     await this.#stored.update(() => {
       const next = change(this.value);

@@ -38,7 +38,7 @@ export class LearnerPromoter {
         return;
       } catch (error) {
         if (!(error instanceof AspenError)) throw error;
-        // It lags, or another change of the membership is under way. The next round tries again.
+        // The learner lags, or another change of the membership is running. The next round tries again.
         this.#deps.logger.log("debug", "a learner cannot be promoted yet", { nodeId, reason: error.message });
       }
     }

@@ -70,7 +70,7 @@ export class LocalController implements ClusterController {
     this.#deps = deps;
   }
 
-  /** @param voterCount the members after this many become learners */
+  /** Founds a cluster of these members. @param voterCount how many of them vote; the rest become learners */
   init(members: readonly NodeRecord[], options: CallOptions = {}, voterCount = members.length): Promise<ClusterState> {
     return this.#bounded("founding the cluster", options, () => this.#init(members, options, voterCount));
   }
@@ -155,7 +155,8 @@ export class LocalController implements ClusterController {
     const membership = this.#foundingMembership(members);
     const { raft, peers, founding, identity, nextApply } = this.#deps;
     const others = membership.nodes.filter((record) => record.nodeId !== identity.nodeId);
-    // A node agrees to one founding membership ever: check that all members are there before the first one agrees.
+    // Check that all members answer before the first one agrees, because a node cannot simply take back its agreement
+    // to a founding.
     for (const record of others) await peers.identify(record);
     const refusal = await founding.agree(membership);
     if (refusal !== undefined) throw new AspenError("already_initialized", refusal);
@@ -163,7 +164,8 @@ export class LocalController implements ClusterController {
     await this.#deps.writeLevel.found(membership.nodes, async () => {
       founding.assertAgreed(membership);
       await raft.bootstrap(membershipOf(membership.voters.slice(0, voterCount), membership.voters, members));
-      // A lone founder elects itself at once, and then applies an entry.
+      // A lone founder elects itself at once and then applies an entry, so waiting for that entry is faster than
+      // polling.
       const applied = others.length === 0 ? () => nextApply.wait() : undefined;
       await this.#waitUntil(deadlineOf(options), "a leader is elected", () => raft.view.leader, applied);
     });
@@ -187,7 +189,10 @@ export class LocalController implements ClusterController {
     return this.currentState();
   }
 
-  /** A node that founded its cluster while it listened nowhere is recorded without an address, and others need one. */
+  /**
+   * Fills in this node's addresses if the membership has none. That happens if it founded its cluster while it listened
+   * nowhere, and new members need an address.
+   */
   #withOwnAddresses(membership: Membership): Membership {
     const { identity, transport } = this.#deps;
     const addresses = selectAddresses(transport?.addresses ?? []);
@@ -243,7 +248,8 @@ export class LocalController implements ClusterController {
 
   async #changeWithContent(options: CallOptions, next: (present: Membership) => Membership): Promise<void> {
     const before = this.#membershipAsLeader();
-    // The caller learns what is missing only if this ends before the deadline.
+    // Use only 90 % of the deadline, so that the caller gets the error that says what is missing, and not a bare
+    // timeout.
     await this.#deps.content.prepare(before, next(before), Math.ceil(0.9 * deadlineOf(options)));
     await this.#change(next);
   }
@@ -254,7 +260,7 @@ export class LocalController implements ClusterController {
    * for it.
    */
   async #change(next: (present: Membership) => Membership): Promise<void> {
-    // An invalid change is refused before the wait.
+    // The change is computed once in advance, so that an invalid one is refused before the wait.
     next(this.#membershipAsLeader());
     await this.#waitUntil(limits.clusterCallMs, "this leader commits its first entry", () => {
       const { leading, committed } = this.#deps.raft.view;
@@ -262,7 +268,8 @@ export class LocalController implements ClusterController {
     });
     const before = this.#membershipAsLeader();
     const after = next(before);
-    // A recorded address may be out of date, so those that members have announced must also suffice alone.
+    // Check the relays twice, with and without the addresses recorded in the membership, because those may be out of
+    // date.
     const unaddressed = { ...after, nodes: after.nodes.map((node) => ({ ...node, addresses: [] })) };
     for (const known of [after, unaddressed]) assertRelaysStay(before, this.#deps.directory.withLatestAddresses(known));
     const { voters, learners, nodes } = after;
@@ -280,7 +287,10 @@ export class LocalController implements ClusterController {
     });
   }
 
-  /** The view of a node that has stopped no longer changes, so the wait ends then. @throws AspenError */
+  /**
+   * Waits for a condition. It fails early if Raft has stopped, because the condition can then no longer change.
+   * @throws AspenError
+   */
   #waitUntil<Value>(
     deadlineMs: number,
     what: string,

@@ -1,11 +1,12 @@
 /**
- * Large values and documents are not in the log, so a member that has caught up with the log may still lack them.
+ * Makes sure that members have their content, which means the large values and documents that they must store. Large
+ * values and documents are not in the log, so a member that has caught up with the log may still lack them.
  *
  * Invariants
- * KMC1  A node becomes a voter only when it has its content, unless an operator forces that, or the cluster would otherwise lose
- *       its majority (MF9).
- * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for the
- *       same, and until a member that stays has each of its large values, but no longer than `departureMs`.
+ * KMC1  A node becomes a voter only when it has its content, unless an operator forces that, or the cluster would
+ *       otherwise lose its majority (MF9).
+ * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for
+ *       the same, and until a member that stays has each of its large values, but no longer than `departureMs`.
  */
 import {
   AspenError,
@@ -40,7 +41,7 @@ export interface MemberContentDeps extends Needs<"nodeId" | "state" | "directory
 
 /** What only the disk of this node has, as far as the members that stay have answered. */
 export interface ContentCensus {
-  /** The keys of large values. */
+  /** The keys whose large values may be on no other disk. */
   readonly loneKeys: readonly string[];
   readonly areDocumentsSent: boolean;
 }
@@ -57,14 +58,18 @@ export class MemberContent {
     this.#stopping.abort(new AspenError("shutting_down", "the node stops"));
   }
 
-  /** Resolves when this node has what was acknowledged before the call, as far as it must store it. @throws AspenError */
+  /**
+   * Fetches the large values and documents that were acknowledged before the call, as far as this node must store them.
+   * @throws AspenError
+   */
   async fetch(request: Partial<ContentRequest> = {}): Promise<void> {
     const { state, directory, transport, registry, largeValues } = this.#deps;
     await state.freshen("linearizable");
     if (!this.isShared) return;
     const { voters = directory.membership.voters, onLeft = () => {} } = request;
     const signal = AbortSignal.any([this.#stopping.signal, request.signal ?? []].flat());
-    // On a congested link, the registry calls a member offline that still answers.
+    // A connected member counts as online too, because on a congested link the registry may call it offline while it
+    // still answers.
     const isOnline = (id: NodeId): boolean =>
       transport.connectedPeers.includes(directory.peerIdOf(id) ?? "") ||
       registry.list().some(({ nodeId, status }) => nodeId === id && status === "online");
@@ -76,7 +81,11 @@ export class MemberContent {
     }
   }
 
-  /** (KMC1, KMC2) Call it on the leader, before it proposes the change. @throws AspenError `conflict` */
+  /**
+   * Waits until new voters have their large values and documents (KMC1), and all voters do if a running member is
+   * removed (KMC2). Call it on the leader, before it proposes the change.
+   * @throws AspenError `conflict`
+   */
   async prepare(current: Membership, next: Membership, deadlineMs: number): Promise<void> {
     const { connectedPeers, localPeerId } = this.#deps.transport;
     const added = next.voters.filter((nodeId) => !current.voters.includes(nodeId));
@@ -84,10 +93,12 @@ export class MemberContent {
       ({ nodeId, peerId }) => !isMember(next, nodeId) && [localPeerId, ...connectedPeers].includes(peerId),
     );
     if ((added.length === 0 && !isRemoving) || !this.isShared) return;
-    // Other voters may become homes of more values. Unless a member goes, they fetch those later, and do not delay the change.
+    // The existing voters may have to store more values after the change. Unless a member is removed, they fetch those
+    // later, and do not delay the change.
     const nodes = next.nodes.filter(({ nodeId }) => isRemoving || added.includes(nodeId));
     for (const { nodeId, cause, isAway } of await this.#askVoters({ ...next, nodes }, deadlineMs)) {
-      // The absence of another voter must not keep the cluster from replacing a lost one.
+      // An existing voter that is unreachable is skipped, so that its absence does not keep the cluster from replacing
+      // a lost node.
       if (!added.includes(nodeId) && isAway) continue;
       const message = `node ${nodeId} does not have all large values and documents yet (${cause.message}); try again later`;
       throw new AspenError("conflict", message, { retryable: true, cause, details: { outcome: "not_applied" } });
@@ -95,7 +106,8 @@ export class MemberContent {
   }
 
   /**
-   * (KMC2) The directory of a node that stops may never be used again.
+   * Makes sure that the members that stay have this node's large values and documents, because the directory of a
+   * stopping node may never be used again (KMC2).
    * @param staying the members that run, and do not close
    * @throws AspenError
    */
@@ -103,7 +115,10 @@ export class MemberContent {
     await settled([this.#equalizeDocuments(signal), this.#handOverValues(staying, signal)]);
   }
 
-  /** The values that only this node has go first, because the time may not suffice for all that the voters lack. */
+  /**
+   * Hands over large values. Those that only this node has go first, because the time may not suffice for all that the
+   * voters lack.
+   */
   async #handOverValues(staying: () => readonly NodeId[], signal: AbortSignal): Promise<void> {
     const { directory, largeValues, clock } = this.#deps;
     const stayingNodes = () => directory.members.filter(({ nodeId }) => staying().includes(nodeId));
@@ -111,7 +126,7 @@ export class MemberContent {
     await values?.ask(stayingNodes().map(({ peerId }) => peerId));
     await fetchEach([...(values?.blobs ?? []).entries()], clock, ([position, blob]) => {
       throwIfAborted(signal);
-      // The members take turns, so that each gets a share.
+      // The list of members is rotated for each value, so that each member gets a share.
       const nodes = stayingNodes();
       return this.#storeOnAny(blob, [...nodes.splice(position % Math.max(1, nodes.length)), ...nodes]);
     });
@@ -121,7 +136,10 @@ export class MemberContent {
     if (failure !== undefined) throw failure.cause;
   }
 
-  /** @throws AspenError the refusal of the last member */
+  /**
+   * Stores the blob on the first of these members that accepts it.
+   * @throws AspenError the refusal of the last member
+   */
   async #storeOnAny(blob: ValueBlob, members: readonly NodeRecord[]): Promise<void> {
     let failure = new AspenError("unavailable", "no member that stays is connected");
     for (const member of members) {
@@ -134,7 +152,10 @@ export class MemberContent {
     throw failure;
   }
 
-  /** Brings the documents of this node and the connected members to the same state. @returns whether that succeeded in time */
+  /**
+   * Brings the documents of this node and the connected members to the same state.
+   * @returns whether that succeeded in time
+   */
   async sendDocuments(timeoutMs: number): Promise<boolean> {
     const end = new AbortController();
     const sending = this.#equalizeDocuments(end.signal).then(() => undefined, asAspenError);
@@ -147,11 +168,11 @@ export class MemberContent {
     return outcome !== undefined && outcome.failure === undefined;
   }
 
-  /** What these members have not confirmed within the time. */
+  /** Finds the large values and documents that the staying members do not confirm having within the timeout. */
   async census(staying: readonly NodeId[], timeoutMs: number): Promise<ContentCensus> {
     const { largeValues, clock } = this.#deps;
     const values = largeValues?.findLoneValues();
-    // Values that cannot be read or asked for stay unconfirmed.
+    // A failure is ignored here, because values that cannot be read or asked for simply stay unconfirmed.
     const asking = values && waitAtMost(clock, timeoutMs, values.ask(this.#peerIdsOf(staying)).catch(asAspenError));
     const [areDocumentsSent] = await Promise.all([this.sendDocuments(timeoutMs), asking]);
     return { loneKeys: values?.keys ?? [], areDocumentsSent };
@@ -161,7 +182,7 @@ export class MemberContent {
     return nodeIds.flatMap((nodeId) => this.#deps.directory.peerIdOf(nodeId) ?? []);
   }
 
-  /** Whether there is any content, and another member. */
+  /** Whether the cluster has ever had large values or documents, and has another member. */
   get isShared(): boolean {
     const { state, directory } = this.#deps;
     const keys = [LARGE_VALUE_MEMBERS_KEY, DOCUMENT_CATALOG_KEY];
@@ -174,10 +195,12 @@ export class MemberContent {
     if (documents === undefined || documents.catalog.page("", "", 1).length === 0) return;
     const { membership } = directory;
     const others = membership.nodes.filter((member) => member.nodeId !== nodeId);
-    // The connection to a machine that has lost its power stays open for a while.
+    // Send each member a cheap request to see whether it is alive, because the connection to a machine that has lost
+    // power stays open for a while.
     const answers = await Promise.allSettled(others.map((member) => peers.listFeatures(member)));
     const sources = others.filter((_member, position) => answers[position]?.status === "fulfilled");
-    // At the same time, so that the voters do not wait behind a new member that lacks everything.
+    // The members are synchronized in parallel, so that the voters do not wait behind a new member that lacks
+    // everything.
     await settled(
       sources.map(async (member) => {
         const equalize = (document: SharedDocument) => documents.members.equalize(document, member);
@@ -190,7 +213,10 @@ export class MemberContent {
     throw new AspenError("unavailable", "most voters do not answer");
   }
 
-  /** @returns the voters that may lack content */
+  /**
+   * Asks the voters to fetch the large values and documents that they must store.
+   * @returns the failures of those that may still lack some
+   */
   async #askVoters({ voters, nodes }: Pick<Membership, "voters" | "nodes">, deadlineMs: number) {
     const { peers, clock } = this.#deps;
     const ask = async (member: NodeRecord) => {

@@ -19,7 +19,7 @@ export function membershipFeature(
   const founding = new FoundingAgreement(node.identityStore, () => node.knownPeers?.otherCluster);
   const content = new MemberContent({ ...node, ...uses });
   const controller = new LocalController({ ...node, ...uses, founding, content });
-  // The leader gives votes to the copies on the roster in another way.
+  // Learners on the roster are left out, because they are managed instances, to which `VoterKeeper` gives votes.
   const learners = () =>
     raft.view.role === "leader" ? node.directory.membership.learners.filter((nodeId) => !node.roster.has(nodeId)) : [];
   const promoter = config.isPromotingLearners

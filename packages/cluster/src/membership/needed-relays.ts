@@ -4,7 +4,8 @@ import { relayNodeOf } from "@aspenjs/api/internal";
 const LOOPBACK = /^\/(ip4\/127\.|ip6\/::1\/)/;
 
 /**
- * A removed node serves no clients, so they could not reach the members behind it, not even to undo the removal.
+ * Refuses to remove a node that is the only relay to another member. A removed node serves no clients, so they could no
+ * longer reach that member, not even to undo the removal.
  * @throws AspenError `conflict` if a member would lose its only way in
  */
 export function assertRelaysStay(before: Membership, after: Membership): void {

@@ -3,7 +3,7 @@ import { AspenError, limits as apiLimits, type Membership, type NodeId, type Nod
 export interface PromotionOptions {
   /** A peer that answered within this time counts as healthy. */
   readonly healthyWithinMs: number;
-  /** Promotes a learner that lags or does not answer. */
+  /** Whether to promote a learner even if it lags or does not answer. */
   readonly isForced: boolean;
 }
 

@@ -8,9 +8,11 @@ const ALL_ROWS = { from: Uint8Array.of(), before: Uint8Array.of(0xff, 0xff), lim
 /** Keeps documents in memory. */
 export class MemoryDocumentFiles implements DocumentFiles {
   readonly stores = new Map<string, SortedStore>();
-  /** What `copyTo` of a document has written, by its path. */
+  /** The rows that `copyTo` of a document has written, by the path of the pretended file. */
   readonly copies = new Map<string, readonly SortedRow[]>();
-  /** A copy is the bytes of its rows, and not an SQLite file that a restore could open. */
+  /**
+   * The content of a temporary file is only the bytes of its rows, and not an SQLite file that a restore could open.
+   */
   readonly temporary: TemporaryFiles | undefined = {
     sizeOf: async (path) => this.#bytesOf(path).byteLength,
     read: (path) => [this.#bytesOf(path)],

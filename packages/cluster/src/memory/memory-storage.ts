@@ -11,7 +11,7 @@ import { DRIFT_BOUNDS_DEFAULT } from "../observation/clock-estimate.ts";
 import { MemorySecretStore } from "../secrets/secret-store.ts";
 import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
-/** The packages of these parts have their own implementations in memory. */
+/** The parts that `MemoryStorage` does not provide, because their own packages have in-memory implementations. */
 type Ports = "transport" | "logStore" | "stateMachine" | "random" | "logger";
 type Hooks = "testClock" | "isTakeover" | "relayIds" | "onFailed" | "onClosed" | "traceStep" | "observer";
 
@@ -36,7 +36,10 @@ export class MemoryStorage implements IdentityStore {
     this.founding = digest;
   }
 
-  /** The parts for one run of a whole node. A new optional part does not compile until it is here too. */
+  /**
+   * Returns the parts for one run of a node. Because of the `satisfies` below, a new optional part of a node does not
+   * compile until it is added here.
+   */
   open(clock: Clock, { blobGraceMs: graceMs = NODE_CONFIG_DEFAULTS.blobGraceMs }: Partial<NodeConfig> = {}) {
     const book = new PeerBook({ clusterId: this.identity.clusterId, clock });
     return {

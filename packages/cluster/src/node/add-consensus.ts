@@ -46,7 +46,8 @@ export async function createAspenNode(
     if (knownPeers !== undefined) knownPeers.dialMembers();
     else transport.setDesiredPeers(directory.addressesOfOthers(nodeId));
   };
-  // All features need consensus, so it is created before the node that it reports to. It reports nothing before its start.
+  // All features need Raft, so Raft is created before the node that it reports to, which is filled in below. Raft
+  // reports nothing before its start.
   const reportTo: { node?: AspenNode } = {};
   const listener: RaftListener = {
     onRoleChanged: (role, term, leader) => {

@@ -33,7 +33,8 @@ export type NodeWithFeatures = ReturnType<typeof addFeatures>;
 
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function addFeatures(foundation: NodeFoundation) {
-  // Documents have peers outside of the cluster, and change without entries.
+  // A node with documents never counts as alone, because documents have peers outside of the cluster, and change
+  // without log entries.
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const polls = new Polls(foundation.clock, isAlone);
   const node = { ...foundation, polls, ...createAuthentication(foundation) };
@@ -43,7 +44,8 @@ export function addFeatures(foundation: NodeFoundation) {
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
   const { time, ...timing } = timeFeature(node);
   const { leases, ...leasing } = leasesFeature(node, time);
-  // Documents keep their content in the blob store, so each of the two uses the other.
+  // Documents are passed lazily, because they and the large values need each other: documents keep their content in the
+  // blob store.
   const findDocuments = (): NodeDocuments | undefined => documents;
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, documents: findDocuments });
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
@@ -59,15 +61,15 @@ export function addFeatures(foundation: NodeFoundation) {
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation });
 
-  // They start from top to bottom, and stop from bottom to top.
+  // The services start from top to bottom, and stop from bottom to top.
   const list = [
     { name: "stores", stop: () => closeStores(node) },
     ticketsFeature(node, { clients, documents }),
     serviceOf("peer connections", node.connections),
     serviceOf("transport", transport),
-    // Before anything opens a session.
+    // The check for a clone of this node comes before anything that opens a session with a peer.
     cloneCheck,
-    // Before consensus, which dials the members: the registry may know newer addresses.
+    // The registry starts before consensus, which dials the members, because it may know newer addresses.
     registration,
     spaceFeature(node, { documents }),
     serviceOf("consensus", raft),
@@ -86,7 +88,8 @@ export function addFeatures(foundation: NodeFoundation) {
     backupFeature(node, { clients, largeValues, documents }),
     secretsFeature(node),
     forming,
-    // It stops first, because a successor may appear at a listed address during the hand-over.
+    // Departure stops before formation, which must still notice a successor that appears at a listed address during the
+    // hand-over.
     leaving,
     { name: "local client", stop: () => clients.local.stop() },
     comparing,
@@ -103,7 +106,7 @@ export function addFeatures(foundation: NodeFoundation) {
   return { ...node, ...reached, depart, warnings, features, leaderTerms, onApplied };
 }
 
-/** Reports that the stores are closed only if that is so: another process opens them then. */
+/** Closes the stores. It calls `onClosed` only if all have closed, because another process may then open them. */
 async function closeStores(
   node: Needs<"stateMachine" | "logStore" | "blobStore" | "keyring" | "onClosed">,
 ): Promise<void> {

@@ -26,22 +26,25 @@ import type { NodeWarning } from "./node-warnings.ts";
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
-  /** Default: all keys. */
+  /** The ticket covers only keys with these prefixes. By default it covers all keys. */
   readonly keyPrefixes?: readonly string[];
   readonly ttlMs?: number;
 }
 
 /** How many nodes must have found each other before they found a cluster. */
 export interface BootstrapOptions {
-  /** Without it, the node only joins an existing cluster. */
+  /** How many new nodes found a cluster together. If it is left out, the node only joins an existing cluster. */
   readonly foundingNodeCount?: number | undefined;
 }
 
-/** What a node needs of a state that another thread reads. */
+/** The node's handle on a state that other threads read directly. */
 interface SharedState {
-  /** The readers may answer gets only while the node is the only member, and serves. */
+  /**
+   * Tells the reading threads whether they may answer gets by themselves. They may only while the node is the only
+   * member, and serves.
+   */
   setAlone(isAlone: boolean): void;
-  /** How many reads they have answered. */
+  /** How many reads the other threads have answered. */
   readonly readCount: number;
 }
 
@@ -52,7 +55,7 @@ export class AspenNode {
   #hasFailed = false;
   #stopping: Promise<void> | undefined;
 
-  /** @internal */
+  /** Use `createAspenNode` to make a node. @internal */
   constructor(node: NodeWithFeatures) {
     this.#node = node;
   }
@@ -75,30 +78,39 @@ export class AspenNode {
     return isInitialized(this.#node);
   }
 
-  /** Only the leader can change the cluster. Clients find the leader by themselves. */
+  /**
+   * Describes and changes the cluster. Only on the leader can it make changes; clients find the leader by themselves.
+   */
   get controller(): ClusterController {
     return this.#node.controller;
   }
 
   /**
-   * The keys of the cluster, for the program that runs this node. Reads and watches are served here; a write goes to the
-   * leader. It stops with the node.
+   * The keys of the cluster, for the program that runs this node. Reads and watches are served here; a write goes to
+   * the leader. It stops with the node.
    */
   get store(): LargeValueStore {
     return this.#node.clients.local.store;
   }
 
-  /** The documents of the cluster, for the program that runs this node. It reads and changes the copies of this node. */
+  /** The documents of the cluster, for the program that runs this node. It reads and changes this node's replicas. */
   get documents(): DocumentClient {
     return this.#node.clients.local.documents;
   }
 
-  /** A whole client for the program that runs this node, which closes it before it stops the node. @internal */
+  /**
+   * Creates a full client for the program that runs this node. The program closes it before it stops the node.
+   * @internal
+   */
   createClient(options?: LocalClientOptions): AspenClient {
     return this.#node.clients.local.createClient(options);
   }
 
-  /** For a client in another thread or process of this machine. @internal */
+  /**
+   * Returns the route by which a client in another thread or process of this machine reaches this node, or the member
+   * at `address`.
+   * @internal
+   */
   localRoute(address: string | undefined): Promise<LocalRoute> {
     return this.#node.clients.local.route(address);
   }
@@ -111,8 +123,8 @@ export class AspenNode {
   }
 
   /**
-   * Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. The keys of the
-   * documents are in the replicated state too, so a node that has it can continue with these files.
+   * Writes a copy of each document, as of one moment, to `DIRECTORY/ID.sqlite`. The directory must exist. The keys of
+   * the documents are in the replicated state too, so a node that has it can continue with these files.
    */
   async copyDocuments(directory: string): Promise<void> {
     await this.#node.documents?.copyTo(directory);
@@ -122,7 +134,10 @@ export class AspenNode {
     return this.#node.raft.metrics();
   }
 
-  /** How this node sees the other members; without peers if it was not given `observation`. */
+  /**
+   * Reports how this node sees the other members. The report has no peers if the node was created without
+   * `observation`.
+   */
   observe(): Promise<NodeObservation> {
     return this.#node.observe();
   }
@@ -173,7 +188,7 @@ export class AspenNode {
     return this.#node.formation.warning;
   }
 
-  /** Calls the listener with what the program must learn even if it reads no log. @internal */
+  /** Calls the listener with warnings that the program must get even if it reads no log. @internal */
   onWarning(listener: (warning: NodeWarning) => void): void {
     this.#node.warnings.listen(listener);
   }
@@ -183,7 +198,11 @@ export class AspenNode {
     return this.#node.knownPeers?.followAddresses(write) ?? write();
   }
 
-  /** The first part of `stop`, during which the node still serves all clients. @internal */
+  /**
+   * Hands over this node's vote and content. It is the first part of `stop`, during which the node still serves all
+   * clients.
+   * @internal
+   */
   async handOver(onWaiting: (reason: string) => void): Promise<void> {
     if (!this.#hasFailed) await this.#node.depart(onWaiting);
   }
@@ -228,7 +247,7 @@ export class AspenNode {
     return this.#node.leases.nextExpiryInMs(withinMs);
   }
 
-  /** For tests that move `testClock`: ends all that is due. @internal */
+  /** Ends all leases and keys that are due. It is for tests that move `testClock`. @internal */
   expireAllDue(): Promise<void> {
     return this.#node.leases.expireAllDue();
   }

@@ -9,7 +9,7 @@ import type { NodeFoundation } from "./node-parts.ts";
 export interface Feature extends Service {
   readonly handlers?: Partial<Handlers>;
   readonly peerHandlers?: Partial<PeerHandlers>;
-  /** The names by which other nodes learn that this one has the feature. */
+  /** The feature names that this node reports when another node asks what it supports. */
   readonly offers?: readonly string[];
   readonly leaderDuty?: LeaderDuty;
   readonly onApplied?: () => void;
@@ -25,7 +25,10 @@ type Merged<Features, Name extends Table> = Features extends readonly [infer Fir
   ? (First extends Record<Name, infer Own> ? Own : unknown) & Merged<Rest, Name>
   : unknown;
 
-/** The type of the result has each handler, so a node that lacks one does not compile. */
+/**
+ * Merges one table of handlers from all features. The type of the result lists each handler, so a node that lacks one
+ * does not compile.
+ */
 export function merge<Features extends readonly Feature[], Name extends Table>(features: Features, name: Name) {
   return Object.assign({}, ...features.map((feature) => feature[name])) as Merged<Features, Name>;
 }

@@ -36,19 +36,20 @@ import type { TermGate } from "../time/term-gate.ts";
 import type { NextApply } from "./next-apply.ts";
 
 /**
- * What a node is made of. It owns the transport, the log store and the state machine, and closes them when it stops.
+ * The parts that a node is made of. The node owns the transport, the log store and the state machine, and closes them
+ * when it stops.
  */
 export interface AspenNodeParts {
   readonly transport: Transport;
-  /** The gate that the transport was created with. */
+  /** The same `PeerDirectory` that the transport was given as its gate, which decides what each peer may use. */
   readonly directory: PeerDirectory;
   readonly logStore: LogStore;
   readonly stateMachine: KeyValueStateMachine;
-  /** The content of large values. Without it the cluster refuses them. */
+  /** Stores the content of large values. Without it the cluster refuses them. */
   readonly blobStore?: BlobStore | undefined;
-  /** Copies of documents. Without it the node refuses to have any. */
+  /** Stores this node's replicas of documents. Without it the node refuses all requests about documents. */
   readonly documentFiles?: DocumentFiles | undefined;
-  /** Without it the node keeps no reserve of disk space and no quota. */
+  /** Measures the disk. Without it the node keeps no reserve of disk space and no quota. */
   readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
   readonly identityStore: IdentityStore;
   readonly secrets: SecretStore;
@@ -58,23 +59,37 @@ export interface AspenNodeParts {
    * keep-alives at once. @internal
    */
   readonly testClock?: Pick<Clock, "nowMs"> | undefined;
-  /** Clients on this machine have outlived the last run of the node, and may hold leases. @internal */
+  /** Whether clients on this machine have outlived the last run of the node, and so may still hold leases. @internal */
   readonly isTakeover?: boolean | undefined;
   readonly random: Random;
   readonly logger: Logger;
   /** Finds peers. Without it the node knows only the addresses that the cluster has recorded. */
   readonly discovery?: NodeDiscovery | undefined;
-  /** Without it the node does not observe its peers, and sends only what consensus and clients need. */
+  /**
+   * Lets the node check the health and the clocks of its peers. Without it the node sends only what consensus and
+   * clients need.
+   */
   readonly observation?: ObservationParts | undefined;
-  /** What the node registry says that this node runs. Without it the node takes no part in keeping the registry. */
+  /**
+   * The release that this node reports to the node registry. Without it the node takes no part in keeping the registry.
+   */
   readonly software?: NodeSoftware | undefined;
-  /** Relays that this node is reached through. They must know the node before it belongs to a cluster. */
+  /**
+   * The relays through which this node is reached. The node proves the secret to them even before it belongs to a
+   * cluster.
+   */
   readonly relayIds?: readonly PeerId[] | undefined;
-  /** The node has stopped by itself: a disk failed, or an invariant broke. Find out why before you start it again. */
+  /**
+   * Called when the node has stopped by itself, because a disk failed or an invariant broke. Find out why before you
+   * start it again.
+   */
   readonly onFailed?: (failure: RaftFailure) => void;
-  /** The node has stopped and closed its stores, so that another process may open them. */
+  /** Called when the node has stopped and closed its stores, so that another process may open them. */
   readonly onClosed?: () => void;
-  /** Wraps each write from its proposal until it is committed and applied here. Without it a write costs nothing more. */
+  /**
+   * Wraps each write for tracing, from its proposal until it is committed and applied here. If it is left out, tracing
+   * costs nothing.
+   */
   readonly traceStep?: TraceStep | undefined;
   /** Gets the events of consensus, for tools and simulations. */
   readonly observer?: RaftListener;
@@ -97,7 +112,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly state: ConsensusGateway;
   readonly blobs: ReferencedBlobs | undefined;
   readonly knownPeers: KnownPeers | undefined;
-  /** Has the transport connect to all members, at their latest addresses. */
+  /** Makes the transport connect to all members, at their latest addresses. */
   readonly dialMembers: () => void;
 }
 
@@ -111,6 +126,7 @@ export function recordOf({
   transport,
 }: Pick<NodeFoundation, "identityStore" | "transport">): NodeRecord {
   const { nodeId, peerId } = identityStore.identity;
-  // A node that listens on all interfaces of a host for containers has more addresses than a record holds.
+  // The addresses are trimmed, because a node that listens on all interfaces of a container host has more than a record
+  // can hold.
   return { nodeId, peerId, addresses: selectAddresses(transport.addresses) };
 }

@@ -1,4 +1,4 @@
-/** What the program of a node must learn even if it reads no log. */
+/** A warning that the program which runs a node must get even if it reads no log. */
 export interface NodeWarning {
   readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER";
   readonly message: string;

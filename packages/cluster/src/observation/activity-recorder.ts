@@ -1,4 +1,4 @@
-/** Counts what a node does for its clients, and remembers the latest changes of leader. For operators. */
+/** Counts what a node does for its clients, and remembers the latest changes of leader, for operators to inspect. */
 import type { Clock, NodeActivity, NodeId, Term } from "@aspenjs/api";
 import { protocolLimits, type RequestKind } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
@@ -26,7 +26,7 @@ export class ActivityRecorder {
   readonly #startedAtMs: number;
   readonly #writes = new LatencyRecorder(limits.answerSamplesMax);
   readonly #reads = new LatencyRecorder(limits.answerSamplesMax);
-  /** Oldest first. */
+  /** The latest changes of leader, oldest first. */
   readonly #leaders: NotedLeader[] = [];
 
   constructor(deps: ActivityRecorderDeps) {
@@ -43,7 +43,8 @@ export class ActivityRecorder {
   /** Called whenever the node's role, term or leader changes. */
   noteLeader(term: Term, leader: NodeId | undefined): void {
     const latest = this.#leaders.at(-1);
-    // A campaign changes the term, but there is no other leader before one is elected.
+    // Record only real changes. A failed election raises the term, but that is no change while there is still no
+    // leader.
     if (latest?.leader === leader && (leader === undefined || latest?.term === term)) return;
     this.#leaders.push({ term, leader, atMs: this.#deps.clock.nowMs() });
     if (this.#leaders.length > protocolLimits.leaderChangesMax) this.#leaders.shift();

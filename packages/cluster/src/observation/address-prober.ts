@@ -4,7 +4,7 @@ import { limits } from "../limits.ts";
 
 /**
  * Dials the announced addresses of other members for them: a node behind a router cannot know by itself whether it can
- * be reached there. Each member has one request at a time, so that it cannot make this node dial without end.
+ * be reached there. Each member may have only one request running, so that it cannot make this node dial without end.
  */
 export class AddressProber {
   readonly #transport: Pick<Transport, "probe">;
@@ -14,7 +14,11 @@ export class AddressProber {
     this.#transport = transport;
   }
 
-  /** @returns the outcome for each address, in their order @throws AspenError `resource_exhausted` */
+  /**
+   * Dials each address, and checks that this peer answers there.
+   * @returns the outcome for each address, in their order
+   * @throws AspenError `resource_exhausted`
+   */
   async probe(peerId: PeerId, addresses: readonly string[]): Promise<readonly PeerContact[]> {
     if (this.#busy.has(peerId)) {
       throw new AspenError("resource_exhausted", "the addresses of this node are being probed already");

@@ -11,7 +11,10 @@
 import type { ClockStanding } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** Milliseconds since 1970. Sent and returned by this node's wall clock, received and answered by the peer's. */
+/**
+ * The four timestamps of one request and its answer, in milliseconds since 1970. `sent` and `returned` are by this
+ * node's wall clock, `received` and `answered` by the peer's.
+ */
 export interface ClockExchange {
   readonly sentAtMs: number;
   readonly receivedAtMs: number;
@@ -38,7 +41,10 @@ export function driftBoundsProblem({ warnMs, alertMs }: DriftBounds): string | u
   return warnMs <= alertMs ? undefined : "the clock drift for a warning must not exceed that for an alert";
 }
 
-/** Weight of a new exchange in the averages. After a clock was set, it takes about ten exchanges to show. */
+/**
+ * The weight of a new measurement in the moving averages. After a clock was set, it takes about ten measurements to
+ * show.
+ */
 const NEWEST_WEIGHT = 0.2;
 const EXCHANGES_MIN = 3;
 
@@ -46,7 +52,8 @@ export function withExchange(estimate: ClockEstimate | undefined, exchange: Cloc
   const { sentAtMs, receivedAtMs, answeredAtMs, returnedAtMs } = exchange;
   assert(returnedAtMs >= sentAtMs, "the answer comes after the request");
   const offsetMs = (receivedAtMs - sentAtMs + answeredAtMs - returnedAtMs) / 2;
-  // Negative if the peer's clock was set forward during the exchange.
+  // The round trip is clamped at zero, because it comes out negative if the peer's clock was set forward during the
+  // exchange.
   const roundTripMs = Math.max(0, returnedAtMs - sentAtMs - (answeredAtMs - receivedAtMs));
   if (estimate === undefined) return { offsetMs, roundTripMs, exchanges: 1 };
   return {

@@ -18,7 +18,7 @@ export interface NodeHandlerDeps {
   readonly config: NodeConfig;
   readonly state: ConsensusGateway;
   readonly tickets: TicketChecker;
-  /** Without it the node stores no large values. */
+  /** `undefined` on a node that stores no large values. */
   readonly largeValues: LargeValues | undefined;
   readonly observe: () => Promise<NodeObservation>;
   readonly registry: RegistryKeeper;
@@ -28,7 +28,10 @@ export interface NodeHandlerDeps {
   readonly space: SpaceGuard;
 }
 
-/** Tells clients what this node can do, sees and has found. */
+/**
+ * Creates the handlers of requests about this node: its features, its view of the other members, and the health of its
+ * state.
+ */
 export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
   const { nodeId, config, state, tickets, largeValues, observe, registry, clients } = deps;
   const { inlineValueBytesMax } = config;

@@ -30,7 +30,7 @@ import { limits } from "../limits.ts";
 import { clockStanding, withExchange, type ClockEstimate, type DriftBounds } from "./clock-estimate.ts";
 import { ReachabilityChecker } from "./reachability-checker.ts";
 
-/** What a node on a real machine is given for its observations. */
+/** What a node needs to watch its machine and the clocks of its peers. */
 export interface ObservationParts {
   readonly driftBounds: DriftBounds;
   /** Free space for log and state; `undefined` if the system does not report it. */
@@ -124,7 +124,9 @@ export class NodeObserver {
     this.#note(peer, await this.#compareClocks(peer, record));
   }
 
-  /** A refusal at one address counts more than silence at the others. */
+  /**
+   * Dials the addresses of a member until one answers. If none does, a refusal is reported in preference to silence.
+   */
   async #dial({ addresses }: NodeRecord): Promise<PeerContact> {
     let result: PeerContact = "unknown";
     for (const address of addresses) {
@@ -158,7 +160,8 @@ export class NodeObserver {
       if (error instanceof DecodeError) return "answering";
       if (!(error instanceof AspenError)) throw error;
       if (error.code === "timeout") return "silent";
-      // A refusal is an answer too, for example by a node that has not admitted this one yet.
+      // An error from the peer still shows that it answers, as when it has not admitted this node yet. `unavailable`
+      // shows nothing new.
       return error.code === "unavailable" ? peer.contact : "answering";
     }
   }
@@ -170,7 +173,7 @@ export class NodeObserver {
   }
 
   #describe({ nodeId, peerId, contact, contactSinceMs, estimate, standing }: ObservedPeer): PeerObservation {
-    // The connection ended after the last contact: what the next contact will show is not known.
+    // If the connection has ended since the last check, the peer is reported as `unknown`, and no longer as answering.
     const isGone = contact === "answering" && !this.#deps.transport.connectedPeers.includes(peerId);
     const link = this.#deps.transport.linkTo?.(peerId);
     return {

@@ -34,7 +34,7 @@ export class ReachabilityChecker {
     return { ...check, ageMs: this.#deps.clock.nowMs() - atMs };
   }
 
-  /** Asks one of the members, if a check is due. */
+  /** Asks one of the members to dial this node's addresses, if a check is due. */
   async check(others: readonly NodeRecord[]): Promise<void> {
     const { transport, clock } = this.#deps;
     const addresses = addressesToCheck(transport.addresses);
@@ -64,7 +64,10 @@ export class ReachabilityChecker {
   }
 }
 
-/** A WebSocket on the loopback interface is for pages and proxies. Its handshake would cost both nodes megabytes of code. */
+/**
+ * Leaves out WebSocket addresses on the loopback interface, which are for pages and proxies. Dialling one would make
+ * both nodes load megabytes of code.
+ */
 function addressesToCheck(addresses: readonly string[]): readonly string[] {
   const wanted = addresses.filter((address) => !(isWebSocketAddress(address) && LOOPBACK.test(address)));
   return selectAddresses(wanted.length > 0 ? wanted : addresses);

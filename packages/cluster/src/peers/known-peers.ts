@@ -28,31 +28,34 @@ export interface NodeDiscovery {
   readonly members?: readonly string[] | undefined;
   /** All addresses that an entry of `members` stands for now. Default: the entry alone. @throws AspenError */
   readonly resolve?: ((member: string) => Promise<readonly string[]>) | undefined;
-  /** Where other nodes say which content they have. */
+  /** The DHT in which nodes announce which blobs they have. */
   readonly content?: ContentProviders | undefined;
   /** Carries changes of documents to members, once the sources have started. */
   readonly documentGossip?: EntryGossip | undefined;
   /** Sends a connected peer the addresses of others, if it may know them. */
   readonly greet: (peerId: PeerId) => void;
-  /** Signs and checks announcements for another cluster from now on. */
+  /** Makes discovery sign and check announcements with this cluster id from now on. */
   readonly changeCluster?: (clusterId: string) => void;
   /** What the DHT has found out about other clusters with the same secret. */
   readonly dht?: { readonly hasTriedEntrances: boolean; readonly otherClusterId: string | undefined } | undefined;
-  /** Resolves when the book is stored. */
+  /** Closes discovery, and resolves when the address book is stored. */
   readonly close: () => Promise<unknown>;
 }
 
 /** Makes `formCluster` take the nodes that discovery finds in place of a list of members. */
 export interface CopySearch {
-  /** How many new copies the first start waits for. `undefined`: this copy only joins a cluster. */
+  /** How many new instances the first start waits for. `undefined` means that this instance only joins a cluster. */
   readonly foundingNodeCount: number | undefined;
 }
 
 /** What `NodeBuilder` gives a node as its discovery. */
 export interface DiscoveryWithSettings extends NodeDiscovery {
-  /** With them, a node that waits for a cluster can say what is wrong with its own addresses. */
+  /**
+   * The node's network settings, from which a node that waits for a cluster can say what is wrong with its own
+   * addresses.
+   */
   readonly ownSettings?: OwnSettings | undefined;
-  /** @internal */
+  /** Set if `formCluster` uses discovery in place of a list of members. @internal */
   readonly search?: CopySearch | undefined;
 }
 
@@ -106,7 +109,7 @@ export class KnownPeers {
     );
   }
 
-  /** Why this node must not found a cluster now. */
+  /** Why this node must not found a cluster now, or `undefined` if discovery knows no reason. */
   get foundingObstacle(): string | undefined {
     const isSearching = this.#deps.dht?.hasTriedEntrances === false;
     return this.otherCluster ?? (isSearching ? "the peers of the DHT have not all been tried yet" : undefined);
@@ -122,7 +125,9 @@ export class KnownPeers {
     return this.#deps.search;
   }
 
-  /** Calls `write` now, and after each change of this node's addresses. Calls never overlap, and end before `stop` does. */
+  /**
+   * Calls `write` now, and after each change of this node's addresses. Calls never overlap, and end before `stop` does.
+   */
   followAddresses(write: () => Promise<void>): Promise<void> {
     this.#addressWriters.push(write);
     return this.#addressWrites.run(write);
@@ -133,7 +138,7 @@ export class KnownPeers {
     return selectAddresses(addresses).map((address) => address.replace(`/p2p/${localPeerId}`, ""));
   }
 
-  /** Call it when the transport listens. */
+  /** Starts the sources of discovery. Call it once the transport listens. */
   async start(): Promise<void> {
     this.#announceAddresses();
     for (const source of this.#deps.sources) {
@@ -160,17 +165,23 @@ export class KnownPeers {
     }
   }
 
-  /** Sends a peer that was just admitted the addresses of others. Nodes that found a cluster are not members yet. */
+  /**
+   * Sends the addresses of other peers to a peer that has just proved the secret. That includes non-members, because
+   * nodes that are founding a cluster are not members yet.
+   */
   greet(peerId: PeerId): void {
     this.#deps.greet(peerId);
   }
 
-  /** Call it when this node has learned the id of its cluster. */
+  /** Switches discovery to the cluster id that this node has just learned. */
   changeCluster(clusterId: string): void {
     this.#deps.changeCluster?.(clusterId);
   }
 
-  /** Call it when the membership or an address of a member has changed. */
+  /**
+   * Tells the transport which members to stay connected to. Call it when the membership or an address of a member has
+   * changed.
+   */
   dialMembers(): void {
     const { book, directory, greet, nodeId, transport } = this.#deps;
     const members = directory.addressesOfOthers(nodeId);
@@ -182,18 +193,24 @@ export class KnownPeers {
     for (const peerId of this.#members) if (!before.has(peerId)) greet(peerId);
   }
 
-  /** (KH1) The recorded addresses come first: they worked when the node joined, and mostly still do. */
+  /**
+   * Returns all known addresses of a member, which is dialled at each of them (KH1). The recorded ones come first,
+   * because they worked when the node joined, and mostly still do.
+   */
   #addressesOf({ peerId, addresses }: PeerAddress): readonly string[] {
     return [...new Set([...addresses, ...this.#deps.book.addressesOf(peerId)])];
   }
 
-  /** Takes the address of a peer, from a source or from the list of members. */
+  /** Stores the addresses of a peer that discovery or the list of members has found, and dials it if it is a member. */
   note(peer: FoundPeer): void {
     this.#deps.book.note(peer);
     if (this.#deps.directory.isMember(peer.peerId)) this.dialMembers();
   }
 
-  /** (KH2) Network interfaces come and go without an event. */
+  /**
+   * Gives discovery this node's addresses whenever they change (KH2). It polls, because network interfaces come and go
+   * without an event.
+   */
   #announceAddresses(): void {
     const { transport, sources, clock } = this.#deps;
     const addresses = selectAddresses(transport.addresses);
@@ -201,7 +218,7 @@ export class KnownPeers {
     if (text !== this.#announcedAddresses) {
       this.#announcedAddresses = text;
       for (const source of sources) source.setOwnAddresses(addresses);
-      // A node is without addresses for a moment while they change.
+      // An empty list is not written, because a node has no addresses for a moment while they change.
       if (addresses.length > 0) this.#writeAddresses();
     }
     this.#cancelTimer = clock.setTimer(limits.addressPollMs, () => {
@@ -221,12 +238,15 @@ export class KnownPeers {
     }
   }
 
-  /** Only a node without a cluster does this. The members of a cluster try each other's addresses. */
+  /**
+   * Checks whether this node reaches itself at the addresses that it announces. Only a node without a cluster does
+   * this; members try each other's addresses instead.
+   */
   async #probeAnnounced(): Promise<void> {
     const { ownSettings, transport, directory } = this.#deps;
     const isNeeded = ownSettings !== undefined && ownSettings.announce.length > 0 && directory.members.length === 0;
     const options = { deadlineMs: limits.dialMs, signal: this.#stopping.signal };
-    // A URL may lead to any node.
+    // Only direct addresses that were configured literally are probed, because a URL may lead to any node.
     const direct = isNeeded
       ? this.#ownAddresses.filter((one) => !isRelayed(one) && ownSettings.announce.includes(one))
       : [];

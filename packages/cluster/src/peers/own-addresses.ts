@@ -6,16 +6,16 @@ import { shortAddress } from "@aspenjs/protocol/internal";
 export interface OwnSettings {
   readonly listen: readonly string[];
   readonly announce: readonly string[];
-  /** Where it serves the DHT. */
+  /** The addresses at which the node serves the DHT. */
   readonly dhtListen: readonly string[];
-  /** Whether it looks for nodes by mDNS, DNS or the DHT, which are made to find other machines. */
+  /** Whether the node looks for others by mDNS, DNS or the DHT, which shows that it expects them on other machines. */
   readonly isSearching: boolean;
-  /** Peers that it was given with their ids. */
+  /** The fixed peers that the node was configured with, including their peer ids. */
   readonly peers: readonly string[];
 }
 
 export interface OwnAddresses extends OwnSettings {
-  /** What the node tells others, without its peer id. */
+  /** The addresses that the node tells others, without its peer id. */
   readonly addresses: readonly string[];
   /** The announced addresses at which the node has failed to reach itself. */
   readonly misleading: readonly string[];
@@ -39,7 +39,8 @@ export function explainOwnAddresses(own: OwnAddresses | undefined, listed: reado
 
 function explainAddresses(own: OwnAddresses, listed: readonly ListedAddress[]): string[] {
   const { announce, addresses, dhtListen, misleading } = own;
-  // Without `announce`, the transport has the names and ports of `listen` resolved.
+  // Without `announce`, the transport's addresses are those of `listen`, with names and ports resolved, so they are the
+  // better ones to show.
   const listening = announce.length === 0 ? addresses : own.listen;
   const sought = [...own.peers, ...listed.map(({ address }) => address)];
   const seeksMachines = own.isSearching || sought.some((address) => !LOOPBACK.test(address));

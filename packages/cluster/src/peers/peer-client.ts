@@ -90,7 +90,10 @@ export class PeerClient {
     return isHolding;
   }
 
-  /** What a connected member understands. @throws AspenError `invalid_request`: its release does not know this message */
+  /**
+   * Asks a connected member which features it supports.
+   * @throws AspenError `invalid_request`: its release does not know this message
+   */
   listFeatures({ peerId }: NodeRecord): Promise<readonly string[]> {
     return this.request(peerId, { kind: "listFeatures" }, limits.featuresMs);
   }
@@ -100,17 +103,23 @@ export class PeerClient {
     await this.request(peerId, { kind: "keepBlob", blob, ticketId }, limits.blobFetchMs);
   }
 
-  /** @throws AspenError */
+  /** Asks a member to garbage-collect its blobs. @throws AspenError */
   collectBlobs({ peerId }: NodeRecord, isDryRun: boolean): Promise<Omit<BlobCollection, "nodeId">> {
     return this.request(peerId, { kind: "collectMemberBlobs", isDryRun }, limits.callMsDefault);
   }
 
-  /** @throws AspenError `invalid_request`: its release does not know this message */
+  /**
+   * Asks a member for the progress of verifying its blobs, and optionally starts that.
+   * @throws AspenError `invalid_request`: its release does not know this message
+   */
   verifyBlobs({ peerId }: NodeRecord, isStarting: boolean): Promise<BlobVerification> {
     return this.request(peerId, { kind: "verifyMemberBlobs", isStarting });
   }
 
-  /** @throws AspenError `invalid_request`: its release does not know this message */
+  /**
+   * Asks a member whether it has a large value of a document.
+   * @throws AspenError `invalid_request`: its release does not know this message
+   */
   hasDocumentContent(
     peerId: PeerId,
     question: Omit<Extract<ClusterMessage, { kind: "hasDocumentContent" }>, "kind">,
@@ -118,7 +127,10 @@ export class PeerClient {
     return this.request(peerId, { kind: "hasDocumentContent", ...question });
   }
 
-  /** A step of the comparison of states. @throws AspenError `invalid_request`: its release does not know this message */
+  /**
+   * Sends a member one message of the comparison of state checksums.
+   * @throws AspenError `invalid_request`: its release does not know this message
+   */
   compare<Message extends ComparisonMessage>(
     { peerId }: NodeRecord,
     message: Message,
@@ -126,7 +138,11 @@ export class PeerClient {
     return this.request(peerId, message);
   }
 
-  /** @returns whether the member had it @throws AspenError `conflict` while a key or a write needs it */
+  /**
+   * Asks a member to delete a blob.
+   * @returns whether the member had it
+   * @throws AspenError `conflict` while a key or a write needs it
+   */
   deleteBlob({ peerId }: NodeRecord, hash: string): Promise<boolean> {
     return this.request(peerId, { kind: "deleteMemberBlob", hash });
   }
@@ -164,7 +180,10 @@ export class PeerClient {
     }
   }
 
-  /** A node that has just started may still be on its way to its relay, which refuses dials to it until then. */
+  /**
+   * Dials a node, and retries for a while if it is behind a relay. A node that has just started may not have reached
+   * its relay yet, which refuses dials to it until then.
+   */
   async #dialNode(record: NodeRecord): Promise<PeerId> {
     const { clock } = this.#deps;
     const isRelayed = record.addresses.some((address) => relayNodeOf(address) !== undefined);
@@ -179,7 +198,7 @@ export class PeerClient {
 
   async #dial(name: string, { peerId, addresses }: PeerAddress): Promise<PeerId> {
     const connect = (address: string): Promise<PeerId> => {
-      // Discovery leaves out the peer id, which a relay needs.
+      // Append the peer id to a relay address, because discovery leaves it out and the relay needs it.
       const lacksPeer = address.endsWith("/p2p-circuit");
       return this.#deps.transport.connect(lacksPeer ? `${address}/p2p/${peerId}` : address, {
         deadlineMs: limits.dialMs,
@@ -211,7 +230,10 @@ export class PeerClient {
     return mustDecode(decode, answer, "unavailable", reason);
   }
 
-  /** A failure of the exchange goes to the caller that began it. The peer then refuses the message that has waited here. */
+  /**
+   * Waits for the running proof of the secret, and returns what is left of the deadline. A failed proof is ignored
+   * here: its own caller gets the error, and the peer then refuses the waiting message.
+   */
   async #timeLeftAfter(exchange: Promise<unknown>, deadlineMs: number): Promise<number> {
     const { clock } = this.#deps;
     const [startMs, ended] = [clock.nowMs(), new AbortController()];

@@ -30,7 +30,8 @@ export function servePeers(transport: Pick<Transport, "handle">, handlers: PeerH
         "invalid_request",
         "not a message of this protocol",
       );
-      // `PeerHandlers` has matched each handler with the message and the answer of its kind.
+      // The cast is safe, because the type `PeerHandlers` matches each handler with the message and the answer of its
+      // kind.
       const handler = handlers[message.kind] as PeerHandler<ClusterMessage>;
       return encodeClusterMessageAnswer(message.kind, await handler(message, incoming));
     },

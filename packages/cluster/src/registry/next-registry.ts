@@ -25,7 +25,7 @@ export interface ClusterView {
   readonly contactAgesMs: ReadonlyMap<NodeId, number>;
   /** What members have reported in this term. */
   readonly reports: ReadonlyMap<NodeId, NodeReport>;
-  /** The leader has led for so long that a member without an answer is offline. */
+  /** Whether the leader has led for long enough that a member without an answer counts as offline. */
   readonly isSilenceConclusive: boolean;
 }
 
@@ -66,7 +66,10 @@ export function listedNodes(
   return inOrder([...members, ...removed]);
 }
 
-/** Nothing is known of a member that was removed in between, or of another node with the same id. */
+/**
+ * Finds the registry's entry for a member. It ignores an entry from before a removal of the member, and one of another
+ * node with the same id.
+ */
 function knownMember(known: readonly RegisteredNode[], { nodeId, peerId }: NodeRecord): RegisteredNode | undefined {
   return known.find((node) => node.nodeId === nodeId && node.peerId === peerId && node.status !== "removed");
 }

@@ -20,7 +20,8 @@ export function registryFeature(
   const peerHandlers: PeerHandlers<"report"> = {
     async report(report, { peerId }) {
       if (node.raft.view.role === "leader" && !node.directory.isMember(peerId)) {
-        // A leader that was replaced does not know the latest members.
+        // Confirm the leadership before calling the peer a non-member, because a leader that was replaced does not know
+        // the latest members.
         await node.state.freshen("linearizable");
         const isInvited = node.roster.isInvited(node.directory.nodeIdOf(peerId) ?? 0);
         if (isInvited) throw new AspenError("unavailable", "this copy has to join again");

@@ -1,6 +1,6 @@
 /**
- * Keeps the node registry: one system value that says of every member, and of removed nodes, where it is, what it runs,
- * how it is and when it was last seen.
+ * Keeps the node registry: one system value that says of every member, and of removed nodes, its addresses, its
+ * release, its status and when it was last seen.
  *
  * Invariants
  * KR1  Only the leader writes the registry. Members report their addresses and software to each new leader, and when
@@ -58,10 +58,13 @@ import {
 
 export interface RegistryKeeperDeps {
   readonly nodeId: NodeId;
-  /** What this node runs. `undefined`: it lists the registry, and takes no part in keeping it. */
+  /**
+   * The release that this node runs. If it is `undefined`, the node can list the registry, but neither reports to it
+   * nor writes it.
+   */
   readonly software: NodeSoftware | undefined;
   readonly consensus: () => Pick<NodeMetrics, "role" | "term" | "leader" | "peers">;
-  /** Such a copy joins again by itself, so it does not count as removed. */
+  /** Whether the roster invites this instance. It then joins again by itself, so it does not count as removed. */
   readonly isInvited?: (nodeId: NodeId) => boolean;
   readonly state: ConsensusGateway;
   readonly directory: Pick<PeerDirectory, "membership" | "peerIdOf" | "noteAddresses">;
@@ -69,7 +72,7 @@ export interface RegistryKeeperDeps {
   readonly polls?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The address of a member has changed. */
+  /** Called when the addresses of a member have changed. */
   readonly onAddressesChanged: () => void;
 }
 
@@ -88,7 +91,7 @@ export class RegistryKeeper {
   /** The last report that was sent, and to which leader. */
   #reported = "";
   #isRemoved = false;
-  /** Consecutive updates without a known leader. */
+  /** How many periodic updates in a row have found no leader. */
   #leaderlessUpdates = 0;
   readonly #rounds = new RepeatingTask();
 
@@ -105,7 +108,10 @@ export class RegistryKeeper {
     });
   }
 
-  /** Also takes the addresses of members from the registry on the disk (KR3). */
+  /**
+   * Starts the periodic updates. It first reads the members' addresses from the registry on the disk, so that a
+   * starting node finds members that have moved (KR3).
+   */
   start(): void {
     const { software } = this.#deps;
     if (software === undefined) return;
@@ -117,7 +123,10 @@ export class RegistryKeeper {
     void this.#rounds.stop();
   }
 
-  /** Whether a leader has said that this node is no longer a member (KR4). */
+  /**
+   * Whether a leader has said that this node is no longer a member. A removed node may never get the log entry that
+   * says so (KR4).
+   */
   get isRemoved(): boolean {
     return this.#isRemoved;
   }
@@ -127,7 +136,7 @@ export class RegistryKeeper {
       this.#registry.refresh();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // The registry as it was last read is good enough until a snapshot has replaced the state.
+      // The state is damaged. The registry as it was last read is good enough until a snapshot has repaired the state.
       this.#deps.logger.log("debug", "the node registry cannot be read now", { reason: error.message });
     }
   }
@@ -140,7 +149,8 @@ export class RegistryKeeper {
     const { leader, term } = consensus();
     const nodes = listedNodes(registry, directory.membership, leader !== undefined && registry?.term === term);
     if (this.#isRemoved) return this.#withOwnRemoval(nodes);
-    // A snapshot brings the registry a moment before consensus learns its membership.
+    // A node that is joining must not list itself as removed. That could happen because a snapshot brings the registry
+    // a moment before Raft learns the new membership.
     const isJoining = () =>
       isMember(state.machine.appliedState.membership.membership, nodeId) || isInvited?.(nodeId) === true;
     return nodes.map((node) =>
@@ -148,7 +158,10 @@ export class RegistryKeeper {
     );
   }
 
-  /** The registry does not name a node that was removed soon after it had joined. */
+  /**
+   * Lists this node as removed. It adds an entry if needed, because the registry lacks a node that was removed soon
+   * after it joined.
+   */
   #withOwnRemoval(nodes: readonly RegisteredNode[]): readonly RegisteredNode[] {
     const { nodeId, transport, software } = this.#deps;
     const { localPeerId: peerId, addresses } = transport;
@@ -200,7 +213,7 @@ export class RegistryKeeper {
     }
   }
 
-  /** `undefined` while this node does not lead. */
+  /** Returns what this node has collected as the leader of the current term, or `undefined` while it does not lead. */
   #ledTerm(): LedTerm | undefined {
     const { consensus, clock } = this.#deps;
     const { role, term } = consensus();
@@ -217,7 +230,7 @@ export class RegistryKeeper {
     return { addresses, software, isStopping: false };
   }
 
-  /** Sends the report to the leader, unless that has it already (KR1). */
+  /** Sends this node's addresses and release to the leader, unless this leader has the same report already (KR1). */
   async #report(report: NodeReport, deadlineMs: number): Promise<void> {
     const { consensus, directory, transport, nodeId, logger } = this.#deps;
     const { leader, term } = consensus();
@@ -236,7 +249,10 @@ export class RegistryKeeper {
     }
   }
 
-  /** (KR4) Elections are over before the first check. */
+  /**
+   * Asks all known members whether this node was removed, because a removed node hears from no leader (KR4). It first
+   * waits a few periods, in which an ordinary election would be over.
+   */
   async #checkRemoval(report: NodeReport): Promise<void> {
     this.#leaderlessUpdates += 1;
     if (this.#leaderlessUpdates % limits.removalCheckPeriods !== 0) return;
@@ -256,7 +272,7 @@ export class RegistryKeeper {
     );
   }
 
-  /** (KR2) */
+  /** Writes the registry if something has changed, and otherwise only once per `lastSeenPeriodMs` (KR2). */
   async #write(led: LedTerm, software: NodeSoftware): Promise<void> {
     const { directory, clock, nodeId } = this.#deps;
     led.reports.set(nodeId, this.#ownReport(software));
@@ -267,7 +283,8 @@ export class RegistryKeeper {
     const next = nextRegistry(present, this.#viewOf(led));
     const isDue = clock.nowMs() - led.writtenAtMs >= limits.lastSeenPeriodMs;
     if (!isDue && present !== undefined && isSameExceptLastSeen(present, next)) return;
-    // A new leader may not have applied the latest registry yet. Then nothing is written, and the next period tries again.
+    // A new leader may not have applied the latest registry yet. Then nothing is written, and the next period tries
+    // again.
     if (await this.#registry.replace(next)) led.writtenAtMs = clock.nowMs();
   }
 
@@ -275,7 +292,7 @@ export class RegistryKeeper {
     const { consensus, directory, clock, nodeId } = this.#deps;
     const contactAgesMs = new Map<NodeId, number>([[nodeId, 0]]);
     for (const { nodeId: peer, matchIndex, lastContactMs } of consensus().peers) {
-      // For a member that has not answered in this term, `lastContactMs` counts from the election.
+      // Skip a member that has not answered in this term, because its `lastContactMs` only counts from the election.
       if (matchIndex > 0 && lastContactMs !== undefined) contactAgesMs.set(peer, lastContactMs);
     }
     return {

@@ -1,7 +1,8 @@
 /**
- * How much of a batch a write takes. A node applies a log entry without a pause, so one batch must not be more work than one
- * large transaction. The weight of a write is at least the number of keys that it may touch, and at least the number of items
- * that it has in the transaction that `fold-batch.ts` makes for earlier clients.
+ * Limits how many writes share one log entry, by giving each write a weight. A node applies a log entry without a
+ * pause, so one batch must not be more work than one large transaction. The weight of a write is at least the number of
+ * keys that it may touch, and at least the number of items that it has in the transaction that `fold-batch.ts` makes
+ * for earlier clients.
  */
 import { limits, type TransactionCommand, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
 import { unreachable } from "@aspenjs/runtime/internal";
@@ -10,7 +11,7 @@ export const BATCH_WEIGHT_MAX = limits.transactionItemsMax;
 
 /** The weight of a write that gets an entry of its own. */
 const ALONE = Number.POSITIVE_INFINITY;
-/** A count reads no keys, but one row for about every 64 of them. */
+/** The weight of counting keys. A count reads no keys, but one row for about every 64 of them. */
 const COUNT_WEIGHT = 16;
 
 export function batchWeightOf(write: WriteCommand): number {
@@ -26,11 +27,12 @@ export function batchWeightOf(write: WriteCommand): number {
     case "deleteMulti":
       return 2 * write.keys.length;
     case "transaction":
-      // The transaction for earlier clients is the first level.
+      // The depth starts at 2, because for earlier clients the whole batch is wrapped in one outer transaction.
       return transactionWeight(write, 2);
-    // Only the state knows how many keys a range has.
+    // A range deletion gets its own entry, because only the state knows how many keys it touches.
     case "deleteRange":
-    // A transaction has no step for a lease.
+    // Lease commands get their own entries, because earlier clients see a batch as a transaction, which has no step for
+    // a lease.
     case "leaseGrant":
     case "leaseRevoke":
       return ALONE;

@@ -1,6 +1,6 @@
 /**
- * Notes in the data directory that the cluster has reached the write level of batches. Release 0.4.0 then refuses the directory.
- * Without the note it would start, stop at the first batch, and report damage where there is none.
+ * Notes in the data directory that the cluster has reached the write level of batches. Release 0.4.0 then refuses the
+ * directory. Without the note it would start, stop at the first batch, and report damage where there is none.
  */
 import { AspenError } from "@aspenjs/api";
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
@@ -20,7 +20,8 @@ export function recordingBatches(
       });
     });
   };
-  // Nothing may be written once the node has given up its directory.
+  // Waits for a running write, and prevents a later one, because nothing may be written once the node has given up its
+  // directory.
   const stop = (): Promise<void> => (recording ??= Promise.resolve());
   return { start: recordIfDue, onApplied: recordIfDue, stop };
 }
@@ -29,7 +30,7 @@ function hasBatches(writeLevel: Pick<WriteLevelKeeper, "has">): boolean {
   try {
     return writeLevel.has(WRITE_LEVELS.batches);
   } catch (error) {
-    // The node reports a state that cannot be read. The next applied entry asks again.
+    // An unreadable state is reported elsewhere. The level is checked again after the next applied entry.
     if (error instanceof AspenError) return false;
     throw error;
   }

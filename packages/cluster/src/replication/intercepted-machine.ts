@@ -1,6 +1,9 @@
 import type { StateMachine } from "@aspenjs/api";
 
-/** A state machine with other methods. It is no `Proxy`: each request reads `damage`, and a trap costs a microsecond. */
+/**
+ * Wraps a state machine, and replaces its `apply` and optionally its `openSnapshot`. It is not a `Proxy`, because each
+ * request reads `damage`, and a trap costs a microsecond.
+ */
 export class InterceptedMachine<Result> implements StateMachine<Result> {
   readonly apply: StateMachine<Result>["apply"];
   readonly openSnapshot: StateMachine<Result>["openSnapshot"];

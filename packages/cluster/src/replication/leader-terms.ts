@@ -1,5 +1,5 @@
 /**
- * What a node does because it leads: ending leases, replacing the cluster secret.
+ * Runs the tasks that only the leader has (its duties), such as ending leases and replacing the cluster secret.
  *
  * Invariant
  * KT1  A new leader begins its duties when it has applied everything that was committed before its election. Before
@@ -10,7 +10,7 @@ import { limits } from "../limits.ts";
 import { RetryLog } from "../retry-log.ts";
 import type { ConsensusGateway } from "./consensus-gateway.ts";
 
-/** One uninterrupted time of leading. Its timers end with it. */
+/** One uninterrupted period in which this node is the leader. Its timers are cancelled when it ends. */
 export class LeaderTerm {
   readonly #clock: Pick<Clock, "setTimer">;
   readonly #polls: Pick<Clock, "setTimer">;
@@ -31,7 +31,7 @@ export class LeaderTerm {
     this.#set(this.#clock, delayMs, callback);
   }
 
-  /** As `setTimer`, but it may wait longer while the node rests (`Polls`). */
+  /** Like `setTimer`, but the callback may come later while the node is alone and idle (see `PollScheduler`). */
   setPoll(delayMs: number, callback: () => void): void {
     this.#set(this.#polls, delayMs, callback);
   }
@@ -53,7 +53,8 @@ export class LeaderTerm {
 }
 
 /**
- * Begins one duty of the leader. Called again when it fails with an `AspenError`, until it succeeds or the term ends.
+ * Starts one task of the leader. If it fails with an `AspenError`, it is called again until it succeeds or the term
+ * ends.
  */
 export type LeaderDuty = (term: LeaderTerm) => Promise<void> | void;
 
@@ -84,7 +85,10 @@ export class LeaderTerms {
     }
   }
 
-  /** (KT1) */
+  /**
+   * Starts a task of the leader after a linearizable read, so that the leader has applied everything that was committed
+   * before its election (KT1).
+   */
   async #begin(duty: LeaderDuty, term: LeaderTerm, retries: RetryLog): Promise<void> {
     const { state } = this.#deps;
     try {

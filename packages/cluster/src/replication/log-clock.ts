@@ -20,7 +20,7 @@ export class LogClock {
     this.#applied = applied;
   }
 
-  /** Call it when this node is elected. */
+  /** Restarts the clock from the last applied log time. Call it when this node is elected. */
   start(): void {
     this.#startFrom(this.#applied.logTimeMs);
   }

@@ -1,11 +1,12 @@
 import type { CancelTimer, Clock } from "@aspenjs/api";
 
-/** How often the polls of a resting node run, all in one turn. */
+/** While a node is alone and idle, all its polls run together, at this interval. */
 const REST_MS = 5_000;
 
 /**
- * Timers for polls that find work only after an entry was applied, or because of another node. While a lone node applies
- * nothing, they wait for its next entry: each wake-up of an idle thread takes about 0.2 ms.
+ * Schedules polls that can find work only after a log entry was applied, or because of another node. While a node is
+ * alone and applies nothing, the polls are postponed until its next entry, or for `REST_MS`. That saves CPU time,
+ * because each wake-up of an idle thread takes about 0.2 ms.
  */
 export class Polls implements Pick<Clock, "setTimer"> {
   readonly #clock: Clock;
@@ -23,7 +24,8 @@ export class Polls implements Pick<Clock, "setTimer"> {
   setTimer(delayMs: number, callback: () => void): CancelTimer {
     const clock = this.#clock;
     const setMs = clock.nowMs();
-    // The poll that has just ended may have missed a recent entry.
+    // Use an ordinary timer if the node has peers, or if an entry was applied so recently that the last poll may have
+    // missed it.
     if (setMs - this.#appliedMs <= delayMs || !this.#isAlone()) return clock.setTimer(delayMs, callback);
     let cancel: CancelTimer | undefined;
     const wake = (): void => void (cancel = clock.setTimer(Math.max(0, setMs + delayMs - clock.nowMs()), callback));

@@ -5,7 +5,10 @@ import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 const PAGE_ENTRIES = 64;
 
-/** The system entries with this prefix behind the key `after`, read page by page. @throws AspenError */
+/**
+ * Yields the system entries with this prefix whose keys sort after `after`, reading them page by page.
+ * @throws AspenError
+ */
 export function* systemEntries(
   machine: KeyValueStateMachine,
   prefix: string,
@@ -14,7 +17,7 @@ export function* systemEntries(
   const upper = prefixEnd(prefix);
   assert(upper !== undefined, "a prefix of system keys has an end");
   let lower = compareKeys(after, prefix) < 0 ? prefix : `${after}\0`;
-  // Many callers want only the first few.
+  // The first page is small, because many callers want only the first few entries.
   for (let limit = 4; compareKeys(lower, upper) < 0; limit = PAGE_ENTRIES) {
     const page = machine.scanSystem?.({ lower, upper }, limit);
     yield* page?.entries ?? [];
@@ -24,9 +27,10 @@ export function* systemEntries(
 }
 
 /**
- * Sets entries together, and deletes those without a value.
+ * Sets system entries in one transaction, and deletes those without a value.
  * @param unchanged keys that must still be as this node has them now
- * @returns whether they were @throws AspenError as `RaftNode.propose`
+ * @returns whether they were, so that the write took place
+ * @throws AspenError as `RaftNode.propose`
  */
 export async function writeSystemEntries(
   state: ConsensusGateway,

@@ -4,10 +4,13 @@ import type { ConsensusGateway } from "./consensus-gateway.ts";
 
 export interface SystemValueOptions<Value> {
   readonly key: string;
-  /** `undefined`: this release cannot read it, and may replace it. */
+  /**
+   * Decodes the stored value. It returns `undefined` if this release cannot read it, and the value may then be
+   * replaced.
+   */
   readonly decode: (bytes: Uint8Array) => Value | undefined;
   readonly encode: (value: Value) => Uint8Array;
-  /** Called by `refresh`, also through the methods that write. */
+  /** Called when `refresh` finds a changed value. The methods that write call `refresh` too. */
   readonly onChange: () => void;
 }
 
@@ -26,7 +29,7 @@ export class SystemValue<Value> {
     this.#options = options;
   }
 
-  /** As of the last `refresh`. */
+  /** The value as of the last `refresh`. */
   get value(): Value | undefined {
     return this.#value;
   }

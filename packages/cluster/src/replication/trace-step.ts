@@ -1,9 +1,10 @@
 /**
- * Traces the path of writes through a node, from the outside of its parts.
+ * Traces the path of writes through a node, by wrapping its parts from the outside.
  *
- * A write may hold the commands of several requests, so it has no parent. A step for a batch of entries is the child of the first
- * write among them, or has no parent if this node proposed none. The context in which Raft calls a part says nothing about
- * that: it is the context of whichever earlier write started the loop.
+ * A `write` span has no parent, because its log entry may hold the commands of several requests. A span for a batch of
+ * entries is the child of the first write among them, or has no parent if this node proposed none. The asynchronous
+ * context in which Raft calls a part cannot serve as the parent, because it belongs to whichever earlier write started
+ * Raft's loop.
  */
 import type { CommandResult, LogEntry, LogStore, StateMachine } from "@aspenjs/api";
 import type { RaftNode, UnsealedCommand } from "@aspenjs/raft";
@@ -12,22 +13,25 @@ import { InterceptedMachine } from "./intercepted-machine.ts";
 
 export interface TracedStep {
   /**
-   * `write`: from the proposal of a command until it is committed and applied. `log.append`: entries are written to the log
-   * of this node and synced. `apply`: the state machine applies committed entries.
+   * `write`: from the proposal of a command until it is committed and applied. `log.append`: entries are written to the
+   * log of this node and synced. `apply`: the state machine applies committed entries.
    */
   readonly name: "write" | "log.append" | "apply";
   readonly attributes: Readonly<Record<string, number>>;
 }
 
-/** Calls `work`, and returns what it returns. */
+/** Traces one step, for example in a span. It must call `work`, and return what that returns. */
 export type TraceStep = <Result>(step: TracedStep, work: () => Promise<Result>) => Promise<Result>;
 
 export type Proposer = Pick<RaftNode<CommandResult>, "propose" | "readIndex">;
 
-/** Wraps the parts of one node. Without a tracer, they are used as they are. */
+/**
+ * Wraps the log store, the state machine and the proposer of a node for tracing. Without a tracer, they are returned
+ * unchanged.
+ */
 export class WriteTrace {
   readonly #trace: TraceStep | undefined;
-  /** By the command of each write that is under way: traces a step in the asynchronous context of that write. */
+  /** For the command of each running write, a function that traces a step in the asynchronous context of that write. */
   readonly #writes = new Map<Uint8Array, TraceStep>();
 
   constructor(trace: TraceStep | undefined) {
@@ -98,7 +102,7 @@ function stepOf(name: TracedStep["name"], entries: readonly LogEntry[]): TracedS
   return { name, attributes: { "log.entries": entries.length, "log.last_index": last } };
 }
 
-/** The target with another method of this name. */
+/** Returns a proxy of the target in which one method is replaced. */
 export function withMethod<Target extends object, Name extends keyof Target>(
   target: Target,
   name: Name,
@@ -108,7 +112,7 @@ export function withMethod<Target extends object, Name extends keyof Target>(
     get: (_target, key): unknown => {
       if (key === name) return method;
       const value: unknown = Reflect.get(target, key, target);
-      // Methods use private fields, which a proxy does not have.
+      // Other methods are called on the target itself, because they use private fields, which a proxy does not have.
       return typeof value === "function"
         ? (...words: unknown[]): unknown => Reflect.apply(value, target, words)
         : value;

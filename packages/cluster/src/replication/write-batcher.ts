@@ -1,8 +1,8 @@
 /**
- * Puts the writes of one request into one log entry. Every entry costs each node a row in its log, a hash, and a place in several
- * tables and messages, which together is more than a small write costs to apply. The writes of a request arrive here in several
- * groups if some of them fail or need further checks. Waiting longer, for the requests of other clients, gains nothing: their
- * connections cost far more than their entries.
+ * Puts the writes of one request into one log entry. Every entry costs each node a row in its log, a hash, and a place
+ * in several tables and messages, which together is more than a small write costs to apply. The writes of a request
+ * arrive here in several groups if some of them fail or need further checks. Waiting longer, for the requests of other
+ * clients, gains nothing: their connections cost far more than their entries.
  *
  * Invariants
  * KWB1  Commands reach consensus in the order in which they were given.
@@ -33,7 +33,7 @@ export type WriteOutcome = CommandResult | { readonly kind: "failed"; readonly e
 /** Writes that have arrived together, and stay together. */
 export interface WriteGroup extends BatchPart {
   readonly writeCount: number;
-  /** The sum of `batchWeightOf`. */
+  /** The sum of `batchWeightOf` over the writes, which estimates the work of applying them. */
   readonly weight: number;
 }
 
@@ -42,7 +42,10 @@ interface WaitingGroup {
   readonly resolve: (outcomes: readonly WriteOutcome[] | Promise<readonly WriteOutcome[]>) => void;
 }
 
-/** Beyond this size, the bytes of an entry cost much more than the entry itself. */
+/**
+ * The most bytes in one batch. Beyond this size, sharing an entry saves little, because the bytes cost much more than
+ * the entry itself.
+ */
 const BATCH_BYTES_MAX = 128 * 1_024;
 
 export function fitsBatch(weight: number, byteLength: number): boolean {
@@ -63,15 +66,23 @@ export class WriteBatcher {
     this.#deps = deps;
   }
 
-  /** Gives a command an entry of its own. @param cells from `logCommandCells` @throws AspenError as `RaftNode.propose` */
+  /**
+   * Gives a command an entry of its own.
+   * @param cells from `logCommandCells`
+   * @throws AspenError as `RaftNode.propose`
+   */
   proposeAlone(cells: Uint8Array): Promise<CommandResult> {
     this.#proposeWaiting();
     const { raft, logClock } = this.#deps;
-    // A command may wait for its place in the log, and gets the log time of that moment.
+    // The command is stamped with log time only in `seal`, when it gets its place in the log, because it may have to
+    // wait for that.
     return raft.propose({ byteLength: cells.byteLength, seal: () => stampLogCommand(cells, logClock.nowMs()) });
   }
 
-  /** Call it only at the write level of batches, with a group that fits one. It never rejects. */
+  /**
+   * Adds a group of writes to the next batch, and never rejects. Call it only if all members support batches, and the
+   * group fits into one.
+   */
   proposeBatched(group: WriteGroup): Promise<readonly WriteOutcome[]> {
     const { weight, bytes } = group;
     assert(fitsBatch(weight, bytes.byteLength), "a group fits a batch");
@@ -121,7 +132,10 @@ function answer(waiting: readonly WaitingGroup[], batch: CommandResult): void {
   assert(position === results.length, "a batch has a result for each write");
 }
 
-/** A lone node refuses the whole entry if one write needs a damaged part of its state. The others must not fail for that (KWB3). */
+/**
+ * Whether a single-node cluster has refused a whole batch because one write needs a damaged part of its state. The
+ * writes are then proposed one by one, so that each gets the result that it would get alone (KWB3).
+ */
 function isRefusedForDamage(error: unknown): boolean {
   return AspenError.isCode(error, "corrupt") && error.details["outcome"] === "not_applied";
 }

@@ -1,11 +1,11 @@
 /**
- * Raises the write level of the cluster (`write-level.ts` of `@aspenjs/api`), and keeps commands and nodes out that do not
- * fit it.
+ * Raises the write level of the cluster, the version number that says which kinds of log commands all members can apply
+ * (`write-level.ts` of `@aspenjs/api`). It keeps out commands and nodes that do not fit the level.
  *
  * Invariants
  * KWL1  A command is proposed only when the replicated state has the level that it needs.
  * KWL2  A level is proposed only when every member, learners included, has just said that it supports it. Members need
- *      not be up afterwards.
+ *       not be up afterwards.
  * KWL3  A node that does not support the level, or one that is being proposed, does not become a member.
  * KWL4  While a member could still go back to an earlier release, the level rises only for a command that needs it.
  */
@@ -31,13 +31,13 @@ export interface WriteLevelKeeperDeps {
 
 interface Answer {
   readonly member: NodeRecord;
-  /** `undefined`: the member has not answered. */
+  /** The features of the member, or `undefined` if it has not answered. */
   readonly features: readonly string[] | undefined;
 }
 
 const NOT_APPLIED = { outcome: "not_applied" } as const;
 
-/** Why a node supports no higher level than this one, if its state machine can be the cause. */
+/** For the error message: why a node that supports only this write level may be stuck at it. */
 const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
   [WRITE_LEVELS.coordination]: "has a state machine without an expiry index",
   [WRITE_LEVELS.writeOrder]: "has a state machine without scanSystem",
@@ -46,11 +46,16 @@ const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
 
 export class WriteLevelKeeper {
   readonly #deps: WriteLevelKeeperDeps;
-  /** The highest level that this node has seen in its state. */
+  /** The highest write level that this node has seen in its state. */
   #level = 0;
-  /** The highest level that this node has proposed. The outcome may be unknown. */
+  /**
+   * The highest write level that this node has proposed, even if it does not know whether the proposal was committed.
+   */
   #proposed = 0;
-  /** What the founding members have said. One of them may stop before the first leader can ask it again. */
+  /**
+   * The features that the founding members have reported. They are kept because a member may stop before the first
+   * leader can ask it again.
+   */
   #founders = new Map<PeerId, readonly string[]>();
   #asking: Promise<readonly Answer[]> | undefined;
   #proposing: Promise<void> | undefined;
@@ -59,23 +64,27 @@ export class WriteLevelKeeper {
     this.#deps = deps;
   }
 
-  /** What this node tells others. */
+  /** The features that this node reports to others. */
   get features(): readonly string[] {
     return this.#deps.features;
   }
 
-  /** A duty of the leader. */
+  /** Starts trying to raise the write level, for one term of this node as the leader. */
   beginTerm(term: LeaderTerm): void {
     void this.#raiseInTerm(term);
   }
 
-  /** Whether the state has this level. @throws AspenError if it cannot be read */
+  /** Whether the replicated state has reached this write level. @throws AspenError if it cannot be read */
   has(level: number): boolean {
     if (level > this.#level) this.#level = writeLevelIn(this.#deps.state.machine);
     return level <= this.#level;
   }
 
-  /** (KWL1) Resolves when the state has this level. @throws AspenError `unsupported`, `unavailable`, `not_leader` */
+  /**
+   * Raises the write level to this one if needed, because a command may be proposed only once the state has its level
+   * (KWL1).
+   * @throws AspenError `unsupported`, `unavailable`, `not_leader`
+   */
   async require(level: number): Promise<void> {
     const { state, raft } = this.#deps;
     if (raft.view.role !== "leader") throw notLeaderError(raft.view.leader);
@@ -96,7 +105,8 @@ export class WriteLevelKeeper {
   }
 
   /**
-   * (KWL3) Asks a connected node that is to become a member.
+   * Asks a connected node that is to become a member whether it supports the cluster's write level, without which it
+   * must not join (KWL3).
    * @returns a check, to be called in the same turn as the change of the membership. It throws AspenError `unsupported`
    * @throws AspenError `unavailable`
    */
@@ -120,7 +130,7 @@ export class WriteLevelKeeper {
     term.setTimer(limits.writeLevelPeriodMs, () => void this.#raiseInTerm(term));
   }
 
-  /** @returns whether nothing is left to do while this node runs */
+  /** Tries once to raise the write level. @returns whether no further attempt is needed while this node runs */
   async #tryToRaise(): Promise<boolean> {
     const { features, logger } = this.#deps;
     try {
@@ -135,7 +145,10 @@ export class WriteLevelKeeper {
     }
   }
 
-  /** (KWL2) Raises the level as far as the members allow. @throws AspenError as `RaftNode.propose` */
+  /**
+   * Asks all members, and raises the write level to the highest that all of them have just said they support (KWL2).
+   * @throws AspenError as `RaftNode.propose`
+   */
   async #raise(isNeeded: boolean): Promise<readonly Answer[]> {
     const { raft } = this.#deps;
     const members = () => raft.view.membership.membership.nodes;
@@ -144,7 +157,7 @@ export class WriteLevelKeeper {
       () => (this.#asking = undefined),
     );
     const asked = await this.#asking;
-    // A node may have joined meanwhile.
+    // Read the members again, because a node may have joined meanwhile. It counts as not having answered.
     const answers = members().map(
       (member) => asked.find((answer) => answer.member.peerId === member.peerId) ?? { member, features: undefined },
     );
@@ -168,14 +181,14 @@ export class WriteLevelKeeper {
       return { member, features: known ?? (await peers.listFeatures(member)) };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // Only release 0.1.0 does not know the question.
+      // `invalid_request` comes only from release 0.1.0, which does not know this request and has no features.
       return { member, features: error.code === "invalid_request" ? [] : undefined };
     }
   }
 }
 
 function supportedLevel(answers: readonly Answer[], isNeeded: boolean): number {
-  // KWL4
+  // While a member could still go back to release 0.1.0, the level rises only for a command that needs it (KWL4).
   if (!isNeeded && answers.some(({ features }) => features?.includes(FIRST_DATA_FORMAT))) return 0;
   return Math.min(WRITE_LEVEL_MAX, ...answers.map(({ features = [] }) => writeLevelOfFeatures(features)));
 }

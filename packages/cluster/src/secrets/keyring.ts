@@ -31,11 +31,11 @@ export interface KeyringDeps {
 
 export class Keyring {
   readonly #store: SecretStore;
-  /** There is none in a cluster that still has its first secret. */
+  /** The replicated state of replacing the secret. It has no value in a cluster that still has its first secret. */
   readonly #rotation: SystemValue<SecretRotation>;
   #held: readonly KeyringSecret[];
   #accepted: readonly KeyringSecret[];
-  /** The last write to the disk; the next one waits for it. */
+  /** Runs the writes of secrets to the disk one at a time. */
   readonly #writes = new SerialQueue();
   #onRotationChanged: () => void = () => {};
 
@@ -59,7 +59,7 @@ export class Keyring {
     return this.#accepted;
   }
 
-  /** New tickets are signed with it. @throws AspenError `unauthorized` */
+  /** The secret with which new tickets are signed. @throws AspenError `unauthorized` */
   get preferred(): KeyringSecret {
     const [preferred] = this.#accepted;
     if (preferred !== undefined) return preferred;
@@ -68,8 +68,9 @@ export class Keyring {
   }
 
   /**
-   * What the next step of a rotation starts from: the replicated state, unless this node holds no secret that it names.
-   * Then this is the cluster's first secret, or operators have given all nodes another one while they were stopped.
+   * The state from which the next step of a rotation starts. That is the replicated one, unless this node holds none of
+   * the secrets that it names. Then the node's own secret counts as current: it is the cluster's first, or operators
+   * have given all nodes another one while they were stopped.
    */
   get rotation(): SecretRotation {
     const rotation = this.#rotation.value;
@@ -80,7 +81,7 @@ export class Keyring {
     return { phase: "settled", current: this.preferred.name, retired };
   }
 
-  /** A secret is being replaced, or a retired one is still on the disk. */
+  /** Whether a secret is being replaced, or a retired one is still on the disk. */
   get isRotating(): boolean {
     const rotation = this.#rotation.value;
     return rotation !== undefined && (rotation.phase !== "settled" || this.#remaining().length < this.#held.length);
@@ -116,7 +117,8 @@ export class Keyring {
   }
 
   /**
-   * Stores those of the secrets that members are to hold now (KS1).
+   * Stores the offered secrets, but only those that the replicated state names, so that a peer cannot introduce one of
+   * its own (KS1).
    * @returns whether this node holds all that members are to hold
    */
   hold(offered: readonly ClusterSecret[]): Promise<boolean> {
@@ -131,7 +133,10 @@ export class Keyring {
     });
   }
 
-  /** Removes retired secrets from the disk (KS2). @returns whether there were any */
+  /**
+   * Removes retired secrets from the disk, so that they are never accepted again (KS2).
+   * @returns whether there were any
+   */
   dropRetired(): Promise<boolean> {
     return this.#writes.run(async () => {
       this.refresh();
@@ -147,13 +152,16 @@ export class Keyring {
     await this.#writes.settled;
   }
 
-  /** Both secrets of an open rotation; none when it is settled. */
+  /** Returns the names of the old and the new secret while a rotation is running, and none otherwise. */
   #wantedNames(): readonly string[] {
     const rotation = this.#rotation.value;
     return rotation === undefined || rotation.phase === "settled" ? [] : [rotation.current, rotation.next];
   }
 
-  /** After a rotation only the current secret remains. A node that missed it keeps what was not retired. */
+  /**
+   * Returns the secrets to keep. After a rotation that is only the current one. A node that has missed the rotation
+   * keeps those that were not retired.
+   */
   #remaining(): readonly KeyringSecret[] {
     const rotation = this.#rotation.value;
     const current = rotation?.phase === "settled" ? this.find(rotation.current) : undefined;

@@ -3,14 +3,17 @@ import type { Membership, NodeId } from "@aspenjs/api";
 import { compareNodeIds } from "@aspenjs/api/internal";
 import { protocolLimits, type OpenRotation, type SecretRotation, type SettledSecret } from "@aspenjs/protocol";
 
-/** Offers a secret to the members. One that was offered before, and not shared, is retired: it was never used. */
+/** Offers a new secret to the members. A secret that was offered before but never came into use is retired. */
 export function withOffer(present: SecretRotation, next: string): OpenRotation {
   const { current } = present;
   const retired = present.phase === "settled" ? present.retired : withRetired(present.retired, present.next);
   return { phase: "offered", current, retired, next, holders: [] };
 }
 
-/** Records which members hold both secrets. When all do, the next secret is shared, even if more nodes join later. */
+/**
+ * Records which members hold both the old and the new secret. When all do, the new one comes into use (`shared`), and
+ * stays so even if more nodes join later.
+ */
 export function withHolders(
   present: OpenRotation,
   holding: readonly NodeId[],
@@ -22,7 +25,9 @@ export function withHolders(
   return { ...present, phase: holders.length === members.length ? "shared" : present.phase, holders };
 }
 
-/** Shares the next secret before all members hold it. The others get it later, while the current one is still valid. */
+/**
+ * Puts the new secret into use before all members hold it. The others get it later, while the old one is still valid.
+ */
 export function withSharing(present: OpenRotation): OpenRotation {
   return { ...present, phase: "shared" };
 }
@@ -31,7 +36,10 @@ export function withCurrentRetired({ current, next, retired }: OpenRotation): Se
   return { phase: "settled", current: next, retired: withRetired(retired, current) };
 }
 
-/** Nodes talk to each other only by a secret that both hold: without a quorum of holders the cluster would stop. */
+/**
+ * Whether these nodes are a majority of the voters. A new secret needs that many holders, because nodes talk to each
+ * other only with a secret that both hold.
+ */
 export function isQuorum({ voters, outgoingVoters }: Membership, nodeIds: readonly NodeId[]): boolean {
   return [voters, outgoingVoters].every(
     (half) => half.length === 0 || half.filter((nodeId) => nodeIds.includes(nodeId)).length * 2 > half.length,

@@ -43,7 +43,7 @@ export interface SecretRotatorDeps {
   readonly isLeading: () => boolean;
   /** Sends secrets to another member. @returns whether it holds them now @throws AspenError */
   readonly sendSecrets: (member: NodeRecord, secrets: readonly ClusterSecret[]) => Promise<boolean>;
-  /** A secret was retired: peers that were admitted by it have to prove another one. */
+  /** Called when a secret was retired, so that the peers that were admitted with it prove another one. */
   readonly onRetired: () => void;
 }
 
@@ -51,7 +51,10 @@ export class SecretRotator {
   readonly #deps: SecretRotatorDeps;
   #cancel: CancelTimer | undefined;
   #isStopped = false;
-  /** The last offer. The next one waits until its secret is on the disk, and then finds that it is not needed. */
+  /**
+   * Runs the offers of a new secret one at a time. A second offer waits until the first secret is on the disk, and then
+   * finds that it is not needed.
+   */
   readonly #offers = new SerialQueue();
 
   constructor(deps: SecretRotatorDeps) {
@@ -97,8 +100,9 @@ export class SecretRotator {
   }
 
   /**
-   * The state names the secret before this node stores it (KS1). If the node crashes in between, the secret is lost,
-   * and the next leader offers another one.
+   * Generates a new secret and offers it to the members. Its name is written to the replicated state first, because a
+   * node stores only secrets that the state names (KS1). If the node crashes in between, the secret is lost, and the
+   * next leader offers another one.
    */
   async #offer(replaced: string): Promise<void> {
     const { keyring, random, logger } = this.#deps;
@@ -141,7 +145,11 @@ export class SecretRotator {
     if (isRetired) logger.log("info", "a cluster secret was retired", { secret: retired, isForced });
   }
 
-  /** @param isForced a quorum that holds the next secret is enough @throws AspenError `conflict` */
+  /**
+   * Throws unless all members hold the new secret.
+   * @param isForced a majority of the voters is enough
+   * @throws AspenError `conflict`
+   */
   #assertHeld({ holders }: OpenRotation, isForced: boolean): void {
     const { membership } = this.#deps.directory;
     const missing = memberIds(membership).filter((nodeId) => !holders.includes(nodeId));
@@ -213,7 +221,7 @@ export class SecretRotator {
       return member.nodeId === nodeId ? await keyring.hold(secrets) : await sendSecrets(member, secrets);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
-      // It is away, or has not admitted this node yet. The next round asks again.
+      // The member is unreachable, or has not admitted this node yet. The next round asks again.
       const fields = { nodeId: member.nodeId, reason: error.message };
       logger.log("debug", "a member does not hold the next secret yet", fields);
       return false;

@@ -1,13 +1,14 @@
 /**
- * The numbers by which clients name their sessions. The log numbers a session by the index of the entry that opened it, which
- * others can guess. A client with key prefixes gets another number instead, which leads back to the session only under a
- * ticket for the same prefixes.
+ * Translates the numbers by which clients name their sessions. The log numbers a session by the index of the entry that
+ * opened it, which others can guess. A client with key prefixes gets an encrypted number instead, which leads back to
+ * the session only under a ticket for the same prefixes.
  *
  * Invariants
  * KN1  Under a ticket for other key prefixes, a session does not exist.
- * KN2  All nodes know the key of the numbers from the replicated state, so a session survives a change of leader, a restart,
- *      and the replacement of the cluster secret.
- * KN3  The key is made when all members understand it. Until then clients get the numbers of the log, as in earlier releases.
+ * KN2  All nodes know the key of the numbers from the replicated state, so a session survives a change of leader, a
+ *      restart, and the replacement of the cluster secret.
+ * KN3  The key is made when all members understand it. Until then clients get the numbers of the log, as in earlier
+ *      releases.
  */
 import { AspenError, type Clock, type Random } from "@aspenjs/api";
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
@@ -20,13 +21,15 @@ import { SystemValue } from "../replication/system-value.ts";
 
 export interface SessionNumbersDeps {
   readonly state: ConsensusGateway;
-  /** What each of the other members understands. @throws AspenError if one of them does not say */
+  /** Asks each other member for the features that it supports. @throws AspenError if one of them does not answer */
   readonly listFeatures: () => Promise<readonly (readonly string[])[]>;
   readonly clock: Pick<Clock, "nowMs">;
   readonly random: Random;
 }
 
-/** Hidden numbers have 52 bits and are above all indexes of a log. */
+/**
+ * Encrypted session numbers are this base plus 52 bits, so they are above all log indexes, which are the plain numbers.
+ */
 const HIDDEN_MIN = 2 ** 52;
 const DIGITS = 4;
 const RADIX = 2 ** 13;
@@ -36,7 +39,10 @@ const NO_SESSION = HIDDEN_MIN - 1;
 export class SessionNumbers {
   readonly #deps: SessionNumbersDeps;
   readonly #key: SystemValue<Uint8Array>;
-  /** Sessions by prefixes and hidden number: to compute one takes longer than a write. */
+  /**
+   * Caches decrypted session ids by key prefixes and encrypted number, because decrypting one takes longer than a
+   * write.
+   */
   readonly #known = new Map<string, number>();
   #making: Promise<void> | undefined;
   #askAgainMs = Number.NEGATIVE_INFINITY;
@@ -51,7 +57,9 @@ export class SessionNumbers {
     });
   }
 
-  /** The number of a session that was just opened, for its client. */
+  /**
+   * Returns the number to give a client for its new session. It is encrypted if the client's ticket has key prefixes.
+   */
   async numberFor(sessionId: number, keyPrefixes: readonly string[]): Promise<number> {
     if (keyPrefixes.length === 0) return sessionId;
     this.#key.refresh();
@@ -62,12 +70,15 @@ export class SessionNumbers {
       : HIDDEN_MIN + fromDigits(cipher(key, keyPrefixes).encrypt(toDigits(sessionId)));
   }
 
-  /** The reference with the number of the log. @throws AspenError as `RaftNode.readIndex` */
+  /**
+   * Replaces the client's encrypted session number with the session's id in the log.
+   * @throws AspenError as `RaftNode.readIndex`
+   */
   async resolve(session: SessionReference, keyPrefixes: readonly string[]): Promise<SessionReference> {
     if (keyPrefixes.length === 0) return session;
     const { sessionId: number } = session;
     if (this.#key.value === undefined) {
-      // A new leader may not have applied the key yet.
+      // An encrypted number shows that the encryption key exists, but a new leader may not have applied it yet.
       if (number >= HIDDEN_MIN) await this.#deps.state.freshen("linearizable");
       this.#key.refresh();
     }
@@ -82,12 +93,15 @@ export class SessionNumbers {
     if (known !== undefined) return known;
     const sessionId = fromDigits(cipher(key, keyPrefixes).decrypt(toDigits(number - HIDDEN_MIN)));
     if (this.#known.size >= limits.sessionNumbersMax) this.#known.clear();
-    // A reference names a session by a positive number.
+    // A wrong number may decrypt to 0, which is raised to 1, because a session id must be positive.
     this.#known.set(name, Math.max(1, sessionId));
     return Math.max(1, sessionId);
   }
 
-  /** (KN3) */
+  /**
+   * Creates the encryption key of session numbers, if all members support them (KN3). After a failed attempt it pauses
+   * before it asks again.
+   */
   #makeKey(): Promise<void> {
     const { clock } = this.#deps;
     if (this.#making === undefined && clock.nowMs() < this.#askAgainMs) return Promise.resolve();
@@ -107,7 +121,8 @@ export class SessionNumbers {
         this.#key.value === undefined ? random.bytes(protocolLimits.sessionKeyBytes) : undefined,
       );
     } catch (error) {
-      // A member is away or has an earlier release, or this node no longer leads.
+      // A member is unreachable or has an earlier release, or this node no longer leads. Clients then keep getting
+      // plain numbers.
       if (!(error instanceof AspenError)) throw error;
     }
   }

@@ -13,27 +13,37 @@ export interface ContentSpaceDeps {
   readonly clock: Clock;
   readonly blobStore?: Pick<BlobStore, "status"> | undefined;
   readonly reading: () => OwnReading | undefined;
-  /** Why new data does not fit this node, or the other members if their cost is given. */
+  /** Returns the error if new data does not fit this node, or does not fit another member when `elsewhere` is given. */
   readonly refusalOf: (here: Cost, elsewhere: Cost | undefined) => AspenError | undefined;
   readonly refresh: () => Promise<void>;
   readonly onCharged: () => void;
 }
 
-/** Room for one transfer. Dispose of it when the transfer has ended. */
+/** Disk space that is reserved for one transfer. Dispose of it when the transfer has ended. */
 export interface SpaceClaim extends Disposable {
-  /** The transfer has this many bytes in all now. @throws AspenError `resource_exhausted` */
+  /**
+   * Reports the total bytes of the transfer so far, and claims more space if needed.
+   * @throws AspenError `resource_exhausted`
+   */
   advance(totalBytes: number): Promise<void>;
 }
 
-/** How long content waits for a node that shrinks its log and WAL. */
+/**
+ * Content that does not fit yet is retried at this interval, up to `RETRIES_MAX` times, while the node shrinks its log
+ * and write-ahead log (WAL).
+ */
 const RETRY_MS = 100;
 const RETRIES_MAX = 50;
-/** Entries of documents land in a WAL and in a file, with their indexes. */
+/**
+ * A byte of a document takes about this many bytes on disk, because it lands in a write-ahead log, in the database file
+ * and in indexes.
+ */
 const DOCUMENT_AMPLIFICATION = 3;
 
 /**
- * Room for what bypasses the log: large values, documents and temporary copies. New data must fit the reserve and the
- * quota. A copy of what the cluster has accepted ignores the quota, and may take a quarter of the base reserve.
+ * Decides whether the disk has room for data that bypasses the log: large values, documents and temporary copies. New
+ * data must fit the reserve and the quota. A replica of data that the cluster has already accepted ignores the quota,
+ * and may take a quarter of the base reserve.
  */
 export class ContentSpace {
   readonly #deps: ContentSpaceDeps;
@@ -42,27 +52,41 @@ export class ContentSpace {
     this.#deps = deps;
   }
 
-  /** Before an upload begins. @throws AspenError `resource_exhausted` */
+  /**
+   * Checks, before an upload begins, that a value of this size fits all members.
+   * @throws AspenError `resource_exhausted`
+   */
   assertRoomForValue(byteLength: number): Promise<void> {
     return this.#whenFitting(() => this.#deps.refusalOf(this.#valueCost(byteLength), this.#valueCost(byteLength)));
   }
 
-  /** For an upload, whose size may be unknown. The other members get all of it at the end. */
+  /**
+   * Claims space as an upload arrives, because its size may be unknown. The other members need room for all of it,
+   * which they get at the end.
+   */
   claimUpload(): SpaceClaim {
     return this.#claim(0, 0, (added, total) => this.#deps.refusalOf(this.#valueCost(added), this.#valueCost(total)));
   }
 
-  /** For a large value that another member has. @throws AspenError `resource_exhausted` */
+  /** Claims space for a replica of a large value that another member has. @throws AspenError `resource_exhausted` */
   claimCopy({ hash, byteLength }: ValueBlob): Promise<SpaceClaim> {
     return this.#claimMissing(hash, byteLength, (bytes) => this.#refusalOfCopy(bytes));
   }
 
-  /** For the content of a document, which each member fetches for itself. @throws AspenError `resource_exhausted` */
+  /**
+   * Claims space for a large value of a document. Only this node is checked, because each member fetches such values
+   * for itself.
+   * @throws AspenError `resource_exhausted`
+   */
   claimDocumentValue({ hash, byteLength }: ValueBlob): Promise<SpaceClaim> {
     return this.#claimMissing(hash, byteLength, (bytes) => this.#deps.refusalOf(this.#valueCost(bytes), undefined));
   }
 
-  /** @param isCopy a member has accepted the entries already @throws AspenError `resource_exhausted` */
+  /**
+   * Charges the space for entries of a document, or refuses them.
+   * @param isCopy whether a member has accepted the entries already
+   * @throws AspenError `resource_exhausted`
+   */
   admitDocumentEntries(byteLength: number, isCopy: boolean): void {
     const cost = { diskBytes: byteLength * DOCUMENT_AMPLIFICATION, dataBytes: byteLength };
     const refusal = isCopy ? this.#refusalOfCopy(cost.diskBytes) : this.#deps.refusalOf(cost, cost);
@@ -70,14 +94,17 @@ export class ContentSpace {
     this.#charge(cost.diskBytes);
   }
 
-  /** As `admitDocumentEntries`, for a caller that can wait. */
+  /** Like `admitDocumentEntries`, but waits while the node reclaims space. */
   async admitDocumentWrite(byteLength: number, isCopy: boolean): Promise<void> {
     const cost = { diskBytes: byteLength * DOCUMENT_AMPLIFICATION, dataBytes: byteLength };
     const refusalOf = () => (isCopy ? this.#refusalOfCopy(cost.diskBytes) : this.#deps.refusalOf(cost, cost));
     await this.#whenFitting(refusalOf, () => this.#charge(cost.diskBytes));
   }
 
-  /** Before a backup copies the documents. @throws AspenError `resource_exhausted` */
+  /**
+   * Charges the space for the temporary copies of all documents that a backup makes.
+   * @throws AspenError `resource_exhausted`
+   */
   async admitDocumentCopies(): Promise<void> {
     await this.#deps.refresh();
     const byteLength = this.#deps.reading()?.disk.documentBytes ?? 0;
@@ -87,7 +114,10 @@ export class ContentSpace {
     );
   }
 
-  /** A value leaves so much room that the write of its key is not refused afterwards. */
+  /**
+   * The cost of a large value includes a margin, so that the write of its key is not refused for lack of space
+   * afterwards.
+   */
   #valueCost(byteLength: number): Cost {
     const budget = this.#deps.reading()?.budget;
     const margin = budget === undefined ? costOfFile(0) : marginOf(budget);
@@ -124,7 +154,10 @@ export class ContentSpace {
     return this.#claim(presentBytes, byteLength, refusalOf);
   }
 
-  /** The bytes from `startBytes` to `endBytes` are promised already. Further ones are checked as they come. */
+  /**
+   * Creates a claim for which the bytes from `startBytes` to `endBytes` are reserved already. Further bytes are checked
+   * as they arrive.
+   */
   #claim(
     startBytes: number,
     endBytes: number,
@@ -151,7 +184,8 @@ export class ContentSpace {
       },
       [Symbol.dispose]: () => {
         if (isOver) return;
-        // Not every transfer reports its progress. The next measurement shows what it has written.
+        // Count all reserved bytes as written, because not every transfer reports its progress. The next measurement
+        // corrects that.
         write(endBytes);
         ledger.stagedBytes -= writtenBytes - startBytes;
         isOver = true;
@@ -164,13 +198,17 @@ export class ContentSpace {
     this.#deps.onCharged();
   }
 
-  /** `take` runs in the same turn as the check, so that two callers cannot get the same room. */
+  /**
+   * Waits until there is room, and then calls `take` in the same turn as the check, so that two callers cannot get the
+   * same room.
+   */
   async #whenFitting(refusalOf: () => AspenError | undefined, take: () => unknown = () => {}): Promise<void> {
     for (let retries = 0; ; retries += 1) {
       const refusal = refusalOf();
       if (refusal === undefined) return void take();
       if (!refusal.retryable) throw refusal;
-      // Otherwise a client would send the content again and again.
+      // After the last retry the error is made final, because otherwise a client would send the content again and
+      // again.
       const { code, message, details } = refusal;
       if (retries === RETRIES_MAX) throw new AspenError(code, message, { details, retryable: false });
       await sleep(this.#deps.clock, RETRY_MS);

@@ -4,7 +4,10 @@ import type { ContentSpace } from "./content-space.ts";
 
 type ValueExchange = NonNullable<ConstructorParameters<typeof DocumentSync>[0]["exchange"]>;
 
-/** Entries of members were accepted by the cluster already. Those of other peers are new data. */
+/**
+ * Connects documents to the checks of disk space. Entries from members were accepted by the cluster already, and are
+ * checked leniently. Those from other peers count as new data.
+ */
 export function documentRoom(
   content: ContentSpace,
   isMember: (peerId: PeerId) => boolean,
@@ -15,7 +18,10 @@ export function documentRoom(
   };
 }
 
-/** Content that does not fit stays missing, and the document asks for it again later. */
+/**
+ * Makes each fetch of a document's large value claim disk space first. Content that does not fit stays missing, and the
+ * document asks for it again later.
+ */
 export function exchangeWithinRoom(content: ContentSpace, exchange: ValueExchange): ValueExchange {
   return {
     fetch: async (hash, options) => {

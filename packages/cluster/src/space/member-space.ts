@@ -22,8 +22,8 @@ const ANSWER_MS = 3_000;
 const REFUSED_MS = 30_000;
 
 /**
- * What the other members say about their space. A member that is away or does not answer holds up no write: it protects
- * its disk itself when it returns.
+ * Collects the other members' reports of their disk space. A member that is away or does not answer holds up no write,
+ * because it protects its disk itself when it returns.
  */
 export class MemberSpace {
   readonly readings = new Map<NodeId, MemberReading>();

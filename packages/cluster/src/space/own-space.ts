@@ -30,22 +30,33 @@ export interface OwnReading extends SpaceReport {
   readonly budget: Budget;
   readonly disk: DiskUsage;
   readonly mark: LedgerMark;
-  /** Nothing was applied since the log and the WAL were shrunk, so waiting frees no space. */
+  /**
+   * Whether nothing was applied since the log and the write-ahead log were last shrunk, so that waiting would free no
+   * more space.
+   */
   readonly isReclaimed: boolean;
 }
 
-/** Keep-alives and sessions continue at all times, and must not keep a node from settling. */
+/**
+ * A node counts as settled if it has written at most this much since it last reclaimed space. It is not zero, because
+ * keep-alives and sessions never stop.
+ */
 const SETTLED_BYTES_MAX = 65_536;
-/** The log removes its files shortly after a purge. */
+/**
+ * How long to wait after compacting the log before measuring again, because the log removes its files a moment later.
+ */
 const PURGE_MS = 50;
 const BLOBS_PER_PAGE = 1_000;
-/** Counting blobs takes at most a twentieth of the time. */
+/**
+ * The pause between two counts of the blobs is this many times as long as a count, so that counting takes at most a
+ * twentieth of the time.
+ */
 const COUNT_PAUSE_FACTOR = 20;
 const NO_STATE: StateUsage = { usedBytes: 0, reusableBytes: 0, pendingBytes: 0 };
 
 /** Measures the disk of this node, and shrinks the log and the WAL when room is short. */
 export class OwnSpace {
-  /** `undefined` while the disk cannot be measured. */
+  /** The latest measurement, or `undefined` while the disk cannot be measured. */
   reading: OwnReading | undefined;
   readonly #deps: OwnSpaceDeps;
   #measuring: Promise<void> | undefined;
@@ -59,7 +70,7 @@ export class OwnSpace {
     this.#deps = deps;
   }
 
-  /** Starts to reclaim space if that is due, and does not wait for it. */
+  /** Measures the disk. If room is short, it also starts reclaiming space, without waiting for that. */
   async refresh(): Promise<void> {
     await this.#measure();
     const { reading } = this;
@@ -85,7 +96,7 @@ export class OwnSpace {
     const reclaimed = this.#reclaimed;
     try {
       const blobBytes = await this.#blobBytes();
-      // The state comes before the disk: a flush in between then counts twice, and not never.
+      // Read the state's size before the disk's, so that a flush in between is counted twice rather than not at all.
       const appliedIndex = stateMachine.appliedState.lastApplied.index;
       const state = stateMachine.space ?? NO_STATE;
       const begun = ledger.mark();
@@ -110,7 +121,8 @@ export class OwnSpace {
       if (space.status === "full") logger.log("warn", "this node is full: writes that add data are refused", fields);
       else logger.log("info", "this node has room again", fields);
     } catch (error) {
-      // Not every system tells its free space. A disk that fails is reported by the stores.
+      // A failed measurement only disables the limits: not every system reports its free space, and the stores report a
+      // failing disk themselves.
       if (!this.#hasWarned) logger.log("warn", "disk space cannot be measured, and is not limited", { error });
       this.#hasWarned = true;
       this.reading = undefined;
@@ -130,7 +142,7 @@ export class OwnSpace {
     const isLogPurged = isDiskLow(budget);
     try {
       if (isLogPurged) await compactLog(budget.baseBytes / 8);
-      // Consensus reports a fault of the state machine, and stops the node.
+      // The outcome is ignored, because Raft reports a fault of the state machine, and stops the node.
       await (stateMachine.reclaimSpace?.() ?? stateMachine.flush());
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
@@ -142,7 +154,10 @@ export class OwnSpace {
     await this.#measure();
   }
 
-  /** Only a quota needs it. Content that arrived since the last count is estimated. */
+  /**
+   * Returns the bytes of all blobs, which are counted only if there is a quota. Content that arrived since the last
+   * count is estimated.
+   */
   async #blobBytes(): Promise<number> {
     const { blobStore, config, clock, ledger } = this.#deps;
     if (blobStore === undefined || config.quotaBytes === undefined) return 0;
@@ -150,7 +165,8 @@ export class OwnSpace {
     if (startMs >= this.#blobs.countAgainAtMs) {
       const { fileBytes } = ledger;
       const estimate = this.#blobs.bytes + fileBytes - this.#blobs.fileBytes;
-      // A damaged catalog must not end all limits. The scrub reports it.
+      // If the catalog of blobs is damaged, use the estimate, so that the limits stay in force. The background
+      // verification reports the damage.
       const bytes = await this.#countBlobs(blobStore).catch((error: unknown) => {
         if (error instanceof AspenError) return estimate;
         throw error;

@@ -15,15 +15,27 @@ const spaceLimits = {
   /** The default reserve is an eighth of the disk within these bounds, plus room for a snapshot. */
   baseBytesMin: 16 * MIB,
   baseBytesMax: 256 * MIB,
-  /** Below this, a reserve would not hold the log files and the WAL that writes need after a deletion. */
+  /**
+   * The smallest reserve that can be configured. Less would not hold the log files and the write-ahead log that writes
+   * need after a deletion.
+   */
   reserveBytesMin: 64 * MIB,
   quotaBytesMin: MIB,
-  /** A written byte lands in the log, and as value and history in the WAL and the state file, and in a snapshot, with some slack. */
+  /**
+   * The disk bytes to allow for each written byte. It lands in the log, as value and as history in both the write-ahead
+   * log and the state file, and in a snapshot. The rest is slack.
+   */
   writeAmplification: 7,
-  /** With less room, a node shrinks its log and WAL. Both exceed the cost of the largest command. */
+  /**
+   * With less room on the disk, or in the quota, a node shrinks its log and write-ahead log. Both thresholds exceed the
+   * cost of the largest command.
+   */
   lowDiskBytes: 64 * MIB,
   lowQuotaBytes: 16 * MIB,
-  /** Deletions and the entries of a leader may use the reserve down to this. A log file grows by up to 8 MiB at once. */
+  /**
+   * The part of the reserve that is never used, even by deletions and by the leader's entries. A log file grows by up
+   * to 8 MiB at once.
+   */
   floorBytes: 10 * MIB,
 } as const;
 
@@ -36,9 +48,9 @@ export interface SpaceSettings {
 export interface DiskUsage {
   readonly totalBytes: number;
   readonly availableBytes: number;
-  /** The WAL of the state, which a checkpoint copies into the state file. */
+  /** The size of the state's write-ahead log (WAL), which a checkpoint copies into the state file. */
   readonly walBytes: number;
-  /** Snapshots of the state, including unfinished ones. */
+  /** The size of the snapshots of the state, including unfinished ones. */
   readonly snapshotBytes: number;
   /** The part of `snapshotBytes` that is being received. */
   readonly incomingBytes: number;
@@ -63,9 +75,9 @@ export interface Measurement {
 }
 
 export interface Budget extends Omit<NodeSpace, "status" | "limit"> {
-  /** The reserve without the room for a snapshot. */
+  /** The reserve of free disk space, without its extra room for a snapshot. */
   readonly baseBytes: number;
-  /** What can be written before the disk is really full. */
+  /** The bytes that can be written, using the reserve, before the disk is really full. */
   readonly spareBytes: number;
 }
 
@@ -85,12 +97,14 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
   const { usedBytes, reusableBytes, pendingBytes, historyBytes = 0, walBytes = 0 } = state;
   const baseBytes =
     settings.reserveBytes ?? Math.min(baseBytesMax, Math.max(baseBytesMin, Math.floor(disk.totalBytes / 8)));
-  // While a snapshot is written, it holds the history twice.
+  // The history is added once more, because a snapshot holds it twice while it is written.
   const snapshotBytes = usedBytes + pendingBytes + historyBytes;
-  // New members, backups and compactions need a copy of the state. So does the WAL of a deletion of everything.
+  // The default reserve includes room for a copy of the state, which new members, backups and compactions need. So does
+  // the write-ahead log when all keys are deleted.
   const copyBytes = settings.reserveBytes === undefined ? Math.max(0, snapshotBytes - disk.snapshotBytes) : 0;
   const owedBytes = Math.max(pendingBytes, walBytes) + Math.max(0, pendingBytes + disk.walBytes - reusableBytes);
-  // Files do not shrink after deletions. Writes into their free pages borrow from the reserve for the log and the WAL.
+  // Files do not shrink after deletions, so their free pages count as room, up to half the base reserve. Writes into
+  // those pages borrow from the reserve for the log and the write-ahead log.
   const borrowedBytes = Math.min(
     reusableBytes + Math.max(0, disk.documentBytes - documentUsedBytes),
     Math.floor(baseBytes / 2),
@@ -102,7 +116,8 @@ export function budgetOf(measurement: Measurement, settings: SpaceSettings): Bud
     baseBytes,
     reserveBytes,
     roomBytes: disk.availableBytes - owedBytes - reserveBytes + borrowedBytes,
-    // There is no reserve beyond this limit, so it allows for an estimate that is too low.
+    // The pending bytes are subtracted once more, in case their estimate is too low, because no reserve lies beyond
+    // this limit.
     spareBytes: disk.availableBytes - owedBytes - pendingBytes - floorBytes,
     quota: quotaBytes === undefined ? undefined : { quotaBytes, usedBytes: dataBytes },
   };
@@ -133,8 +148,9 @@ export function isLow(budget: Budget): boolean {
 }
 
 /**
- * (FS2, FS3)
- * @param isSettled hardly anything was written since the node last shrank its log and WAL
+ * Decides the status of a node's space. It is full only after it has shrunk its logs (FS2), and then stays full until
+ * it has twice the room at which it stopped (FS3).
+ * @param isSettled whether hardly anything was written since the node last shrank its log and write-ahead log
  */
 export function spaceOf(budget: Budget, previous: NodeSpace | undefined, isSettled: boolean): NodeSpace {
   const { reserveBytes, roomBytes, quota } = budget;
@@ -154,8 +170,9 @@ export function spaceOf(budget: Budget, previous: NodeSpace | undefined, isSettl
 }
 
 /**
- * (FS1)
- * @param debt what was accepted and is not part of `space`
+ * Decides whether a write fits a member, together with all writes that were accepted since that member measured its
+ * disk (FS1).
+ * @param debt the cost of those earlier writes, which `space` does not include
  */
 export function verdictOf(space: NodeSpace, debt: Cost, cost: Cost): Verdict {
   const { status, roomBytes } = space;

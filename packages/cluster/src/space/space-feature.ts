@@ -2,7 +2,10 @@ import type { NodeDocuments } from "../documents/node-documents.ts";
 import type { Needs } from "../node/feature.ts";
 import { serviceOf, type Service } from "../service.ts";
 
-/** The guard exists before the features, because consensus asks it for room. */
+/**
+ * Starts and stops the guard of disk space. The guard itself is created before the features, because Raft asks it for
+ * room.
+ */
 export function spaceFeature(
   { space }: Needs<"space">,
   { documents }: { documents: NodeDocuments | undefined },

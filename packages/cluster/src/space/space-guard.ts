@@ -2,11 +2,12 @@
  * Decides what may reach the disks of the cluster.
  *
  * Invariants
- * FS4  Commands that add no data may use the reserve. When the disk is about to be really full, they wait while the node
- *      reclaims space, and are refused if that is not enough.
- * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind instead.
- * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and writes
- *      that replace about as much as they add.
+ * FS4  Commands that add no data may use the reserve. When the disk is about to be really full, they wait while the
+ *      node reclaims space, and are refused if that is not enough.
+ * FS5  A node takes no entries and no snapshot that do not fit its disk, whatever the sender knows. It falls behind
+ *      instead.
+ * FS6  A full cluster takes what emptying it needs, within a bounded headroom: the keys of workers and locks, and
+ *      writes that replace about as much as they add.
  */
 import {
   AspenError,
@@ -33,7 +34,7 @@ import { growthOf, movedBytesMax, type StoredKeys } from "./write-growth.ts";
 export interface SpaceGuardDeps
   extends Omit<MemberSpaceDeps, "ledger" | "transport">, Pick<OwnSpaceDeps, "config" | "logger"> {
   readonly stateMachine: OwnSpaceDeps["stateMachine"] & StoredKeys;
-  /** Without it the guard admits everything, and sends nothing. */
+  /** Measures the disk. If it is left out, the guard admits everything, and sends no messages. */
   readonly measureDisk?: OwnSpaceDeps["measureDisk"] | undefined;
   readonly transport: Pick<Transport, "connectedPeers" | "request" | "handle">;
   readonly logStore: Pick<LogStore, "state" | "byteLength">;
@@ -46,10 +47,15 @@ interface Consensus {
 }
 
 const PERIOD_MS = 1_000;
-/** Disks are also measured after this many bytes and after a refusal, but not more often than this. */
+/**
+ * Besides once per period, disks are measured after this many written bytes and after a refusal, but at least
+ * `REFRESH_MS_MIN` apart.
+ */
 const REFRESH_BYTES = 4 * 1_048_576;
 const REFRESH_MS_MIN = 25;
-/** The frame of an entry in the log, and of its row in the state. */
+/**
+ * The bytes that each write takes besides its command, for the framing of its log entry and of its row in the state.
+ */
 const ENTRY_OVERHEAD_BYTES = 64;
 
 export class SpaceGuard {
@@ -89,12 +95,18 @@ export class SpaceGuard {
     if (this.#own !== undefined) transport.handle(PROTOCOL_IDS.space, { onRequest: () => this.#report() });
   }
 
-  /** Consensus is created after the guard, which it asks for room. */
+  /**
+   * Gives the guard the Raft node. It cannot be a constructor argument, because Raft needs the guard when it is
+   * created.
+   */
   attach(consensus: Consensus): void {
     this.#consensus = consensus;
   }
 
-  /** There may be too many files of documents to look at each. */
+  /**
+   * Sets the function that measures documents. It uses their index, because there may be too many files to look at
+   * each.
+   */
   countDocuments(measure: OwnSpaceDeps["measureDocuments"]): void {
     this.#measureDocuments = measure;
   }
@@ -116,9 +128,13 @@ export class SpaceGuard {
     return this.#own?.reading?.space;
   }
 
-  /** (FS1, FS4, FS6) Call it before a command is proposed. @throws AspenError `resource_exhausted` */
+  /**
+   * Checks a command before it is proposed. It must fit every member (FS1), unless it adds no data (FS4) or helps to
+   * empty a full cluster (FS6).
+   * @throws AspenError `resource_exhausted`
+   */
   admitWrite(command: WriteCommand, commandBytes: number): void {
-    // Another node answers with the name of the leader.
+    // Only the leader checks space. Another node refuses the write anyway, and names the leader.
     if (this.#own === undefined || this.#consensus?.view.role !== "leader") return;
     const byteLength = commandBytes + ENTRY_OVERHEAD_BYTES;
     let chargedBytes = byteLength + movedBytesMax(command);
@@ -130,7 +146,11 @@ export class SpaceGuard {
     this.#noteCharged();
   }
 
-  /** (FS6) Reads the keys of a command that may not fit. @returns the bytes to charge */
+  /**
+   * Decides on a command that may not fit, by reading its keys to see how much it really adds. A full cluster still
+   * takes the writes that emptying it needs (FS6).
+   * @returns the bytes to charge
+   */
   #admitByGrowth(command: WriteCommand, commandBytes: number): number {
     const { stateMachine, clock } = this.#deps;
     const growth = growthOf(command, stateMachine);
@@ -153,10 +173,10 @@ export class SpaceGuard {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** (FS5) */
+  /** Whether the disk has room for log entries from the leader. If not, this node drops them and falls behind (FS5). */
   admitEntries(byteLength: number): boolean {
     if (this.#own === undefined) return true;
-    // Another node leads, and the keys may have any size when this one leads again.
+    // Reset the headroom, because another node leads now, and the keys may have any size when this one leads again.
     this.#headroom = undefined;
     const isDropping = this.#refusalAtFloor(costOfWrite(byteLength)) !== undefined;
     if (isDropping && !this.#isDropping) {
@@ -170,7 +190,8 @@ export class SpaceGuard {
   }
 
   /**
-   * (FS5) The snapshot is stored, and copied next to the state that it replaces.
+   * Refuses a snapshot that does not fit the disk (FS5). It needs twice its size, because it is stored, and then copied
+   * next to the state that it replaces.
    * @throws AspenError `resource_exhausted`
    */
   async admitSnapshot(byteLength: number): Promise<void> {
@@ -198,7 +219,10 @@ export class SpaceGuard {
     return spaceRefusal(this.#deps.nodeId, space, { kind: "retry", limit: "reserve" });
   }
 
-  /** A final refusal of any member comes before another member's request to retry. */
+  /**
+   * Returns the error if a write does not fit this node or another member. A final refusal by any member takes
+   * precedence over one that may be retried.
+   */
   #refusalOf(here: Cost, elsewhere: Cost | undefined): AspenError | undefined {
     let refusal = this.#refusalBy(this.#deps.nodeId, this.#own?.reading, here);
     if (elsewhere !== undefined) {

@@ -1,7 +1,10 @@
 import { AspenError, type NodeId, type NodeSpace } from "@aspenjs/api";
 import type { Verdict } from "./space-budget.ts";
 
-/** Clients repeat the call after `retry`, and give up at once after `refuse`. */
+/**
+ * Creates the error for a write that does not fit. Clients repeat the call if the verdict is `retry`, and give up at
+ * once if it is `refuse`.
+ */
 export function spaceRefusal(
   nodeId: NodeId,
   space: NodeSpace,
@@ -22,7 +25,10 @@ export function spaceRefusal(
   return new AspenError("resource_exhausted", message, { details, retryable: false });
 }
 
-/** Even a deletion has to be written to the log first. */
+/**
+ * Creates the error for a disk that is too full for any write. That includes deletions, because they have to be written
+ * to the log first.
+ */
 export function floorRefusal(nodeId: NodeId, availableBytes: number): AspenError {
   const problem = `the disk of node ${nodeId} has ${mebibytes(availableBytes)} free, which is too little for any write, also for a deletion`;
   const message = `${problem}. Free space outside of its data directory, or enlarge the disk; writes then resume by themselves`;
@@ -32,7 +38,10 @@ export function floorRefusal(nodeId: NodeId, availableBytes: number): AspenError
   });
 }
 
-/** Earlier releases refuse large values with `disk_full`. */
+/**
+ * Whether an error means that a node has no room. It includes `disk_full`, with which earlier releases refuse large
+ * values.
+ */
 export function isLackOfSpace({ code, details }: AspenError): boolean {
   return code === "disk_full" || (code === "resource_exhausted" && details["limit"] !== undefined);
 }

@@ -4,20 +4,20 @@ import { decodeRow, encodeRow } from "@aspenjs/codec";
 
 export interface SpaceReport {
   readonly space: NodeSpace;
-  /** `space` includes the log entries up to here. */
+  /** The last log entry that the measurement in `space` includes. */
   readonly appliedIndex: LogIndex;
 }
 
 const REPORT_BYTES_MAX = 256;
 
-/** Room below zero is sent as zero: nothing fits in either case. */
+/** Encodes a report. Negative room is sent as zero, because nothing fits in either case. */
 export function encodeSpaceReport({ space, appliedIndex }: SpaceReport): Uint8Array {
   const { status, limit, reserveBytes, roomBytes, quota } = space;
   const sizes = [reserveBytes, roomBytes, quota?.quotaBytes ?? 0, quota?.usedBytes ?? 0];
   return encodeRow([appliedIndex, status, limit, ...sizes.map((bytes) => Math.max(0, Math.floor(bytes)))]);
 }
 
-/** @throws DecodeError */
+/** Decodes a member's report of its disk space. @throws DecodeError */
 export function decodeSpaceReport(bytes: Uint8Array): SpaceReport {
   const row = decodeRow(bytes, REPORT_BYTES_MAX);
   const appliedIndex = row.integer("appliedIndex");

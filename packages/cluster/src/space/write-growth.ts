@@ -8,13 +8,17 @@ export type StoredKeys = Pick<KeyValueStateMachine, "get" | "scan">;
 
 export interface Growth {
   /**
-   * What workers and locks need: leases, small keys that a transaction binds to one, and the id in a claimed key. Next to a
-   * move, which every transaction of a worker has, also the bucket of a rate limit and keys without a value, such as a pause.
+   * The growth that workers and locks need to keep running: leases, small keys that a transaction binds to a lease, and
+   * the id that a claim adds to a job's key. In a transaction with a `move`, as every transaction of a worker has, it
+   * also includes the bucket of a rate limit, and keys without a value, such as a queue's pause flag.
    */
   readonly upkeepBytes: number;
-  /** All else. Negative if the write frees space. */
+  /** All growth that is not in `upkeepBytes`. It is negative if the write frees space. */
   readonly dataBytes: number;
-  /** A job may grow by this much: with an id and an error when it is put in line again, or with a step next to a move. */
+  /**
+   * How much `dataBytes` is tolerated in a full cluster. A job grows by an id and an error when it is queued again, or
+   * by another step in a transaction with a `move`.
+   */
   readonly slackBytes: number;
 }
 
@@ -26,7 +30,10 @@ const COUNTED_DELETIONS_MAX = 16;
 const FROM_START = { reverse: false, keysOnly: false, after: undefined };
 const NONE: Growth = { upkeepBytes: 0, dataBytes: 0, slackBytes: 0 };
 
-/** The most that moves add by making keys longer. The size of the command does not show that. */
+/**
+ * The most bytes that the `move` steps of a write can add by making keys longer. The size of the command does not show
+ * that.
+ */
 export function movedBytesMax(write: Write): number {
   if (write.kind === "move") return write.limit * lengtheningOf(write);
   if (write.kind !== "transaction") return 0;
@@ -38,7 +45,10 @@ function lengtheningOf({ from, to = from }: MoveStep): number {
   return Math.max(0, utf8ByteLength(to) - utf8ByteLength(from));
 }
 
-/** Each step is compared with the keys as they are now, so the caller must bound the sum of the errors. */
+/**
+ * Estimates the growth that a write causes. Each step is compared with the keys as they are now, so the estimate can be
+ * wrong, and the caller must limit the sum of the errors.
+ */
 export function growthOf(write: Write, keys: StoredKeys, isStep = false): Growth {
   switch (write.kind) {
     case "set":
@@ -76,7 +86,7 @@ export function growthOf(write: Write, keys: StoredKeys, isStep = false): Growth
       return { ...NONE, dataBytes: entries.reduce((bytes, entry) => bytes - sizeOf(entry), 0) };
     }
     case "transaction": {
-      // Only the state machine knows which branch runs.
+      // Assume the branch that grows more, because only the state machine knows which one runs.
       const [success, failure] = [totalOf(write.success, keys), totalOf(write.failure, keys)];
       const larger = failure.dataBytes > Math.max(0, success.dataBytes) ? failure : success;
       return { ...larger, upkeepBytes: Math.max(success.upkeepBytes, failure.upkeepBytes) };

@@ -1,6 +1,6 @@
-/** Every restored or recovered cluster begins above this. */
+/** The revisions and log indexes of every restored or recovered cluster begin above this number. */
 const RESTORED_MIN = 1_000_000_000;
-/** A client may wait for a revision or log index that is so far ahead. */
+/** A client may wait for a revision or log index that is at most this far ahead of the current one. */
 const AHEAD_MAX = 1_000_000;
 
 /**

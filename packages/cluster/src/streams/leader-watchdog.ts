@@ -13,7 +13,10 @@ export class LeaderWatchdog {
     this.#seenMs = clock.nowMs();
   }
 
-  /** Call it every `streamProgressMs`. @throws AspenError `unavailable` */
+  /**
+   * Throws if the node has known no leader for `leaderlessMsMax`. Call it every `streamProgressMs`.
+   * @throws AspenError `unavailable`
+   */
   check(): void {
     const nowMs = this.#clock.nowMs();
     if (this.#hasLeader()) this.#seenMs = nowMs;

@@ -7,7 +7,7 @@ import { serveLog } from "./log/log-service.ts";
 import { WatchHub } from "./watch/watch-hub.ts";
 import { serveWatches } from "./watch/watch-service.ts";
 
-/** Watches and log subscriptions. */
+/** Adds watches and log subscriptions to a node. */
 export function watchesFeature(
   {
     raft,

@@ -2,7 +2,11 @@ import { AspenError, type KeyRange } from "@aspenjs/api";
 import { prefixEnd } from "@aspenjs/api/internal";
 import type { KeyScope } from "@aspenjs/protocol/internal";
 
-/** @param keyPrefixes of the client's ticket; none: all keys @throws AspenError `forbidden` */
+/**
+ * Checks that a ticket covers the keys of a request.
+ * @param keyPrefixes those of the ticket; an empty list means all keys
+ * @throws AspenError `forbidden`
+ */
 export function assertInScope(keyPrefixes: readonly string[], scope: KeyScope, reason?: string): void {
   if (keyPrefixes.length === 0 || scope === "noKeys" || scope === "filteredByHandler") return;
   if (typeof scope !== "object") {

@@ -29,12 +29,15 @@ export class RevokedTickets {
     });
   }
 
-  /** As of the last `refresh`. It is another object after each change. */
+  /** The revocations as of the last `refresh`. The array is a new object after each change. */
   get list(): readonly Revocation[] {
     return this.#list.value ?? NONE;
   }
 
-  /** Whether the ticket is revoked, or one that it descends from (KTK1). @throws AspenError if the state cannot be read */
+  /**
+   * Whether the ticket is revoked, or any ticket in the chain that issued it, which ends it too (KTK1).
+   * @throws AspenError if the state cannot be read
+   */
   covers(ticketId: string): boolean {
     if (this.#names.size === 0) return false;
     return this.has(ticketId) || issuersOf(this.#state, ticketId).some((name) => this.#names.has(name));
@@ -50,7 +53,7 @@ export class RevokedTickets {
   }
 
   /**
-   * Also removes revocations of tickets that have expired since.
+   * Revokes a ticket, and drops the revocations of tickets that have expired meanwhile.
    * @param callerId the ticket that asks for it
    * @returns how many tickets are revoked now
    * @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose`

@@ -30,7 +30,7 @@ export interface TicketCheckerDeps {
 }
 
 export interface ShownTicket extends ClientTicket {
-  /** The secret that signed it. */
+  /** The name of the cluster secret that signed the ticket. */
   readonly secretName: string;
   /** The client has announced that it can read references to blobs. */
   readonly knowsLargeValues?: boolean;
@@ -41,7 +41,7 @@ export interface ShownTicket extends ClientTicket {
 export class TicketChecker {
   readonly #deps: TicketCheckerDeps;
   readonly #shown = new Map<PeerId, ShownTicket>();
-  /** Set while any client is connected. */
+  /** Cancels the timer of the next periodic check. The timer is set while any client is connected. */
   #cancelCheck: CancelTimer | undefined;
   /** The revocations that all connections were last checked against. */
   #checkedList: RevokedTickets["list"] | undefined;
@@ -50,12 +50,12 @@ export class TicketChecker {
     this.#deps = deps;
   }
 
-  /** The connections that have shown a valid ticket. */
+  /** The number of connections that have shown a valid ticket. */
   get clientCount(): number {
     return this.#shown.size;
   }
 
-  /** @throws AspenError `unauthorized` */
+  /** Verifies the ticket that a client shows, and logs a refusal. @throws AspenError `unauthorized` */
   verify(peerId: PeerId, ticketBytes: Uint8Array): ShownTicket {
     const outcome = this.#verify(ticketBytes);
     if (outcome.kind === "accepted") return outcome.ticket;
@@ -63,7 +63,7 @@ export class TicketChecker {
     throw ticketError(outcome.reason);
   }
 
-  /** The later requests of this connection are checked against the ticket. */
+  /** Stores the ticket of a connection, so that its later requests are checked against it. */
   remember(peerId: PeerId, ticket: ShownTicket): void {
     this.#shown.set(peerId, ticket);
     this.#checkLater();
@@ -79,7 +79,7 @@ export class TicketChecker {
     return ticket;
   }
 
-  /** The client of this connection can read references to blobs. */
+  /** Records that the client of this connection can read references to blobs. */
   noteLargeValues(peerId: PeerId): void {
     const ticket = this.#shown.get(peerId);
     if (ticket !== undefined) this.#shown.set(peerId, { ...ticket, knowsLargeValues: true });
@@ -94,13 +94,14 @@ export class TicketChecker {
     this.#shown.delete(peerId);
   }
 
-  /** (KV2) */
+  /** Disconnects the clients whose tickets are no longer valid, which also ends their streams (KV2). */
   disconnectInvalid(): void {
     const { transport, logger, revoked, keyring } = this.#deps;
     revoked.refresh();
     keyring.refresh();
     this.#checkedList = revoked.list;
-    // Thousands of clients may share a ticket, and `covers` reads the state.
+    // Each distinct ticket is checked only once, because thousands of clients may share one, and `covers` reads the
+    // state.
     const ticketIds = new Set(Array.from(this.#shown.values(), ({ id }) => id));
     const revokedIds = new Set([...ticketIds].filter((id) => revoked.covers(id)));
     for (const [peerId, ticket] of this.#shown) {
@@ -116,7 +117,10 @@ export class TicketChecker {
     }
   }
 
-  /** (KV2) Call it before clients learn of entries that were applied: a revoked ticket sees nothing that came later. */
+  /**
+   * Disconnects the clients whose tickets the applied entries have revoked (KV2). Call it before watchers learn of
+   * those entries, so that a revoked ticket sees nothing that came later.
+   */
   noteApplied(): void {
     if (this.#shown.size === 0) return;
     const { revoked } = this.#deps;
@@ -146,7 +150,7 @@ export class TicketChecker {
     return { kind: "refused", reason: "badSignature" };
   }
 
-  /** (KV1) */
+  /** Returns why a ticket is no longer valid: it has expired, its secret was retired, or it is revoked (KV1). */
   #refusalOf({ id, expiresAtMs, secretName }: ShownTicket): TicketRefusal | undefined {
     if (expiresAtMs !== undefined && expiresAtMs <= this.#deps.clock.wallMs()) return "expired";
     if (!this.#deps.keyring.isAccepted(secretName)) return "badSignature";

@@ -18,7 +18,7 @@ export interface TicketIssuerDeps {
 
 export interface ClientTicketOptions {
   readonly access: TicketAccess;
-  /** None: the ticket is good for all keys. */
+  /** The ticket covers only keys with these prefixes. An empty list means all keys. */
   readonly keyPrefixes: readonly string[];
   readonly ttlMs: number | undefined;
 }
@@ -32,7 +32,9 @@ export class TicketIssuer {
   }
 
   /**
-   * @param issuer the ticket that asks for it; none: the program that runs this node, which has the secret
+   * Issues a client ticket.
+   * @param issuer the ticket of the client that asks; left out for the program that runs this node, which has the
+   * secret
    * @throws AspenError `forbidden`: it would outlive its issuer; `unauthorized`: this node has no valid secret
    */
   issueClientTicket({ access, keyPrefixes, ttlMs }: ClientTicketOptions, issuer?: ShownTicket): string {
@@ -40,7 +42,8 @@ export class TicketIssuer {
     const expiresAtMs = ttlMs === undefined ? undefined : clock.wallMs() + ttlMs;
     if (issuer !== undefined) assertEndsInTime(issuer, expiresAtMs);
     const { name, ticketKey } = this.#presentSecret();
-    // During a rotation, the tickets of the new secret take the place of the administrator's old one.
+    // A ticket normally descends from its issuer. During a rotation, a ticket of the new secret starts a new chain
+    // instead, because it replaces the administrator's old one.
     const isFirst = issuer === undefined || (issuer.secretName !== name && issuer.keyPrefixes.length === 0);
     const id = isFirst
       ? Buffer.from(random.bytes(protocolLimits.ticketIdBytes)).toString("hex")
@@ -50,7 +53,10 @@ export class TicketIssuer {
     return encodeClientTicket({ id, clusterId, addresses, access, keyPrefixes, expiresAtMs }, ticketKey);
   }
 
-  /** @throws AspenError as `issueClientTicket` */
+  /**
+   * Issues a ticket with which a new node joins. It contains the cluster secret.
+   * @throws AspenError as `issueClientTicket`
+   */
   issueJoinTicket(issuer?: ShownTicket): string {
     const remedy =
       "a join ticket contains the cluster secret and does not expire; use an admin ticket without an expiry";
@@ -65,7 +71,10 @@ export class TicketIssuer {
     return keyring.preferred;
   }
 
-  /** The first address of every member, then the second ones, and so on: the ticket works while any node is up. */
+  /**
+   * Selects the addresses for a ticket: the first of every member, then the second ones, and so on, so that the ticket
+   * works while any node is up.
+   */
   #memberAddresses(): readonly string[] {
     const { directory, transport } = this.#deps;
     const members = directory.membersForTicket(transport).map(({ addresses }) => addresses);

@@ -1,9 +1,10 @@
 /**
  * Knows which tickets a client ticket descends from, so that it ends when one of them is revoked.
  *
- * The id of a ticket has a name in its bytes 6 to 11. A ticket that another one has issued has the name of that issuer in its
- * first six bytes, and a mark in its last four. The signature covers the id, and earlier releases take it for random bytes.
- * Only when such a ticket issues tickets itself does the replicated state get an entry: the names of all its issuers.
+ * The id of a ticket has a name in its bytes 6 to 11. A ticket that another one has issued has the name of that issuer
+ * in its first six bytes, and a mark in its last four. The signature covers the id, and earlier releases take it for
+ * random bytes. Only when such a ticket issues tickets itself does the replicated state get an entry: the names of all
+ * its issuers.
  *
  * Invariants
  * KTK1  A ticket gets no later expiry than its issuer, and is refused once any ticket that it descends from is revoked.
@@ -25,7 +26,10 @@ export function issuedTicketId(issuerId: string, random: Pick<Random, "bytes">):
   return nameOfTicket(issuerId) + Buffer.from(random.bytes(NAME_BYTES)).toString("hex") + ISSUED_MARK;
 }
 
-/** The names of the ticket's issuer, of the issuer of that one, and so on. @throws AspenError if the state cannot be read */
+/**
+ * Returns the short names (see `nameOfTicket`) of the ticket's issuer, of that one's issuer, and so on.
+ * @throws AspenError if the state cannot be read
+ */
 export function issuersOf({ machine }: Pick<ConsensusGateway, "machine">, ticketId: string): readonly string[] {
   if (!ticketId.endsWith(ISSUED_MARK)) return [];
   const issuer = ticketId.slice(0, NAME_DIGITS);
@@ -33,7 +37,10 @@ export function issuersOf({ machine }: Pick<ConsensusGateway, "machine">, ticket
   return earlier === undefined ? [issuer] : [issuer, ...Buffer.from(earlier).toString().split(" ")];
 }
 
-/** Call it before a ticket issues another. @throws AspenError `resource_exhausted`; as `RaftNode.propose` */
+/**
+ * Stores the chain of tickets that this ticket descends from. Call it before the ticket issues another.
+ * @throws AspenError `resource_exhausted`; as `RaftNode.propose`
+ */
 export async function recordIssuers(state: ConsensusGateway, ticketId: string): Promise<void> {
   const key = issuersKey(nameOfTicket(ticketId));
   if (!ticketId.endsWith(ISSUED_MARK) || state.machine.get(key) !== undefined) return;
@@ -48,8 +55,9 @@ export async function recordIssuers(state: ConsensusGateway, ticketId: string): 
 }
 
 /**
- * (KTK1) For everything that a ticket leaves behind and that gives access: tickets, and links to peers outside of the cluster.
- * @throws AspenError `forbidden` if it would last longer than the ticket
+ * Checks that an access which a ticket creates, such as another ticket or a link to an outside peer, ends no later than
+ * the ticket itself (KTK1).
+ * @throws AspenError `forbidden` if it would last longer
  */
 export function assertEndsInTime(
   { expiresAtMs }: { readonly expiresAtMs: number | undefined },

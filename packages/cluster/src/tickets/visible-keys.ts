@@ -6,7 +6,9 @@
 import { compareKeys, limits, SYSTEM_KEY_PREFIX, type KeyRange } from "@aspenjs/api";
 import { prefixEnd } from "@aspenjs/api/internal";
 
-/** From `start` (included) to `end` (excluded), or to the last possible key. */
+/**
+ * The keys from `start` (included) to `end` (excluded). Without `end`, the interval reaches to the last possible key.
+ */
 interface Interval {
   readonly start: string;
   readonly end: string | undefined;
@@ -19,10 +21,10 @@ const AFTER_ALL = String.fromCodePoint(CODE_POINT_MAX).repeat(limits.keyBytesMax
 
 /** The keys that a client may see. System keys are never among them. */
 export class VisibleKeys {
-  /** In key order. None of them begins with another one. */
+  /** The visible prefixes in key order. None of them begins with another one. */
   readonly #prefixes: readonly string[];
 
-  /** @param keyPrefixes none: all keys of users */
+  /** @param keyPrefixes the visible prefixes; an empty list means all keys but system keys */
   constructor(keyPrefixes: readonly string[]) {
     const sorted = (keyPrefixes.length === 0 ? [""] : keyPrefixes).toSorted(compareKeys);
     const apart: string[] = [];
@@ -37,7 +39,10 @@ export class VisibleKeys {
     return !key.startsWith(SYSTEM_KEY_PREFIX) && this.#prefixes.some((prefix) => key.startsWith(prefix));
   }
 
-  /** @returns the range itself if all of it is visible; `undefined` if nothing is */
+  /**
+   * Narrows a range to its visible part.
+   * @returns the range itself if all of it is visible; `undefined` if nothing is
+   */
   narrow(range: KeyRange): KeyRange | undefined {
     const whole = intervalOf(range);
     const parts = this.#prefixes.flatMap((prefix) => intersection(whole, intervalOfPrefix(prefix)));

@@ -1,8 +1,21 @@
-/** What the wall clocks of the members say about log time. An offset is a wall clock minus log time. */
+/**
+ * Computes how much time has passed without a leader, from the wall clocks of the members.
+ *
+ * Leases run on log time, which stands still while there is no leader. A new leader cannot simply use its wall clock
+ * instead, because that may be wrong. So the leader records each member's offset: its wall clock minus log time. After
+ * an outage, a member's offset has grown by the time that log time has missed, even if its clock is wrong by a constant
+ * amount. That growth is called the gap, and the new leader adds the gap that a majority of the voters has measured.
+ *
+ * Correcting a clock that was behind would look like a gap too. So the record also has a trusted offset, the highest
+ * that a right clock can have, and a clock that may have been corrected measures from there.
+ */
 import { limits, type Membership, type NodeId } from "@aspenjs/api";
 import type { ClockRecord } from "@aspenjs/protocol/internal";
 
-/** A member's wall clock minus log time is within these bounds. They differ by the time that the question took. */
+/**
+ * One measurement of a member's offset (its wall clock minus log time). The bounds differ by the round trip of the
+ * request.
+ */
 export interface Reading {
   readonly lowMs: number;
   readonly highMs: number;
@@ -10,15 +23,18 @@ export interface Reading {
 
 export type Readings = ReadonlyMap<NodeId, Reading>;
 
-/** A clock that has moved by less keeps its recorded offset, so that an idle cluster does not write. */
+/** A clock that has drifted by less than this keeps its recorded offset, so that an idle cluster does not write. */
 const DRIFT_MS_MAX = 50;
-/** Clocks agree if what they have measured differs by less. */
+/** Two clocks agree if the downtimes that they have measured differ by less than this. */
 export const AGREEMENT_MS = 1_000;
 
 export interface Gap {
-  /** A majority of the voters has measured at least this much time that log time lacks. */
+  /** The time that log time has missed, as far as a majority of the voters has measured it. */
   readonly gapMs: number;
-  /** The most that it could become with the answers of the other voters, if one of those that have answered is right. */
+  /**
+   * The most that `gapMs` could become once the other voters answer, assuming that one of those that have answered is
+   * right.
+   */
   readonly gapMsMax: number;
 }
 
@@ -31,7 +47,8 @@ export function measureGap(record: ClockRecord | undefined, voters: readonly Nod
   const measured = voters.map((nodeId) => {
     const [reading, recordedMs = Infinity] = [readings.get(nodeId), record.offsetsMs.get(nodeId)];
     if (reading === undefined) return undefined;
-    // (KTI5) A clock that was behind may have been corrected if it has made up half of the difference.
+    // A clock that was behind and has made up half of the difference may have been corrected. It then measures from the
+    // trusted offset, so that the correction does not count as time (KTI5).
     const mayBeCorrected = recordedMs < trustedMs && reading.lowMs >= (recordedMs + trustedMs) / 2;
     return plausible(reading.lowMs - (mayBeCorrected ? trustedMs : recordedMs));
   });
@@ -42,37 +59,49 @@ export function measureGap(record: ClockRecord | undefined, voters: readonly Nod
 
 function loneGap(record: ClockRecord, nodeId: NodeId, offsetMs: number): Gap {
   const trustedMs = loneTrustedMs(record, nodeId);
-  // (KTI5) A clock that has reached the trusted offset again was corrected, which is not time that has passed.
+  // A clock that has reached the trusted offset again was corrected. It measures from there, because a correction is
+  // not time that has passed (KTI5).
   const gapMs = plausible(offsetMs - (offsetMs >= trustedMs ? trustedMs : loneOffsetMs(record, nodeId)));
   return { gapMs, gapMsMax: gapMs };
 }
 
-/** The first node of a restored cluster is not in the record. */
+/**
+ * Returns the recorded clock offset of a single node. The first node of a restored cluster is not in the record, and
+ * uses the offset that a majority had.
+ */
 export function loneOffsetMs({ offsetsMs }: ClockRecord, nodeId: NodeId): number {
   return offsetsMs.get(nodeId) ?? ofMajority([...offsetsMs.values()]);
 }
 
-/** A lone node has no other clock to ask, so it trusts the highest offset that its own clock has had at a start or stop. */
+/**
+ * A lone node has no other clock to ask, so it trusts the highest offset that its own clock has had at a start or stop.
+ */
 function loneTrustedMs(record: ClockRecord, nodeId: NodeId): number {
   return Math.max(record.trustedOffsetMs ?? -Infinity, loneOffsetMs(record, nodeId));
 }
 
-/** More than the longest time to live is a clock that was set for the first time. */
+/**
+ * Returns the gap if it is plausible, and otherwise 0. A gap beyond the longest time to live means that a clock was set
+ * for the first time.
+ */
 function plausible(gapMs: number): number {
   return gapMs > 0 && gapMs <= limits.leaseTtlMsMax ? gapMs : 0;
 }
 
-/** The highest number that a majority has reached. */
+/** Returns the highest value that a majority of these numbers reaches or exceeds. */
 export function ofMajority(numbers: readonly number[]): number {
   return numbers.toSorted((left, right) => right - left)[Math.floor(numbers.length / 2)] ?? Infinity;
 }
 
-/** The lowest number that a majority does not exceed. */
+/** Returns the lowest value that a majority of these numbers does not exceed. */
 function upperMedian(numbers: readonly number[]): number {
   return numbers.toSorted((left, right) => left - right)[Math.floor(numbers.length / 2)] ?? Infinity;
 }
 
-/** The offset of a right clock is within these bounds while only a minority is wrong. They are infinite until a majority answers. */
+/**
+ * Returns the bounds of a correct clock's offset from log time, assuming that only a minority of the clocks is wrong.
+ * They are infinite until a majority has answered.
+ */
 function boundsOfRightClock(voters: readonly NodeId[], readings: Readings): Reading {
   return {
     lowMs: ofMajority(voters.map((nodeId) => readings.get(nodeId)?.lowMs ?? -Infinity)),
@@ -85,31 +114,44 @@ type Members = Pick<Membership, "nodes" | "voters">;
 
 export interface Election {
   readonly leader: NodeId;
-  /** The readings after the gap has been added to log time. */
+  /** The members' clock offsets, after the downtime has been added to log time. */
   readonly readings: Readings;
-  /** The leader has run since before the record was written, and its wall clock has not been set since. */
+  /**
+   * Whether the leader has run since before the last record of the clocks was written, and its wall clock has not been
+   * set since.
+   */
   readonly isLeaderSteady: boolean;
 }
 
-/** The offsets of a new term. The election may have lost time, by which the offset of a right clock has grown. */
+/**
+ * Computes the clock offsets to record at the start of a term. Log time may have lost some time in the election, by
+ * which the offset of every correct clock has grown.
+ */
 export function firstOffsets(before: ClockRecord | undefined, members: Members, election: Election): Offsets {
   const { leader, readings } = election;
   const { lowMs } = boundsOfRightClock(members.voters, readings);
-  // (KTI5) A member that does not answer must not count the lost time later, nor a correction while it is away.
+  // Raise all old offsets to what a majority has reached. Otherwise a member that does not answer now would later count
+  // the lost time, or a correction of its clock, as downtime (KTI5).
   const offsetsMs = new Map([...(before?.offsetsMs ?? [])].map(([nodeId, oldMs]) => [nodeId, Math.max(oldMs, lowMs)]));
   const isLone = before !== undefined && members.voters.length === 1;
   const trustedOffsetMs = isLone ? loneTrustedMs(before, leader) : before && carriedTrustedMs(before, election);
   return nextOffsets({ offsetsMs, trustedOffsetMs }, members, readings);
 }
 
-/** Two voters whose clocks disagree cannot tell which is right. A steady leader still knows it from the previous term. */
+/**
+ * Carries the trusted offset over from the previous term, if the leader has run throughout with an unchanged clock.
+ * Without it, two voters whose clocks disagree could not tell which is right.
+ */
 function carriedTrustedMs(before: ClockRecord, { leader, readings, isLeaderSteady }: Election): number | undefined {
   const lostMs = (readings.get(leader)?.highMs ?? -Infinity) - (before.offsetsMs.get(leader) ?? Infinity);
   if (!isLeaderSteady || before.trustedOffsetMs === undefined || lostMs < -AGREEMENT_MS) return undefined;
   return before.trustedOffsetMs + Math.max(0, lostMs);
 }
 
-/** With the upper bounds, so that no gap comes out too long. A member that has not answered keeps its offset. */
+/**
+ * Computes the next clock offsets to record. It takes the upper bound of each reading, so that no later downtime comes
+ * out too long. A member that has not answered keeps its offset.
+ */
 export function nextOffsets(before: Offsets, { nodes, voters }: Members, readings: Readings): Offsets {
   const offsetsMs = new Map<NodeId, number>();
   for (const { nodeId } of nodes) {
@@ -119,11 +161,15 @@ export function nextOffsets(before: Offsets, { nodes, voters }: Members, reading
   return { offsetsMs, trustedOffsetMs: nextTrustedMs(before.trustedOffsetMs, voters, readings) };
 }
 
-/** The offset of a right clock is constant within a term, so the trusted one stays unless a majority contradicts it. */
+/**
+ * Computes the next trusted offset, the highest that a correct clock can have. It stays the same unless a majority
+ * contradicts it, because a correct clock's offset is constant within a term.
+ */
 function nextTrustedMs(trustedMs: number | undefined, voters: readonly NodeId[], readings: Readings) {
   const { lowMs, highMs } = boundsOfRightClock(voters, readings);
   if (highMs === Infinity || (voters.length === 1 && trustedMs !== undefined)) return trustedMs;
-  // Two voters may have grown from a lone node, whose own clock no other node has checked.
+  // With two voters, the higher clock sets the lower bound. The cluster may have grown from a single node, whose
+  // trusted offset no other node has checked.
   const leastMs =
     voters.length === 2 ? Math.max(...voters.map((nodeId) => readings.get(nodeId)?.lowMs ?? lowMs)) : lowMs;
   const isPossible =

@@ -12,7 +12,10 @@ export interface TermGateDeps {
 }
 
 export class TermGate implements Proposer {
-  /** Resolves when the gate of this leader is open. The time feature sets it, since peers are created later. */
+  /**
+   * Asks the leader, and resolves when it has begun to serve. `timeFeature` sets this function, because the client for
+   * peers is created after the gate.
+   */
   askLeader: (leader: NodeRecord) => Promise<void> = () => Promise.resolve();
   readonly #deps: TermGateDeps;
   #term: Term = 0;
@@ -53,7 +56,10 @@ export class TermGate implements Proposer {
     });
   }
 
-  /** Runs the work when the gate is open, in the order of the calls. @throws AspenError `not_leader` */
+  /**
+   * Runs the work once this leader has begun to serve (the gate is open), in the order of the calls.
+   * @throws AspenError `not_leader`
+   */
   async asLeader<Value>(work: () => Value | Promise<Value>): Promise<Value> {
     const { raft } = this.#deps;
     raft.assertApplying();
@@ -83,9 +89,10 @@ export class TermGate implements Proposer {
     try {
       await this.askLeader(record);
     } catch (cause) {
-      // The read begins again, and fails if the leader is gone.
+      // After a timeout the caller begins its read again, which fails if the leader is gone.
       if (AspenError.isCode(cause, "timeout")) return;
-      // Leaders of earlier releases do not know the question.
+      // A leader of an earlier release does not know this request, and counts as serving. Any other error fails the
+      // read.
       if (!AspenError.isCode(cause, "invalid_request")) {
         throw new AspenError("unavailable", `the new leader does not serve yet: ${asAspenError(cause).message}`, {
           cause,

@@ -14,7 +14,10 @@ import { deleteRecord, lastCommandOf, type LastCommand } from "./void-record.ts"
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
   Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
 
-/** What a new leader does before it serves, and the date of the cluster. */
+/**
+ * Adds timekeeping to a node: a new leader counts the downtime and deletes expired keys before it serves, and tells
+ * clients the cluster's date.
+ */
 export function timeFeature(node: TimeNeeds) {
   const { raft, gate, logClock, peers, clock } = node;
   const logger = node.logger.child({ part: "time" });
@@ -22,7 +25,8 @@ export function timeFeature(node: TimeNeeds) {
   const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
   let lastCommand: LastCommand = { kind: "compacted", term: 0 };
-  // The difference between the two clocks of a machine changes only when its wall clock is set.
+  // Remember the difference between the wall clock and the monotonic clock, which changes only when the wall clock is
+  // set.
   const start = { term: raft.view.hardState.term, differenceMs: clock.wallMs() - clock.nowMs() };
   const isSteadySince = (term: Term): boolean =>
     start.term < term && Math.abs(clock.wallMs() - clock.nowMs() - start.differenceMs) < AGREEMENT_MS;
@@ -66,7 +70,8 @@ export function timeFeature(node: TimeNeeds) {
   const feature = {
     name: "time",
     async stop(reason) {
-      // A lone node would take a change of its clock since the last poll for downtime.
+      // A single node records its clock once more when it stops. Otherwise its next start would mistake a change of the
+      // clock since the last poll for downtime.
       if (reason !== "failed" && raft.view.membership.membership.voters.length === 1) {
         await withinDeadline(clock, { deadlineMs: limits.clusterCallMs }, "the write", async () =>
           current?.keeper.record(),
@@ -82,7 +87,10 @@ export function timeFeature(node: TimeNeeds) {
   return { ...feature, time: { noteRole, outage: () => current?.outage } };
 }
 
-/** A lasting fault, such as a full disk or a damaged page, must not keep all other keys from being read. */
+/**
+ * Whether an error is a lasting fault, such as a full disk or a damaged page. The leader then serves anyway, so that
+ * all other keys can still be read.
+ */
 function isLasting(error: unknown): error is AspenError {
   return error instanceof AspenError && !["not_leader", "unavailable", "shutting_down"].includes(error.code);
 }

@@ -1,13 +1,13 @@
 /**
- * Makes log time count the time in which no node has led, or nothing was written. One instance serves one term.
+ * Makes log time count the time in which no node has led, or nothing was written. One `TimeKeeper` serves one term.
  *
  * Invariants
- * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A clock that is set
- *       while a leader runs changes only its offset.
+ * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A clock that is
+ *       set while a leader runs changes only its offset.
  * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
  * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
- * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that a right
- *       clock can have, and a clock that was behind measures from there.
+ * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that
+ *       a right clock can have, and a clock that was behind measures from there.
  */
 import { AspenError, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
@@ -32,20 +32,26 @@ import {
 import { isVoid, type LastCommand } from "./void-record.ts";
 
 export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
-  /** Does not wait at the gate. */
+  /** Access to the state that bypasses `TermGate`, which holds other writes back until the time is set. */
   readonly state: ConsensusGateway;
-  /** As of the election. */
+  /** The term of the last command in the log, as of this leader's election. */
   readonly lastCommand: LastCommand;
   /** Whether this node has run since before that term, and its wall clock has not been set since. */
   readonly isSteadySince: (term: Term) => boolean;
 }
 
 const CLOCK_POLL_MS = 1_000;
-/** How long a new leader waits for a further voter to settle a disagreement of clocks, and for a majority to answer. */
+/**
+ * How long a new leader waits for a further voter to settle a disagreement of clocks. It waits `MAJORITY_WAIT_MS` for a
+ * majority to answer at all.
+ */
 const DISAGREEMENT_WAIT_MS = 3_000;
 const MAJORITY_WAIT_MS = 10_000;
 const LARGE_GAP_MS = 60_000;
-/** The leader's own clock is more exact than the offsets, so it tells the date if it is this close to the majority. */
+/**
+ * The leader reports its own wall clock as the date if that is this close to the majority's, because it is more exact
+ * than the recorded offsets.
+ */
 const OWN_CLOCK_MS = 250;
 
 export class TimeKeeper {
@@ -53,7 +59,10 @@ export class TimeKeeper {
   readonly #term: LeaderTerm;
   #record: ClockRecord | undefined;
   #isRecorded = false;
-  /** The others have offsets of earlier terms, which lack the time that this election has lost. */
+  /**
+   * The members whose clocks were read in this term. The others have offsets of earlier terms, which lack the time that
+   * this election has lost.
+   */
   readonly #measured = new Set<NodeId>();
 
   constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
@@ -61,13 +70,17 @@ export class TimeKeeper {
     this.#term = term;
   }
 
-  /** (KTI2) Call it once, when all entries of earlier terms are applied. */
+  /**
+   * Adds the downtime that a majority of the voters has measured to log time (KTI2). Call it once, when all entries of
+   * earlier terms are applied.
+   */
   async catchUp(): Promise<Outage> {
     const { nodeId: leader, raft, state, logClock, logger, isSteadySince } = this.#deps;
     const { voters } = this.#membership;
     const before = this.#storedRecord();
     const recordedMs = state.machine.logTimeMs;
-    // A lone node may run for only a moment each time, so it gives a grace once, and its downtime counts against it.
+    // On a single node, lease holders get their grace for reconnecting only once, and downtime counts against it,
+    // because the node may run for only a moment each time.
     const outage = { recordedMs, resumedMs: voters.length === 1 ? 0 : (before?.resumedMs ?? 0) };
     const readings = await this.#readVoters(before);
     if (this.#term.isOver) return outage;
@@ -94,7 +107,10 @@ export class TimeKeeper {
     return outage;
   }
 
-  /** (KTI1) Writes only a change. @throws AspenError as `RaftNode.propose` */
+  /**
+   * Stores the members' clock offsets from log time in the replicated state, if they have changed (KTI1).
+   * @throws AspenError as `RaftNode.propose`
+   */
   async record(readings: Readings = this.#readOwn()): Promise<void> {
     if (this.#record === undefined || this.#term.isOver) return;
     const knownCount = this.#measured.size;
@@ -108,7 +124,7 @@ export class TimeKeeper {
     this.#isRecorded = true;
   }
 
-  /** The date that the clocks of a majority of the voters have reached. */
+  /** Returns the cluster's wall-clock time: the time that the clocks of a majority of the voters have reached. */
   wallMs(): number {
     const { clock, logClock } = this.#deps;
     const offsetsMs = this.#membership.voters.flatMap((nodeId) => this.#record?.offsetsMs.get(nodeId) ?? []);
@@ -120,7 +136,10 @@ export class TimeKeeper {
     return this.#deps.raft.view.membership.membership;
   }
 
-  /** (KTI4) */
+  /**
+   * Reads the stored record of the clocks. It is ignored if a leader that did not count downtime has written commands
+   * since (KTI4).
+   */
   #storedRecord(): ClockRecord | undefined {
     const { state, lastCommand, logger } = this.#deps;
     try {
@@ -146,13 +165,14 @@ export class TimeKeeper {
       const { gapMs, gapMsMax } = measureGap(record, voters, readings);
       return gapMsMax - gapMs < AGREEMENT_MS || waitedMs >= DISAGREEMENT_WAIT_MS;
     };
-    // The first record has all members that run. Later leaders do not wait for the one that has failed.
+    // For the very first record, wait for all members that run. Later leaders wait only for enough voters, and so not
+    // for the node whose failure caused the election.
     if (record === undefined) await this.#readOthers(readings);
     while (record !== undefined && !isEnough()) {
       await this.#readOthers(readings, isEnough);
       if (!isEnough()) await sleep(clock, limits.pollMs);
     }
-    // A copy, because more answers may arrive.
+    // Return a copy, because late answers may still be added to the original.
     return new Map(readings);
   }
 
@@ -162,7 +182,10 @@ export class TimeKeeper {
     return new Map([[nodeId, { lowMs: wallMs - logClock.nowMs(), highMs: wallMs - beforeMs }]]);
   }
 
-  /** Adds the members that answer. The observation of peers reports those that do not. */
+  /**
+   * Reads the clocks of the other members into `readings`. Members that do not answer are skipped; `NodeObserver`
+   * reports them.
+   */
   async #readOthers(readings: Map<NodeId, Reading>, isEnough = (): boolean => false): Promise<void> {
     const { peers, logClock } = this.#deps;
     const enough = Promise.withResolvers<void>();

@@ -15,7 +15,7 @@ import {
 } from "@aspenjs/runtime/internal/fs";
 import type { ClosedFiles, DocumentFiles } from "../../documents/document-files.ts";
 
-/** The copies of a node, a SQLite file each. */
+/** Stores this node's replicas of documents, one SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {
   readonly #path: string;
   readonly #temporaryPath: string;
@@ -46,7 +46,7 @@ export class DocumentDirectory implements DocumentFiles {
         await copyClosedFile(path, target);
         return true;
       } catch (error) {
-        // The open copy reports its damage, and is repaired.
+        // Returning `false` makes the caller open the replica, which reports the damage and starts a repair.
         if (AspenError.isCode(error, "corrupt")) return false;
         throw error;
       }
@@ -70,7 +70,7 @@ export class DocumentDirectory implements DocumentFiles {
   async remove(documentId: string): Promise<void> {
     const path = this.#pathOf(documentId);
     await onDisk(async () => {
-      // The document itself comes last, so that an interrupted removal is repeated.
+      // The document's own file is removed last, so that an interrupted removal is noticed and repeated.
       for (const file of [`${path}-repair`, path]) await removeDatabase(file);
     });
   }
@@ -93,7 +93,10 @@ export class DocumentDirectory implements DocumentFiles {
     });
   }
 
-  /** What processes have left that were killed: documents contain their private keys. */
+  /**
+   * Removes the temporary files that a killed process has left behind, because they contain the private keys of
+   * documents.
+   */
   async removeTemporaryFiles(): Promise<void> {
     await onDisk(() => rm(this.#temporaryPath, { recursive: true, force: true }));
   }
@@ -107,7 +110,9 @@ async function removeDatabase(path: string): Promise<void> {
   for (const suffix of ["-synced", "-wal", "-shm", ""]) await rm(path + suffix, { force: true });
 }
 
-/** A fault of this disk does not end the node, which tries again later. */
+/**
+ * Converts file system errors into `AspenError`s, so that a disk fault does not end the node, which tries again later.
+ */
 async function onDisk<Result>(work: () => Promise<Result>): Promise<Result> {
   try {
     return await work();

@@ -1,9 +1,10 @@
 /**
- * Describes the copies of a node, so that it can list, compare and measure them while they are closed. All of it can be
- * computed again from the copies.
+ * An index of this node's document replicas, so that it can list, compare and measure them without opening them. The
+ * whole index can be computed again from the replicas. A mark on a replica means that its summary may be out of date.
  *
  * Invariant
- * DP4  A copy is durably marked before it is opened, and loses the mark only together with a summary of what is durable in it.
+ * DP4  A replica is durably marked before it is opened, and loses the mark only together with a summary of what is
+ *      durable in it.
  */
 import { hash } from "node:crypto";
 import type { Logger } from "@aspenjs/api";
@@ -15,18 +16,18 @@ import type { ClosedFiles } from "../document-files.ts";
 
 export interface DocumentBytes {
   readonly fileBytes: number;
-  /** Files do not shrink. This part of them holds data. */
+  /** The bytes of the files that hold data. It can be less than `fileBytes`, because files do not shrink. */
   readonly usedBytes: number;
 }
 
 export interface CopySummary extends DocumentBytes {
   readonly fingerprint: string;
   readonly entryCount: number;
-  /** Equal for copies that have the same entries and lack the same content. */
+  /** A hash that is equal for replicas that have the same entries and lack the same large values. */
   readonly digest: string;
 }
 
-/** What the index has only of a closed copy. */
+/** The details that the index records about a replica only when the replica is closed. */
 export interface CopyDetails {
   readonly blobHashes: readonly string[];
   readonly heldBack: readonly string[];
@@ -39,7 +40,10 @@ interface Rows {
   readonly summary: CopySummary;
   readonly blobs: readonly string[];
   readonly heldBack: readonly string[];
-  /** By a prefix of ids: the XOR of their digests. */
+  /**
+   * For each one-digit prefix of document ids, the XOR of the digests of those documents. `narrow` has the same for
+   * three digits.
+   */
   readonly coarse: string;
   readonly narrow: string;
 }
@@ -48,7 +52,7 @@ const FORMAT = 1;
 const COARSE_DIGITS = 1;
 const NARROW_DIGITS = 3;
 export const ID_DIGITS = 64;
-/** The digest of an empty copy, which need not have a file. */
+/** The digest of an empty replica, which need not have a file. */
 const NO_DIGEST = "0".repeat(64);
 const NO_BYTES: DocumentBytes = { fileBytes: 0, usedBytes: 0 };
 
@@ -60,7 +64,11 @@ export class CopyIndex {
     this.#store = store;
   }
 
-  /** An index that is missing, damaged or of another format starts again, with all copies marked. @throws AspenError */
+  /**
+   * Opens the index. One that is missing, damaged or of another format is started anew, with all replicas marked to be
+   * read again.
+   * @throws AspenError
+   */
   static async open(
     files: ClosedFiles | undefined,
     isReset: boolean,
@@ -72,7 +80,8 @@ export class CopyIndex {
       if (isReset) await index.mark((await files?.list()) ?? []);
       if (index.get("format", "") === FORMAT) return { index, markedIds: Array.from(index.rows("mark"), ([id]) => id) };
     } catch (error) {
-      // Only these two say nothing about the file.
+      // A full disk or a lack of resources does not mean that the index is damaged. After any other error it is
+      // rebuilt.
       if (isReset || ["disk_full", "resource_exhausted"].includes(asAspenError(error).code)) {
         await index?.close();
         throw error;
@@ -83,7 +92,7 @@ export class CopyIndex {
     return CopyIndex.open(files, true, logger);
   }
 
-  /** It has to be opened again. */
+  /** Whether the index has failed and has to be opened again. */
   get hasFailed(): boolean {
     return this.#hasFailed || this.isDamaged;
   }
@@ -110,7 +119,10 @@ export class CopyIndex {
     }
   }
 
-  /** The digests one level below a prefix of ids. Those of the last level belong to whole ids. */
+  /**
+   * Returns the digests one level down in the tree of document ids: by first digit, then by the first three digits,
+   * then by whole id.
+   */
   digestsBelow(prefix: string): Map<string, string> {
     const rows: Iterable<[string, string]> =
       prefix.length < NARROW_DIGITS
@@ -119,7 +131,10 @@ export class CopyIndex {
     return new Map([...rows].filter(([, digest]) => digest !== NO_DIGEST));
   }
 
-  /** (DP4) */
+  /**
+   * Durably marks the summaries of these replicas as possibly out of date. It must be done before a replica is opened
+   * (DP4).
+   */
   async mark(documentIds: readonly string[]): Promise<void> {
     this.#store.transaction(() => {
       this.#set("format", "", FORMAT);
@@ -134,9 +149,10 @@ export class CopyIndex {
   }
 
   /**
-   * Needs no sync: a crash that undoes it leaves the mark.
-   * @param summary `undefined` for a removed copy
-   * @param closed takes the mark away
+   * Stores the summary of a replica. It needs no sync, because a crash that undoes it leaves the replica marked to be
+   * read again.
+   * @param summary `undefined` for a removed replica
+   * @param closed given when the replica is closed, and removes its mark
    */
   record(documentId: string, summary: CopySummary | undefined, closed?: CopyDetails): void {
     this.#store.transaction(() => {
@@ -165,13 +181,15 @@ export class CopyIndex {
     else this.#table(kind).put(Buffer.from(key), Buffer.from(JSON.stringify(value)));
   }
 
-  /** The kinds differ in their first letters. */
+  /**
+   * Returns the table for a kind of row. The first letter of the kind is its key prefix, so no two kinds may share one.
+   */
   #table(kind: keyof Rows): Table {
     return new Table(this.#store, kind.charAt(0));
   }
 }
 
-/** @throws AspenError if the copy cannot be read */
+/** Computes the summary of a replica for the index. @throws AspenError if the replica cannot be read */
 export function summarize(document: SharedDocument, fileBytes = 0): CopySummary {
   document.replica.assertUsable();
   const { id, fingerprint, entryCount, usedBytes = fileBytes } = document;

@@ -1,4 +1,7 @@
-/** Makes the copies of a node those of the catalog, and the index a true description of them. */
+/**
+ * Keeps this node's document replicas in line with the cluster's catalog of documents, and the index in line with the
+ * replicas.
+ */
 import { AspenError, type Clock } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
@@ -22,7 +25,7 @@ export interface CopyKeeperDeps {
 
 export class CopyKeeper {
   readonly #deps: CopyKeeperDeps;
-  /** Documents of the catalog's latest removals, of which this node has nothing left. */
+  /** The ids of recently removed documents whose replicas this node has deleted already. */
   #removed = new Set<string>();
   #holdCount = 0;
   #checked = { documentId: "", nextMs: -Infinity };
@@ -32,7 +35,7 @@ export class CopyKeeper {
     this.#deps = deps;
   }
 
-  /** Follows the catalog, and replaces copies that have failed. @throws AspenError */
+  /** Opens and deletes replicas as the catalog demands, and reopens replicas that have failed. @throws AspenError */
   async review(): Promise<void> {
     const { catalog, copies, repairs, peers } = this.#deps;
     await copies.index();
@@ -53,13 +56,16 @@ export class CopyKeeper {
     for (const row of catalog.linked) await this.#open(row);
   }
 
-  /** Until it is disposed, the copies of removed documents stay. */
+  /** Keeps the replicas of removed documents from being deleted until the result is disposed. */
   hold(): Disposable {
     this.#holdCount += 1;
     return { [Symbol.dispose]: () => void (this.#holdCount -= 1) };
   }
 
-  /** (KI2) @returns whether nothing is left of the copy */
+  /**
+   * Deletes a replica only if the catalog says that the document was removed, and not if it merely lacks it (KI2).
+   * @returns whether nothing is left of the replica
+   */
   deleteIfRemoved(documentId: string): Promise<boolean> {
     const { catalog, copies, repairs } = this.#deps;
     return copies.inTurn(documentId, async () => {
@@ -72,14 +78,21 @@ export class CopyKeeper {
     });
   }
 
-  /** Opens the unread copies, a few at a time. Those that fail are among the problems then. @throws AspenError */
+  /**
+   * Opens, a few at a time, the replicas that the index may describe wrongly. Failures are recorded in
+   * `repairs.problems`.
+   * @throws AspenError
+   */
   async readAll(): Promise<void> {
     // A pass that is under way may have begun before the catalog knew a document.
     await this.#reading;
     await (this.#reading ??= this.#read().finally(() => (this.#reading = undefined)));
   }
 
-  /** Looks for the next few closed files. One that was lost would otherwise count as a copy until it is used. */
+  /**
+   * Compares the sizes of the next few closed files with the index. A lost file would otherwise go unnoticed until its
+   * document is used.
+   */
   async checkFiles(): Promise<void> {
     const { copies, files, clock } = this.#deps;
     if (files.closed === undefined || clock.nowMs() < this.#checked.nextMs) return;
@@ -97,13 +110,13 @@ export class CopyKeeper {
   }
 
   /**
-   * Copies a closed file that names no large values, which is several times faster than opening it.
-   * @returns `undefined` if it has to be opened
+   * Copies the file of a closed replica that references no large values, which is several times faster than opening it.
+   * @returns `undefined` if the replica has to be opened instead
    */
   copyClosed(documentId: string, path: string): Promise<"copied" | "empty" | undefined> {
     const { copies, files, clock } = this.#deps;
     return copies.inTurn(documentId, async () => {
-      // Empty documents need no I/O, which would let other work run.
+      // Yield to the event loop, because empty documents need no I/O, so that many in a row would block other work.
       await new Promise<void>((resolve) => clock.defer(resolve));
       const index = await copies.index();
       if (
@@ -130,14 +143,18 @@ export class CopyKeeper {
       if ((copies.get(documentId) ?? index.get("summary", documentId)) === undefined) copies.unread.add(documentId);
     }
     await fetchEach([...copies.unread], clock, async (documentId) => {
-      // In its turn, because a copy also counts as unread while it is being closed.
+      // The check waits for other operations on the replica, because a replica also counts as unread while it is being
+      // closed.
       if (!(await copies.inTurn(documentId, async () => copies.unread.has(documentId)))) return;
       const row = catalog.findById(documentId);
       await (row === undefined ? this.deleteIfRemoved(documentId) : this.#open(row));
     });
   }
 
-  /** One copy that cannot be read must not keep the node from serving the others. */
+  /**
+   * Opens a replica, and ignores a failure that is already recorded as a problem, so that one unreadable replica does
+   * not keep the node from serving the others.
+   */
   async #open(row: CatalogedDocument): Promise<void> {
     const { copies, repairs } = this.#deps;
     try {
@@ -148,7 +165,7 @@ export class CopyKeeper {
   }
 }
 
-/** A copy whose disk has failed has to be opened again. */
+/** Whether a replica can still be used. After a disk failure it has to be opened again. */
 function isUsable({ replica }: SharedDocument): boolean {
   try {
     replica.assertUsable();

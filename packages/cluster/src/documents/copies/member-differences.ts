@@ -2,7 +2,8 @@
  * Finds the documents in which this node differs from a member, by the digests of their indexes.
  *
  * Invariant
- * DP6  Two connected members compare their digests when they connect, soon after a changed copy is closed, and once a minute.
+ * DP6  Two connected members compare their digests when they connect, soon after a changed replica is closed, and once
+ *      a minute.
  */
 import {
   AspenError,
@@ -48,16 +49,18 @@ interface Rounds {
 }
 
 export interface Comparison {
-  /** Why documents may still differ, by their names. */
+  /**
+   * The error for each document that could not be synchronized and so may still differ, by the name of the document.
+   */
   readonly failures: Map<string, AspenError>;
-  /** The member has a document that this node's catalog does not know yet. */
+  /** Whether the member has a document that this node's catalog does not know yet. */
   isAhead: boolean;
 }
 
 export class MemberDifferences {
   readonly close: () => void;
   readonly #deps: MemberDifferencesDeps;
-  /** Only connected members have an entry. */
+  /** The schedule of comparisons with each connected member. */
   readonly #rounds = new Map<PeerId, Rounds>();
 
   constructor(deps: MemberDifferencesDeps) {
@@ -65,7 +68,10 @@ export class MemberDifferences {
     this.close = deps.transport.onPeerEvent(({ peerId }) => void this.#rounds.delete(peerId));
   }
 
-  /** Whether closed copies may lack what a member has got while the two were apart. */
+  /**
+   * Whether a connected member has not been compared successfully since it connected, so that closed replicas may lack
+   * its changes.
+   */
   get isCatchingUp(): boolean {
     return this.#connected.some(({ peerId }) => this.#rounds.get(peerId)?.hasMet !== true);
   }
@@ -77,7 +83,10 @@ export class MemberDifferences {
     }
   }
 
-  /** (DP6) Call it regularly. */
+  /**
+   * Starts the comparisons of digests that are due: with a member that has just connected, after changes, and once a
+   * minute (DP6). Call it regularly.
+   */
   review(): void {
     for (const member of this.#connected) {
       const rounds = this.#rounds.get(member.peerId) ?? {
@@ -91,14 +100,21 @@ export class MemberDifferences {
     }
   }
 
-  /** They cover all that this node had when a comparison began with the empty prefix. @throws AspenError */
+  /**
+   * Returns this node's digests below a prefix of document ids. A comparison begins with the empty prefix, which first
+   * brings the index up to date.
+   * @throws AspenError
+   */
   async digestsBelow(prefix: string): Promise<ReadonlyMap<string, string>> {
     const { keeper, copies } = this.#deps;
     if (prefix === "") await keeper.readAll();
     return (await copies.currentIndex()).digestsBelow(prefix);
   }
 
-  /** Does the work for each document that differs. @throws AspenError if the member does not answer */
+  /**
+   * Compares digests with a member, and calls `work` for each document that differs.
+   * @throws AspenError if the member does not answer
+   */
   async compare(
     member: NodeRecord,
     work: (document: SharedDocument) => Promise<void>,
@@ -109,7 +125,7 @@ export class MemberDifferences {
     let isSilent = false;
     const visit = async (prefix: string): Promise<void> => {
       if (signal?.aborted === true) throw abandonedError(signal);
-      // Each further document would wait as long.
+      // After one timeout the remaining documents are skipped, because each would wait just as long.
       if (isSilent) return;
       if (prefix.length < ID_DIGITS) {
         const differing = await this.#differingBelow(member, prefix);
@@ -145,11 +161,13 @@ export class MemberDifferences {
       const answer = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
       theirs = new Map(answer.map((each) => [each.prefix, each.digest]));
     } catch (error) {
-      // The member has an earlier release, and so at most 1,000 documents; or it stores none.
+      // The member does not know this request. It has an earlier release, and so at most 1,000 documents, which are all
+      // compared; or it stores none.
       if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
       return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
     }
-    // Several comparisons reach a member that was away. In a random order each finds done what the others have done.
+    // The order is random because several members compare with a returning member at once. Each then finds part of the
+    // work done by the others.
     return [...new Set([...ours.keys(), ...theirs.keys()])]
       .filter((next) => next.length > prefix.length && ours.get(next) !== theirs.get(next))
       .map((next) => ({ next, order: random.below(2 ** 30) }))

@@ -1,8 +1,8 @@
 /**
- * Opens the copies of a node when they are used, and closes them when they are not.
+ * Opens this node's document replicas when they are used, and closes them when they are idle.
  *
  * Invariant
- * DP5  Every copy is open, or unread, or as the index describes it.
+ * DP5  Every replica is open, or listed in `unread`, or exactly as the index describes it.
  */
 import { AspenError, type Clock, type Logger } from "@aspenjs/api";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
@@ -19,12 +19,18 @@ export interface OpenCopiesDeps {
   readonly repairs: DocumentRepairs;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The files may have been changed by something that does not keep the index. */
+  /**
+   * Whether the files may have been changed by something that does not update the index, such as an earlier release or
+   * a restore.
+   */
   readonly isIndexStale: boolean;
   readonly options: DocumentOptions;
   /** The ids of the documents that stay open without a request. */
   readonly neededIds: () => ReadonlySet<string>;
-  /** @param isAsIndexed false if the file was lost or replaced, or the node has crashed */
+  /**
+   * Called when a replica has been opened.
+   * @param isAsIndexed false if the file was lost or replaced, or the node has crashed
+   */
   readonly onOpened: (document: SharedDocument, isAsIndexed: boolean) => void;
   readonly onClosing: (document: SharedDocument, isChanged: boolean) => void;
 }
@@ -38,10 +44,10 @@ interface Copy {
 }
 
 export class OpenCopies {
-  /** The ids of closed copies that the index may describe wrongly. */
+  /** The ids of closed replicas that the index may describe wrongly. */
   readonly unread = new Set<string>();
   readonly #deps: OpenCopiesDeps;
-  /** These three are by the id of the document. */
+  /** The open replicas. This map and the next two are keyed by the id of the document. */
   readonly #open = new Map<string, Copy>();
   readonly #userCounts = new Map<string, number>();
   readonly #turns = new Map<string, Promise<unknown>>();
@@ -63,14 +69,17 @@ export class OpenCopies {
     return this.#open.get(documentId)?.document;
   }
 
-  /** Its summaries of open copies may be old. @throws AspenError */
+  /**
+   * Returns the index, and opens it if needed. Its summaries of open replicas may be out of date.
+   * @throws AspenError
+   */
   async index(): Promise<CopyIndex> {
     this.#assertRunning();
     if (this.#index?.hasFailed === false) return this.#index;
     return (this.#indexing ??= this.#openIndex().finally(() => (this.#indexing = undefined)));
   }
 
-  /** The index, with what the open copies had at the call. @throws AspenError */
+  /** Returns the index after recording the current summaries of all open replicas in it. @throws AspenError */
   async currentIndex(): Promise<CopyIndex> {
     await this.index();
     for (const copy of [...this.#open.values()]) {
@@ -88,15 +97,15 @@ export class OpenCopies {
     return this.index();
   }
 
-  /** Copies that are being closed are on their way into the index. */
+  /** Waits until the replicas that are being closed have been recorded in the index. */
   async turnsEnded(): Promise<void> {
     await Promise.all([...this.#turns].flatMap(([documentId, turn]) => (this.unread.has(documentId) ? [turn] : [])));
   }
 
   /**
-   * Keeps the copy open during the work, unless it fails or is removed.
-   * @param isBrief no further use is expected
-   * @throws AspenError why the copy cannot be used
+   * Opens the replica, and keeps it open during the work, unless it fails or is removed.
+   * @param isBrief no further use is expected, so the replica may be closed soon
+   * @throws AspenError why the replica cannot be used
    */
   async use<Result>(
     row: CatalogedDocument,
@@ -116,7 +125,7 @@ export class OpenCopies {
     }
   }
 
-  /** Nothing else opens or closes the copy during the work. */
+  /** Runs the work under a lock for this document, so that nothing else opens or closes its replica meanwhile. */
   inTurn<Result>(documentId: string, work: () => Promise<Result>): Promise<Result> {
     const result = (this.#turns.get(documentId) ?? Promise.resolve()).then(work);
     const turn: Promise<unknown> = Promise.allSettled([result]).then(
@@ -136,7 +145,8 @@ export class OpenCopies {
       .sort((left, right) => left.usedMs - right.usedMs)
       .filter(({ usedMs, document }, position) => {
         if (position < idle.length - limits.idleDocumentsMax) return true;
-        // Entries that are dated ahead become due only in an open copy.
+        // A replica with entries that are dated in the future stays open, because only an open replica applies them
+        // when their time comes.
         return clock.nowMs() - usedMs >= limits.documentIdleMs && document.replica.incoming.waitingCount === 0;
       })
       .slice(0, countMax)
@@ -148,7 +158,7 @@ export class OpenCopies {
     }
   }
 
-  /** Closes a copy even if it is in use. It counts as unread, and so is opened again. */
+  /** Closes a replica even if it is in use, and adds it to `unread`, so that it is opened again later. */
   reopen({ row, document }: Pick<Copy, "row" | "document">, damage?: AspenError): Promise<void> {
     return this.inTurn(document.id, async () => {
       if (this.get(document.id) !== document) return;
@@ -158,7 +168,7 @@ export class OpenCopies {
     });
   }
 
-  /** Call it in the turn of the copy. */
+  /** Deletes a replica. Call it inside `inTurn` for this document. */
   async remove(documentId: string): Promise<void> {
     const document = this.get(documentId);
     if (document !== undefined) await this.#close(document);
@@ -230,12 +240,16 @@ export class OpenCopies {
     repairs.problems.delete(documentId);
     this.#assertRunning();
     onOpened(document, isAsIndexed);
-    // A new index has listed the files before this one was created.
+    // If the index was rebuilt meanwhile, mark the replica there too, because the rebuild may have listed the files
+    // before this one existed.
     if (index !== this.#index) await (await this.index()).mark([documentId]);
     return copy;
   }
 
-  /** (DP4) Whatever fails here leaves the copy marked and unread. Opening it again reports a fault that lasts. */
+  /**
+   * Closes a replica, and replaces its mark in the index with a summary (DP4). After any failure the replica stays
+   * marked, to be read again. A lasting fault is reported when it is next opened.
+   */
   async #close(document: SharedDocument): Promise<void> {
     const { id } = document;
     const copy = this.#open.get(id);
@@ -260,12 +274,15 @@ export class OpenCopies {
   }
 }
 
-/** Changes whenever the summary may. */
+/** Returns a string that changes whenever the summary of the replica may have changed. */
 function versionOf({ replica: { set } }: SharedDocument): string {
   return `${set.lastPosition} ${set.blobs.missingCount}`;
 }
 
-/** `undefined` for a copy that has failed, which the next review opens again or repairs. */
+/**
+ * Summarizes a replica and flushes it to the disk. Returns `undefined` if the replica has failed; the next review
+ * reopens or repairs it.
+ */
 function durableSummary(document: SharedDocument, fileBytes?: number): Promise<CopySummary | undefined> {
   return unlessFailing(async () => {
     const summary = summarize(document, fileBytes);

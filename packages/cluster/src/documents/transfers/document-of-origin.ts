@@ -3,7 +3,8 @@ import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeKeyOrigin } from "@aspenjs/protocol/internal";
 
 /**
- * The id of the document that has provided a key, from the entry that the import wrote next to it.
+ * Returns the id of the document from which a key was imported. It reads the origin entry that the import wrote with
+ * the key.
  * @throws AspenError `unsupported` if a newer release wrote the entry
  */
 export function documentOfOrigin({ value }: Pick<KeyValueEntry, "value">): string {

@@ -9,15 +9,18 @@ export interface TransferredDocument {
 
 export type SkippedKeys = Pick<KeyTransfer, "localKeys" | "outrankedKeys" | "unfitKeys">;
 
-/** One direction in which keys are copied. Each call compares both sides again, so it is safe at any time. */
+/**
+ * An export or an import of keys between the cluster and documents. Each call compares both sides again, so it is safe
+ * at any time.
+ */
 export interface KeyComparison {
   readonly documents: readonly TransferredDocument[];
-  /** The prefixes below which both sides are compared. */
+  /** The key prefixes under which the cluster's keys and the documents are compared. */
   readonly prefixes: readonly string[];
-  /** Whether a change of this key may concern the other side. */
+  /** Whether this key is among those that are exported or imported. */
   concerns(key: string): boolean;
   /**
-   * Makes both sides equal for these keys.
+   * Makes the cluster and the documents agree on these keys.
    * @returns keys that have to be looked at again, since another writer came first or content is missing
    */
   settle(keys: readonly string[]): Promise<readonly string[]>;

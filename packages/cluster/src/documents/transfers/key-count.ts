@@ -12,7 +12,7 @@ export class KeyCount {
   readonly #kept = new Set<number>();
   #step = 1;
 
-  /** @param keptMax beyond this many keys, every second one is kept, then every fourth, and so on */
+  /** @param keptMax beyond this many keys, only a sample is kept: every second key, then every fourth, and so on */
   constructor(keptMax = KEPT_MAX) {
     this.#keptMax = keptMax;
   }
@@ -32,7 +32,7 @@ export class KeyCount {
   }
 }
 
-/** Keys of several documents. */
+/** One `KeyCount` for each of several documents. */
 export class KeyCounts {
   readonly #counts = new Map<string, KeyCount>();
 

@@ -2,8 +2,8 @@
  * Keeps a document equal to keys of the cluster.
  *
  * Invariants
- * DK1  An entry is written only if the document differs from the applied state, so a former leader, a user with a ticket and
- *      a repeated comparison do no lasting harm.
+ * DK1  An entry is written only if the document differs from the applied state, so a former leader, a user with a
+ *      ticket and a repeated comparison do no lasting harm.
  * DK2  Keys that were imported are not exported, so that clusters may import from each other.
  */
 import { AspenError, decodeValueBlob, type KeyValueStateMachine, type ValueBlob } from "@aspenjs/api";
@@ -67,11 +67,12 @@ export class KeyExport implements KeyComparison {
   async #changeOf(key: string): Promise<DocumentWrite | "later" | undefined> {
     const entry = this.#machine.get(key);
     const blob = entry && decodeValueBlob(entry.value);
-    // A directory is more than one blob.
+    // A directory cannot be exported, because it consists of several blobs.
     const isUnfit = blob !== undefined && (blob.format !== undefined || !this.#contents.isFit(blob.byteLength));
     this.#unfit.note(key, isUnfit);
     const present = this.#document.get(key)?.content;
-    // (DK2)
+    // An imported key is treated like a missing one and is not exported, so that clusters may import from each other
+    // (DK2).
     if (entry === undefined || isUnfit || importedFrom(this.#machine, entry) !== undefined) {
       return present === undefined ? undefined : { kind: "delete", key };
     }
@@ -103,7 +104,7 @@ export class KeyExport implements KeyComparison {
   }
 }
 
-/** The content is not here any more, and comes with the next write. */
+/** Ignores the error for a value that this node has lost or cannot read. The caller then writes the value again. */
 function ignoreMissing(error: unknown): undefined {
   if (AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt")) return undefined;
   throw error;

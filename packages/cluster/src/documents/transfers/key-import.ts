@@ -4,8 +4,8 @@
  * Invariants
  * DK3  A key that was set in this cluster is never changed. Each write names the revisions that it replaces.
  * DK4  An imported key and its origin are written together, so equal revisions show that the key is still as imported.
- * DK5  Of the documents that have a key, the enabled one with the lowest priority number provides it. Keys of documents that
- *      were disabled, removed or limited to other keys stay, until another document provides them.
+ * DK5  Of the documents that have a key, the enabled one with the lowest priority number provides it. Keys of documents
+ *      that were disabled, removed or limited to other keys stay, until another document provides them.
  */
 import {
   AspenError,
@@ -36,17 +36,20 @@ interface KeyWrite {
   readonly operations: readonly TransactionOperation[];
   readonly byteLength: number;
   readonly documentId: string;
-  /** The value is a reference to it. */
+  /** Set if the value that is written is a reference to this blob. */
   readonly blob?: ValueBlob | undefined;
 }
 
-/** A value as the state has it. */
+/** A value in the form in which the replicated state stores it: the bytes themselves, or a reference to a blob. */
 type StoredValue = Pick<KeyWrite, "blob"> & { readonly value: Uint8Array };
 
 const TRANSACTION_KEYS_MAX = 100;
 const TRANSACTION_BYTES_MAX = 1_048_576;
 
-/** The id of the document that provides the entry, unless the key was set in this cluster since. */
+/**
+ * Returns the id of the document from which the entry was imported, or `undefined` if the key was last set in this
+ * cluster.
+ */
 export function importedFrom(machine: KeyValueStateMachine, entry: KeyValueEntry): string | undefined {
   const origin = machine.get(keyOriginKey(entry.key));
   return origin?.modRevision === entry.modRevision ? documentOfOrigin(origin) : undefined;
@@ -64,7 +67,7 @@ export class KeyImport implements KeyComparison {
   readonly #unfit = new KeyCounts();
   readonly #changed = new Map<string, number>();
 
-  /** @param documents those that are enabled */
+  /** @param documents the documents whose import is enabled */
   constructor(
     state: ConsensusGateway,
     documents: readonly TransferredDocument[],
@@ -103,7 +106,8 @@ export class KeyImport implements KeyComparison {
         again.push(key);
       } else if (write !== undefined) writes.push(write);
     }
-    // In the same turn as the proposal: a measurement in between would find these bytes neither in the log nor on the disk.
+    // Space is claimed in the same turn of the event loop as the proposal. A measurement in between would find these
+    // bytes neither in the log nor on the disk.
     const fitting = writes.filter((write) => this.#hasRoom(write));
     again.push(...writes.filter((write) => !fitting.includes(write)).map(({ key }) => key));
     const outcomes = await Promise.all(inTransactions(fitting).map((together) => this.#write(together)));
@@ -122,7 +126,10 @@ export class KeyImport implements KeyComparison {
     return this.#changed.get(documentId) ?? 0;
   }
 
-  /** A key without room waits, and does not hold up deletions. */
+  /**
+   * Whether the disk has room for this write. It does not throw, so that a key without room waits and does not hold up
+   * deletions.
+   */
   #hasRoom({ compares, operations, byteLength }: KeyWrite): boolean {
     try {
       this.#space?.admitWrite({ kind: "transaction", compares, success: operations, failure: [] }, byteLength);
@@ -152,10 +159,11 @@ export class KeyImport implements KeyComparison {
         others.some((other) => other.row === row),
       );
     }
-    // (DK3)
+    // An import never changes a key that was set in this cluster (DK3).
     if (isLocal) return undefined;
     if (provider === undefined) {
-      // A copy without entries is new, as after the loss of its file: it does not say that the key was deleted.
+      // A replica without any entries is new, as after the loss of its file, so its lack of the key does not mean that
+      // the key was deleted.
       const isFollowed = chosen.some(({ row, document }) => row.documentId === origin && document.entryCount > 0);
       return entry !== undefined && origin !== undefined && isFollowed ? this.#deletion(entry, origin) : undefined;
     }
@@ -186,16 +194,18 @@ export class KeyImport implements KeyComparison {
     if (content?.kind === "put") {
       const { value } = content;
       if (decodeValueBlob(value) === undefined) return { value };
-      // It would be taken for the reference that it reads as.
+      // These bytes look like a reference to a blob, and would be mistaken for one. So they are stored as a blob
+      // themselves.
       return this.#contents.isFit(value.byteLength) ? referenceTo(await this.#contents.add(value)) : "unfit";
     }
     if (content?.kind !== "blob") return "unfit";
-    // (KTK4)
+    // Wait until the document itself has received the content. A blob with the same hash in the store is not enough
+    // (KTK4).
     if (isContentAwaited(document, key)) return "later";
     if (this.#contents.isLarge(content.byteLength)) {
       const { hash, byteLength } = content;
       if (!this.#contents.isFit(byteLength)) return "unfit";
-      // The copy of this node fetches it.
+      // If the blob is missing, try later: this node's replica of the document fetches it.
       return this.#contents.isHere({ hash, byteLength }) ? referenceTo({ hash, byteLength }) : "later";
     }
     try {
@@ -226,7 +236,10 @@ export class KeyImport implements KeyComparison {
     return [{ target: "modRevision", operator: "=", key, number: entry?.modRevision ?? 0 }];
   }
 
-  /** @returns the keys that another writer has changed first */
+  /**
+   * Writes the keys in one transaction, and each alone if that conflicts.
+   * @returns the keys that another writer has changed first
+   */
   async #write(writes: readonly KeyWrite[]): Promise<readonly string[]> {
     const outcome = await this.#state.propose({
       kind: "transaction",

@@ -1,10 +1,11 @@
 /**
- * Copies keys between the cluster and documents, on the leader. Changes on both sides name the keys that have to be compared;
- * without the history of one side, all keys are.
+ * Exports keys of the cluster to documents, and imports keys from documents. It runs on the leader. The change
+ * histories of both sides tell which keys have to be compared. If one history does not reach back far enough, all keys
+ * are compared.
  *
  * Invariants
- * DK6  Progress is stored when all keys that changed up to there were settled. So a key is compared again after a crash, and
- *      none is left out.
+ * DK6  Progress is stored when all keys that changed up to there were settled. So a key is compared again after a
+ *      crash, and none is left out.
  */
 import { hash } from "node:crypto";
 import { SYSTEM_KEY_PREFIX, type Clock, type KeyTransfer, type Logger, type Revision } from "@aspenjs/api";
@@ -34,7 +35,7 @@ export interface KeyTransfersDeps extends LargeContentsDeps {
     /** Whether a document that is imported cannot be read at the moment. */
     readonly isImportDamaged?: boolean;
     readonly peers: Pick<DocumentPeers, "outsidersOf" | "problemOf">;
-    /** Why the cluster's own ticket for a document has ended. */
+    /** Returns why the cluster's own ticket for a document is no longer valid, or `undefined` while it is. */
     endOf(documentId: string): string | undefined;
   };
   readonly space?: SpaceGuard;
@@ -52,7 +53,7 @@ interface Direction {
 export class KeyTransfers {
   readonly #deps: KeyTransfersDeps;
   #settings = "";
-  /** The copies that the comparisons read. A copy that was opened again is another one. */
+  /** The open replicas that the comparisons read. A reopened replica is a new object, and needs new comparisons. */
   #copies: readonly TransferredDocument[] = [];
   #directions: readonly Direction[] = [];
   #revision: Revision = 0;
@@ -68,14 +69,17 @@ export class KeyTransfers {
     this.#deps = deps;
   }
 
-  /** For the leader's duties. */
+  /** Starts the exports and imports for one term of this node as the leader. */
   begin(term: LeaderTerm): void {
     this.#term = term;
     this.#settings = "";
     void this.#run(term);
   }
 
-  /** `undefined`: this node does not lead, or the document is neither exported nor imported. */
+  /**
+   * Returns the status of a document's export or import, or `undefined` if it has neither or this node is not the
+   * leader.
+   */
   statusOf({ documentId, exportedPrefixes, imported }: CatalogedDocument): KeyTransfer | undefined {
     if (this.#term?.isOver !== false || (exportedPrefixes.length === 0 && imported === undefined)) return undefined;
     const direction = this.#directions.find(({ comparison }) =>
@@ -122,7 +126,7 @@ export class KeyTransfers {
     }
   }
 
-  /** @returns whether there is more to do at once */
+  /** Compares and writes one batch of changed keys. @returns whether there is more to do at once */
   async #step(term: LeaderTerm): Promise<boolean> {
     await this.#readSettings();
     if (this.#directions.length === 0) return false;
@@ -153,10 +157,14 @@ export class KeyTransfers {
     return false;
   }
 
-  /** Everything that is pending is forgotten when the settings change, and compared again. */
+  /**
+   * Rebuilds the exports and imports if their settings have changed. The pending keys are then dropped, and all keys
+   * are compared again.
+   */
   async #readSettings(): Promise<void> {
     const { documents, state, clock, files } = this.#deps;
-    // Without the damaged document, an import would take its keys for deleted, or let lower priorities replace them.
+    // All imports pause while an imported document is damaged. Otherwise its keys would count as deleted, or be
+    // replaced from documents of lower priority.
     const mayImport = documents.isImportDamaged !== true;
     const open = documents.open.filter(
       ({ row }) => row.exportedPrefixes.length > 0 || (mayImport && row.imported !== undefined),
@@ -203,9 +211,12 @@ export class KeyTransfers {
     return true;
   }
 
-  /** @returns whether everything was read that has happened until now */
+  /**
+   * Adds the keys that have changed in the cluster or in the documents to the pending ones.
+   * @returns whether all changes up to now were read
+   */
   #readChanges(): boolean {
-    // What is pending is bounded: the rest stays in the history.
+    // The number of pending keys is bounded. Further changes stay in the history, and are read later.
     if (this.#directions.some(({ pending }) => pending.isFull)) return false;
     const { machine } = this.#deps.state;
     if (this.#revision < machine.revision) {
@@ -226,7 +237,7 @@ export class KeyTransfers {
 
   #readDocuments({ comparison, pending }: Direction): boolean {
     for (const { row, document } of comparison.documents) {
-      // The node may have closed it since, because it stops or because the document was removed.
+      // The node may have closed the replica meanwhile, because it stops or because the document was removed.
       document.replica.assertUsable();
       const { set, durablePosition } = document.replica;
       let position = this.#positions.get(row.documentId) ?? 0;
@@ -239,7 +250,8 @@ export class KeyTransfers {
         const place = placeOf(key);
         if (content.kind === "revoke") pending.addAll();
         else if (content.kind === "deletePrefix") pending.addPrefix(key);
-        // A snapshot removes other entries of its text.
+        // A snapshot of a collaborative text removes other entries of that text, so all keys under its prefix are
+        // compared.
         else if (place?.isSnapshot === true) texts.add(place.prefix);
         else if (comparison.concerns(key)) pending.add([key]);
       }
@@ -255,7 +267,10 @@ export class KeyTransfers {
     for (const { comparison, pending } of this.#directions) if (comparison.concerns(key)) pending.add([key]);
   }
 
-  /** (DK6) */
+  /**
+   * Stores the progress, at most once per `transferStoreMs`. It is called only when all keys that changed up to there
+   * are settled, so a crash leaves none out (DK6).
+   */
   async #store(): Promise<void> {
     const { clock, files } = this.#deps;
     if (clock.nowMs() - this.#storedMs < limits.transferStoreMs) return;

@@ -11,27 +11,35 @@ export interface LargeContentsDeps {
 }
 
 const RUNNING_MAX = 4;
-/** An import has no client ticket: it may read every blob that the document names. */
+/**
+ * Stands in for a client ticket, which an import does not have. An import may use every blob that its document
+ * references.
+ */
 const ALL_KEYS = { id: "", keyPrefixes: [] };
 
-/** Moves the content of large values, which may take hours. Other keys do not wait for it. */
+/**
+ * Fetches and replicates the large values of exports and imports in the background. That may take hours, and other keys
+ * do not wait for it.
+ */
 export class LargeContents {
   readonly #deps: LargeContentsDeps;
   readonly #running = new Set<string>();
-  /** Why the last attempt failed. */
+  /** Why the last transfer of a large value failed. A success clears it. */
   problem: string | undefined;
 
   constructor(deps: LargeContentsDeps) {
     this.#deps = deps;
   }
 
-  /** Whether nodes take a value of this size that lies outside of the state. */
+  /** Whether this node can store a value of this size as a blob. */
   isFit(byteLength: number): boolean {
     const { largeValues, config } = this.#deps;
     return largeValues !== undefined && byteLength <= config.valueBytesMax;
   }
 
-  /** Whether the state has a reference in place of a value of this size. */
+  /**
+   * Whether a value of this size is too large for the replicated state, which then holds a reference to a blob instead.
+   */
   isLarge(byteLength: number): boolean {
     const { largeValues, config } = this.#deps;
     return byteLength > (largeValues === undefined ? apiLimits.valueBytesMax : config.inlineValueBytesMax);
@@ -41,17 +49,20 @@ export class LargeContents {
     return this.#deps.largeValues?.isHere(blob) === true;
   }
 
-  /** Begins to fetch it from other members. */
+  /** Starts fetching the blob from other members in the background. */
   fetch(blob: ValueBlob): void {
     this.#start(blob.hash, async () => await this.#deps.largeValues?.fetch(blob));
   }
 
-  /** Begins a write of a key that names the blob. Enough members have the content before that. */
+  /**
+   * Starts, in the background, the write of a key that references the blob. The blob is first replicated to enough
+   * members.
+   */
   write(key: string, blob: ValueBlob, write: () => Promise<unknown>): void {
     this.#start(key, async () => await this.#deps.largeValues?.write([blob], ALL_KEYS, write));
   }
 
-  /** @throws AspenError `not_found`, `corrupt` */
+  /** Reads a whole blob from this node's store. @throws AspenError `not_found`, `corrupt` */
   async read({ hash }: ValueBlob): Promise<Uint8Array> {
     return await this.#store().read(hash);
   }

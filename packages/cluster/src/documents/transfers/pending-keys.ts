@@ -3,13 +3,15 @@ import { limits } from "../../limits.ts";
 import type { KeyComparison } from "./key-comparison.ts";
 
 const PAGE_KEYS = 500;
-/** Pages that are read in one turn of the event loop. */
+/** How many pages of keys are read in one turn of the event loop. */
 const TURN_PAGES = 4;
 
-/** Pages of the keys below a prefix, on one side after the other. */
+/** Yields pages of the keys under a prefix, first from the cluster's state and then from the documents. */
 type Scan = Generator<readonly string[], void>;
 
-/** The keys that have to be compared: single ones, and all below prefixes, which are read page by page. */
+/**
+ * The keys that an export or import still has to compare: single keys, and whole prefixes, which are read page by page.
+ */
 export class PendingKeys {
   readonly #comparison: KeyComparison;
   readonly #machine: KeyValueStateMachine;
@@ -24,7 +26,9 @@ export class PendingKeys {
     this.#nowMs = nowMs;
   }
 
-  /** At least 1 while a prefix is being read, whose keys are not known yet. */
+  /**
+   * The number of pending keys. A prefix that is still being read counts as one, because its keys are not known yet.
+   */
   get count(): number {
     return this.#keys.size + this.#later.size + this.#scans.length;
   }
@@ -77,7 +81,10 @@ export class PendingKeys {
     return taken;
   }
 
-  /** Keys of both sides. Those that change meanwhile are named by their changes. */
+  /**
+   * Yields the keys under a prefix, from the cluster's state and then from the documents. A key that changes during the
+   * scan may be missed, but its change makes it pending anyway.
+   */
   *#scan(prefix: string): Scan {
     const range = { kind: "prefix", prefix } as const;
     for (let after: string | undefined; ;) {

@@ -1,4 +1,7 @@
-/** How far a node has compared keys with documents. It continues there after a restart, if the history still reaches so far. */
+/**
+ * How far a node has got in exporting and importing keys. It continues there after a restart, if the history still
+ * reaches back that far.
+ */
 import { hash } from "node:crypto";
 import { limits, type Revision } from "@aspenjs/api";
 import { encodeRow } from "@aspenjs/codec";
@@ -6,15 +9,15 @@ import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { protocolLimits } from "@aspenjs/protocol";
 
 export interface TransferProgress {
-  /** Names the settings that were in force, and so which keys were compared. */
+  /** A hash of the export and import settings that were in force, which decide which keys were compared. */
   readonly settings: string;
-  /** Everything up to this revision of the state is in the documents. */
+  /** All changes up to this revision of the cluster's state have been exported. */
   readonly revision: Revision;
-  /** Everything up to this position of a copy is in the state, by the id of the document. */
+  /** For each document id, the position in this node's replica up to which all changes have been imported. */
   readonly positions: ReadonlyMap<string, number>;
 }
 
-/** Version 1 had no checksum, and is not trusted. */
+/** The version of the stored progress. Version 1 had no checksum, so it is not trusted. */
 const VERSION = 2;
 const CHECKSUM_BYTES = 32;
 const SETTINGS_BYTES_MAX = 64;
@@ -25,7 +28,10 @@ export function encodeTransferProgress({ settings, revision, positions }: Transf
   return new Uint8Array(Buffer.concat([hash("sha256", row, "buffer"), row]));
 }
 
-/** @returns `undefined` for anything that `encodeTransferProgress` does not write: everything is compared again then */
+/**
+ * Decodes stored progress.
+ * @returns `undefined` for anything that `encodeTransferProgress` does not write; all keys are then compared again
+ */
 export function decodeTransferProgress(bytes: Uint8Array): TransferProgress | undefined {
   const body = bytes.subarray(CHECKSUM_BYTES);
   if (!hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Shows a batch to a subscriber of `/aspen/log/1`, which accepts only one record for an index. The record is a transaction
- * without compares whose steps are the writes of the batch, in their order. `batch-weight.ts` keeps it within the limits of a
- * transaction, and keeps writes out of batches that no step can express.
+ * Shows a batch to a subscriber of `/aspen/log/1`, which accepts only one record for an index. The record is a
+ * transaction without compares whose steps are the writes of the batch, in their order. `batch-weight.ts` keeps it
+ * within the limits of a transaction, and keeps writes out of batches that no step can express.
  */
 import type {
   CommandRecord,
@@ -15,7 +15,10 @@ import type {
 } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 
-/** @param records in log order; those of one batch have the same index */
+/**
+ * Merges the records of each batch into one transaction record.
+ * @param records in log order; those of one batch have the same index
+ */
 export function foldBatches(records: readonly LogRecord[]): readonly LogRecord[] {
   return [...Map.groupBy(records, ({ index }) => index).values()].flatMap((entry) =>
     entry.length === 1 ? entry : fold(entry.filter((record) => record.kind === "command")),
@@ -58,8 +61,9 @@ function compareOf({ key, expected }: CompareAndSwapCommand | CompareAndDeleteCo
 }
 
 /**
- * A branch may change a key only once, apart from its nested transactions. So each change but the last one gets a transaction
- * of its own. Clients of releases 0.1.0 and 0.2.0 do not get nested transactions, and still see the last change.
+ * A branch may change a key only once, apart from its nested transactions. So each change but the last one gets a
+ * transaction of its own. Clients of releases 0.1.0 and 0.2.0 do not get nested transactions, and still see the last
+ * change.
  */
 function withoutRepeatedKeys(steps: readonly TransactionOperation[]): readonly TransactionOperation[] {
   const lastSteps = new Map(steps.flatMap((step) => ("key" in step ? [[step.key, step]] : [])));

@@ -26,7 +26,10 @@ export class LogFeed {
     this.#source = source;
   }
 
-  /** Without records if no entry from this index on is committed yet. @throws AspenError `shutting_down`, `internal` */
+  /**
+   * Reads a page of records, which is empty if no entry from this index on is committed yet.
+   * @throws AspenError `shutting_down`, `internal`
+   */
   read(fromIndex: LogIndex): RecordPage {
     if (this.#page.fromIndex === fromIndex) return { kind: "records", records: this.#page.records };
     const read = this.#source.readCommitted(fromIndex, limits.logPageBytes);
@@ -36,7 +39,7 @@ export class LogFeed {
     return { kind: "records", records };
   }
 
-  /** Calls back once, when there may be more to read. @returns how to stop waiting */
+  /** Calls back once, when there may be more to read. @returns a function that cancels the wait */
   wait(callback: () => void): () => void {
     this.#waiting.add(callback);
     return () => this.#waiting.delete(callback);

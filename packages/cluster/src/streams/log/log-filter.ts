@@ -15,7 +15,10 @@ import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import { VisibleKeys } from "../../tickets/visible-keys.ts";
 
-/** The entry as it was committed, with one record for each write of a batch. An entry that was applied can be decoded. */
+/**
+ * Converts a log entry into records for subscribers, one for each write of a batch. Decoding cannot fail for an entry
+ * that was applied.
+ */
 export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecord[] {
   switch (payload.kind) {
     case "blank":
@@ -33,7 +36,10 @@ export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecor
   }
 }
 
-/** (KF4) @returns `undefined` if such a client knows nothing of the command */
+/**
+ * Reduces a record to the part that a client of an earlier release can decode, marked as partial (KF4).
+ * @returns `undefined` if nothing is left
+ */
 export function forEarlierClient(record: LogRecord): LogRecord | undefined {
   if (record.kind !== "command" || !isWrite(record.action)) return record;
   const action = atFirstLevel(record.action);
@@ -44,13 +50,13 @@ export class LogFilter {
   readonly keyPrefixes: readonly string[];
   readonly #visible: VisibleKeys;
 
-  /** @param keyPrefixes none: everything but system keys is visible */
+  /** @param keyPrefixes the prefixes that the subscriber may see; an empty list means everything but system keys */
   constructor(keyPrefixes: readonly string[]) {
     this.keyPrefixes = keyPrefixes;
     this.#visible = new VisibleKeys(keyPrefixes);
   }
 
-  /** @returns the visible part of the record, if there is one */
+  /** Filters a record for this subscriber. @returns the visible part of the record, if there is one */
   view(record: LogRecord): LogRecord | undefined {
     if (record.kind !== "command") return this.#isUnrestricted ? record : undefined;
     const action = this.#visibleAction(record.action);
@@ -61,11 +67,12 @@ export class LogFilter {
     return this.keyPrefixes.length === 0;
   }
 
-  /** The same object if all of it is visible. */
+  /** Returns the part of a command that the subscriber may see. It is the same object if all of it is visible. */
   #visibleAction(action: LogAction): LogAction | undefined {
-    // KF3
+    // No subscriber sees changes of the write level (KF3).
     if (action.kind === "raiseWriteLevel") return undefined;
-    // KF2
+    // Commands that name no keys, such as those of sessions and leases, are hidden from subscribers with key prefixes
+    // (KF2).
     if (!isWrite(action) || !namesKeys(action)) return this.#isUnrestricted ? action : undefined;
     return filterCommand(
       action,
@@ -74,14 +81,17 @@ export class LogFilter {
     );
   }
 
-  /** Without prefixes a range stays as it is, also an empty one. */
+  /** Narrows a range to the visible keys. A subscriber without prefixes also sees an empty range, unchanged. */
   #visibleRange(range: KeyRange): KeyRange | undefined {
     const narrowed = this.#visible.narrow(range);
     return narrowed ?? (this.#isUnrestricted && isEmptyForUsers(range) ? range : undefined);
   }
 }
 
-/** An empty range that names no system key. */
+/**
+ * For a range without any visible keys: whether it may be shown all the same, because neither of its bounds is a system
+ * key.
+ */
 function isEmptyForUsers(range: KeyRange): boolean {
   return (
     range.kind === "range" && !range.start.startsWith(SYSTEM_KEY_PREFIX) && !range.end.startsWith(SYSTEM_KEY_PREFIX)

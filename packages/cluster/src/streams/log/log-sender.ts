@@ -36,9 +36,11 @@ export interface LogSenderDeps {
    * @throws AspenError if the client may not read the log
    */
   readonly authorize: (keyPrefixes: readonly string[]) => readonly string[];
-  /** The last applied index, once this node has applied everything that was acknowledged before. */
+  /**
+   * Resolves with the last applied index, once this node has applied everything that was acknowledged before the call.
+   */
   readonly freshIndex: () => Promise<LogIndex>;
-  /** As far as this node knows. */
+  /** The index of the last committed entry, as far as this node knows. */
   readonly committedIndex: () => LogIndex;
   readonly hasLeader: () => boolean;
   /** Whether the client can read references to blobs. Clients of release 0.1.0 would take them for values. */
@@ -59,7 +61,7 @@ export class LogSender {
   #wake: () => void = () => {};
   #hasLeft = false;
 
-  /** @throws AspenError `invalid_request`, and what `authorize` throws */
+  /** Reads and authorizes the client's request. @throws AspenError `invalid_request`, and what `authorize` throws */
   constructor(deps: LogSenderDeps) {
     this.#deps = deps;
     this.#request = decodeOrRefuse(deps.stream.header);
@@ -74,7 +76,8 @@ export class LogSender {
     void this.#awaitDeparture();
     try {
       this.#nextIndex = this.#request.fromIndex ?? (await freshIndex()) + 1;
-      // This node may only lag, so it asks the leader before it refuses.
+      // An index far ahead may come from before a restore, but this node may also just lag. So it catches up with the
+      // leader before it refuses.
       const isFar = isForeignPosition(this.#nextIndex, this.#deps.committedIndex());
       const index = isFar ? await freshIndex() : this.#nextIndex;
       if (isForeignPosition(this.#nextIndex, index)) {
@@ -88,7 +91,7 @@ export class LogSender {
     }
   }
 
-  /** The client sends nothing on this stream, and leaves by ending it. */
+  /** Waits for the client to end the stream, which is how it unsubscribes. The client must send nothing on it. */
   async #awaitDeparture(): Promise<void> {
     const { stream, logger } = this.#deps;
     try {
@@ -120,14 +123,17 @@ export class LogSender {
     }
   }
 
-  /** (KG3) */
+  /** Checks the client's ticket again, as is done before each page (KG3), and that this node still knows a leader. */
   #checkAccess(): void {
     const keyPrefixes = this.#deps.authorize(this.#request.keyPrefixes);
     if (keyPrefixes !== this.#filter.keyPrefixes) this.#filter = new LogFilter(keyPrefixes);
     this.#leaderWatchdog.check();
   }
 
-  /** The visible records and the position after them. Without visible records the position is sent now and then. */
+  /**
+   * Returns the visible records of a page, followed by a progress notice. If none is visible, it returns only the
+   * notice, at most once per `streamProgressMs`.
+   */
   #messagesOf(page: readonly LogRecord[]): readonly LogStreamEvent[] {
     const last = page.at(-1);
     if (last !== undefined) this.#nextIndex = last.index + 1;
@@ -143,7 +149,10 @@ export class LogSender {
     return { kind: "progress", throughIndex: this.#nextIndex - 1, committedIndex: this.#deps.committedIndex() };
   }
 
-  /** The next entry was compacted. The last position is sent first, since the client may not have been told of it. */
+  /**
+   * Ends the subscription because the next entry was compacted. The last position is sent first, since the client may
+   * not have been told of it.
+   */
   async #sendEnd(firstIndex: LogIndex, isOpened: boolean): Promise<void> {
     const code = isOpened ? "lagged" : "index_not_available";
     const message = `entry ${this.#nextIndex} was compacted: the log of this node begins with ${firstIndex}`;
@@ -157,7 +166,7 @@ export class LogSender {
     this.#sentMs = clock.nowMs();
   }
 
-  /** Resolves when something was applied, when the client has left, and when a position is due. */
+  /** Resolves when an entry was applied, when the client has left, or when a progress notice is due. */
   #nextChange(): Promise<void> {
     const { feed, clock } = this.#deps;
     return new Promise((resolve) => {

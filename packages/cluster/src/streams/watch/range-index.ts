@@ -4,7 +4,7 @@ import { assert } from "@aspenjs/runtime/internal";
 /** The keys from `start` to the next segment. */
 interface Segment<Watcher> {
   readonly start: string;
-  /** How many ranges begin or end here. */
+  /** How many watched ranges begin or end at `start`. */
   boundCount: number;
   readonly watchers: Set<Watcher>;
 }
@@ -14,10 +14,13 @@ interface Segment<Watcher> {
  * binary search; adding a range costs a step for each segment that it covers.
  */
 export class RangeIndex<Watcher> {
-  /** In key order. Keys before the first segment are in no range. */
+  /** The segments in key order. Keys before the first segment are in no range. */
   readonly #segments: Segment<Watcher>[] = [];
 
-  /** From `start` (included) to `end` (excluded), which must be greater. A watcher is added once. */
+  /**
+   * Adds a watcher of the keys from `start` (included) to `end` (excluded), which must be greater. Each watcher may be
+   * added only once.
+   */
   add(start: string, end: string, watcher: Watcher): void {
     this.#addBound(start);
     this.#addBound(end);

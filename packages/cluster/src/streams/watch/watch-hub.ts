@@ -34,7 +34,10 @@ export interface ChangeSource {
 export interface WatcherInit {
   readonly filter: WatchFilter;
   readonly fromRevision: Revision;
-  /** @returns whether the changes were accepted; if not, `catchUp` offers them again */
+  /**
+   * Offers the watcher the changes of one revision.
+   * @returns whether it has accepted them; if not, `catchUp` offers them again
+   */
   readonly accept: (revision: Revision, changes: readonly KeyChange[]) => boolean;
   /** Called when the watcher can get no more changes. */
   readonly end: (error: AspenError) => void;
@@ -42,7 +45,7 @@ export interface WatcherInit {
 
 export interface Watcher {
   readonly init: WatcherInit;
-  /** All earlier revisions were accepted, or do not concern the watcher. */
+  /** The first revision that the watcher still needs. All earlier ones were accepted, or do not concern it. */
   nextRevision: Revision;
   state: "live" | "behind" | "ended";
 }
@@ -62,7 +65,10 @@ export class WatchHub {
     return this.#offered;
   }
 
-  /** The watcher is behind at first; `catchUp` makes it live. @throws AspenError `compacted` */
+  /**
+   * Creates a watcher. It starts as `behind`, and `catchUp` makes it `live` once it has read the history.
+   * @throws AspenError `compacted`
+   */
   open(init: WatcherInit): Watcher {
     const { firstRevision } = this.#source;
     if (init.fromRevision < firstRevision) {
@@ -97,8 +103,8 @@ export class WatchHub {
   }
 
   /**
-   * The same for consensus, which must go on when a stored part of the history cannot be read. Each stream meets that error
-   * at its next tick, and ends with it.
+   * Like `noteApplied`, but ignores a history that cannot be read, because Raft calls it and must go on. Each stream
+   * gets that error at its next tick, and ends with it.
    */
   offerIfReadable(): void {
     try {
@@ -109,7 +115,7 @@ export class WatchHub {
   }
 
   /**
-   * Reads one page of history for watchers that are behind and accept again.
+   * Reads one page of history for watchers that are behind and have room for changes again.
    * @param others get the same page, as far as they need it
    */
   catchUp(watchers: readonly Watcher[], others: readonly Watcher[] = []): void {
@@ -136,7 +142,8 @@ export class WatchHub {
     const matches = matchesOf(this.#live, changes);
     this.#offered = revision;
     for (const [watcher, matching] of matches) {
-      // On a node that lags, a watcher can begin at a revision that is not applied yet.
+      // Skip revisions before the watcher's start. On a node that lags, a watcher can begin at a revision that is not
+      // applied yet.
       if (revision < watcher.nextRevision) continue;
       if (watcher.init.accept(revision, matching)) watcher.nextRevision = revision + 1;
       else this.#fallBehind(watcher, revision);
@@ -175,7 +182,10 @@ function isBehind({ state }: Watcher): boolean {
   return state === "behind";
 }
 
-/** A revision costs one look-up for each key, however many watchers there are, and a step for each match. */
+/**
+ * Offers a page of history to the watchers. A revision costs one look-up for each key, however many watchers there are,
+ * and a step for each match.
+ */
 function offerPage(watchers: readonly Watcher[], revisions: readonly RevisionChanges[]): void {
   const index = new WatchIndex<Watcher>();
   for (const watcher of watchers) index.add(watcher.init.filter, watcher);

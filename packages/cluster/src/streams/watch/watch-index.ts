@@ -19,7 +19,7 @@ export class WatchIndex<Watcher> {
     return this.#size;
   }
 
-  /** A watcher is added once, with one filter. */
+  /** Adds a watcher. Each may be added only once, with one filter. */
   add(filter: WatchFilter, watcher: Watcher): void {
     this.#size += 1;
     switch (filter.kind) {
@@ -75,7 +75,7 @@ function isEmptyRange({ start, end }: Extract<WatchFilter, { readonly kind: "ran
   return compareKeys(start, end) >= 0;
 }
 
-/** @returns whether there was no set of this name */
+/** Adds a watcher to the set with this name. @returns whether that set had to be created */
 function addTo<Watcher>(sets: Map<string, Set<Watcher>>, name: string, watcher: Watcher): boolean {
   const known = sets.get(name);
   if (known === undefined) sets.set(name, new Set([watcher]));
@@ -83,7 +83,7 @@ function addTo<Watcher>(sets: Map<string, Set<Watcher>>, name: string, watcher: 
   return known === undefined;
 }
 
-/** @returns whether the set of this name is gone */
+/** Removes a watcher from the set with this name. @returns whether that emptied and deleted the set */
 function removeFrom<Watcher>(sets: Map<string, Set<Watcher>>, name: string, watcher: Watcher): boolean {
   const known = sets.get(name);
   if (known?.delete(watcher) !== true || known.size > 0) return false;

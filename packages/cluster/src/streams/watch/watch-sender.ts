@@ -46,22 +46,27 @@ export interface WatchSenderDeps {
   readonly authorize: (peerId: PeerId, filter?: WatchFilter) => string;
   /** Whether the client can read references to blobs. Clients of release 0.1.0 would take them for values. */
   readonly knowsLargeValues: (peerId: PeerId) => boolean;
-  /** The store's revision, once this node has applied everything that was acknowledged before. */
+  /**
+   * Resolves with the store's revision, once this node has applied everything that was acknowledged before the call.
+   */
   readonly freshRevision: () => Promise<Revision>;
   readonly hasLeader: () => boolean;
-  /** No changes are queued beyond it. The last revision may exceed it. */
+  /**
+   * Once this many bytes are queued for the client, no further revision is added. The last one that was added may
+   * exceed the limit.
+   */
   readonly queueBytesMax: number;
-  /** Shared by all senders of the node. */
+  /** The limit on the number of watches, which all streams of the node share. */
   readonly openWatches: Places;
   readonly turns: WriteTurns;
   readonly catchUps: CatchUpTurns;
-  /** Has the period `streamProgressMs`. */
+  /** A shared timer that ticks every `streamProgressMs`. */
   readonly ticker: Ticker;
   /** Whether the node has so many streams that their progress notices are a load. */
   readonly isOneOfMany: () => boolean;
 }
 
-/** A watch that has a place, which counts for this ticket. */
+/** A watch that counts towards the node's limit of watches, under the ticket `ticketId`. */
 type WatchState =
   | { readonly kind: "opening"; readonly ticketId: string }
   | { readonly kind: "open"; readonly ticketId: string; readonly watcher: Watcher };
@@ -136,9 +141,10 @@ export class WatchSender {
     const { hub, freshRevision } = this.#deps;
     const { watchId, filter, withPrevious } = request;
     const fromRevision = request.fromRevision ?? (await freshRevision()) + 1;
-    // This node may only lag, so it asks the leader before it refuses.
+    // A revision far ahead may come from before a restore, but this node may also just lag. So it catches up with the
+    // leader before it refuses.
     if (isForeignPosition(fromRevision, hub.offered)) assertOwnRevision(fromRevision, await freshRevision());
-    // The client may have closed it in the meantime.
+    // The client may have closed the watch during the wait above.
     if (this.#watches.get(watchId) !== opening) return;
     const watcher: Watcher = hub.open({
       filter,
@@ -224,7 +230,7 @@ export class WatchSender {
         this.#planCatchUp();
       }
     } catch (error) {
-      // `run` meets the same error when it reads from the stream.
+      // The failed write is only logged, because `run` gets the same error when it reads from the stream.
       if (!(error instanceof AspenError)) throw error;
       this.#deps.logger.log("debug", "a watch stream ended", { code: error.code });
     } finally {
@@ -232,7 +238,10 @@ export class WatchSender {
     }
   }
 
-  /** Reads one page of history a turn, while there is room in the queue. */
+  /**
+   * Queues this stream to read the next page of history, if it has watchers that are behind and its queue is less than
+   * half full.
+   */
   #planCatchUp(): void {
     const hasRoom = this.#queuedBytes < this.#deps.queueBytesMax / 2;
     if (this.#behind.size === 0 || !hasRoom || this.#isCatchUpDue || this.#isEnded) return;
@@ -259,16 +268,17 @@ export class WatchSender {
     this.#orAbort(() => {
       authorize(stream.peerId);
       this.#leaderWatchdog.check();
-      // Consensus does not report a snapshot that was installed.
+      // Look for new revisions on each tick too, because Raft does not report that it has installed a snapshot.
       hub.noteApplied();
-      // Clients wait for four periods before they leave a silent node.
+      // A node with many streams skips every second progress notice. That is safe because clients wait four periods
+      // before they leave a silent node.
       this.#wasProgressSkipped = isOneOfMany() && !this.#wasProgressSkipped;
       if (this.#wasProgressSkipped) return;
       if (this.#behind.size === 0 && this.#queuedBytes === 0) this.#send({ kind: "progress", revision: hub.offered });
     });
   }
 
-  /** Ends the stream with the error, so that the client can go to another node. */
+  /** Runs the work, and ends the stream with its error if it fails, so that the client can go to another node. */
   #orAbort(work: () => void): void {
     try {
       work();
@@ -301,7 +311,7 @@ function partsOf(changes: readonly KeyChange[]): readonly (readonly KeyChange[])
   return part.length === 0 ? parts : [...parts, part];
 }
 
-/** @throws AspenError `compacted` */
+/** Refuses a revision that comes from before a restore or a recovery of the cluster. @throws AspenError `compacted` */
 function assertOwnRevision(fromRevision: Revision, revision: Revision): void {
   if (!isForeignPosition(fromRevision, revision)) return;
   const message = `revision ${fromRevision} is from before a restore or a recovery; this cluster is at ${revision}`;

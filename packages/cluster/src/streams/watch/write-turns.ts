@@ -2,8 +2,8 @@ import type { Clock } from "@aspenjs/api";
 import { limits } from "../../limits.ts";
 
 /**
- * Spreads the writes to many streams over turns of the event loop, so that a change with thousands of watchers does not delay
- * heartbeats. What is queued for a stream while it waits leaves in the same write.
+ * Spreads the writes to many streams over turns of the event loop, so that a change with thousands of watchers does not
+ * delay heartbeats. What is queued for a stream while it waits leaves in the same write.
  */
 export class WriteTurns {
   readonly #clock: Pick<Clock, "defer">;
@@ -14,7 +14,10 @@ export class WriteTurns {
     this.#clock = clock;
   }
 
-  /** Each watcher gets a copy of a change. Without room, watchers fall behind and get theirs in a later turn. */
+  /**
+   * Whether more changes may be encoded in this turn of the event loop. Each change is encoded once per watcher.
+   * Without room, watchers fall behind and get theirs in a later turn.
+   */
   get hasRoom(): boolean {
     return this.#encodedBytes < limits.watchBytesPerTurn;
   }
