@@ -79,7 +79,7 @@ export function createRemoteClient(parts: RemoteClientParts, clusterId: string):
 class RemoteClient extends TextCalls {
   static {
     limitArguments(
-      this.prototype,
+      this.prototype as Omit<RemoteClient, keyof TextCalls>,
       {
         issueTicket: 1,
         revokeTicket: 2,

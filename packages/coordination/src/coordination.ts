@@ -101,7 +101,7 @@ export interface Coordination extends Primitives, AsyncDisposable {
  * @throws AspenError `invalid_request`
  */
 export function coordinate(store: KeyValueStore, options?: CoordinationOptions): Coordination {
-  assertNoSurplus("coordinate", 2, arguments);
+  assertNoSurplus<typeof coordinate>("coordinate", 2, arguments);
   const context = new Context(store, options);
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return { ...primitivesOf(context), close, [Symbol.asyncDispose]: close };
@@ -131,7 +131,8 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
     return namespace as ClientNamespace;
   };
   const namespace = (name: string): ClientNamespace => extend(createNamespace(store, name));
-  return limitArguments({ ...primitives, namespace }, {}, { namespace: 1 });
+  const all = { ...primitives, namespace };
+  return limitArguments(all as Pick<typeof all, "namespace">, {}, { namespace: 1 }) as typeof all;
 }
 
 function primitivesOf(context: Context): Primitives {
@@ -149,7 +150,9 @@ function primitivesOf(context: Context): Primitives {
     partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }),
     counter(name: string, options?: CounterOptions | number) {
       // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
-      if (typeof options === "number") assertNoSurplus("counter without options", 1, arguments, this);
+      if (typeof options === "number") {
+        assertNoSurplus<(name: string) => unknown>("counter without options", 1, arguments, this);
+      }
       const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
       return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 });
     },

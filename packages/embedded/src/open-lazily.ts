@@ -35,7 +35,7 @@ export function openLazily(
   let logger: Logger | undefined;
   let node: BackgroundNode | undefined;
   const client = createLazyClient(processHost(), () => {
-    assertNoSurplus("openLazily", 1, given);
+    assertNoSurplus<typeof openLazily>("openLazily", 1, given);
     // This function runs at once, in the context of `openLazily`. Only its error is deferred to the first call.
     const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;

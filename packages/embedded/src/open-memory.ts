@@ -14,7 +14,7 @@ import { startRealTimer } from "./system/real-timer.ts";
  * await aspen.get("session"); // undefined
  */
 export async function openMemory(options: OpenMemoryOptions = {}): Promise<MemoryClient> {
-  assertNoSurplus("openMemory", 1, arguments);
+  assertNoSurplus<typeof openMemory>("openMemory", 1, arguments);
   const { MemoryCluster } = await outsideContext(() => import("./memory/memory-cluster.ts"));
   return outsideContext(() => MemoryCluster.open(options, startRealTimer));
 }

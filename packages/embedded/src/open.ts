@@ -40,7 +40,7 @@ export async function open(
     readonly handleUpgrade: (request: { readonly headers: object }, socket: object, head: Uint8Array) => void;
   }
 > {
-  assertNoSurplus("open", 1, arguments);
+  assertNoSurplus<typeof open>("open", 1, arguments);
   const checked = bindCallbacks(checkOptions(options));
   // The thread, its ports and even the loaded modules would keep the context of a request that calls `open`.
   return outsideContext(async () => (await loadNodeCode()).attachClient(checked));

@@ -14,7 +14,7 @@ export async function replicate<State, Command, Result = undefined>(
   machine: Machine<State, Command, Result>,
   options: ReplicateOptions,
 ): Promise<Replicated<State, Command, Result>> {
-  assertNoSurplus("replicate", 2, arguments);
+  assertNoSurplus<typeof replicate>("replicate", 2, arguments);
   const loaded = await outsideContext(() => import("@aspenjs/replicate"));
   return limitArguments(await loaded.replicate(machine, options), { submit: 2, read: 2 }, { readLocal: 1, changes: 2 });
 }

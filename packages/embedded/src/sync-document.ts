@@ -12,7 +12,7 @@ import type { SyncDocumentOptions, SyncHandle } from "./documents/sync-handle.ts
  * await sync.whenSynced();
  */
 export async function syncDocument(document: SharedDocument, options?: SyncDocumentOptions): Promise<SyncHandle> {
-  assertNoSurplus("syncDocument", 2, arguments);
+  assertNoSurplus<typeof syncDocument>("syncDocument", 2, arguments);
   const loaded = await outsideContext(() => import("./system/start-sync.ts"));
   return loaded.syncDocument(document, options);
 }

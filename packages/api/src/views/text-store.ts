@@ -27,7 +27,7 @@ export interface TextStore extends ShortForms<string> {
 /** The base of clients and namespaces. */
 export abstract class TextCalls extends ShortCalls<string> implements TextStore {
   static {
-    limitArguments(this.prototype, {}, { json: 1, withCodec: 1 });
+    limitArguments(this.prototype as Omit<TextCalls, keyof ShortCalls<string>>, {}, { json: 1, withCodec: 1 });
   }
 
   #coder: ValueCoder<string> | undefined;

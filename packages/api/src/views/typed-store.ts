@@ -118,7 +118,7 @@ export interface TypedStore<Value> extends ShortForms<Value> {
  * await workers.put("workers/1", { port: 8080 });
  */
 export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): TypedStore<Value> {
-  assertNoSurplus("withCodec", 2, arguments);
+  assertNoSurplus<typeof withCodec>("withCodec", 2, arguments);
   VIEW_SIGNATURES.withCodec(store, codec);
   return new CodecStore(store, codec);
 }
@@ -126,10 +126,13 @@ export function withCodec<Value>(store: KeyValueStore, codec: Codec<Value>): Typ
 type RequestForm<Request> = [request: Request, options?: CallOptions | undefined];
 type EitherForm<Short extends (...given: never[]) => unknown, Request> = Parameters<Short> | RequestForm<Request>;
 
+/** The methods of `ShortCalls` that `CodecStore` does not override. */
+type Inherited = "count" | "deletePrefix" | "getMany" | "has" | "mirror" | "touch" | "ttl" | "update";
+
 class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
   static {
     limitArguments(
-      this.prototype,
+      this.prototype as Omit<CodecStore<unknown>, Inherited>,
       {
         get: 2,
         put: 3,

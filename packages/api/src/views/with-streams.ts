@@ -40,10 +40,8 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     putStream: (request, options) => putStream(store, request, options),
     getStream: (request, options) => getStream(store, request, options),
   };
-  return setEnvironment(
-    limitArguments(streams, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 }),
-    environmentOf(store),
-  );
+  limitArguments(streams as Omit<LargeValueStore, "readBlob">, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 });
+  return setEnvironment(streams, environmentOf(store));
 }
 
 async function readNoBlob(blob: ValueBlob, options?: CallOptions): Promise<never> {

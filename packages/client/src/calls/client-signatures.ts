@@ -28,7 +28,7 @@ function checked<Target extends object>(target: Target, signatures: Signatures<T
   const counts = Object.entries<Signature>(signatures).map(
     ([name, { parameterCount = 2 }]) => [name, parameterCount] as const,
   );
-  return limitArguments(Object.fromEntries(methods), Object.fromEntries(counts)) as Target;
+  return limitArguments(Object.fromEntries(methods), Object.fromEntries(counts) as never) as Target;
 }
 
 const options = callOptions();
@@ -209,9 +209,10 @@ export function checkedDocuments(documents: DocumentClient): DocumentClient {
         yield* document.changes(given ?? {});
       },
     };
-    return limitArguments(calls, {}, { changes: 1 });
+    return limitArguments(calls as Pick<ClusterDocument, "changes">, {}, { changes: 1 }) as ClusterDocument;
   };
-  return limitArguments({ ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS), open }, {}, { open: 1 });
+  const client: DocumentClient = { ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS), open };
+  return limitArguments(client as Pick<DocumentClient, "open">, {}, { open: 1 }) as DocumentClient;
 }
 
 const PARAMETERS = { names: /^(?:params|args|values|bindings)$/, reason: "the field is called parameters" };

@@ -151,7 +151,7 @@ class LazyConnection {
 
   async #ready(given: readonly [CallOptions?]): Promise<void> {
     const [options = {}] = given;
-    assertNoSurplus("ready", 1, given);
+    assertNoSurplus<LazyClient["ready"]>("ready", 1, given);
     assertKnownOptions(options, CALL_FIELDS, "ready({ deadlineMs: 30_000 })");
     if (options.deadlineMs === undefined && !this.#lifecycle.isOpen && this.#closing === undefined) {
       throwIfAborted(options.signal);

@@ -34,7 +34,7 @@ const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "loca
 
 /** The options of either form of the call, with their addresses as multiaddrs. */
 export function readOptions(parameters: readonly unknown[], name = "connect"): OptionsWithTicket {
-  assertNoSurplus(name, 2, parameters);
+  assertNoSurplus<(...given: ConnectParameters) => unknown>(name, 2, parameters);
   const options = optionsOf(parameters);
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }

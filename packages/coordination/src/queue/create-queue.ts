@@ -13,6 +13,28 @@ import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
 import type * as OnDemand from "../on-demand.ts";
 
+const QUEUE_ARGUMENTS = {
+  get: 2,
+  result: 2,
+  list: 2,
+  count: 2,
+  counts: 1,
+  workers: 1,
+  isPaused: 1,
+  untilEmpty: 1,
+  add: 2,
+  addMany: 2,
+  remove: 2,
+  cancel: 2,
+  wake: 2,
+  clear: 1,
+  pause: 1,
+  resume: 1,
+  schedule: 3,
+  unschedule: 2,
+  schedules: 1,
+} as const;
+
 export function createQueue<Job, Result>(
   context: Context,
   name: string,
@@ -66,9 +88,7 @@ export function createQueue<Job, Result>(
   };
   const queue = Object.assign(new QueueHandle(parts), members);
   limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });
-  limitArguments(queue, { get: 2, result: 2, list: 2, count: 2, counts: 1, workers: 1, isPaused: 1, untilEmpty: 1 });
-  limitArguments(queue, { add: 2, addMany: 2, remove: 2, cancel: 2, wake: 2, clear: 1, pause: 1, resume: 1 });
-  return limitArguments(queue, { schedule: 3, unschedule: 2, schedules: 1 }, { work: 2 });
+  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 });
 }
 
 async function add<Job>(parts: QueueParts<Job>, given: Job, options: AddOptions | undefined): Promise<AddedJob> {

@@ -81,7 +81,7 @@ type BlobContent = Extract<EntryContent, { readonly kind: "blob" }>;
 export class SharedDocument {
   static {
     limitArguments(
-      this.prototype,
+      this.prototype as Omit<SharedDocument, "writeAt">,
       {
         put: 2,
         delete: 1,

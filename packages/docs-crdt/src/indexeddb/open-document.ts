@@ -35,7 +35,7 @@ export async function openDocument(
     readonly ticket?: string | (() => string | Promise<string>);
   },
 ): Promise<SharedDocument> {
-  assertNoSurplus("openDocument", 1, arguments);
+  assertNoSurplus<typeof openDocument>("openDocument", 1, arguments);
   const databaseName = databaseNameOf(options);
   const { ticket, ...others } = options;
   // The ticket is validated first, so that a damaged one does not leave an empty database behind.

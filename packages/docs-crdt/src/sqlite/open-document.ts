@@ -34,7 +34,7 @@ export async function openDocument(
     readonly ticket?: string | (() => string | Promise<string>);
   },
 ): Promise<SharedDocument> {
-  assertNoSurplus("openDocument", 1, arguments);
+  assertNoSurplus<typeof openDocument>("openDocument", 1, arguments);
   assertText(
     "the path",
     (given as Partial<typeof given> | undefined)?.path,

@@ -54,7 +54,7 @@ export function viewPrefix<Value = string>(
   prefix: string,
   options: DocumentViewOptions<Value> = {},
 ): Subscribable<PrefixSnapshot<Value>> {
-  assertNoSurplus("viewPrefix", 3, arguments);
+  assertNoSurplus<typeof viewPrefix>("viewPrefix", 3, arguments);
   assertArguments(document, prefix, options, 'viewPrefix(document, "todos/", { codec: json() })');
   return view(document, { prefix }, options, (values, status) => frozenMap(values, status));
 }
@@ -70,7 +70,7 @@ export function viewKey<Value = string>(
   key: string,
   options: DocumentViewOptions<Value> = {},
 ): Subscribable<KeySnapshot<Value>> {
-  assertNoSurplus("viewKey", 3, arguments);
+  assertNoSurplus<typeof viewKey>("viewKey", 3, arguments);
   assertArguments(document, key, options, 'viewKey(document, "title", { codec: json() })');
   return view(document, { key }, options, (values, status) => Object.freeze({ value: values.get(key), ...status }));
 }

@@ -31,7 +31,7 @@ export async function replicate<State, Command, Result = undefined>(
   machine: Machine<State, Command, Result>,
   options: ReplicateOptions,
 ): Promise<Replicated<State, Command, Result>> {
-  assertNoSurplus("replicate", 2, arguments);
+  assertNoSurplus<typeof replicate>("replicate", 2, arguments);
   const initial = saveInitial(machine as AnyMachine);
   const network = await networkOf(options);
   const boundMachine = bindMachine(machine as AnyMachine);

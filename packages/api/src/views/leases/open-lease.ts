@@ -20,7 +20,7 @@ const EXAMPLE = "lease({ ttlMs: 10_000 })";
  * await store.write({ kind: "set", key: "workers/1", value, leaseId: lease.id });
  */
 export async function openLease(store: KeyValueStore, options: LeaseOptions = {}): Promise<Lease> {
-  assertNoSurplus("openLease", 2, arguments);
+  assertNoSurplus<typeof openLease>("openLease", 2, arguments);
   assertKnownOptions(options, ["ttlMs", "deadlineMs", "signal"], EXAMPLE);
   const { ttlMs: givenMs = TTL_MS_DEFAULT, deadlineMs, signal } = options;
   if (typeof givenMs !== "number") throw wrongCall("options.ttlMs must be a number", EXAMPLE);

@@ -47,7 +47,7 @@ export interface Grant {
 
 export class RenewedLease implements Lease {
   static {
-    limitArguments(this.prototype, { revoke: 1 });
+    limitArguments(this.prototype as Omit<RenewedLease, "end">, { revoke: 1 });
   }
 
   readonly id: LeaseId;

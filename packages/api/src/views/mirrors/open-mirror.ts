@@ -38,7 +38,7 @@ export async function openMirror<Value>(
   prefix = "",
   options: MirrorOptions = {},
 ): Promise<Mirror<Value>> {
-  assertNoSurplus("openMirror", 4, arguments);
+  assertNoSurplus<typeof openMirror>("openMirror", 4, arguments);
   if (typeof prefix !== "string" || typeof (codec as Partial<Codec<Value>> | undefined)?.decode !== "function") {
     const problem =
       typeof prefix === "string" ? "a mirror needs a codec" : 'the prefix must be a string, or "" for all keys';
@@ -57,7 +57,11 @@ interface Waiter {
 
 class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   static {
-    limitArguments(this.prototype, { waitFor: 2, sync: 1 }, { changes: 1 });
+    limitArguments(
+      this.prototype as Omit<LiveMap<unknown>, keyof GuardedMap<unknown>>,
+      { waitFor: 2, sync: 1 },
+      { changes: 1 },
+    );
   }
 
   readonly #source: MirrorSource<Value>;

@@ -73,7 +73,7 @@ export interface Namespace extends KeyValueStore, TextStore {
  * @throws AspenError `invalid_request`
  */
 export function createNamespace(store: KeyValueStore, name: string): Namespace {
-  assertNoSurplus("createNamespace", 2, arguments);
+  assertNoSurplus<typeof createNamespace>("createNamespace", 2, arguments);
   VIEW_SIGNATURES.store(store);
   if (store instanceof KeyNamespace) return store.namespace(name);
   return new KeyNamespace(store, namespacePrefix(name));
@@ -81,7 +81,11 @@ export function createNamespace(store: KeyValueStore, name: string): Namespace {
 
 class KeyNamespace extends TextCalls implements Namespace {
   static {
-    limitArguments(this.prototype, STORE_ARGUMENTS, { namespace: 1 });
+    limitArguments(
+      this.prototype as Omit<KeyNamespace, Exclude<keyof TextCalls, keyof KeyValueStore>>,
+      STORE_ARGUMENTS,
+      { namespace: 1 },
+    );
   }
 
   readonly name: string;

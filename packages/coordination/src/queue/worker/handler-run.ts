@@ -79,16 +79,16 @@ export class HandlerRun {
       scheduledAtMs: facts.scheduledAtMs,
       step: (...given) => this.#step(host, given) as never,
       progress: (...given) => {
-        assertNoSurplus("progress", 1, given);
+        assertNoSurplus<JobContext["progress"]>("progress", 1, given);
         return this.#isEnded ? Promise.resolve() : host.data.report(given[0]);
       },
       sleep: (...given) => this.#sleep(context, host, given),
       snooze: (...given) => {
-        assertNoSurplus("snooze", 1, given);
+        assertNoSurplus<JobContext["snooze"]>("snooze", 1, given);
         return this.#snooze({ delayMs: delayOf(context, "snooze", given[0]) });
       },
       fail: (...given) => {
-        assertNoSurplus("fail", 1, given);
+        assertNoSurplus<JobContext["fail"]>("fail", 1, given);
         this.decision ??= { kind: "fail", error: given[0] };
         throw asError(given[0]);
       },
@@ -127,7 +127,7 @@ export class HandlerRun {
    * run finds the sleep's name in the job's header, and stores the step as done.
    */
   async #sleep(context: Context, host: RunHost, given: [name: string, until: number | Date]): Promise<void> {
-    assertNoSurplus("sleep", 2, given);
+    assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
     const [asleep, until] = given;
     const delayMs = delayOf(context, "sleep", until);
     await this.#step(host, [
@@ -138,7 +138,7 @@ export class HandlerRun {
 
   async #step(host: RunHost, given: [name: string, run: () => unknown]): Promise<unknown> {
     const [name, run] = given;
-    assertNoSurplus("step", 2, given);
+    assertNoSurplus<JobContext["step"]>("step", 2, given);
     assertFunction("the second argument of step(name, run)", run);
     if (this.#isEnded || this.decision !== undefined) {
       throw new AspenError("invalid_request", "the handler has ended; await each step");

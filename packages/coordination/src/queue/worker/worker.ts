@@ -124,7 +124,7 @@ class QueueWorker<Job> implements Worker {
 
   async close(options?: { readonly timeoutMs?: number }): Promise<void> {
     assertOptions(options, ["timeoutMs"]);
-    assertNoSurplus("close", 1, arguments);
+    assertNoSurplus<typeof this.close>("close", 1, arguments);
     const timeoutMs =
       options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 0, TIMEOUT_MS_MAX);
     this.#stopping.abort();
