@@ -6,7 +6,8 @@ export async function* leasePagesOf(
   leasesMax: number,
 ): AsyncGenerator<SnapshotContents["leases"]> {
   const { leases } = reader.contents;
-  for (let [at, after] = [0, 0]; ; at += leasesMax) {
+  let after = 0;
+  for (let at = 0; ; at += leasesMax) {
     const page = (await reader.leasesAfter?.(after, leasesMax)) ?? leases.slice(at, at + leasesMax);
     const last = page.at(-1);
     if (last === undefined) return;

@@ -77,7 +77,8 @@ export class ValueCoder<Value> {
     return {
       revision,
       changes: changes.map((change, position) => {
-        const [entry, previous] = [typed[2 * position], typed[2 * position + 1]];
+        const entry = typed[2 * position];
+        const previous = typed[2 * position + 1];
         const before = previous === undefined ? {} : { previous };
         if (change.kind === "delete") return { kind: "delete", key: change.key, ...before };
         assert(entry !== undefined, "every entry is returned with its type");

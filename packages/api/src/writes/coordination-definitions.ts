@@ -14,7 +14,8 @@ const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
 export const APPEND: Definition<AppendStep> = {
   validate: ({ prefix, value, delayMs = 0, dueAt, leaseId }) => {
     assertUserKey(prefix);
-    const [size, max] = [utf8ByteLength(prefix) + STAMP_LENGTH, limits.keyBytesMax];
+    const size = utf8ByteLength(prefix) + STAMP_LENGTH;
+    const max = limits.keyBytesMax;
     if (size > max) {
       const message = `key of ${size} bytes, including ${STAMP_LENGTH} of its stamp, exceeds ${max}`;
       throw new AspenError("key_too_large", message, { details: { size, max } });

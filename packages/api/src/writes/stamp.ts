@@ -17,7 +17,10 @@ export const STAMP_LENGTH = TIME_LENGTH + REVISION_LENGTH + POSITION_LENGTH;
 /** Sorts behind every stamp. */
 export const BEHIND_STAMPS = "{";
 const DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
-const [ZERO, NINE, LETTER_A, LETTER_Z] = [0x30, 0x39, 0x61, 0x7a];
+const ZERO = 0x30;
+const NINE = 0x39;
+const LETTER_A = 0x61;
+const LETTER_Z = 0x7a;
 
 /** The keys that one command appends mostly differ in their positions only. */
 let last = { dueMs: -1, revision: -1, text: "" };

@@ -95,7 +95,8 @@ export function atFirstLevel(command: WriteCommand): WriteCommand | undefined {
   }
   if (command.kind !== "transaction") return undefined;
   const compares = command.compares.filter(({ target }) => LEVELS[target] === first);
-  const [success, failure] = [stepsAtFirstLevel(command.success), stepsAtFirstLevel(command.failure)];
+  const success = stepsAtFirstLevel(command.success);
+  const failure = stepsAtFirstLevel(command.failure);
   return compares.length + success.length + failure.length === 0
     ? undefined
     : { ...command, compares, success, failure };

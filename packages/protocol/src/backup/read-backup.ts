@@ -48,8 +48,14 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
 /** (PB3) Compares what the parts hold with what the head says. */
 class ContentCheck {
   readonly #counts: Counts = {
-    ...{ entryCount: 0, keyCount: 0, entryBytes: 0, leaseCount: 0 },
-    ...{ blobCount: 0, blobBytes: 0, documentCount: 0, documentBytes: 0 },
+    entryCount: 0,
+    keyCount: 0,
+    entryBytes: 0,
+    leaseCount: 0,
+    blobCount: 0,
+    blobBytes: 0,
+    documentCount: 0,
+    documentBytes: 0,
   };
   #head: BackupHead | undefined;
   #lastKey = "";

@@ -25,7 +25,8 @@ export function encodeClockRecord({ term, resumedMs, offsetsMs, trustedOffsetMs 
 export function decodeClockRecord(bytes: Uint8Array): ClockRecord {
   const row = decodeRow(bytes, limits.valueBytesMax);
   row.integer("version", VERSION, VERSION);
-  const [term, resumedMs] = [row.integer("term"), row.integer("resumedMs")];
+  const term = row.integer("term");
+  const resumedMs = row.integer("resumedMs");
   const offsets = row.list("offsets", limits.peersMax, (items) => {
     const pair = items.row("offset");
     const offset = [pair.integer("nodeId", 1), pair.integer("offsetMs", Number.MIN_SAFE_INTEGER)] as const;

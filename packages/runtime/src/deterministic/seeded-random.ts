@@ -85,7 +85,8 @@ export class SeededRandom implements Random {
 
   /** The low half of the sum of both words; then the state moves on by rotations of 24, 16 and 37 bits. */
   #next(): number {
-    const [high0, low0] = [this.#word0High, this.#word0Low];
+    const high0 = this.#word0High;
+    const low0 = this.#word0Low;
     const sum = (low0 + this.#word1Low) | 0;
     const mixedHigh = this.#word1High ^ high0;
     const mixedLow = this.#word1Low ^ low0;

@@ -85,7 +85,8 @@ const grantedLeaseCases: readonly KeyValueStoreCase[] = [
     deepEqual(await presentKeys(subject, kept), kept);
   }),
   test("a key is bound only to the lease of its last set", async ({ subject, store, key }) => {
-    const [first, second] = [await grant(subject), await grant(subject)];
+    const first = await grant(subject);
+    const second = await grant(subject);
     await store.write({ kind: "set", key, value, leaseId: first });
     await store.write({ kind: "set", key, value, leaseId: second });
     deepEqual([await boundKeys(subject, first), await boundKeys(subject, second)], [[], [key]]);
@@ -151,7 +152,9 @@ const ownLeaseCases: readonly KeyValueStoreCase[] = [
 
 const transactionCases: readonly KeyValueStoreCase[] = [
   test("a transaction binds keys to leases, and its later operations see this", async ({ subject, store, prefix }) => {
-    const [granted, own, other] = [`${prefix}granted`, `${prefix}own`, `${prefix}other`];
+    const granted = `${prefix}granted`;
+    const own = `${prefix}own`;
+    const other = `${prefix}other`;
     const leaseId = await grant(subject);
     const { revision, results } = await store.write({
       kind: "transaction",

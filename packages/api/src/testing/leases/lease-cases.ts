@@ -69,7 +69,8 @@ const grantCases: readonly KeyValueStoreCase[] = [
 const revokeCases: readonly KeyValueStoreCase[] = [
   test("revoking a lease deletes its keys and no others, at one revision", async ({ subject, store, prefix }) => {
     const [a = "", b = "", other = "", free = ""] = ["a", "b", "other", "free"].map((end) => prefix + end);
-    const [leaseId, otherId] = [await grant(subject), await grant(subject)];
+    const leaseId = await grant(subject);
+    const otherId = await grant(subject);
     await bind(subject, leaseId, [b, a]);
     await bind(subject, otherId, [other]);
     await setAll(subject, [free]);

@@ -24,7 +24,8 @@ export const lifetimeCases: readonly KeyValueStoreCase[] = [
     store,
     prefix,
   }) => {
-    const [bound, timed] = [`${prefix}bound`, `${prefix}timed`];
+    const bound = `${prefix}bound`;
+    const timed = `${prefix}timed`;
     const leaseId = await grant(subject);
     const swap = { kind: "compareAndSwap", value, expected: absent } as const;
     await store.write({ ...swap, key: bound, leaseId });
@@ -42,7 +43,8 @@ export const lifetimeCases: readonly KeyValueStoreCase[] = [
     store,
     prefix,
   }) => {
-    const [bound, timed] = [`${prefix}bound`, `${prefix}timed`];
+    const bound = `${prefix}bound`;
+    const timed = `${prefix}timed`;
     const leaseId = await grant(subject);
     await store.write({ kind: "set", key: bound, value, leaseId });
     await store.write({ kind: "set", key: timed, value, ttlMs: LONG_TTL_MS });

@@ -39,7 +39,8 @@ export const watchCases: readonly KeyValueStoreCase[] = [
     store,
     prefix,
   }) => {
-    const [high, low] = ["\u{1F332}", "\uFFFD"];
+    const high = "\u{1F332}";
+    const low = "\uFFFD";
     await setAll(subject, [`${prefix}d1`, `${prefix}d2`]);
     await using watch = await store.watch({ filter: { kind: "prefix", prefix } });
     const set = (name: string, text: string) => ({ kind: "set", key: prefix + name, value: bytes(text) }) as const;

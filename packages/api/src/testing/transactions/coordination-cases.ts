@@ -50,7 +50,8 @@ const lineCases: readonly KeyValueStoreCase[] = [
   }),
 
   test("a move renames the first keys, and they keep their values and leases", async ({ subject, store, prefix }) => {
-    const [from, to] = [`${prefix}from/`, `${prefix}to/`];
+    const from = `${prefix}from/`;
+    const to = `${prefix}to/`;
     const { leaseId } = await store.write({ kind: "leaseGrant", ttlMs: HOUR_MS });
     await store.write({ kind: "set", key: `${from}a`, value: bytes("leased"), leaseId });
     await setAll(subject, [`${from}b`, `${from}c`, `${to}b`]);
@@ -76,7 +77,8 @@ const lineCases: readonly KeyValueStoreCase[] = [
   }),
 
   test("a move of due keys passes over the rest of each line", async ({ store, prefix }) => {
-    const [high, low] = [`${prefix}1/`, `${prefix}2/`];
+    const high = `${prefix}1/`;
+    const low = `${prefix}2/`;
     await store.write(
       steps(append(high, "later", 2 * HOUR_MS), append(low, "b"), append(low, "late", HOUR_MS), append(high, "a")),
     );
@@ -88,7 +90,8 @@ const lineCases: readonly KeyValueStoreCase[] = [
   }),
 
   test("a refused transaction undoes its moves", async ({ subject, store, prefix }) => {
-    const [from, to] = [`${prefix}a/`, `${prefix}bb/`];
+    const from = `${prefix}a/`;
+    const to = `${prefix}bb/`;
     const longest = from.padEnd(from.length + limits.keyBytesMax - countedLength(subject, from), "z");
     await setAll(subject, [`${from}1`, longest, `${to}1`]);
     const all = async () => (await store.scan({ range: { kind: "prefix", prefix } })).entries;

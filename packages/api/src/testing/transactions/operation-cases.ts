@@ -163,7 +163,8 @@ export const operationCases: readonly KeyValueStoreCase[] = [
     store,
     prefix,
   }) => {
-    const [key, value] = [`${prefix}key`, bytes("value")];
+    const key = `${prefix}key`;
+    const value = bytes("value");
     const set = { kind: "set", key, value } as const;
     const remove = { kind: "delete", key } as const;
     const byPrefix = { kind: "deleteRange", range: { kind: "prefix", prefix } } as const;

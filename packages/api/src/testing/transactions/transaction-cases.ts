@@ -127,7 +127,8 @@ const branchCases: readonly KeyValueStoreCase[] = [
       ["none", [], true],
     ];
     for (const [name, compares, succeeded] of rows) {
-      const [yes, no] = [`${prefix}${name}/yes`, `${prefix}${name}/no`];
+      const yes = `${prefix}${name}/yes`;
+      const no = `${prefix}${name}/no`;
       const result = await store.write({
         kind: "transaction",
         compares,

@@ -82,7 +82,8 @@ export const resultBoundCases: readonly KeyValueStoreCase[] = [
     }
     await Promise.all(batches);
     const range = { kind: "prefix", prefix } as const;
-    const [first = "", last = ""] = [keys[0], keys.at(-1)];
+    const first = keys[0] ?? "";
+    const last = keys.at(-1) ?? "";
     const scan = { kind: "scan", range, limit: limits.scanLimitMax, keysOnly: true } as const;
     await assertTooLarge(subject, { kind: "deleteRange", range });
     await assertTooLarge(subject, transaction({ kind: "deleteRange", range }));

@@ -83,7 +83,8 @@ export async function* deleteInSteps(
   let limit = stepKeys;
   for (;;) {
     const page = await store.scan({ range: { kind: "range", start, end }, limit, keysOnly: true }, options);
-    const [first, last] = [page.entries[0], page.entries.at(-1)];
+    const first = page.entries[0];
+    const last = page.entries.at(-1);
     if (first === undefined || last === undefined) return;
     const result = await deleteIfSmall(store, { kind: "range", start: first.key, end: behind(last.key) }, options);
     // A step of one key always fits.

@@ -15,13 +15,13 @@ const INPUT_PERIOD_MS = 0.5;
 /** So that one stall of the page does not delay the next keystroke. */
 const INPUT_CREDIT_MS = 500;
 
-interface Followed {
+interface ObservedView {
   readonly read: () => object;
   readonly listeners: Set<() => void>;
   /** The snapshot at the last call of the listeners. */
-  told: object | undefined;
+  lastNotified: object | undefined;
   /** The last snapshot that was taken while there were no listeners. */
-  taken: WeakRef<object> | undefined;
+  lastUnobserved: WeakRef<object> | undefined;
 }
 
 /**
@@ -31,7 +31,7 @@ interface Followed {
 export class Notifier {
   readonly #clock: Clock;
   /** Only views with listeners. */
-  readonly #followed = new Set<Followed>();
+  readonly #observedViews = new Set<ObservedView>();
   /** When the rounds so far would have ended if each had taken its period. */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
   /** The same for the rounds of `changedByUser`, which changes from elsewhere must not hold up. */
@@ -46,14 +46,14 @@ export class Notifier {
 
   /** @param read returns the same object until the state changes, and does not throw */
   subscribable<Snapshot extends object>(read: () => Snapshot): Subscribable<Snapshot> {
-    const view: Followed = { read, listeners: new Set(), told: undefined, taken: undefined };
+    const view: ObservedView = { read, listeners: new Set(), lastNotified: undefined, lastUnobserved: undefined };
     return {
       subscribe: (listener) => this.#subscribe(view, listener),
       getSnapshot: () => {
         const snapshot = read();
         if (view.listeners.size === 0) {
-          view.taken = new WeakRef(snapshot);
-        } else if (snapshot !== view.told) {
+          view.lastUnobserved = new WeakRef(snapshot);
+        } else if (snapshot !== view.lastNotified) {
           // The caller is about to show what the listeners do not know yet. They must follow before the next frame.
           this.#schedule(2 * PROMPT_ROUNDS);
         }
@@ -64,12 +64,12 @@ export class Notifier {
 
   /** Call it when a snapshot may have changed. It runs no listener before it returns. */
   changed(): void {
-    if (this.#followed.size > 0 && this.#cancelTimer === undefined) this.#schedule(PROMPT_ROUNDS);
+    if (this.#observedViews.size > 0 && this.#cancelTimer === undefined) this.#schedule(PROMPT_ROUNDS);
   }
 
   /** Runs the listeners before it returns. React resets a field whose state has not changed by the end of its input event. */
   changedByUser(): void {
-    if (this.#followed.size === 0) return;
+    if (this.#observedViews.size === 0) return;
     const startMs = this.#clock.nowMs();
     if (this.#isInRound || this.#inputPaidUntilMs - INPUT_CREDIT_MS > startMs) {
       this.changed();
@@ -81,24 +81,24 @@ export class Notifier {
       Math.max(this.#inputPaidUntilMs, startMs) + Math.max(INPUT_PERIOD_MS, PERIODS_PER_COST * costMs);
   }
 
-  #subscribe(view: Followed, listener: () => void): () => void {
+  #subscribe(view: ObservedView, listener: () => void): () => void {
     if (typeof listener !== "function") throw wrongCall("the listener is not a function", "subscribe(() => …)");
     if (view.listeners.size === 0) {
       const snapshot = view.read();
       // React renders first and subscribes later. It does not always look for a change in between.
-      view.told = view.taken?.deref() ?? snapshot;
-      view.taken = undefined;
-      if (view.told !== snapshot) this.#schedule(2 * PROMPT_ROUNDS);
+      view.lastNotified = view.lastUnobserved?.deref() ?? snapshot;
+      view.lastUnobserved = undefined;
+      if (view.lastNotified !== snapshot) this.#schedule(2 * PROMPT_ROUNDS);
     }
     // The same function may be subscribed twice.
     const subscribed = bindToContext(() => listener());
     view.listeners.add(subscribed);
-    this.#followed.add(view);
+    this.#observedViews.add(view);
     return () => {
       if (!view.listeners.delete(subscribed) || view.listeners.size > 0) return;
-      view.told = undefined;
-      this.#followed.delete(view);
-      if (this.#followed.size === 0) this.#stopTimer();
+      view.lastNotified = undefined;
+      this.#observedViews.delete(view);
+      if (this.#observedViews.size === 0) this.#stopTimer();
     };
   }
 
@@ -129,10 +129,10 @@ export class Notifier {
 
   /** @returns whether a view had changed */
   #callListeners(): boolean {
-    const changed = [...this.#followed].filter((view) => {
-      const { told } = view;
-      view.told = view.read();
-      return view.told !== told;
+    const changed = [...this.#observedViews].filter((view) => {
+      const { lastNotified } = view;
+      view.lastNotified = view.read();
+      return view.lastNotified !== lastNotified;
     });
     this.#isInRound = true;
     for (const { listeners } of changed) {

@@ -29,7 +29,7 @@ export class UpdateCall {
   readonly options: UpdateCallOptions;
   readonly expiresAtMs: number | undefined;
   /** How often the key changed between the read and the write. */
-  lostCount = 0;
+  conflictCount = 0;
   /** It is written without other calls, so that a refusal of its value is its own. */
   isAlone = false;
   /** A write with its change is on the way. */
@@ -73,7 +73,7 @@ export class UpdateCall {
   };
 
   #expire(deadlineMs: number): void {
-    const details = { deadlineMs, conflictCount: this.lostCount, outcome: this.#outcome() };
+    const details = { deadlineMs, conflictCount: this.conflictCount, outcome: this.#outcome() };
     this.fail(new AspenError("timeout", `the update did not end within ${deadlineMs} ms`, { details }));
   }
 

@@ -23,7 +23,7 @@ const ROUND_CALLBACKS_MS = 50;
 /** The other calls wait this long for a callback. */
 const CALLBACK_PATIENCE_MS = 1_000;
 /** For calls without a deadline. */
-const LOSSES_MAX = 100;
+const CONFLICTS_MAX = 100;
 const BACKOFF_MS_MAX = 250;
 
 type Steps = Map<UpdateCall, Step>;
@@ -33,7 +33,7 @@ export class UpdateQueue {
   readonly #onIdle: () => void;
   readonly #add: (call: UpdateCall) => void;
   #waiting: UpdateCall[] = [];
-  #lossesInARow = 0;
+  #conflictsInARow = 0;
 
   /** @param add returns a call to the queue of its key, which may be another one by then */
   constructor(environment: StoreEnvironment, add: (call: UpdateCall) => void, onIdle: () => void) {
@@ -54,15 +54,15 @@ export class UpdateQueue {
     for (let calls = this.#take(); calls[0] !== undefined; calls = this.#take()) {
       const startMs = clock.nowMs();
       const round = new Set(calls);
-      const isLost = await this.#round(calls[0], round).catch((error: unknown) => {
+      const isConflict = await this.#round(calls[0], round).catch((error: unknown) => {
         for (const call of round) call.fail(error);
         return false;
       });
       this.#waiting = [...round].filter((call) => !call.isEnded).concat(this.#waiting);
-      this.#lossesInARow = isLost ? this.#lossesInARow + 1 : 0;
-      if (!isLost) continue;
+      this.#conflictsInARow = isConflict ? this.#conflictsInARow + 1 : 0;
+      if (!isConflict) continue;
       // In units of the round's own time, which suits any network, and does not wait for a test's clock that stands still.
-      const windowMs = Math.min(BACKOFF_MS_MAX, (clock.nowMs() - startMs) * 2 ** Math.min(this.#lossesInARow, 20));
+      const windowMs = Math.min(BACKOFF_MS_MAX, (clock.nowMs() - startMs) * 2 ** Math.min(this.#conflictsInARow, 20));
       const delayMs = random.below(Math.floor(windowMs) + 1);
       if (delayMs > 0) await sleep(clock, delayMs);
     }
@@ -94,7 +94,7 @@ export class UpdateQueue {
     if (writers.some((call) => call.isEnded)) return false; // (AU3)
     if (bytes !== undefined) {
       const outcome = await this.#write(writers, swapOf(first, entry, bytes), first);
-      if (outcome === "conflict") for (const call of steps.keys()) lose(call);
+      if (outcome === "conflict") for (const call of steps.keys()) countConflict(call);
       if (outcome !== "ok") return outcome === "conflict";
     }
     for (const [call, { settle }] of steps) call.end(settle);
@@ -180,7 +180,8 @@ export class UpdateQueue {
 }
 
 function canShare(first: UpdateCall, other: UpdateCall): boolean {
-  const [left, right] = [first.options.lifetime, other.options.lifetime];
+  const left = first.options.lifetime;
+  const right = other.options.lifetime;
   const isSame =
     left.ttlMs === right.ttlMs &&
     left.expiresAt === right.expiresAt &&
@@ -207,14 +208,14 @@ function takeLateStep(call: UpdateCall, state: State): Step | undefined {
   if (late === undefined) return undefined;
   call.late = undefined;
   if (isSameBytes(late.state, state)) return late.step;
-  lose(call);
+  countConflict(call);
   return undefined;
 }
 
-function lose(call: UpdateCall): void {
-  call.lostCount += 1;
-  if (call.lostCount < LOSSES_MAX || call.expiresAtMs !== undefined) return;
-  const message = `the key changed during each of ${LOSSES_MAX} attempts to update it. The callback must not write the key; with deadlineMs, the call tries until then`;
-  const details = { key: call.options.key, conflictCount: call.lostCount, outcome: "not_applied" };
+function countConflict(call: UpdateCall): void {
+  call.conflictCount += 1;
+  if (call.conflictCount < CONFLICTS_MAX || call.expiresAtMs !== undefined) return;
+  const message = `the key changed during each of ${CONFLICTS_MAX} attempts to update it. The callback must not write the key; with deadlineMs, the call tries until then`;
+  const details = { key: call.options.key, conflictCount: call.conflictCount, outcome: "not_applied" };
   call.fail(new AspenError("conflict", message, { details }));
 }

@@ -81,7 +81,8 @@ export async function addClaim<Done>(
 
 /** A command of root that is killed must not leave a file that the service cannot open. */
 function giveToOwner(path: string, descriptor: number): void {
-  const [file, { uid, gid }] = [fstatSync(descriptor), statSync(dirname(path))];
+  const file = fstatSync(descriptor);
+  const { uid, gid } = statSync(dirname(path));
   try {
     if (file.uid === 0 && uid !== 0 && file.nlink === 1 && file.size === 0) fchownSync(descriptor, uid, gid);
   } catch (error) {

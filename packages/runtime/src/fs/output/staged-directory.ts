@@ -81,7 +81,8 @@ async function moveEntries(from: string, to: string): Promise<void> {
   for (const { name } of directories) await moveDirectory(join(from, name), join(to, name));
   const files = entries.filter((entry) => !entry.isDirectory());
   await forEach(files, async ({ name }) => {
-    const [source, target] = [join(from, name), join(to, name)];
+    const source = join(from, name);
+    const target = join(to, name);
     const isReplaced = (await ifPresent(lstat(target)))?.isFile() === true;
     const move = isReplaced ? placeFile(source, target, {}) : renameOver(source, target);
     if (!(await succeeds(move, ["EXDEV"]))) await copyToOtherDisk(source, target);
