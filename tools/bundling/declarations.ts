@@ -25,8 +25,12 @@ export async function writeDeclarations(targets: readonly WorkspacePackage[]): P
   const folders = typed.some((folder) => WITH_INLINED_TYPES.includes(folder)) ? [...typed, "packages/*"] : typed;
   const compiled = mkdtempSync(join(MODULES, ".declarations-"));
   const compilerOptions = {
-    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
-    ...{ rootDir: ROOT_DIRECTORY, outDir: compiled },
+    noEmit: false,
+    noCheck: true,
+    declaration: true,
+    emitDeclarationOnly: true,
+    rootDir: ROOT_DIRECTORY,
+    outDir: compiled,
   };
   try {
     const include = folders.map((folder) => `../../${folder}/src`);

@@ -3,12 +3,13 @@
  * copy of each module. Each chunk also exists as CommonJS, for loaders that cannot require an ES module, such as Jest's.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { build, transform, type Plugin } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { anyRealm } from "./any-realm.ts";
 import { BUNDLE_OPTIONS, COMPACT, INSTALLED_PACKAGES } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
+import { chunkNames, withChunkNames } from "./chunk-names.ts";
 import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { reexportOf } from "./reexport.ts";
@@ -41,7 +42,12 @@ export async function bundleLibrary(entryPoints: Readonly<Record<string, string>
   if (problems.length > 0) throw new Error(`the library cannot be bundled:\n${problems.join("\n")}`);
   mkdirSync(output, { recursive: true });
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
-  await Promise.all(outputFiles.map(({ path, text }) => writeBothFormats(path, withClassNames(text))));
+  const names = chunkNames(metafile.outputs, "client");
+  await Promise.all(
+    outputFiles.map(({ path, text }) =>
+      writeBothFormats(join(output, names.get(basename(path, ".js")) ?? ""), withClassNames(text), names),
+    ),
+  );
 }
 
 function builtOf(source: string): string {
@@ -54,16 +60,17 @@ function withClassNames(code: string): string {
   return code.replaceAll(/\b_([A-Z]\w+)/g, (whole, name: string) => (names.has(name) ? name : whole));
 }
 
-async function writeBothFormats(path: string, text: string): Promise<void> {
-  writeFileSync(path, text);
-  const { code } = await transform(text.replaceAll(/("\.\/[\w.-]+-[A-Z\d]{8}|"\.\/aspen\.[\w.-]+)\.js"/g, '$1.cjs"'), {
+/** @param path where to write the chunk, without the extension */
+async function writeBothFormats(path: string, text: string, names: ReadonlyMap<string, string>): Promise<void> {
+  writeFileSync(`${path}.js`, withChunkNames(text, names, "js"));
+  const { code } = await transform(withChunkNames(text, names, "cjs"), {
     ...COMPACT,
     format: "cjs",
     supported: { "dynamic-import": false },
     define: { "import.meta": "importMeta" },
     banner: `"use strict";const importMeta={url:require("node:url").pathToFileURL(__filename).href,filename:__filename};`,
   });
-  writeFileSync(path.replace(/\.js$/, ".cjs"), code);
+  writeFileSync(`${path}.cjs`, code);
 }
 
 /** Here the packages are at hand of which others contain a part. */

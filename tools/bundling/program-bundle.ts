@@ -1,12 +1,13 @@
 /**
  * The one recipe for the programs of `apps`. Their packages, the installation from git and the tests all use it.
  */
-import { rmSync, writeFileSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS, COMPACT } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
+import { chunkNames, withChunkNames } from "./chunk-names.ts";
 import { bundleCommandLine } from "./command-line-bundle.ts";
 import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { licenseTexts } from "./license-texts.ts";
@@ -44,7 +45,7 @@ export async function bundleProgram(program: Program, output: string): Promise<v
 }
 
 async function bundleModules(entryPoints: EntryPoints, output: string): Promise<Metafile> {
-  const { metafile } = await build({
+  const { metafile, outputFiles } = await build({
     ...BUNDLE_OPTIONS,
     ...COMPACT,
     entryPoints,
@@ -53,6 +54,7 @@ async function bundleModules(entryPoints: EntryPoints, output: string): Promise<
     splitting: true,
     banner: { js: REQUIRE },
     plugins: [withScriptTexts, ...FOR_LIBRARIES],
+    write: false,
   });
   const names = Object.keys(entryPoints).map((name) => `${name}.js`);
   const paths = Object.keys(metafile.outputs);
@@ -60,6 +62,13 @@ async function bundleModules(entryPoints: EntryPoints, output: string): Promise<
     metafile,
     paths.filter((path) => names.includes(basename(path))),
   );
-  for (const path of paths) if (!(path in reached)) rmSync(resolve(ROOT_DIRECTORY, path));
+  const newNames = chunkNames(reached);
+  mkdirSync(output, { recursive: true });
+  for (const { path, text } of outputFiles) {
+    const name = newNames.get(basename(path, ".js"));
+    if (name === undefined) continue;
+    const mode = text.startsWith("#!") ? 0o777 : 0o666;
+    writeFileSync(join(output, `${name}.js`), withChunkNames(text, newNames, "js"), { mode });
+  }
   return metafile;
 }
