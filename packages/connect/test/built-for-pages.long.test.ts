@@ -13,7 +13,7 @@ import { createSystemRandom } from "@aspenjs/runtime/system";
 import { build, type BuildOptions } from "esbuild";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { buildCode } from "../../../tools/bundling/build-packages.ts";
-import { readWorkspace, ROOT_DIRECTORY } from "../../../tools/workspace/workspace.ts";
+import { readWorkspace, ROOT_DIRECTORY } from "@aspenjs/workspace";
 
 const PACKAGES = /^packages\/(api|blobs|client|codec|connect|coordination|protocol|runtime|transport)$/;
 const ASSERTION = "a write that is sent has a number";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { open, type OpenOptions } from "../src/index.ts";
 
-export { freePorts } from "../../../tools/workspace/free-ports.ts";
+export { freePorts } from "@aspenjs/workspace/free-ports";
 
 export const SECRET = "a passphrase that is long enough for a test";
 

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../../tools/workspace/free-ports.ts";
+import { freePorts } from "@aspenjs/workspace/free-ports";
 
 const COUNT = 3_000;
 

@@ -6,7 +6,7 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { build } from "esbuild";
 import { withScriptTexts } from "../../../../tools/bundling/script-text.ts";
-import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../../../../tools/workspace/workspace.ts";
+import { ROOT_DIRECTORY, SOURCE_CONDITION } from "@aspenjs/workspace";
 import { EXAMPLE, PROGRAM } from "./setups.ts";
 
 const NATIVE = ["better-sqlite3", "lmdb", "@chainsafe/libp2p-quic"];

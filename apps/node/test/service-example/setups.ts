@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseAllDocuments } from "yaml";
-import { ROOT_DIRECTORY } from "../../../../tools/workspace/workspace.ts";
+import { ROOT_DIRECTORY } from "@aspenjs/workspace";
 
 export const EXAMPLE = "examples/service";
 
