@@ -8,7 +8,7 @@ import { runProgram } from "./servers.ts";
 /** Nodes with default settings, which are removed with their files by `stop`, or when this process exits. */
 export class AspenCluster {
   readonly processes: ProcessCluster;
-  /** Leaves the data directories behind. */
+  /** Whether the data directories remain after the cluster has stopped. */
   isKept = false;
   readonly #cleanUp = cleanUpOnExit(() => {
     if (this.isKept) return;
@@ -46,12 +46,14 @@ export class AspenCluster {
     return this.nodes.map(({ pid }) => pid);
   }
 
-  /** @param node the only one that the client talks to */
+  /** Connects a client. If a node is given, the client talks only to that node. */
   connect(deadlineMs: number, node?: NodeProcess): Promise<AspenClient> {
     return this.processes.connect({ deadlineMs, ...(node && { endpoint: node.address }) });
   }
 
-  /** Runs `aspen` or `aspen-node` in the directory of the cluster. The build takes the place of the named source. */
+  /**
+   * Runs `aspen` or `aspen-node` in the cluster's directory. It names the source, but a preloaded hook runs the build.
+   */
   run(program: "cli" | "node", words: readonly string[], output: { readonly stdout?: number } = {}): Promise<string> {
     const main = fileURLToPath(new URL(`../../../apps/${program}/src/main.ts`, import.meta.url));
     const env = program === "cli" ? { ...process.env, ASPEN_TICKET: this.processes.ticket() } : process.env;

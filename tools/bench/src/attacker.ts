@@ -9,7 +9,7 @@ import { answerOrders } from "./child-worker.ts";
 
 type Attack = (address: string) => Promise<void>;
 export type AttackOrder = "attack" | "rest";
-/** Since the process started. `turnedAway` counts attempts that ended before a session existed. */
+/** The counts since the process started. `turnedAway` counts attempts that ended before a session existed. */
 export type AttackReport = typeof counts;
 
 const MANNERS: readonly SocketManner[] = ["silent", "garbage", "dribbling"];
@@ -24,7 +24,7 @@ const counts = { halfOpenConnections: 0, hugeFrames: 0, requestsWithoutTicket: 0
 let isAttacking = false;
 let running: Promise<unknown> = Promise.resolve();
 
-/** One round of each kind. */
+/** The kinds of attack. Each function runs one round against one node. */
 const ATTACKS: Readonly<Record<string, Attack>> = {
   halfOpenConnections: async (address) => {
     const manners = repeat(HALF_OPEN_PER_NODE, (position) => MANNERS[position % MANNERS.length] ?? "silent");

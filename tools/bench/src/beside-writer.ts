@@ -20,22 +20,22 @@ interface Disturbance {
   /** Runs until `isOver` returns true. */
   readonly run: (isOver: () => boolean) => Promise<void>;
   /**
-   * Called after each phase, while nothing is written. It decides how long the same writes continue before the first
-   * and after the last disturbance. @returns for those phases: whether to stop
+   * Is called after each phase, while nothing is written. The phases `before` and `afterwards` are repeated until it
+   * returns true, up to a limit. For other phases its result is ignored.
    */
   readonly observe?: (kind: PhaseKind) => Promise<boolean>;
 }
 
 const VALUE = new Uint8Array(256).fill(120);
 const PAIRS_PER_WRITE = 500;
-/** A phase before or after the rounds. It has more callers, so that it takes seconds. */
+/** The writes of one phase before or after the measured rounds. Many callers share them, so that it takes seconds. */
 const SETTLING_WRITES = 10_000;
 const SETTLING_CALLERS = 256;
 const SETTLING_PHASES_MAX = 20;
 
 /**
- * One closed-loop writer throughout, and the disturbance in every second phase: the difference is what it costs the
- * writer. Prints the latencies of both.
+ * Measures what a disturbance costs a writer. The writer runs throughout, and the disturbance runs in every second
+ * phase. Prints the writer's latencies with and without it.
  */
 export async function measureBesideWriter(
   store: KeyValueStore,

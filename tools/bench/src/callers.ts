@@ -6,7 +6,10 @@ export function inParallel<Result>(count: number, task: (position: number) => Pr
   return Promise.all(repeat(count, task));
 }
 
-/** Hands out the positions below the count in order. A caller takes the next batch when its last one is done. */
+/**
+ * Passes the numbers from 0 to `count - 1` to `send` in batches. Each of the concurrent callers takes the next batch
+ * when its last one is done.
+ */
 export async function inBatches(
   { count, size, callers = 1 }: { readonly count: number; readonly size: number; readonly callers?: number },
   send: (positions: readonly number[]) => Promise<unknown>,

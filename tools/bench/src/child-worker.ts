@@ -15,7 +15,7 @@ export class ChildWorker<Order extends object | string, Answer> {
 
   async ask(order: Order, timeoutMs?: number): Promise<Answer> {
     const { signal } = this.#ended;
-    // A late answer could be taken for that of the next order.
+    // A timeout stops the process, because its late answer could be mistaken for the answer to the next order.
     const giveUp = (): void => void this.stop(`has not answered within ${timeoutMs} ms`);
     const timer = timeoutMs === undefined ? undefined : setTimeout(giveUp, timeoutMs);
     if (this.process.connected) this.process.send(order);
@@ -28,13 +28,15 @@ export class ChildWorker<Order extends object | string, Answer> {
     return reply.answer;
   }
 
-  /** @param reason completes the error of an order that is under way */
+  /** Kills the process. The reason becomes part of the error of a pending `ask`. */
   async stop(reason = "was stopped"): Promise<void> {
     this.#ended.abort(reason);
     if (this.process.kill("SIGKILL")) await once(this.process, "exit");
   }
 
-  /** The process exits by itself, so that `--cpu-prof` in `NODE_OPTIONS` works. */
+  /**
+   * Lets the process exit by itself instead of killing it, so that `--cpu-prof` in `NODE_OPTIONS` writes its profile.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     if (this.#ended.signal.aborted || !this.process.connected) return;
     this.process.disconnect();

@@ -19,12 +19,12 @@ export interface LoopReport {
   readonly p99Ms: number;
   readonly serverCpuUsPerOp: number;
   readonly clientCpuUsPerOp: number;
-  /** Those of the warm-up too. */
+  /** The number of failed operations, including those of the warm-up. */
   readonly errors: number;
   readonly firstError: string | undefined;
 }
 
-/** An operation that fails at once must not keep the event loop from everything else. */
+/** A caller pauses after an error, so that an operation that fails at once cannot starve the event loop. */
 const PAUSE_AFTER_ERROR_MS = 20;
 
 /** Each caller sends its next operation when the last one is answered, or after a pause. */

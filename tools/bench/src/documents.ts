@@ -1,4 +1,4 @@
-/** What three nodes need for many documents, of which 100 are in use. */
+/** Measures the resources that three nodes need for many documents, of which 100 are in use. */
 import { readdirSync, statSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -56,7 +56,7 @@ export const documentsCommand = new Command("documents")
     printTable(head, rows);
   });
 
-/** A run takes an hour, and a later step may fail. */
+/** Prints the figures of a step at once, because a run takes an hour and a later step may fail. */
 function shown(figures: Figures): Figures {
   console.error(JSON.stringify(figures));
   return figures;
@@ -80,7 +80,10 @@ async function grow(cluster: AspenCluster, from: number, count: number, writtenM
   };
 }
 
-/** After a restart of each node, and a rest, a client of each reads the documents that are in use every 3 s. */
+/**
+ * Restarts each node, and measures the nodes while idle. It then measures them while one client for each node reads 100
+ * documents every 3 s.
+ */
 async function rest(cluster: AspenCluster, seconds: number): Promise<Figures> {
   await awaitEqual(cluster);
   await cluster.processes.disconnectAll();
@@ -118,7 +121,10 @@ async function rest(cluster: AspenCluster, seconds: number): Promise<Figures> {
   return figures;
 }
 
-/** A write is answered when two nodes have it. The work of the third is not part of the rest. */
+/**
+ * Waits until all nodes have the same number of document files. A write is answered once two nodes have it, and the
+ * third node's catching up must not count as idle load.
+ */
 async function awaitEqual(cluster: AspenCluster): Promise<void> {
   const signal = AbortSignal.timeout(DEADLINE_MS);
   const fileCountOf = ({ options }: NodeProcess): number =>
@@ -126,13 +132,16 @@ async function awaitEqual(cluster: AspenCluster): Promise<void> {
   while (new Set(cluster.nodes.map(fileCountOf)).size > 1) await sleep(2_000, undefined, { signal });
 }
 
-/** Lists open no document, so the member has to find the changes by itself. */
+/**
+ * Measures how a restarted node catches up on 100 changed documents. Progress is read by listing, which opens no
+ * document, so the node has to find the changes by itself.
+ */
 async function catchUp(cluster: AspenCluster): Promise<Figures> {
   const node = cluster.processes.node(AWAY);
   await node.kill();
   const writer = await cluster.connect(DEADLINE_MS, cluster.processes.node(1));
   await forNames(0, IN_USE, (name) => writer.documents.open(name).put("text", TEXT));
-  // The others close their copies.
+  // This pause lets the other nodes close their idle replicas of the documents.
   await sleep(7_000);
   const expected = await fingerprintsAt(writer);
   await node.start();

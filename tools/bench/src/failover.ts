@@ -17,7 +17,9 @@ export const failoverCommand = new Command("failover")
     await measureFailover("SIGSTOP", runs);
   });
 
-/** One closed-loop writer while the leader is killed again and again; its longest pause after each kill is the gap. */
+/**
+ * Kills or stops the leader repeatedly under one continuous writer, and reports the writer's longest pause each time.
+ */
 async function measureFailover(signal: Signal, runs: number): Promise<void> {
   await using cluster = await AspenCluster.start();
   const client = await cluster.connect(30_000);

@@ -34,7 +34,7 @@ function measureSync(path: string): number {
   return Math.round((count * 1_000) / (performance.now() - startMs));
 }
 
-/** Batches per second, one after the other. */
+/** Returns how many batches a second the log store appends and syncs, one after the other. */
 async function measureLog(directory: string, batchEntries: number): Promise<number> {
   const opened = await openSegmentLogStore({ directory, storeId: "floor" });
   if (opened.kind === "fault") throw new Error(opened.fault.message);

@@ -9,12 +9,12 @@ const VALUE_BYTES = 256;
 const VALUE_COUNT = 64;
 
 export const keys = Array.from({ length: KEY_COUNT }, (_, position) => `k/${String(position).padStart(5, "0")}`);
-/** ASCII, so that they can also be read as text. */
+/** Random values. They are ASCII, so that they can also be read as text. */
 export const values = Array.from({ length: VALUE_COUNT }, () =>
   crypto.getRandomValues(new Uint8Array(VALUE_BYTES)).map((byte) => byte & 0x7f),
 );
 
-/** A pair for each position below the number of keys. */
+/** Returns the key at this position of `keys`, with a random value. */
 export function pairAt(position: number): { key: string; value: Uint8Array } {
   return { key: keys[position] ?? "", value: pick(values) };
 }

@@ -37,7 +37,8 @@ await program
   .addCommand(expressCommand)
   .addCommand(fleetCommand)
   .addCommand(browserCommand)
-  // Users run a build. From the sources, a node needs 30 MiB more, and twice the time to start.
+  // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
+  // fast.
   .hook("preAction", (_, command) =>
     ["browser", "build", "embedded", "express", "jobs", "paired"].includes(command.name())
       ? undefined

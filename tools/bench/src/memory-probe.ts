@@ -4,7 +4,7 @@
  */
 export interface MemorySample {
   readonly samples: number;
-  /** Objects and buffers that are still in use. */
+  /** The size of the objects and buffers that are still in use. */
   readonly heldBytes: number;
   /** Memory of the process, with what V8 keeps for later. */
   readonly residentBytes: number;

@@ -13,7 +13,7 @@ export function cpuUsOf(pids: readonly number[]): number {
   return ticks * CLOCK_TICK_US;
 }
 
-/** The same for this process, and finer. */
+/** Returns the user and system time of this process, with a finer resolution than `cpuUsOf`. */
 export function ownCpuUs(): number {
   const { user, system } = process.cpuUsage();
   return user + system;

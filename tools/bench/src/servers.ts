@@ -18,7 +18,8 @@ export async function runProgram(
   [program = "", ...words]: readonly string[],
   { stdout, ...options }: Pick<SpawnOptions, "cwd" | "env"> & { readonly stdout?: number } = {},
 ): Promise<string> {
-  // The option `timeout` would keep this process alive for that long if the program is missing.
+  // A signal sets the time limit, because spawn's option `timeout` would keep this process alive if the program is
+  // missing.
   const signal = AbortSignal.timeout(RUN_MS_MAX);
   const child = spawn(program, words, { ...options, stdio: ["ignore", stdout ?? "pipe", "pipe"], signal });
   const kill = cleanUpOnExit(() => child.kill("SIGKILL"));
@@ -64,14 +65,14 @@ export class Servers {
   readonly #processes: ChildProcess[] = [];
   /** The working directory of the processes. */
   readonly directory = this.#folder.path;
-  /** The end of what they have printed. */
+  /** The last characters that the processes have printed. */
   log = "";
 
   constructor(program: string) {
     this.#program = program;
   }
 
-  /** Whether none has ended, apart from those that this process has killed. */
+  /** Whether all processes still run, not counting those that this process has killed. */
   get isRunning(): boolean {
     return this.#processes.every(({ killed, exitCode, signalCode }) => killed || (exitCode ?? signalCode) === null);
   }

@@ -22,7 +22,7 @@ export const sqlCommand = new Command("sql")
     console.log(`${queryMs.length} queries, p50 ${quantile(queryMs, 0.5).toFixed(1)} ms`);
   });
 
-/** One query after another, and at least one. */
+/** Runs the query at least once, and repeats it until `isOver` returns true. */
 async function queryUntil(sql: SqlStore, isOver: () => boolean, latenciesMs: number[]): Promise<void> {
   do {
     const startMs = performance.now();

@@ -13,7 +13,7 @@ export function quantile(values: readonly number[], share: number): number {
   return quantileOfSorted(Float64Array.from(values).sort(), share);
 }
 
-/** Rounded to two decimals. */
+/** Returns the median, the 99th percentile and the maximum, rounded to two decimals. */
 export function latencyOf(latenciesMs: readonly number[]): { p50Ms: number; p99Ms: number; maxMs: number } {
   const sorted = Float64Array.from(latenciesMs).sort();
   const at = (share: number): number => Math.round(quantileOfSorted(sorted, share) * 100) / 100;

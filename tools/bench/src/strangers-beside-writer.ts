@@ -13,7 +13,7 @@ import { printTable } from "./table.ts";
 
 interface PhaseMemory {
   readonly kind: PhaseKind;
-  /** At the end of the phase, of each node. */
+  /** The memory of each node at the end of the phase. */
   readonly nodes: readonly MemorySample[];
 }
 
@@ -21,7 +21,7 @@ const MEMORY_PROBE_FLAGS = ["--expose-gc", `--import=${new URL("./memory-probe.t
 const POLL_MS = 50;
 /** Time for calls that are under way to end. */
 const SETTLE_MS = 1_000;
-/** Memory is level when the nodes have grown by no more than this over the last phases, on average. */
+/** Memory counts as stable when the average node has grown by less than `LEVEL_BYTES_MAX` over this many phases. */
 const LEVEL_PHASES = 4;
 const LEVEL_BYTES_MAX = MIB;
 const PHASE_NAMES = {
@@ -70,7 +70,7 @@ async function measureFloods(flags: Omit<BesideWriterOptions, "keys">): Promise<
   printMemory(phases);
 }
 
-/** Collects the node's garbage first. */
+/** Makes the node collect its garbage, and returns the memory that it then reports. */
 async function memoryOf(node: NodeProcess): Promise<MemorySample> {
   await sleep(SETTLE_MS);
   const before = lastSample(node)?.samples ?? 0;

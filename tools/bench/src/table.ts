@@ -1,4 +1,4 @@
-/** A number is shown as a whole one. */
+/** A cell of a table. A number is rounded to an integer for display. */
 export type Cell = string | number | undefined;
 
 export const MISSING = "–";
@@ -11,7 +11,7 @@ export function formatRatio(ours: number | undefined, theirs: number | undefined
   return ours === undefined || theirs === undefined ? MISSING : (ours / theirs).toFixed(2);
 }
 
-/** Markdown in the layout of the formatter, or nothing if there are no rows. */
+/** Returns a Markdown table, laid out as the formatter would, or an empty string if there are no rows. */
 export function renderTable(head: readonly string[], rows: readonly (readonly Cell[])[]): string {
   if (rows.length === 0) return "";
   const body = rows.map((row) => row.map(formatCell));

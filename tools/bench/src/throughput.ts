@@ -22,7 +22,7 @@ interface ThroughputFlags {
   readonly beside?: string;
 }
 
-/** A closed loop of this many callers. The benchmark of another system leaves out what it does not measure. */
+/** The result for one mode and number of callers. Another system's benchmark leaves out what it does not measure. */
 interface Point {
   readonly system: string;
   readonly mode: Mode;
@@ -30,16 +30,16 @@ interface Point {
   readonly opsPerSecond: number;
   readonly p50Ms?: number;
   readonly p99Ms?: number;
-  /** All server processes together. */
+  /** The CPU time per operation, of all server processes together. */
   readonly serverCpuUsPerOp?: number;
   readonly clientCpuUsPerOp?: number;
   readonly rssMiB?: readonly number[];
   readonly errors?: number;
 }
 
-/** Before each point. */
+/** How long each load runs before its measurement starts. */
 const LEAD_MS = 2_000;
-/** What runs once for many callers runs often for few, so the engine compiles both kinds of load. */
+/** The warm-up uses many callers and few, because each makes other code hot for the JIT compiler. */
 const WARM_UP_CALLERS = [256, 16, 1];
 
 export const throughputCommand = new Command("throughput")
@@ -57,7 +57,7 @@ export const throughputCommand = new Command("throughput")
     if (flags.beside !== undefined) printRatios(ours, await printPoints(runBeside(flags.beside)));
   });
 
-/** A fresh cluster of real processes, one client process, every mode at every number of callers. */
+/** Starts a cluster of real processes, and measures every mode at every number of callers from one client. */
 async function* measurePoints(flags: ThroughputFlags): AsyncGenerator<Point> {
   await using cluster = await AspenCluster.start(flags.nodes);
   const { store } = await cluster.connect(30_000);
@@ -81,8 +81,8 @@ async function* measurePoints(flags: ThroughputFlags): AsyncGenerator<Point> {
 }
 
 /**
- * The client is one process that measures several points. Without this, the garbage of one point is collected during
- * the next one, and doubles the client's time per operation there.
+ * Collects garbage between measurements. Otherwise the garbage of one measurement is collected during the next, and
+ * doubles the client's time per operation there.
  */
 function collectGarbage(): void {
   setFlagsFromString("--expose-gc");

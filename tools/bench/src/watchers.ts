@@ -10,16 +10,16 @@ import { latencyOf, sum } from "./statistics.ts";
 interface WatchersFlags {
   readonly watchers: number;
   readonly writes: number;
-  /** Processes are slow right after their start. */
+  /** The seconds of unmeasured load at first, because processes are slow right after their start. */
   readonly warmUp: number;
   readonly seconds: number;
   readonly clients: number;
 }
 
 interface Follower {
-  /** The last version of its key that it received. */
+  /** The last version of the watched key that this watcher has received. */
   lastVersion: number;
-  /** Versions of its key that it missed or received twice. */
+  /** How often this watcher has missed a version of its key, or received one twice. */
   faults: number;
 }
 
@@ -90,7 +90,8 @@ async function follow(store: KeyValueStore, number: number, latenciesMs: number[
       }
     }
   })().catch(() => {
-    // After the cluster was closed this is expected; before that it is a fault.
+    // The watch is expected to fail once the cluster is closed, and by then the faults have been read. An earlier
+    // failure counts.
     follower.faults += 1;
   });
   return follower;

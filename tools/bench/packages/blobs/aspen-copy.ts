@@ -24,7 +24,7 @@ export async function serve(directory: string, file: string): Promise<string> {
   return `${transport.localPeerId} ${transport.addresses[0] ?? ""} ${hash}`;
 }
 
-/** The result has the round trips of small requests that ran during the copy. */
+/** Returns a function that fetches the blob, and resolves to the latencies of small requests sent meanwhile. */
 export async function fetch(directory: string, address: string): Promise<() => Promise<readonly number[]>> {
   const { exchange, transport } = await createNode(directory);
   const [peerId = "", peerAddress = "", hash = ""] = address.split(" ");

@@ -1,4 +1,4 @@
-/** Usage: copy-node MODULE DIRECTORY FILE [ADDRESS]. One side of a copy, which takes orders from `copy.bench.ts`. */
+/** The sending or the receiving process of `copy.bench.ts`. Its arguments are `MODULE DIRECTORY FILE [ADDRESS]`. */
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { answerOrders } from "../../src/child-worker.ts";
 import { ownCpuUs } from "../../src/process-usage.ts";
@@ -11,12 +11,12 @@ interface CopySystem {
   fetch(directory: string, address: string, target: string): Promise<() => Promise<readonly number[] | undefined>>;
 }
 
-/** What one side used since it began to watch. */
+/** The resources that the sender or the receiver has used since its measurement began. */
 export interface SideFigures {
   readonly cpuSeconds: number;
   readonly grownMiB: number;
   readonly delayP99Ms: number;
-  /** The same without the time that the machine gave to other processes: what this one did between two ticks. */
+  /** The p99 of this thread's CPU time between two timer ticks. Unlike the delay, it leaves out other processes. */
   readonly busyP99Ms: number;
 }
 
@@ -50,7 +50,7 @@ function watch(): () => SideFigures {
     return {
       cpuSeconds: (ownCpuUs() - startUs) / 1e6,
       grownMiB: peakMiB - idleMiB,
-      // The histogram has the time from one tick to the next.
+      // The histogram holds the whole time between two ticks, so the tick's interval is subtracted.
       delayP99Ms: delay.percentile(99) / 1e6 - TICK_MS,
       busyP99Ms: quantile(busyMs, 0.99),
     };

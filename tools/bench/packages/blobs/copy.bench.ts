@@ -31,7 +31,7 @@ const RIVALS = join(tmpdir(), "aspen-blob-rivals");
 const [mebibytes = "1024", rounds = "1", ...chosen] = process.argv.slice(2);
 const systems = chosen.length > 0 ? chosen : ["libp2p", "aspen", "helia", "hypercore"];
 
-/** Their packages are not dependencies of this repository. */
+/** Installs the compared systems into a temporary folder, because they are not dependencies of this repository. */
 async function installRivals(): Promise<void> {
   await cp(fileURLToPath(new URL("./rivals", import.meta.url)), RIVALS, { recursive: true });
   if (existsSync(join(RIVALS, "node_modules", "helia"))) return;

@@ -1,4 +1,4 @@
-/** Two files with the same entries. */
+/** Aspen's part of `reconciliation.bench.ts`: two replicas of a document, in SQLite files with the same entries. */
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ export async function reconcile([left, right]: Copies): Promise<SynchronizationR
 
 let meetings = 0;
 
-/** As copies that have never met. */
+/** Reconciles under new peer names each time, so that the replicas behave as if they had never met. */
 export async function reconcileFirst([left, right]: Copies): Promise<SynchronizationReport> {
   meetings += 1;
   return await synchronizeAs(left, right, { left: `left ${meetings}`, right: `right ${meetings}` });

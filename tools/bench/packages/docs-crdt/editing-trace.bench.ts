@@ -65,7 +65,7 @@ console.log(
   `${edits.length} edits. After the first 10,000, at most ${ratioMax.toFixed(2)} times the Yjs state was stored.`,
 );
 
-/** The median of five, for sender and receiver together. */
+/** Returns the CPU time to load a new replica, for sender and receiver together, as the median of five runs. */
 async function freshCopyMs(load: (fresh: Doc) => unknown): Promise<number | undefined> {
   const timesMs: number[] = [];
   for (let round = 0; round < 5; round += 1) {

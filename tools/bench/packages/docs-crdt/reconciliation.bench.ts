@@ -32,7 +32,7 @@ type Reconcile = (copies: readonly Copy[]) => Promise<Comparison> | Comparison;
 interface System {
   createCopies(keys: readonly string[]): Promise<readonly Copy[]> | readonly Copy[];
   readonly reconcile: Reconcile;
-  /** Where it makes a difference that the copies have met before. */
+  /** Reconciles as at a first meeting. Only a system that remembers earlier meetings of two replicas has this. */
   readonly reconcileFirst?: Reconcile;
 }
 
@@ -50,7 +50,7 @@ interface Order {
 
 const DIFFERENCES = 10;
 const ROUNDS_MAX = 5;
-/** A slow system is measured fewer times. */
+/** No further round starts after this time, so a slow system is measured fewer times. */
 const ROUNDS_MS = 10_000;
 const TIMEOUT_MS = 600_000;
 const MEMORY_MIB_MAX = 6_144;
@@ -86,7 +86,7 @@ async function measureRounds(
   reconcile: Reconcile,
 ): Promise<Figures> {
   const [changed, equal]: [number[], number[]] = [[], []];
-  // The copies have met before.
+  // This first reconciliation is not measured. It makes the replicas known to each other.
   let comparison = await reconcile(copies);
   const startMs = performance.now();
   for (let round = 0; round < ROUNDS_MAX && performance.now() - startMs < ROUNDS_MS; round += 1) {
@@ -129,7 +129,7 @@ async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
   }
 }
 
-/** 0 where the system does not report it. */
+/** Returns the resident memory of a process, or 0 if the operating system does not report it. */
 async function memoryMibOf(processId: number | undefined): Promise<number> {
   const status = await readFile(`/proc/${processId}/status`, "utf8").catch(() => "");
   return Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 0) / KIB;

@@ -1,7 +1,8 @@
 /**
- * Measures the cost of a commit: `node --conditions=@aspenjs/source tools/bench/packages/log-store/append.bench.ts [seconds per row] [directory]`.
- * Prints, per batch size and for each store in turn, synced entries per second, latency, and CPU time of the whole process
- * per commit.
+ * Measures the cost of a commit. For each batch size and each log store, it prints the synced entries per second, the
+ * latency, and the CPU time of the whole process per commit.
+ *
+ *     node --conditions=@aspenjs/source tools/bench/packages/log-store/append.bench.ts [SECONDS_PER_ROW] [DIRECTORY]
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";

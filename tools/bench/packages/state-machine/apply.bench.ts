@@ -65,7 +65,10 @@ async function apply(machine: KeyValueStateMachine, entries: readonly LogEntry[]
   if (outcome.kind === "fault") throw new Error(outcome.fault.message);
 }
 
-/** Also reports CPU time, with checkpoints and garbage collection: on a busy machine it varies less. */
+/**
+ * Measures elapsed time and CPU time, which varies less on a busy machine. Both include checkpoints and garbage
+ * collection.
+ */
 class Stopwatch {
   readonly #startedMs = performance.now();
   readonly #startedUs = ownCpuUs();

@@ -1,4 +1,7 @@
-/** The two ends of these benchmarks. The server is this file in a process of its own: it echoes, and drains streams. */
+/**
+ * The client and the server of the transport benchmarks. The server is this file, run in a process of its own. It
+ * echoes requests and discards the data of streams.
+ */
 import type { ForkOptions } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { answerOrders, ChildWorker } from "../../src/child-worker.ts";

@@ -15,7 +15,7 @@ export const browserCommand = new Command("browser")
   .option("--entries <list>", "entries of the copies", wholeNumbers, [10_000, 100_000])
   .option("--runs <n>", "visits, of which the median counts", wholeNumber, 5)
   .action(async ({ entries, runs }: { readonly entries: readonly number[]; readonly runs: number }) => {
-    // The other commands should not carry Playwright in their memory.
+    // The module is loaded only here, so that the other commands do not have Playwright in their memory.
     const { measureVisits, SYSTEMS } = await import("./stored-copies.ts");
     for (const count of entries) {
       const visits = await measureVisits(count, runs);

@@ -1,4 +1,4 @@
-/** The content of both systems' copies. The page and the command share it. */
+/** The entries that the browser benchmark stores in both Aspen and Yjs. The page and the command share this file. */
 export const NAME = "bench";
 const VALUE_BYTES = 100;
 

@@ -8,7 +8,7 @@ import type { LogStore } from "../../../../packages/docs-crdt/src/indexeddb/log/
 import { databaseNameOf, openStore } from "../../../../packages/docs-crdt/src/indexeddb/open-store.ts";
 import { keyOf, NAME, valueOf } from "./entries.ts";
 
-/** Single writes after the filling, so that an open also finds a log to read. */
+/** The number of single writes after the document is filled, so that opening it also has a log to read. */
 const LAST_WRITE_COUNT = 50;
 const PAGE_ENTRIES = 100;
 
@@ -22,7 +22,7 @@ interface Copy {
 let filling: Promise<LogStore> | undefined;
 let copy: Copy | undefined;
 
-/** Returns once the script has run. */
+/** Does nothing. The benchmark calls it to wait until the page has run this script. */
 export function loaded(): void {}
 
 export async function commitRows(block: Uint8Array): Promise<void> {
@@ -32,7 +32,7 @@ export async function commitRows(block: Uint8Array): Promise<void> {
   await store.inTurn(() => store.transaction(apply));
 }
 
-/** Yjs gets its best case: one author, and everything in one update. */
+/** Completes Aspen's document and fills that of Yjs, which gets its best case: one author and a single update. */
 export async function finishFilling(count: number): Promise<void> {
   await (await filling)?.close();
   const notes = await openDocument({ name: NAME });
@@ -60,7 +60,7 @@ export async function openAndRead(system: System, number: number): Promise<numbe
   return performance.now() - startMs;
 }
 
-/** @returns the milliseconds for keys from all over the copy */
+/** Reads 100 keys from all over the document, and returns the milliseconds that this took. */
 export async function readScattered(count: number): Promise<number> {
   const startMs = performance.now();
   for (let index = 0; index < PAGE_ENTRIES; index += 1) await check((index * 61_803) % count);
@@ -88,7 +88,7 @@ async function openYjs(): Promise<Copy> {
   const map = ydoc.getMap<string>();
   return {
     read: (key) => Promise.resolve(map.get(key)),
-    // It does not say when an update is stored. A later transaction on the same object store waits for that.
+    // y-indexeddb does not report when an update is stored, but a later transaction on its object store waits for it.
     write: (key, value) =>
       new Promise((resolve) => {
         map.set(key, value);

@@ -1,4 +1,4 @@
-/** Opens stored copies in Chromium, of Aspen and of Yjs with y-indexeddb, in alternating turns. */
+/** Measures how Chromium opens a stored document, of Aspen and of Yjs with y-indexeddb in turns. */
 import { Profile, Site, type Tab } from "@aspenjs/browser-tests";
 import { SharedDocument } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
@@ -24,7 +24,7 @@ export interface Visit {
   readonly writeMs: number;
 }
 
-/** Notes its changes, so that a page can store them without signing anything. */
+/** A store that records its changed rows, so that the page can store them without signing each entry itself. */
 class RecordingStore extends MemoryStore {
   readonly changes: RowChange[] = [];
 

@@ -10,7 +10,7 @@ const BAR_HEIGHT = 11;
 const COLORS = { etcd: "#0b6bcb", "etcd-tls": "#e08a1e" } as const;
 const INK = "#1f2328";
 
-/** It has a background of its own, because an image cannot know the colours of the page. */
+/** Returns the chart as SVG. It has its own background, because an image cannot know the colours of the page. */
 export function renderChart(summaries: readonly Summary[]): string {
   const rows = summaries
     .map((summary) => ({ title: summary.figure.title, ratios: PEERS.map((peer) => median(ratiosOf(summary, peer))) }))

@@ -28,7 +28,7 @@ interface CompareFlags extends Sizes {
 
 const README = new URL("../../README.md", import.meta.url);
 const CHART = "compare.svg";
-/** For the list below the tables. The progress shows the whole message. */
+/** The longest message in the list of problems below the tables. The progress output shows the whole message. */
 const PROBLEM_LENGTH_MAX = 300;
 const STAGES = [measureQuietClusters, measureLoadedClusters, measureRecovery, measureLargeValues];
 
@@ -68,7 +68,7 @@ async function compare(flags: CompareFlags): Promise<void> {
   writeFileSync(README, replaceBetweenMarks(readFileSync(README, "utf8"), section));
 }
 
-/** Throws if a program is missing. */
+/** Returns a line that names the command, the machine and the versions. Throws if a needed program is missing. */
 function describeSetup({ rows, runs }: CompareFlags): string {
   if (process.platform !== "linux") throw new Error("The comparison needs Linux, because it reads /proc.");
   const needsEtcd = rows.some((row) => row !== "large-value" && row !== "small-files");
@@ -76,7 +76,7 @@ function describeSetup({ rows, runs }: CompareFlags): string {
   const tools = rows.includes("recovery") ? [etcdTool("etcdctl"), etcdTool("etcdutl")] : [];
   const missing = tools.find((tool) => !isInstalled(tool));
   if (missing !== undefined) throw new Error(`The row recovery needs ${missing}. Install it, or choose other --rows.`);
-  // The path of the results means nothing to a reader.
+  // The flag `--results` is left out, because its local path means nothing to a reader.
   const words = process.argv
     .slice(2)
     .join(" ")
@@ -122,7 +122,7 @@ async function measure(flags: CompareFlags, results: Results): Promise<void> {
   }
 }
 
-/** `@aspenjs/connect` as it is shipped. @returns the URL of its module */
+/** Builds `@aspenjs/connect` as it is shipped, and returns the URL of its module. */
 async function buildClient(): Promise<string> {
   const directory = new TemporaryDirectory().path;
   writeFileSync(join(directory, "package.json"), JSON.stringify({ type: "module" }));

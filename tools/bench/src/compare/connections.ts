@@ -5,7 +5,7 @@ import { inBatches } from "../callers.ts";
 import { EtcdClient } from "../etcd/client.ts";
 import { secureContextIn, type EtcdCluster, type EtcdMember } from "../etcd/cluster.ts";
 
-/** How any process reaches a cluster. */
+/** The data that a process needs to connect to a cluster of Aspen or etcd. */
 export type Target =
   | { readonly kind: "aspen"; readonly clientUrl: string; readonly ticket: string; readonly endpoint?: string }
   | { readonly kind: "etcd"; readonly port: number; readonly certificateDirectory: string | undefined };
@@ -17,12 +17,12 @@ export interface Pair {
 
 export interface Connection {
   put(pair: Pair): Promise<unknown>;
-  /** At most `PAIRS_MAX`, in one write. */
+  /** Writes up to `PAIRS_MAX` pairs in one request. */
   putAll(pairs: readonly Pair[]): Promise<unknown>;
   has(key: string): Promise<boolean>;
-  /** Reads keys and values. @returns their number */
+  /** Reads the keys and values with this prefix, and returns how many there are. */
   scan(prefix: string): Promise<number>;
-  /** The same, with each value as a string. */
+  /** Like `scan`, but also decodes each value as a string. */
   scanText(prefix: string): Promise<number>;
   close(): Promise<void>;
 }
@@ -31,7 +31,7 @@ const PAIRS_MAX = 125;
 const WRITERS = 16;
 const DEADLINE_MS = 60_000;
 
-/** @param clientUrl the build of the client */
+/** @param clientUrl the URL of the built client's module */
 export function aspenTarget({ processes }: AspenCluster, clientUrl: string): Target & { readonly kind: "aspen" } {
   return { kind: "aspen", clientUrl, ticket: processes.ticket() };
 }
@@ -77,7 +77,7 @@ export async function withConnection<Result>(
   }
 }
 
-/** Writes the pairs at all positions below the count. */
+/** Writes `pairAt(0)` to `pairAt(count - 1)` in batches. */
 export async function fill(target: Target, count: number, pairAt: (position: number) => Pair): Promise<void> {
   await withConnection(await connectorOf(target), (connection) =>
     inBatches({ count, size: PAIRS_MAX, callers: WRITERS }, (positions) => connection.putAll(positions.map(pairAt))),

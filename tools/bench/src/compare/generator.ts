@@ -1,6 +1,6 @@
 /**
- * The process that puts the load on one cluster. Each cluster has a new one, so that no system meets code that was
- * compiled for another, or its garbage.
+ * The process that generates the load for one cluster. Each cluster gets a new process, so that no system is measured
+ * with the JIT-compiled code or the garbage that another has left.
  */
 import { randomBytes } from "node:crypto";
 import { answerOrders } from "../child-worker.ts";
@@ -13,7 +13,7 @@ export interface LoadOrder {
   readonly target: Target;
   readonly serverPids: readonly number[];
   readonly load: Load;
-  /** What a warm-up or a duration of 1 means. */
+  /** The unit of the load's `warmUp` and `duration`, in milliseconds. */
   readonly unitMs: number;
 }
 
@@ -42,7 +42,8 @@ async function runLoad({ target, serverPids, load, unitMs }: LoadOrder): Promise
   const connections: Connection[] = [];
   try {
     while (connections.length < load.connections) connections.push(await connect());
-    // Clients finish connecting with their first call. For many, that may take longer than the warm-up.
+    // Each client makes one call first, which completes its connection. With many clients, that can outlast the
+    // warm-up.
     if (connections.length > 1 && operation !== "connect") await Promise.all(connections.map(OPERATIONS[operation]));
     const ofCaller = Array.from({ length: callers }, (_, caller) => connections[caller % connections.length]);
     return await runClosedLoop({

@@ -1,4 +1,7 @@
-/** The commands of `aspen` on three nodes. etcd has nothing like them: it takes 1.5 MiB in a request. */
+/**
+ * Measures the `aspen` commands for large values and files on three nodes. etcd is left out, because it accepts only
+ * 1.5 MiB in a request.
+ */
 import { randomBytes } from "node:crypto";
 import { appendFileSync, closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
@@ -81,7 +84,7 @@ async function measureSmallFiles(run: Run, cluster: AspenCluster): Promise<void>
   run.record("small-files", "aspen", figureOf("get"), { value: getSeconds });
 }
 
-/** No step pays for the writes or the replication of the one before. */
+/** Waits until the nodes are idle and the disk is synced, so that no step pays for the work of the one before. */
 async function settle(cluster: AspenCluster): Promise<void> {
   await untilResting(cluster.pids, SETTLE_MS_MAX);
   await runProgram(["sync", "--file-system", cluster.processes.directory]);

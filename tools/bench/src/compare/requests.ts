@@ -1,4 +1,4 @@
-/** The rows on three nodes. The clusters of all systems run side by side, and get each load in turn. */
+/** Measures requests on three nodes. The clusters of all systems run side by side, and get each load in turn. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LoopReport } from "../closed-loop.ts";
 import { keys, pairAt } from "../load.ts";
@@ -8,19 +8,23 @@ import { COLD, LOADED, PACED, type RequestRow, type SystemName } from "./rows.ts
 import { attempt, RESTING_CORE_SHARE, untilResting, type Run } from "./run.ts";
 import { System } from "./system.ts";
 
-/** In multiples of `--seconds`. */
+/** How long a cluster idles before its memory is measured. The durations here are multiples of `--seconds`. */
 const REST_DURATION = 12;
 const SETTLE_DURATION_MAX = 3;
-/** Aspen flushes its memtable up to 10 s after a write. That must not fall into a turn that cannot be repeated. */
+/**
+ * The pause after Aspen's turn on a new cluster. Aspen flushes its memtable up to 10 s after a write, and that must not
+ * disturb the next system's turn, which cannot be repeated.
+ */
 const FLUSH_DURATION = 2;
 
-/** Memory at rest, and then a low rate, on clusters that have had no load. */
+/** Measures idle memory, and then latency at a low rate of puts, on clusters that have had no load. */
 export async function measureQuietClusters(run: Run): Promise<void> {
-  // Memory does not vary with the speed of the machine, so one minute of waiting is enough.
+  // Only the first run measures memory, because memory does not vary with the speed of the machine.
   if (run.rows.includes("memory") && run.number === 1) {
     await withSystems(run, run.systems, undefined, (systems) => measureMemory(run, systems));
   }
-  // One at a time, because a cluster has work of its own in its first minute, and this turn cannot be repeated.
+  // The clusters run one at a time, because each does background work in its first minute, and this measurement cannot
+  // be repeated on the same cluster.
   for (const name of run.rows.includes("paced") ? run.systems : []) {
     await withSystems(run, [name], undefined, async (systems) => {
       for (const system of systems) await takeTurn(run, PACED, system, systems);
@@ -72,13 +76,16 @@ async function withSystems(
   }
 }
 
-/** For a load that needs a new cluster. */
+/** Measures a load that needs a new cluster, and then waits for Aspen's flush. */
 async function takeOnlyTurn(run: Run, row: RequestRow, system: System, all: readonly System[]): Promise<void> {
   await takeTurn(run, row, system, all);
   if (system.name === "aspen") await sleep(FLUSH_DURATION * run.sizes.seconds * 1_000);
 }
 
-/** A cluster may do deferred work during the turn of another. That turn is then repeated, unless it needs a new cluster. */
+/**
+ * Measures one load on one system. If the other clusters do background work meanwhile, the measurement is repeated up
+ * to twice, unless it needs a new cluster.
+ */
 function takeTurn(run: Run, { row, load, figures }: RequestRow, system: System, all: readonly System[]): Promise<void> {
   const otherPids = all.flatMap((other) => (other === system ? [] : other.cluster.pids));
   return attempt(run, row, system.name, async () => {

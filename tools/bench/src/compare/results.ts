@@ -1,7 +1,7 @@
 /** The samples of all runs, and their medians and ratios. */
 import { ROWS, type Figure, type Row, type SystemName } from "./rows.ts";
 
-/** `disk` is the same work without a cluster. */
+/** What a sample was measured on. `disk` stands for the same work done on plain files, without a cluster. */
 export type Subject = SystemName | "disk";
 
 interface Origin {
@@ -34,7 +34,7 @@ export interface Summary {
   readonly samples: readonly Sample[];
 }
 
-/** One for each figure, in the order of the rows. */
+/** Groups the samples by figure, in the order of the rows. */
 export function summarize(samples: readonly Sample[]): Summary[] {
   const ordered = samples.toSorted((left, right) => ROWS.indexOf(left.row) - ROWS.indexOf(right.row));
   const summaries = new Map<string, Summary>();
@@ -66,7 +66,7 @@ function isMoreBetter({ unit }: Figure): boolean {
   return unit.endsWith("/s");
 }
 
-/** Unlike `quantile`, it takes the mean of the two in the middle, which matters with two runs. */
+/** Returns the median. Unlike `quantile`, it averages the two middle values, which matters with only two runs. */
 export function median(values: readonly number[]): number | undefined {
   const sorted = values.toSorted((left, right) => left - right);
   const lower = sorted[Math.floor((sorted.length - 1) / 2)];
@@ -74,7 +74,7 @@ export function median(values: readonly number[]): number | undefined {
   return lower === undefined || upper === undefined ? undefined : (lower + upper) / 2;
 }
 
-/** Forgets the rows that are measured again. */
+/** Returns the earlier results without the samples and problems of the rows that are about to be measured again. */
 export function startRows(earlier: Results, rows: readonly Row[], setup: string): Results {
   return {
     setups: { ...earlier.setups, ...Object.fromEntries(rows.map((row) => [row, setup])) },

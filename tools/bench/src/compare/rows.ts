@@ -1,9 +1,9 @@
-/** The rows of the comparison, and the loads of those that are made of requests. */
+/** The rows of the comparison with etcd, and the load for each row that measures requests. */
 
 export const PEERS = ["etcd", "etcd-tls"] as const;
 export type SystemName = "aspen" | (typeof PEERS)[number];
 
-/** In the order of the tables. */
+/** The names of all rows, in the order in which the tables show them. */
 export const ROWS = [
   "put",
   "get",
@@ -34,7 +34,7 @@ export interface Load {
   readonly operation: "put" | "get" | "scan" | "scan-text" | "put-12kb" | "connect";
   readonly connections: number;
   readonly callers: number;
-  /** In multiples of `--seconds`. */
+  /** The warm-up and the duration are multiples of `--seconds`. */
   readonly warmUp: number;
   readonly duration: number;
   /** A caller starts an operation at most this often. */
@@ -58,7 +58,10 @@ export const PACED: RequestRow = {
   ],
 };
 
-/** They run in this order on one cluster. The loads of one connection follow the others, and meet compiled code. */
+/**
+ * These rows run in this order on one cluster. The loads with one connection come after those with many, so that the
+ * JIT compiler has warmed up.
+ */
 export const LOADED: readonly RequestRow[] = [
   rate("put-clients", "puts by 200 clients", ["put", 200, 200, 0.8]),
   rate("get-clients", "gets by 200 clients", ["get", 200, 200, 0.6]),
@@ -73,7 +76,7 @@ export const LOADED: readonly RequestRow[] = [
   rate("get-one", "gets by one caller", ["get", 1, 1, 0.4]),
   rate("put", "puts by 256 callers of one client", ["put", 1, 256, 1]),
   rate("put-one", "puts by one caller", ["put", 1, 1, 0.6]),
-  // Last, because it leaves gigabytes behind.
+  // This row comes last, because it leaves gigabytes of data behind.
   rate("put-12kb", "puts of 12 KB", ["put-12kb", 1, 32, 0.4]),
 ];
 

@@ -9,17 +9,17 @@ export type Sizes = Readonly<Record<"seconds" | "keys" | "mebibytes" | "files", 
 export interface Run {
   readonly number: number;
   readonly rows: readonly Row[];
-  /** In the order of their turns, which differs from run to run. */
+  /** The systems in the order of their turns, which differs from run to run. */
   readonly systems: readonly SystemName[];
   readonly sizes: Sizes;
-  /** The build of Aspen's client. */
+  /** The URL of the module of Aspen's built client. */
   readonly clientUrl: string;
   record(row: Row, subject: Subject, figure: Figure, measured: Pick<Sample, "value" | "p99Ms" | "serverCpuUs">): void;
   problem(row: Row, subject: Subject, message: string): void;
   progress(line: string): void;
 }
 
-/** Processes that together use less of one core than this are at rest. */
+/** Processes count as idle while together they use less than this share of one core. */
 export const RESTING_CORE_SHARE = 0.15;
 const REST_PROBE_MS = 400;
 

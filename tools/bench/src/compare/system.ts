@@ -12,7 +12,7 @@ interface Cluster {
   stop(): Promise<void>;
 }
 
-/** For connecting, and for the last answers. */
+/** The time that a load may take beyond its warm-up and duration, for connecting and for the last answers. */
 const LOAD_MARGIN_MS = 180_000;
 
 /** Three nodes of Aspen or of etcd, and the process that puts load on them. */
@@ -35,7 +35,7 @@ export class System {
     const etcd = await EtcdCluster.start({ hasTls: name === "etcd-tls" });
     return new System(name, {
       pids: etcd.members.flatMap(({ process }) => process.pid ?? []),
-      // A follower would have to forward each request.
+      // The client connects to the leader, because a follower would have to forward each request.
       target: async () => etcdTarget(etcd, await etcd.leader()),
       stop: async () => etcd.servers.stop(),
     });

@@ -14,7 +14,7 @@ const SYSTEMS = ["aspen", "etcd", "etcd-tls"] as const;
 const START_MARK = "<!-- The command writes everything from here to the next comment. -->";
 const END_MARK = "<!-- End of what the command writes. -->";
 
-/** Markdown, in the layout of the formatter. */
+/** Returns the results as Markdown, laid out so that the formatter has nothing to change. */
 export function renderResults({ setups, samples, problems }: Results): string {
   const summaries = summarize(samples);
   const isLarge = ({ samples: [first] }: Summary) => first?.row === "large-value" || first?.row === "small-files";

@@ -35,20 +35,20 @@ interface Row {
   readonly title: string;
   readonly callers: readonly number[];
   readonly load: Load;
-  /** The row's load on a queue that has jobs already. */
+  /** The same load for a queue that already has a backlog of jobs. */
   readonly queueLoad?: QueueLoad;
   readonly peers: readonly { readonly name: string; readonly server: Server; readonly load?: Load }[];
 }
 
 const SERVERS = {
-  // Loaded on demand, because the other benchmarks measure this process too.
+  // The Redis clients are loaded on demand, because other benchmarks measure this process too.
   redis: { program: "redis-server", start: async () => (await import("./redis.ts")).startRedis() },
   etcd: { program: ETCD_PROGRAM, start: startEtcd },
 };
 const BULLMQ = { name: "BullMQ", server: "redis" } as const;
 const ETCD = { name: "etcd", server: "etcd" } as const;
 const REDLOCK = { name: "redlock", server: "redis" } as const;
-/** Stored before jobs are processed. A faster system ends its point early. */
+/** How many jobs are queued in advance for each millisecond of a measurement. A faster system finishes early. */
 const JOBS_PER_MS = 15;
 const PEER_WARM_UP_MS = 500;
 const DELAY_MS = 86_400_000;
@@ -92,7 +92,7 @@ export const coordinationCommand = new Command("coordination")
   .option("--backlog <n>", "also measure queues with this many waiting jobs and as many delayed ones", wholeNumber)
   .action(compareCoordination);
 
-/** Measures each point on Aspen and right after it on its peers. */
+/** Measures each load on Aspen, and right afterwards on the systems that it is compared with. */
 async function compareCoordination({ warmUp, seconds, backlog, ...flags }: CoordinationFlags): Promise<void> {
   const rows = flags.rows.map((name) => ROWS[name]);
   const systems = new Map<Server, System>();
@@ -105,7 +105,7 @@ async function compareCoordination({ warmUp, seconds, backlog, ...flags }: Coord
       if (isInstalled(program)) systems.set(server, await start());
       else console.error(`Left out: ${program} is not on the PATH (Debian: apt install ${server}-server)`);
     }
-    // Node.js compiles code while it runs. Of the peers, only the clients need that.
+    // Two unmeasured passes warm up the JIT compiler. The other systems get only the short one, for their clients.
     await measureRows(rows, systems, PEER_WARM_UP_MS, "first");
     await measureRows(rows, new Map([["aspen", aspen]]), warmUp * 1_000, "warm");
     const results = await measureRows(rows, systems, seconds * 1_000, "point");
@@ -167,7 +167,7 @@ async function measureBacklog(
   const lines = [];
   for (const { row, callers, rate } of results) {
     if (row.queueLoad === undefined) continue;
-    // Four points together must not empty the queue.
+    // Each measurement may take a quarter of the jobs, so that four of them cannot empty the queue.
     const behind = await row.queueLoad(queue, { name: "backlog", callers, durationMs }, jobCount / 4);
     console.error(`${row.title}, ${callers} callers, with the backlog: ${formatCell(behind)}/s`);
     lines.push([row.title, callers, rate, behind, formatRatio(rate, behind)]);

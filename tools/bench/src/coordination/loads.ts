@@ -28,7 +28,10 @@ class Tally {
   }
 }
 
-/** @param operations one for each caller; each returns how much it counts */
+/**
+ * Repeats the operations concurrently, and returns the rate per second.
+ * @param operations one for each caller; each resolves to the number that it adds to the count
+ */
 async function runLoops(operations: readonly (() => Promise<number>)[], durationMs: number): Promise<number> {
   const tally = new Tally();
   const loops = operations.map(async (operation) => {
@@ -80,7 +83,7 @@ export function lockAndUnlock(lockers: readonly Locker[], name: string, duration
   return runLoops(operations, durationMs);
 }
 
-/** A holder that gets the lock again right away has not handed it over. */
+/** Measures how often one lock changes hands. It does not count if the same caller gets the lock again. */
 export function handOver(lockers: readonly Locker[], name: string, durationMs: number): Promise<number> {
   let holder: number | undefined;
   let lastHolder: number | undefined;

@@ -8,7 +8,10 @@ import { HOST } from "../servers.ts";
 import { JOB, type JobQueue, type Locker, type System } from "./system.ts";
 
 const LOCK_TTL_MS = 60_000;
-/** On average. Redlock cannot wait, and its default of 200 ms would leave the lock free most of the time. */
+/**
+ * The average pause between attempts to lock. Redlock can only poll, and its default of 200 ms would leave the lock
+ * free most of the time.
+ */
 const RETRY_DELAY_MS = 10;
 
 interface Connection {

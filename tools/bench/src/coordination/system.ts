@@ -1,9 +1,9 @@
 /** What the loads need of a system. Each system has only some of the parts. */
 export interface System {
   readonly queue?: (name: string) => Promise<JobQueue>;
-  /** A caller of its own, which waits for one lock at a time. */
+  /** Creates the lock function for one caller, which waits for one lock at a time. */
   readonly locker?: (caller: number) => Promise<Locker>;
-  /** The same with a client and a connection for each caller. */
+  /** Like `locker`, but each caller has its own client and connection. */
   readonly separateLocker?: (caller: number) => Promise<Locker>;
   readonly increment?: () => Promise<unknown>;
   readonly put?: () => Promise<unknown>;
@@ -22,5 +22,5 @@ export interface JobQueue {
 /** Waits for the lock, and returns a function that releases it. */
 export type Locker = (name: string) => Promise<() => Promise<unknown>>;
 
-/** 256 bytes as JSON. */
+/** The payload of every job, which takes 256 bytes as JSON. */
 export const JOB = { text: "j".repeat(245) };

@@ -1,4 +1,7 @@
-/** The measured program. It runs without its types and imports nothing of the workspace, which would add to its memory. */
+/**
+ * The measured program. It runs with its types stripped, and imports nothing from the workspace, because that would add
+ * to its memory.
+ */
 import { hash, randomBytes, randomInt } from "node:crypto";
 import { writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -49,7 +52,7 @@ async function openStore(): Promise<Store> {
 
 async function requests(): Promise<void> {
   clearInterval(pauses);
-  // V8 collects the garbage of a start after 8 or 16 s, and the first flush comes within 10 s.
+  // The pause lets startup work finish: V8 collects garbage after 8 or 16 s, and the first flush comes within 10 s.
   await sleep(10 * durationMs);
   const before = process.cpuUsage();
   await sleep(2.5 * durationMs);

@@ -18,7 +18,7 @@ import type { Field } from "./protobuf.ts";
 export interface EtcdWatch {
   readonly prefix: string;
   readonly onEvent: (event: WatchEvent) => void;
-  /** The watch has ended after it was created, for example with the connection. */
+  /** Is called when an established watch ends, for example because the connection has closed. */
   readonly onEnd: (error: Error) => void;
 }
 
@@ -50,12 +50,12 @@ export class EtcdClient {
     return this.#connection.call("/etcdserverpb.KV/Put", putRequest(put));
   }
 
-  /** A transaction without compares. etcd allows 128 puts. */
+  /** Writes the puts in one transaction, for which etcd allows at most 128. */
   putAll(puts: readonly Put[]): Promise<unknown> {
     return this.#connection.call("/etcdserverpb.KV/Txn", transactionRequest(puts));
   }
 
-  /** Linearizable, unless it is `local`: then the member answers from its own state. */
+  /** Reads a key. The read is linearizable, unless `local` lets the member answer from its own state. */
   async get(key: string, consistency?: "local"): Promise<Buffer | undefined> {
     const request: Field[] = [[1, key]];
     if (consistency === "local") request.push([7, 1]);
@@ -107,13 +107,13 @@ export class EtcdClient {
     return isFromLeader(await this.call("/etcdserverpb.Maintenance/Status"));
   }
 
-  /** Any other call, with the fields of its request in the order of their numbers. */
+  /** Calls any other gRPC method. The values become the fields 1, 2 and so on of the request. */
   call(path: string, ...values: readonly Field[1][]): Promise<Buffer> {
     const request = values.map((value, position): Field => [position + 1, value]);
     return this.#connection.call(path, request);
   }
 
-  /** Fails all that waits for an answer, and ends the watches without `onEnd`. */
+  /** Rejects all pending calls, and ends the watches without calling their `onEnd`. */
   close(): void {
     this.#connection.close();
     this.#sendWatch = this.#sendKeepAlive = undefined;

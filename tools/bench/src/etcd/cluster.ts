@@ -22,7 +22,7 @@ const CERTIFICATE = "certificate.pem";
 const KEY = "key.pem";
 const BACKUP = "backup.db";
 const STATUS_MS_MAX = 2_000;
-/** The largest that etcd recommends. The default of 2 GiB would end a long load of large values. */
+/** The largest database size that etcd recommends. Its default of 2 GiB would end a long load of large values. */
 const QUOTA_BYTES = 8 * 2 ** 30;
 
 /** etcd on loopback. With TLS, clients and peers authenticate by a certificate, as they do with Aspen. */
@@ -55,7 +55,7 @@ export class EtcdCluster {
     return new EtcdClient(member.clientPort, this.#secureContext);
   }
 
-  /** Waits until there is one. */
+  /** Waits until the cluster has a leader, and returns that member. */
   leader(): Promise<EtcdMember> {
     return untilReady(this.servers, async () => {
       for (const member of this.members) {
@@ -72,7 +72,7 @@ export class EtcdCluster {
     });
   }
 
-  /** With it, another process can connect by `secureContextIn`. */
+  /** The folder that another process passes to `secureContextIn` to connect, or `undefined` without TLS. */
   get certificateDirectory(): string | undefined {
     return this.#secureContext === undefined ? undefined : this.servers.directory;
   }
@@ -112,7 +112,7 @@ export class EtcdCluster {
     const client = this.connect(leader);
     const announce = () => client.call("/etcdserverpb.Cluster/MemberAdd", learner.peerUrl, 1);
     await untilReady(this.servers, announce).finally(() => client.close());
-    // The learner asks for both when it starts, and exits unless it is a member and the cluster has decided on a version.
+    // A starting learner exits unless its peers list it as a member and have agreed on a cluster version.
     await untilReady(this.servers, async () => {
       const [members, version] = [await this.#askPeer(leader, "/members"), await this.#askPeer(leader, "/version")];
       return members.includes(`"${learner.peerUrl}"`) && /"etcdcluster":"\d/.test(version);
@@ -150,7 +150,7 @@ export class EtcdCluster {
       `--listen-client-urls=${this.#urlOf(clientPort)}`,
       `--advertise-client-urls=${this.#urlOf(clientPort)}`,
       `--quota-backend-bytes=${QUOTA_BYTES}`,
-      // As etcd recommends: on a port that it shares with HTTP, gRPC over TLS goes through a slower server.
+      // HTTP gets its own port, as etcd recommends, because gRPC over TLS is slower on a port that it shares with HTTP.
       ...(isEtcdAtLeast("3.5.8") ? [`--listen-client-http-urls=${this.#urlOf(httpPort)}`] : []),
       ...(this.#secureContext === undefined ? [] : tlsFlags.flatMap((flag) => [`--${flag}`, `--peer-${flag}`])),
       ...flags,

@@ -1,7 +1,7 @@
 /**
- * gRPC with its own frames of HTTP/2 on one socket. `node:http2` and the gRPC libraries need several times the CPU time,
- * which on a small machine would be taken from etcd. Response headers are not decoded: a call that ends without a
- * message has failed.
+ * A minimal gRPC client that writes HTTP/2 frames directly to one socket. `node:http2` and the gRPC libraries need
+ * several times the CPU time, which on a small machine would be taken from etcd. Response headers are not decoded, so a
+ * call counts as failed if it ends without a message.
  */
 import type { Socket } from "node:net";
 import { sizeOf, writeFields, type Field } from "./protobuf.ts";
@@ -16,11 +16,11 @@ interface Stream {
   readonly id: number;
   readonly path: string;
   readonly listener: StreamListener;
-  /** A call sends one message and receives one. */
+  /** Whether this is a unary call, which sends one message and receives one. */
   readonly isCall: boolean;
   sendWindow: number;
   receivedBytes: number;
-  /** The start of a message that spans frames, and the number of bytes that it needs to be read further. */
+  /** The received parts of a message that spans frames. `missingBytes` must arrive before it can be read further. */
   parts: Buffer[];
   missingBytes: number;
 }
@@ -43,7 +43,7 @@ const EMPTY: Buffer = Buffer.alloc(0);
 export class GrpcConnection {
   readonly #socket: Socket;
   readonly #streams = new Map<number, Stream>();
-  /** The headers that the server remembers, newest first. The few paths of etcd never fill its table. */
+  /** The headers in the server's HPACK table, newest first. The few paths of etcd never fill that table. */
   readonly #knownHeaders: string[] = [];
   readonly #headerBlocks = new Map<string, Buffer>();
   /** Messages that wait for the flow control of the server, in order. */
@@ -159,7 +159,7 @@ export class GrpcConnection {
     this.#output.set(payload, start);
   }
 
-  /** It may replace the output buffer. @returns the offset of the payload */
+  /** Writes a frame's header, and returns the offset for its payload. `#output` may be another buffer afterwards. */
   #beginFrame(type: number, flags: number, streamId: number, length: number): number {
     const start = this.#reserve(FRAME_HEADER_BYTES + length);
     this.#output.writeInt32BE((length << 8) | type, start);
@@ -168,11 +168,14 @@ export class GrpcConnection {
     return start + FRAME_HEADER_BYTES;
   }
 
-  /** All frames of one turn of the event loop share a system call, as far as they fit. @returns the offset to write at */
+  /**
+   * Reserves bytes in the output buffer, and returns their offset. The buffer is written on the next tick, so that many
+   * frames share one system call.
+   */
   #reserve(byteLength: number): number {
     if (this.#outputEnd + byteLength > this.#output.length) {
       this.#flush();
-      // Thousands of quiet connections take little memory.
+      // The buffer starts small and grows with use, so that thousands of quiet connections take little memory.
       this.#output = Buffer.allocUnsafe(Math.max(byteLength, Math.min(OUTPUT_BYTES_MAX, 2 * this.#output.length)));
       this.#outputStart = this.#outputEnd = 0;
     }
@@ -268,7 +271,10 @@ export class GrpcConnection {
     }
   }
 
-  /** @returns the bytes that are still not credited to the server */
+  /**
+   * Extends the server's flow-control window once half of it is used.
+   * @returns the received bytes that no window update has covered yet
+   */
   #renewWindow(streamId: number, receivedBytes: number): number {
     if (receivedBytes < RECEIVE_WINDOW_BYTES / 2) return receivedBytes;
     this.#writeFrame(FRAME.windowUpdate, 0, streamId, uint32(receivedBytes));

@@ -3,10 +3,10 @@ import { dirname, join, resolve } from "node:path";
 
 const NAMED = process.env["ETCD_BIN"] ?? "etcd";
 
-/** The servers run in another directory, where a relative path would lead nowhere. */
+/** The etcd program. A path is made absolute, because the servers run in another working directory. */
 export const ETCD_PROGRAM = NAMED.includes("/") ? resolve(NAMED) : NAMED;
 
-/** The tools are next to the server. */
+/** Returns the command for one of etcd's tools, which are expected in the same folder as the server. */
 export function etcdTool(name: "etcdctl" | "etcdutl"): string {
   return ETCD_PROGRAM.includes("/") ? join(dirname(ETCD_PROGRAM), name) : name;
 }

@@ -52,7 +52,7 @@ export function valuesOf(rangeResponse: Buffer): Buffer[] {
   return values;
 }
 
-/** A field that is left out is 0. */
+/** Returns the integer field with this number, or 0 if the message leaves it out. */
 export function integerOf(message: Buffer, number: number): number {
   const reader = new FieldReader(message);
   return reader.seek(number) ? reader.integer : 0;

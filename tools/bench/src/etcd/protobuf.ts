@@ -42,7 +42,7 @@ export function writeFields(target: Buffer, start: number, fields: readonly Fiel
 
 /** Visits the fields of a message in place, so that a field that is skipped costs no allocation. */
 export class FieldReader {
-  /** The current field if it is an integer, which is rounded above 2^53. Otherwise its length. */
+  /** The value of the current field if it is an integer (rounded above 2^53), and otherwise its length in bytes. */
   integer = 0;
   readonly #message: Buffer;
   readonly #end: number;

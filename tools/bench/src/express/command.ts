@@ -7,7 +7,7 @@ import { HOST } from "../servers.ts";
 import { quantile } from "../statistics.ts";
 import { printTable } from "../table.ts";
 
-/** So many that each gets less than one request a second, and none shares the renewal of its session. */
+/** There are so many users that each makes less than one request a second, so no requests share a session renewal. */
 const USERS = 20_000;
 const CALLERS = 64;
 const POINTS = [
@@ -56,7 +56,10 @@ function signIn(user: number): string {
   return `POST /sign-in HTTP/1.1\r\nHost: a\r\n${type}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
 }
 
-/** On plain sockets, because `fetch` would need more CPU time than the server. @returns requests a second */
+/**
+ * Sends HTTP requests, and returns their number per second. It uses plain sockets, because `fetch` would need more CPU
+ * time than the server.
+ */
 async function load(
   port: number,
   callers: number,

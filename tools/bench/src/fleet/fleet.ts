@@ -19,7 +19,7 @@ export interface FleetFlags {
 
 export interface Usage {
   readonly residentMib: number;
-  /** 100 is one whole core. */
+  /** The CPU load, where 100 is one whole core. */
   readonly cpuPercent: number;
 }
 
@@ -27,15 +27,18 @@ export interface FleetReport {
   readonly joinMs: number;
   /** The leader first. */
   readonly atRest: readonly Usage[];
-  /** From the call of a write to the median watcher, and to the last one. Medians of all writes. */
+  /**
+   * The time from the call of a write until the median watcher sees it, and until the last one does. Both are medians
+   * over all writes.
+   */
   readonly medianDelayMs: number;
   readonly lastDelayMs: number;
   readonly faults: Report["faults"];
   readonly failover?: {
-    /** From the kill until every client has written its key, and has got a change. */
+    /** The time from killing the leader until every client has written its key and received a change. */
     readonly recoveryMs: number;
     readonly elections: number;
-    /** Clients whose key has gone with their lease, one time to live after that. */
+    /** How many clients have lost their key with their lease, counted one time to live after the recovery. */
     readonly missingKeys: number;
   };
 }
@@ -68,7 +71,8 @@ export async function measureAspen(flags: FleetFlags): Promise<FleetReport> {
     target: { system: "aspen", ticket: cluster.processes.ticket() },
     pids: [leader, ...followers].map(({ pid }) => pid),
     write: (value) => client.put(SHARED_KEY, value),
-    // Clients connect to the followers in advance, at random times.
+    // The benchmark waits for stable socket counts, because clients open spare connections to followers at random
+    // times.
     settle: () => untilStable(async () => (await Promise.all(followers.map((node) => node.socketCount()))).join()),
   };
   const report = await measureFleet(system, workers, flags);
@@ -85,7 +89,7 @@ export async function measureAspen(flags: FleetFlags): Promise<FleetReport> {
   return { ...report, faults: (await workers.order({ kind: "report" })).faults, failover };
 }
 
-/** Without TLS, and with all clients at the leader, where those of Aspen are. */
+/** Measures etcd without TLS. All clients connect to the leader, as those of Aspen do. */
 export async function measureEtcd(flags: FleetFlags): Promise<FleetReport> {
   using cluster = await EtcdCluster.start();
   const leader = await cluster.leader();

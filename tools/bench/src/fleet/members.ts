@@ -10,7 +10,7 @@ export type Target =
 export interface MemberOptions {
   readonly number: number;
   readonly ttlSeconds: number;
-  /** The value of a write below `SHARED_PREFIX`. */
+  /** Is called with the value of each write below `SHARED_PREFIX`. */
   readonly onChange: (value: string) => void;
   readonly onFault: (what: "lease" | "watch", error: unknown) => void;
 }
@@ -22,7 +22,7 @@ export const SHARED_PREFIX = "all/";
 export const MEMBER_PREFIX = "members/";
 export const WATCH_COUNT = 10;
 const DEADLINE_MS = 60_000;
-/** As the official client of etcd does. */
+/** How often a lease is renewed within its time to live. The official client of etcd uses the same number. */
 const ETCD_RENEWALS_PER_TTL = 3;
 
 export function join(target: Target, options: MemberOptions): Promise<Register> {

@@ -3,7 +3,10 @@ import { ChildWorker } from "../child-worker.ts";
 import type { Target } from "./members.ts";
 import type { Order, Report } from "./worker.ts";
 
-/** A client of Aspen may connect to all three nodes, and many systems allow a process 10,240 file descriptors. */
+/**
+ * The clients are spread over processes, because a client of Aspen may connect to all three nodes, and many systems
+ * allow a process only 10,240 file descriptors.
+ */
 const CLIENTS_PER_WORKER = 2_500;
 
 /** The processes that hold the clients. */

@@ -24,28 +24,31 @@ interface Rate {
 }
 
 interface PhaseReport extends Rate {
-  /** The rate of the second cluster. */
+  /** The rate of the small comparison cluster that `--paired` runs. */
   readonly paired: Rate | undefined;
 }
 
 interface GrowthReport {
   readonly keys: number;
-  /** Until all nodes have applied the keys. Few keys are then in the log and in memory, and many mostly in SQLite too. */
+  /**
+   * The import, timed until all nodes have applied the keys. A small import is then only in the log and in memory,
+   * while a large one is mostly in SQLite too.
+   */
   readonly import: PhaseReport;
-  /** Until all nodes have them in SQLite, which is the same work for any number of keys. */
+  /** The import, timed until all nodes have the keys in SQLite, so that small and large imports do the same work. */
   readonly storedImport: PhaseReport;
   readonly put: PhaseReport;
   readonly get: PhaseReport;
   readonly countSeconds: number;
   readonly startSeconds: number;
-  /** The duration of a start that applies what the state file did not have. */
+  /** The duration of a start after `kill -9`, which replays the log entries that the state file lacks. */
   readonly replaySeconds: number;
 }
 
-/** Node.js compiles code while it runs, and a cluster runs for weeks. */
+/** Loads run unmeasured for this long first, because a real cluster runs for weeks with JIT-compiled code. */
 const WARM_UP_MS = 15_000;
 const IMPORT_REPETITIONS = 25;
-/** Too short for the cluster that waits to flush its changes as an idle one does. */
+/** The length of one cluster's turn. It is short, so that the waiting cluster does not flush as an idle one would. */
 const TURN_MS = 2_500;
 
 export const growthCommand = new Command("growth")
@@ -66,7 +69,8 @@ export const growthCommand = new Command("growth")
 
 async function measureGrowth(keys: number, { callers, seconds, paired: isPaired }: GrowthFlags): Promise<GrowthReport> {
   const repeated = keys <= FEW_KEYS ? await repeatImport(keys) : undefined;
-  // Not by turns: a long import would store its keys during the turns of the other cluster.
+  // The small cluster imports before and after, not in alternating turns, because a long import would store its keys
+  // during the other cluster's turns.
   const before = isPaired ? await repeatImport(FEW_KEYS) : [];
   await using cluster = await SizedCluster.start();
   await warmUpImport(cluster);
@@ -113,7 +117,7 @@ async function warmUpImport(cluster: SizedCluster): Promise<void> {
   }
 }
 
-/** One import of few keys is too short to be measured. */
+/** Repeats a small import on a new cluster, because a single one is too short to be measured. */
 async function repeatImport(keys: number): Promise<readonly ImportRun[]> {
   await using cluster = await SizedCluster.start();
   const runs: ImportRun[] = [];
@@ -137,7 +141,7 @@ function importRates(keys: number, runs: readonly ImportRun[]): { applied: Rate;
 interface Load {
   readonly mode: Mode;
   readonly callers: number;
-  /** For each cluster. */
+  /** How long each of the clusters gets the load. */
   readonly durationMs: number;
 }
 

@@ -5,12 +5,12 @@ import { inBatches, inParallel } from "../callers.ts";
 import type { Mode } from "../load.ts";
 import { costOf, cpuUsOf, secondsOf, type Cost } from "../process-usage.ts";
 
-/** As many as one command can delete, so that their import can be repeated. */
+/** The key count of a small cluster. One command can delete this many keys, so that their import can be repeated. */
 export const FEW_KEYS = limits.changedKeysMax;
 const PAIRS_PER_WRITE = 500;
 const IMPORTERS = 8;
 const VALUE = new Uint8Array(256).fill(120);
-/** A prime number, so that every key gets its turn once, far from the one before. */
+/** The step between imported keys. It is a large prime, so that each key is written once, far from the one before. */
 const STRIDE = 7_368_787;
 const CATCH_UP_MS_MAX = 600_000;
 const RESTARTED_NODE = 3;
@@ -19,7 +19,7 @@ const RESTARTED_NODE = 3;
 export class SizedCluster {
   readonly #cluster: AspenCluster;
   readonly #client: AspenClient;
-  /** One for each node. */
+  /** One client for each node, which talks only to that node. */
   readonly #pinned: readonly AspenClient[];
   #keys = 0;
 
@@ -36,20 +36,20 @@ export class SizedCluster {
     return new SizedCluster(cluster, client, pinned);
   }
 
-  /** Into an empty cluster. Resolves when all nodes have applied the keys. */
+  /** Imports keys into the empty cluster, and resolves when all nodes have applied them. */
   import(keys: number): Promise<Cost> {
     this.#keys = keys;
     return costOf(this.#cluster.pids, () => this.#importKeys(keys));
   }
 
-  /** Up to `FEW_KEYS`. */
+  /** Deletes all keys with one command, which works for up to `FEW_KEYS` keys. */
   async deleteAll(): Promise<void> {
     this.#keys = 0;
     await this.#client.store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "k/" } });
     await this.#awaitAllNodes();
   }
 
-  /** By SQL on every node, which first brings all keys into its SQLite file. */
+  /** Counts the keys by SQL on every node, which makes each node first write all keys into its SQLite file. */
   count(): Promise<Cost> {
     const countAt = async ({ sql }: AspenClient): Promise<void> => {
       const { rows } = await sql.query({ sql: "SELECT count(*) FROM kv" }, { deadlineMs: 30_000 });

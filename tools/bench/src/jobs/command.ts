@@ -22,7 +22,7 @@ interface JobsFlags {
   readonly retained?: number;
 }
 
-/** The jobs that wait at the start of a point, by concurrency. */
+/** Pairs of a worker's concurrency and the number of jobs that are queued before it is measured. */
 const POINTS = [
   [1, 5_000],
   [16, 25_000],
@@ -52,7 +52,7 @@ export const jobsCommand = new Command("jobs")
     await Promise.all(clusters.flat().map((aspen) => aspen.close()));
   });
 
-/** @returns their clients, that of the leader first */
+/** Opens embedded nodes in this process, and returns their clients, with the leader's first. */
 async function openNodes(project: string, root: string, count: number): Promise<AspenClient[]> {
   const { open } = createRequire(resolve(project, "main.js"))("aspen") as {
     open: (options: object) => Promise<AspenClient & { nodeId: number }>;
@@ -88,7 +88,10 @@ async function compare(clients: readonly AspenClient[]): Promise<void> {
   printTable(["concurrency", "BullMQ", ...clients.flatMap(() => ["Aspen", "ratio"])], lines);
 }
 
-/** Every tenth job stores a step, and every hundredth dies. */
+/**
+ * Prints memory and disk use while a queue with retention runs jobs. Every tenth job stores a step, and every hundredth
+ * fails for good.
+ */
 async function retain(aspen: AspenClient, directory: string, jobCount: number): Promise<void> {
   const queue = aspen.queue<typeof JOB & { number: number }>("kept", {
     keep: { completed: { count: KEPT_JOBS, ageMs: 3_600_000 }, dead: { count: 100 } },

@@ -19,7 +19,7 @@ export interface MeasuredRow {
   readonly figures: readonly (readonly number[])[];
 }
 
-/** So few that a node has them all in its cache. */
+/** This number of keys is small enough for a node to cache them all. */
 const CACHED_KEYS = 10_000;
 const WARM_UP_TURNS = 2;
 const TITLES = { put: "puts", ttl: "puts with a time to live", get: "gets of cached keys", job: "jobs" } as const;
@@ -67,7 +67,7 @@ async function measureRates(
 }
 
 async function measureStarts(sides: readonly Side[], rounds: number): Promise<MeasuredRow[]> {
-  // The first start after an installation also reads the files from the disk, and compiles them.
+  // One round is discarded, because the first start after an installation also reads and compiles the files.
   await inTurns(sides, 1, startTwice);
   const starts = await inTurns(sides, rounds, startTwice);
   return (["new", "existing"] as const).map((kind) => ({

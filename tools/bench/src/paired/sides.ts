@@ -25,7 +25,7 @@ export interface Subject {
   close(): Promise<void>;
 }
 
-/** A limit for what hangs. Filling a million keys takes a minute or two. */
+/** This limit should catch only a process that hangs. Filling a million keys takes a minute or two. */
 const ORDER_MS_MAX = 900_000;
 
 /** @param project a folder in which `aspen` is installed */
@@ -61,7 +61,7 @@ function subjectIn(project: string): URL {
 }
 
 function startSubject(script: URL, words: readonly string[]): Subject {
-  // The flags of this process would make the program look for sources.
+  // The child inherits no flags, because the source condition would make it look for TypeScript sources.
   const worker = new ChildWorker<Order, number>(script, words, { execArgv: [] });
   const kill = cleanUpOnExit(() => worker.process.kill("SIGKILL"));
   return {

@@ -1,4 +1,7 @@
-/** The measured program. It runs without its types and imports nothing of the workspace, which would add to its memory. */
+/**
+ * The measured program. It runs with its types stripped, and imports nothing from the workspace, because that would add
+ * to its memory.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 
@@ -114,7 +117,7 @@ async function callRate({ callers, keys, durationMs }: Turn, call: (key: string)
   return (1_000 * count) / (performance.now() - fromMs);
 }
 
-/** The clock starts when the worker has reached its stride, so that its own start does not count. */
+/** Returns the jobs processed per second. The first jobs are not timed, so that the worker's start does not count. */
 async function jobRate({ callers, durationMs }: Turn): Promise<number> {
   const untimed = 2 * callers;
   const timed = Math.max(10 * callers, Math.ceil(((jobRates.get(callers) ?? 1_000) * durationMs) / 1_000));

@@ -10,16 +10,16 @@ export type Figures = readonly (readonly number[])[];
 export interface Comparison {
   /** Our figures divided by theirs. */
   readonly ratio: number;
-  /** The share by which the ratio may be wrong. One pair alone does not tell it. */
+  /** The relative margin of error of the ratio. It is `undefined` if there is only one pair of figures. */
   readonly noise: number | undefined;
   readonly verdict: "ahead" | "level" | "behind" | "unknown";
 }
 
-/** Two processes of the same code differ by about this much, however steady their turns are. */
+/** The smallest margin of error. Two processes of the same code differ by about this much, however steady each is. */
 const NOISE_MIN = 0.05;
-/** With fewer, one of a dozen rows would often be behind by chance. */
+/** A difference counts from this many standard errors. With fewer, one row in a dozen would often fail by chance. */
 const STANDARD_ERRORS = 3;
-/** Few pairs may agree by chance, and need more. These are Student's t at 99 %, by the number of pairs. */
+/** The factors that replace `STANDARD_ERRORS` for few pairs, which may agree by chance: Student's t at 99 %. */
 const STANDARD_ERRORS_OF_FEW: Readonly<Record<number, number>> = { 2: 31.8, 3: 7, 4: 4.5, 5: 3.7, 6: 3.4, 7: 3.1 };
 
 export function compareFigures(ours: Figures, theirs: Figures, better: "more" | "less"): Comparison {
@@ -34,7 +34,7 @@ export function compareFigures(ours: Figures, theirs: Figures, better: "more" | 
   const margin = Math.max(
     Math.log1p(NOISE_MIN),
     (STANDARD_ERRORS_OF_FEW[pairs.length] ?? STANDARD_ERRORS) * standardError(pairs),
-    // The turns of one process share its luck with the compiler, so the differences between processes count too.
+    // All turns of one process share the same JIT-compiled code, so the variation between processes counts too.
     runs.length < 2 ? 0 : STANDARD_ERRORS * standardError(runs.map(mean)),
   );
   const lead = better === "more" ? middle : -middle;

@@ -1,7 +1,7 @@
 /** One document with all keys, and the synchronization that Automerge Repo uses. */
 import * as Automerge from "@automerge/automerge";
 
-/** It sends the whole document while there are few. */
+/** The number of changes that fill the document. With only a few, Automerge would send the whole document. */
 const CHANGES = 100;
 
 export function createCopies(keys) {
