@@ -1,6 +1,7 @@
 /**
- * What the library's chunks use in place of some globals. Jest runs them in a realm of its own, where the errors, dates and
- * promises that Node.js makes are no instances of the global classes. `Uint8Array` is the same in both realms.
+ * Replacements for some globals, which the build injects into the library's chunks. Jest runs the chunks in a separate
+ * realm (a `vm` context), where the errors, dates and promises that Node.js creates are not instances of the global
+ * classes. `Uint8Array` needs no replacement, because it is the same in both realms.
  */
 const { types } = process.getBuiltinModule("node:util");
 
@@ -10,19 +11,20 @@ const isNativeError = (value: unknown): value is Error => Object.prototype.toStr
 const errorKind = (own: ErrorConstructor): object =>
   kind((value) => value instanceof own || (isNativeError(value) && value.name === own.name));
 
-/** For the right side of `instanceof`. */
+/** The build rewrites `instanceof Error` to `instanceof anyRealm.Error`, which accepts objects of every realm. */
 export const anyRealm = {
   Error: kind((value) => value instanceof Error || value instanceof DOMException || isNativeError(value)),
   RangeError: errorKind(RangeError),
   SyntaxError: errorKind(SyntaxError),
   TypeError: errorKind(TypeError),
-  // The addon keeps the class of the first test file that has loaded it.
+  // The SQLite addon keeps the error class of the first test file that loaded it, so only the name is compared.
   SqliteError: kind((value) => isNativeError(value) && value.name === "SqliteError"),
   Date: kind((value) => value instanceof Date || types.isDate(value)),
   Promise: kind((value) => value instanceof Promise || types.isPromise(value)),
 };
 
-// Fake timers hold these back too, although they take no time. No call would ever be sent.
+// Jest's fake timers also hold back microtasks, `setImmediate` and `nextTick`, so a client would never send a call. The
+// chunks therefore use the real functions.
 const mainRealm = process.getBuiltinModule("node:vm").runInThisContext("globalThis") as typeof globalThis;
 export const queueMicrotask = mainRealm.queueMicrotask.bind(mainRealm);
 export const { setImmediate, clearImmediate } = process.getBuiltinModule("node:timers");

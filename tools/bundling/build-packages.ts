@@ -1,6 +1,6 @@
 /**
- * The one build of the packages, each into its own `dist`. Turbo runs it for each package. The installation from git has
- * neither pnpm nor Turbo, and runs it for all at once.
+ * Builds each package into its own `dist`. Turbo calls this once for each package. An installation from git has neither
+ * pnpm nor Turbo, and calls it for all packages at once.
  */
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
@@ -31,7 +31,7 @@ export function buildCode(target: WorkspacePackage): Promise<void> {
   return target.folder === LIGHT_CLIENT_FOLDER ? bundleLightClient(output) : buildLibrary(target, output);
 }
 
-/** Each module becomes a file, so that a user's bundler drops the unused ones. */
+/** Builds one file for each module, so that a user's bundler can drop the unused modules. */
 async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<void> {
   const modules = await reachedModules(target);
   const sources = new Map(Object.keys(modules).map((source) => [join(ROOT_DIRECTORY, source), source]));
@@ -42,7 +42,7 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
         const source = sources.get(path) ?? path;
         const find = (specifier: string): string | undefined =>
           modules[source]?.imports.find(({ original }) => original === specifier)?.path;
-        // Fault points are for simulations.
+        // Only simulations inject faults, so the build disables the hooks for them.
         const text = readFileSync(path, "utf8").replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
         return { contents: withBuiltImports(target, source, await leanModule(path, text), find), loader: "default" };
       });
@@ -68,9 +68,9 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
   if (target.folder === ON_DEMAND_FOLDER) await joinOnDemandCode(outDir);
 }
 
-/** What the entry points of a package import, apart from its dependencies. */
+/** Returns the modules that the entry points of a package reach, without those of its installed dependencies. */
 async function reachedModules(target: WorkspacePackage): Promise<Metafile["inputs"]> {
-  // The user's runtime or bundler chooses among these, by `imports`.
+  // All platform modules are built, because the user's runtime or bundler picks one by `imports` in package.json.
   const platforms = globSync(posix.join(target.folder, "src/platform/*/!(*.test).ts"), { cwd: ROOT_DIRECTORY });
   const { metafile } = await esbuild({
     ...BUNDLE_OPTIONS,

@@ -3,7 +3,7 @@ import { ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 /** Packages that a bundle loads from `node_modules`. A program that needs one has it in its `dependencies`. */
 export const INSTALLED_PACKAGES = [
-  // They find native code, scripts of threads or manifests in their own folders.
+  // These packages look for native code, thread scripts or manifests in their own folders, so they cannot be bundled.
   "@chainsafe/libp2p-quic",
   "better-sqlite3",
   "lmdb",
@@ -17,7 +17,7 @@ export const BUNDLE_OPTIONS = {
   target: "node22.18",
   conditions: [SOURCE_CONDITION],
   external: INSTALLED_PACKAGES,
-  // Fault points are for simulations.
+  // Only simulations inject faults, so the build disables the hooks for them.
   define: { "globalThis.aspenFaultPoint": "undefined" },
   // Names stay as they are, so that stacks can be read.
   minifySyntax: true,
@@ -26,5 +26,8 @@ export const BUNDLE_OPTIONS = {
   metafile: true,
 } as const satisfies BuildOptions;
 
-/** Node.js keeps the text of a module in memory, and prints the line of an uncaught error. */
+/**
+ * Whitespace is removed because Node.js keeps the text of a module in memory. Lines stay short because Node.js prints
+ * the whole line of an uncaught error.
+ */
 export const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;

@@ -5,10 +5,13 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
-/** Commander names its place only in comments, and `library-plugins.ts` replaces the one use of the library for UPnP. */
+/**
+ * Libraries that mention their own path, but can be bundled all the same. Commander does so only in comments, and
+ * `library-plugins.ts` replaces the one such use in the UPnP library.
+ */
 const SELF_CONTAINED = /node_modules\/(commander\/(?!node_modules)|@achingbrain\/ssdp\/dist\/src\/ssdp\.js$)/;
 
-/** What would fail only when an installed program reaches it, in words. */
+/** Describes the faults of a bundle that would otherwise show only at run time, after an installation. */
 export function bundleProblems({ outputs }: Metafile, dependencies: readonly string[]): string[] {
   const files = Object.values(outputs);
   const imported = new Set(files.flatMap(({ imports }) => imports.map(({ path }) => path)));

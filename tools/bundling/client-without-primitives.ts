@@ -2,8 +2,9 @@ import { sep } from "node:path";
 import type { Plugin } from "esbuild";
 
 /**
- * As methods of the client, locks and queues would be loaded by every start. The commands for them call `coordinate` themselves,
- * and the thread of a node never hands its client to a program.
+ * Leaves locks, queues and the other coordination primitives out of the bundled client, because every start would load
+ * them. The commands that need them call `coordinate` themselves, and a node's thread never hands its client to a
+ * user's program.
  */
 export const clientWithoutPrimitives: Plugin = {
   name: "client-without-primitives",

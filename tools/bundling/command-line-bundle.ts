@@ -1,6 +1,7 @@
 /**
- * Bundles `aspen`, whose commands spend most of their time on loading it. What reads and writes of keys need is one file,
- * which `command-line-loader.ts` runs; other commands load only the parts that they need.
+ * Bundles the command `aspen`. A typical command spends most of its time loading code, so the code for reading and
+ * writing keys (the core) is joined into one file, which `command-line-loader.ts` runs. Other commands load only the
+ * additional parts that they need.
  */
 import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
@@ -18,13 +19,13 @@ const OPTIONS = {
   define: { ...BUNDLE_OPTIONS.define, "import.meta.url": "importMetaUrl" },
   minifyWhitespace: true,
 } as const satisfies BuildOptions;
-/** Loaded by every command that reads or writes keys. */
+/** The modules that every command for reading or writing keys loads. */
 const CORE_ENTRY_POINTS = [
   "apps/cli/src/process.ts",
   "apps/cli/src/commands/kv/kv.ts",
   "packages/client/src/libp2p/index.ts",
 ];
-/** Becomes `require`. */
+/** With this setting, esbuild turns each `import()` into a `require`. */
 const WITHOUT_IMPORTS = { "dynamic-import": false };
 const MODULE_URL = 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;';
 
@@ -64,7 +65,10 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
   return metafile;
 }
 
-/** CommonJS starts faster than modules, but esbuild splits only modules. */
+/**
+ * Converts a chunk to CommonJS, which starts faster. It is built as an ES module first, because esbuild splits only
+ * those.
+ */
 async function toCommonJs(text: string): Promise<string> {
   const { code } = await transform(text, {
     format: "cjs",
@@ -77,7 +81,7 @@ async function toCommonJs(text: string): Promise<string> {
   return withShortImports(code);
 }
 
-/** esbuild names an import after the hash of its file, which tells a reader nothing and takes 4% of the program. */
+/** Shortens the variables of imports. esbuild names them after the hash of the file, which takes 4% of the program. */
 function withShortImports(code: string): string {
   if (/\$i\d/.test(code)) throw new Error("the program has a name that is reserved for imports, such as $i1");
   const pattern = /\bimport_chunk_\w+/g;
@@ -85,7 +89,7 @@ function withShortImports(code: string): string {
   return code.replaceAll(pattern, (name) => `$i${names.indexOf(name)}`);
 }
 
-/** The files that are loaded with the entry points of the core. */
+/** Returns the output files that `CORE_ENTRY_POINTS` import statically, directly or not. */
 function coreFiles({ outputs }: Metafile): ReadonlySet<string> {
   const core = new Set<string>();
   const add = (path: string): void => {
@@ -105,8 +109,8 @@ function coreFiles({ outputs }: Metafile): ReadonlySet<string> {
 }
 
 /**
- * Joins these files, because Node.js spends more time on finding and reading many small files than on running them. Each
- * stays a module that runs when it is first required, also by files outside.
+ * Joins the `core` files into one, because Node.js spends more time finding and reading many small files than running
+ * them. Each joined file stays a module that runs when it is first required, also by a file outside the core.
  */
 async function joinCore(files: ReadonlyMap<string, string>, core: ReadonlySet<string>): Promise<[string, string][]> {
   const parts = [...core].map((name) => `"./${name}"(module,exports,require){${files.get(name)}}`);
@@ -143,8 +147,8 @@ const processFile: Plugin = {
 };
 
 /**
- * The code for data directories is among the ES modules of `bundleProgram`. In this bundle it would keep functions of shared
- * files alive that no other command calls, and every start would load them.
+ * Loads the code for data directories from a separate ES module, which `bundleProgram` builds. Inside this bundle it
+ * would keep functions of shared files alive that no other command calls, and every start would load them.
  */
 const dataDirectoryModule: Plugin = {
   name: "data-directory-module",
@@ -156,7 +160,7 @@ const dataDirectoryModule: Plugin = {
   },
 };
 
-/** The package offers itself only to `import`, and this bundle can only `require`. */
+/** Loads the QUIC package through a small ES module, because the package cannot be loaded by `require`. */
 const quicModule: Plugin = {
   name: "quic-module",
   setup(context) {
@@ -164,7 +168,7 @@ const quicModule: Plugin = {
   },
 };
 
-/** It compiles the tables of Unicode when it is loaded. Most output is ASCII, and needs none of them. */
+/** Loads `string-width` at its first use, because it compiles Unicode tables, which ASCII output does not need. */
 const lazyStringWidth: Plugin = {
   name: "lazy-string-width",
   setup(context) {
@@ -179,7 +183,7 @@ const lazyStringWidth: Plugin = {
   },
 };
 
-/** Commander needs it only for subcommands that are programs of their own. */
+/** Delays Commander's import of `child_process`, which it needs only for subcommands that are separate programs. */
 const lazyChildProcess: Plugin = {
   name: "lazy-child-process",
   setup(context) {

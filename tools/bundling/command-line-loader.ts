@@ -1,6 +1,7 @@
 /**
- * Becomes `process.cjs` of the bundled command line, and runs the program with the compiled code that an earlier command has
- * kept when it ended. Without that, `kv get` would take half as long again. The code is next to the compile cache of Node.js.
+ * This file becomes `process.cjs` of the bundled command line. It runs the program from the compiled code that an
+ * earlier command saved when it ended, without which `kv get` would take 50% longer. That code is stored next to the
+ * compile cache of Node.js.
  */
 import { readFileSync } from "node:fs";
 import { getCompileCacheDir } from "node:module";

@@ -1,13 +1,15 @@
 /**
- * Runs a script from the code that V8 has compiled for it in an earlier process.
+ * Runs a script from the code that V8 compiled for it in an earlier process.
  *
- * The compile cache of Node.js has only the functions that run while a file is loaded, so each start would compile hundreds of
- * others again. This code is kept after the program has done its work, and has all that it has used.
+ * The compile cache of Node.js holds only the functions that run while a file loads, so each start would compile
+ * hundreds of others again. This module saves the code after the program has done its work, when every function that it
+ * used is compiled.
  *
- * V8 refuses code of another V8 or made with other flags, but it trusts the rest: it compares only the length of the source,
- * and damaged code ends the process. So a file ends with a checksum over the release of Node.js, the source and the code.
- * It covers the name of the source too, because stacks show the name that the code was compiled with.
- * A file that does not fit is ignored and replaced. That also covers one that a power cut has left half-written, so nothing is synced.
+ * V8 refuses code from another V8 or from other flags, but trusts the rest: it compares only the length of the source,
+ * and damaged code ends the process. So each file ends with a checksum over the release of Node.js, the source and the
+ * code. The checksum covers the source's file name too, because stack traces show the name that the code was compiled
+ * with. A file that does not match is ignored and replaced. That includes a file left half-written by a power cut, so
+ * nothing needs to be synced.
  */
 import { isAscii } from "node:buffer";
 import {
@@ -29,7 +31,7 @@ import { crc32 } from "node:zlib";
 export interface CompiledScript {
   /** @returns the value of the script */
   run(): unknown;
-  /** Keeps what has been compiled so far, unless the script has started from kept code. */
+  /** Saves the code that has been compiled so far, unless the script itself started from saved code. */
   keep(): void;
 }
 
@@ -37,7 +39,7 @@ const OWNER_ONLY = 0o600;
 const WRITABLE_BY_OTHERS = 0o022;
 const CHECKSUM_BYTES = 4;
 const EXTENSION = ".code";
-/** Each release, of Aspen or of Node.js, has files of its own. One that is still used keeps its code again. */
+/** The most code files to keep. Each release of Aspen or Node.js has its own, and writes it again if it was removed. */
 const FILES_MAX = 32;
 
 /**
@@ -46,11 +48,11 @@ const FILES_MAX = 32;
  */
 export function compileScript(source: Buffer, filename: string, codePrefix: string | undefined): CompiledScript {
   const identity = crc32(source, crc32(`${process.version} ${process.arch} ${filename}`));
-  // Windows does not tell who owns a file.
+  // No code is saved on Windows, where the owner of a file cannot be checked.
   const isKept = codePrefix !== undefined && process.geteuid !== undefined;
   const codeFile = isKept ? `${codePrefix}-${identity.toString(16)}${EXTENSION}` : undefined;
   const cachedData = codeFile === undefined ? undefined : readCode(codeFile, identity);
-  // Node.js keeps a long text in Latin-1 outside of the heap, where it does not bring on a garbage collection.
+  // Node.js stores a long Latin-1 string outside the heap, where it does not trigger a garbage collection.
   const text = source.toString(isAscii(source) ? "latin1" : "utf8");
   const script = new Script(text, { filename, ...(cachedData === undefined ? {} : { cachedData }) });
   return {
@@ -64,10 +66,10 @@ export function compileScript(source: Buffer, filename: string, codePrefix: stri
 
 function readCode(codeFile: string, identity: number): Buffer | undefined {
   try {
-    // Without the last flag, a named pipe would hold up the start for ever.
+    // Without `O_NONBLOCK`, a named pipe at this path would block the start for ever.
     const descriptor = openSync(codeFile, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
     try {
-      // The open file is checked, because its name may have been given to another one meanwhile.
+      // The check uses the descriptor, because the path may lead to another file by now.
       if (!isPrivate(fstatSync(descriptor))) return undefined;
       const content = readFileSync(descriptor);
       const code = content.subarray(0, -CHECKSUM_BYTES);
@@ -76,22 +78,22 @@ function readCode(codeFile: string, identity: number): Buffer | undefined {
       closeSync(descriptor);
     }
   } catch {
-    // The script is compiled from its source.
+    // Without readable saved code, the script is compiled from its source.
     return undefined;
   }
 }
 
-/** The program runs what it reads, so no other user may be able to write it. */
+/** Whether this user owns the file and no other user can write it. That matters because its content is executed. */
 export function isPrivate({ uid, mode }: { readonly uid: number; readonly mode: number }): boolean {
   return uid === process.geteuid?.() && (mode & WRITABLE_BY_OTHERS) === 0;
 }
 
-/** The program works without it, so a full disk or a directory without write access is not an error. */
+/** Saves the compiled code. Failures such as a full disk are ignored, because the program works without the file. */
 function writeCode(codeFile: string, identity: number, createCode: () => Buffer): void {
-  // Containers that share the directory may have the same process id.
+  // The suffix is random, because containers that share the directory may have the same process id.
   const staged = `${codeFile}.${Math.random().toString(36).slice(2)}`;
   try {
-    // Creating the code takes long, so the file comes first.
+    // The file is opened first, so that the slow `createCode` is skipped where nothing can be written.
     const descriptor = openSync(staged, "wx", OWNER_ONLY);
     try {
       const code = createCode();
@@ -109,7 +111,7 @@ function writeCode(codeFile: string, identity: number, createCode: () => Buffer)
   }
 }
 
-/** This also removes what killed processes have staged. */
+/** Removes all but the newest code files, including temporary files that killed processes left behind. */
 function removeOldCode(directory: string): void {
   const files = readdirSync(directory)
     .filter((name) => name.includes(EXTENSION))

@@ -1,4 +1,4 @@
-/** The types of built packages. The native compiler takes a fraction of the time of the one in tsup. */
+/** Writes the `.d.ts` files of built packages with the native compiler, which is much faster than the one in tsup. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, posix } from "node:path";
@@ -14,9 +14,12 @@ import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
 
 const MODULES = join(ROOT_DIRECTORY, "node_modules");
 const SOURCES = new Map(readWorkspace().flatMap((each) => [...entrySources(each)]));
-/** The compiler writes nothing for a file that it has only found through `node_modules`. */
+/**
+ * Packages whose builds contain the types of other packages. For them all packages are compiled, because the compiler
+ * emits nothing for a file that it found only through `node_modules`.
+ */
 const WITH_INLINED_TYPES = ["packages/api", "packages/connect"];
-/** `api` offers copies of the classes of `kv-rules`. */
+/** The package whose classes are declared twice, because the build of `api` contains a copy of them. */
 const HAS_COPIES = "packages/kv-rules";
 
 export async function writeDeclarations(targets: readonly WorkspacePackage[]): Promise<void> {
@@ -68,19 +71,22 @@ function copyReached(target: WorkspacePackage, compiled: string): void {
 function asCopy(text: string): string {
   return (
     text
-      // With this mark, the compiler would refuse an object of a class where the copy of that class is expected.
+      // With `#private`, the compiler would treat a class and its copy as incompatible types.
       .replaceAll(/^ +#private;\r?\n/gm, "")
-      // An index brings files along that the package does not use. They must not make users install the types of Node.js.
+      // An index file pulls in modules that the package does not use. They must not make users install `@types/node`.
       .replaceAll(/^import .* from "node:/gm, "// @ts-ignore\n$&")
   );
 }
 
-/** An installation from git has gossipsub only inside its bundles. These types matter to those who have their own libp2p, and install it. */
+/**
+ * Lets the types compile without gossipsub, which an installation from git has only inside its bundles. These types
+ * matter only to users who bring their own libp2p, and who therefore install gossipsub.
+ */
 function withOptionalGossipsub(text: string): string {
   return text.replaceAll(/^import .* from "@libp2p\/gossipsub"/gm, "// @ts-ignore\n$&");
 }
 
-/** The default libraries of the compiler do not have it yet. */
+/** Adds a reference to the types of `Disposable` where needed, because the compiler's default libraries lack them. */
 function withDisposable(text: string): string {
   return /disposable|Symbol\.(async)?dispose/i.test(text) ? `/// <reference lib="esnext.disposable" />\n${text}` : text;
 }

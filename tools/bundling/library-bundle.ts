@@ -1,6 +1,7 @@
 /**
- * The built libraries as Node.js and the bundlers of servers load them from the installed `aspen`: one flat folder of chunks, in which all entry points share one
- * copy of each module. Each chunk also exists as CommonJS, for loaders that cannot require an ES module, such as Jest's.
+ * Bundles the built libraries in the form that Node.js and server bundlers load from the installed `aspen`. The result
+ * is one flat folder of chunks, in which all entry points share one copy of each module. Each chunk also exists as
+ * CommonJS, for loaders that cannot require an ES module, such as Jest's.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
@@ -32,7 +33,7 @@ export async function bundleLibrary(entryPoints: Readonly<Record<string, string>
     entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
     write: false,
     inject: [join(import.meta.dirname, "any-realm.ts")],
-    // The simulation installs the fault points, of which the build has none.
+    // The simulation assigns the global for fault injection, which this build defines away. That is harmless.
     logOverride: { "assign-to-define": "silent" },
     plugins: [...FOR_LIBRARIES, withoutCopies, clientInOneChunk, acrossRealms],
   });
@@ -54,7 +55,10 @@ function builtOf(source: string): string {
   return source.replace(/\/src\/(.+)\.ts$/, "/dist/$1.js");
 }
 
-/** A class that names itself becomes `AspenError = class _AspenError`, and logs would show that name. */
+/**
+ * Restores class names. esbuild turns a class that refers to itself into `AspenError = class _AspenError`, and logs
+ * would show the name with the underscore.
+ */
 function withClassNames(code: string): string {
   const names = new Set(Array.from(code.matchAll(/\b([A-Z]\w+)=\s*class _\1\b/g), ([, name]) => name));
   return code.replaceAll(/\b_([A-Z]\w+)/g, (whole, name: string) => (names.has(name) ? name : whole));
@@ -73,7 +77,9 @@ async function writeBothFormats(path: string, text: string, names: ReadonlyMap<s
   writeFileSync(`${path}.cjs`, code);
 }
 
-/** Here the packages are at hand of which others contain a part. */
+/**
+ * Redirects an import of code that was copied into a package (`inlined/`) to its original, so that it is bundled once.
+ */
 const withoutCopies: Plugin = {
   name: "without-copies",
   setup(context) {
@@ -95,8 +101,9 @@ const acrossRealms: Plugin = {
 };
 
 /**
- * Modules share a chunk if the same entry points reach them, which would cut the client into 60 files that take half as long
- * again to load. So each entry point, and each module that is loaded on demand, is made to reach all of the client.
+ * Keeps the client in one chunk. esbuild groups modules by the entry points that reach them, which would cut the client
+ * into 60 files that take 50% longer to load. So each entry point, and each module that is loaded on demand, is made to
+ * import all of the client.
  */
 const clientInOneChunk: Plugin = {
   name: "client-in-one-chunk",
@@ -107,7 +114,7 @@ const clientInOneChunk: Plugin = {
       const found = await context.resolve(path, { kind: "import-statement", resolveDir });
       return { errors: found.errors, path: relative(ROOT_DIRECTORY, found.path), namespace: "entry" };
     });
-    // Without a manifest that denies side effects, so that the import stays.
+    // The module is resolved without its package.json, because `sideEffects: false` would let esbuild drop the import.
     context.onResolve({ filter: /^aspen-main$/ }, () => ({ path: MAIN_MODULE, namespace: "entry" }));
     context.onLoad({ filter: /./, namespace: "entry" }, ({ path }) => ({
       contents: `import "aspen-main"; ${reexportOf(path, `./${path}`)}`,

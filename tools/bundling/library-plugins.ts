@@ -5,7 +5,10 @@ import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
 import { readManifest } from "../workspace/workspace.ts";
 
-/** For dependencies that are CommonJS modules. `createRequire` would fail once a user bundles the chunks as CommonJS. */
+/**
+ * Lets CommonJS dependencies require the modules of Node.js from within an ES module. The usual `createRequire` would
+ * fail once a user bundles the chunks as CommonJS.
+ */
 const requiredBuiltins: Plugin = {
   name: "required-builtins",
   setup(context) {
@@ -18,7 +21,10 @@ const requiredBuiltins: Plugin = {
   },
 };
 
-/** The package has twenty hash functions, of which a bundler drops none. An import of another one fails the build. */
+/**
+ * Reduces `hash-wasm` to BLAKE3, because a bundler drops none of its twenty hash functions. Importing another one fails
+ * the build.
+ */
 const onlyBlake3: Plugin = {
   name: "only-blake3",
   setup(context) {
@@ -28,7 +34,7 @@ const onlyBlake3: Plugin = {
   },
 };
 
-/** The library for UPnP reads its own manifest, for the name and version that it tells routers. */
+/** Inlines the name and version that the UPnP library would read from its package.json to tell routers. */
 const ssdpWithManifest: Plugin = {
   name: "ssdp-with-manifest",
   setup(context) {

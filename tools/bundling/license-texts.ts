@@ -21,7 +21,7 @@ export function licenseTexts(metafiles: readonly Metafile[]): string {
   return `${texts.toSorted().join("\n\n----\n\n")}\n`;
 }
 
-/** Folders inside a package may have a manifest without a name. */
+/** Finds the root folder of a package. A package.json without a name is skipped, because subfolders may have one. */
 function packageDirectory(directory: string): string {
   const manifest = join(directory, "package.json");
   const isPackage = existsSync(manifest) && readFileSync(manifest, "utf8").includes('"name"');

@@ -1,6 +1,6 @@
 /**
- * Where modules and their declarations are in the `dist` of a package. What it imports from its `devDependencies` goes to
- * `inlined/NAME`, which keeps small installations small: `raft` needs three packages instead of eight.
+ * Decides where a module and its declaration go in the `dist` of a package. Code that the package imports from its
+ * `devDependencies` is copied to `inlined/NAME`, so that users install less: `raft` needs three packages, not eight.
  */
 import { posix } from "node:path";
 import type { WorkspacePackage } from "../workspace/workspace.ts";
@@ -13,7 +13,10 @@ export function installedWith({ manifest }: WorkspacePackage): string[] {
   return Object.keys({ ...publishedManifest(manifest).dependencies, ...manifest.peerDependencies });
 }
 
-/** @param source relative to the root @returns relative to `dist`, without an extension */
+/**
+ * Returns the path of a built module, relative to `dist` and without an extension.
+ * @param source relative to the root
+ */
 export function placeOf({ folder }: WorkspacePackage, source: string): string {
   return source
     .replace(/\.[jt]s$/, "")
@@ -23,7 +26,10 @@ export function placeOf({ folder }: WorkspacePackage, source: string): string {
     );
 }
 
-/** @param find the source that a specifier names, or `undefined` if the import stays as it is */
+/**
+ * Rewrites the imports in a module's text, so that they point to the built files.
+ * @param find returns the source file that a specifier names, or `undefined` if the import stays as it is
+ */
 export function withBuiltImports(
   target: WorkspacePackage,
   source: string,

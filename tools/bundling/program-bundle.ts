@@ -1,6 +1,4 @@
-/**
- * The one recipe for the programs of `apps`. Their packages, the installation from git and the tests all use it.
- */
+/** Bundles the programs of `apps`. Their packages, the installation from git and the tests all use this build. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build, type Metafile } from "esbuild";
@@ -17,7 +15,7 @@ import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 export const PROGRAMS = ["cli", "node", "tui"] as const;
 export type Program = (typeof PROGRAMS)[number];
 
-/** Source files by the names of their bundles. */
+/** Maps the name of each bundle to its source file. */
 type EntryPoints = Readonly<Record<string, string>>;
 
 /** The entry points that become ES modules. `bundleCommandLine` makes the rest of `aspen`. */
@@ -27,7 +25,7 @@ const MODULES: Readonly<Record<Program, EntryPoints>> = {
   tui: { main: "apps/tui/src/main.ts", index: "apps/tui/src/index.ts" },
 };
 
-/** Some dependencies are CommonJS modules. */
+/** Defines `require` in each ES module of the bundle, because some bundled dependencies are CommonJS. */
 const REQUIRE = `import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);`;
 
 /** @param output the folder `dist` of the program's package */

@@ -1,7 +1,10 @@
 import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
 
-/** A program is a bundle, and loads only these from `node_modules`. The self-test reads the file of `mime-db`. */
+/**
+ * The only dependencies that a published program keeps, because all others are inside its bundle. `mime-db` stays
+ * because the self-test reads its file.
+ */
 const NEXT_TO_PROGRAMS = new Set([...INSTALLED_PACKAGES, "@aspenjs/node", "@aspenjs/tui", "mime-db"]);
 
 /** The manifest of a built package. pnpm calls this before it packs or publishes (`.pnpmfile.mjs`). */
@@ -22,7 +25,7 @@ export function publishedManifest({ scripts: _scripts, devDependencies: _tools, 
   };
 }
 
-/** The declaration of a source file takes its place. */
+/** Replaces each source condition by a `types` condition that names the source's built declaration. */
 function withoutSources(map: ExportsMap): ExportsMap {
   const entries = Object.entries(map).flatMap(([key, to]): [string, string | ExportsMap][] => {
     if (key !== SOURCE_CONDITION) return [[key, typeof to === "string" ? to : withoutSources(to)]];

@@ -1,7 +1,10 @@
 /** Finds the texts of a source file that advise a step which can cost data. */
 import ts from "typescript";
 
-/** What holds data. A placeholder may be a path. Keys are left out, because a user who deletes a key knows what is lost. */
+/**
+ * Matches the words for things that hold data. `…` is a placeholder in a message, and may be a path. Keys are left out,
+ * because a user who deletes a key knows what is lost.
+ */
 const HOLDER = String.raw`(?:director(?:y|ies)|folder|files?|cop(?:y|ies)|data|disk|volume|nodes?|member|voter|it|them|one|…)`;
 const STEPS: readonly RegExp[] = [
   /\bempty (?:data )?(?:director(?:y|ies)|ones?|disk|volume)\b/,
@@ -14,15 +17,21 @@ const STEPS: readonly RegExp[] = [
   /aspen-node (?:recover|restore|undo-recovery)|aspen cluster (?:remove|replace)|deleteDocument/,
 ];
 
-/** The arguments of these calls state an invariant, or only name a command whose description says what it loses. */
+/** Calls whose texts are not checked. They state an invariant, or name a command whose own help warns of the loss. */
 const WITHOUT_ADVICE = /^assert$|\.(?:examples|summary)$/;
 
-/** "Lost for good" is the condition of a step, and not its price. */
+/**
+ * Matches a warning of data loss. "Is lost for good" does not count, because it says when to take a step, not what the
+ * step costs.
+ */
 const LOSS = /\bloses?\b|\b(?:is|are|be) lost\b(?! for good)/;
 
 export const namesLoss = (text: string): boolean => LOSS.test(text);
 
-/** A sum of strings, or a list of steps, counts as one text. Each placeholder in it becomes `…`. */
+/**
+ * Returns the texts in a source file that advise a destructive step. Concatenated strings count as one text, and so
+ * does an array of steps. Each interpolated expression becomes `…`.
+ */
 export function destructiveAdvice(source: string): string[] {
   const file = ts.createSourceFile("source.ts", source, ts.ScriptTarget.Latest);
   const found: string[] = [];

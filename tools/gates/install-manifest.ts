@@ -1,14 +1,15 @@
 import type { Manifest } from "../workspace/workspace.ts";
 
-/** With these the package is built after `npm install git+https://…`, which installs all `devDependencies`. */
+/** The tools that build the package after `npm install git+https://…`, which installs all `devDependencies`. */
 const BUILD_TOOLS = ["@types/node", "@typescript/native", "esbuild", "tsup", "typescript"];
-/** Its build contains its `devDependencies`, so an installation from git must have them. */
+/** The package whose build contains its `devDependencies`, so that an installation from git needs them too. */
 const CONTAINS_LIBRARIES = "@aspenjs/runtime";
 
 /**
- * What keeps the root from being installed as a package, in words. npm knows nothing of the workspace: the root has to
- * repeat the dependencies of all packages, in the same versions, and all have its version. A library that users get only inside
- * the bundles is among the root's `devDependencies`, so that it is installed for the build alone.
+ * Describes each problem that would break an installation of the root from git. npm knows nothing of the workspace, so
+ * the root must repeat the dependencies of all packages in the same versions, and all packages must have the root's
+ * version. A library that users get only inside the bundles belongs to the root's `devDependencies`, so that it is
+ * installed only for the build.
  */
 export function installProblems(
   root: Manifest,

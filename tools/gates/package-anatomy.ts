@@ -24,7 +24,7 @@ export interface CommonRules {
 const VAGUE_NAMES = /(^|\/)(utils?|helpers?|common|shared|misc)(\/|\.|$)/;
 const LIBRARY_HEADINGS = ["## Install", "## Entry points", "## Dependencies"];
 
-/** Parts that every package must have and this one lacks, in words; an empty list when it has all. */
+/** Describes each required part that this package lacks. The list is empty if the package is well formed. */
 export function anatomyProblems(view: PackageView, rules: CommonRules): string[] {
   return [
     ...manifestProblems(view, rules),
@@ -57,7 +57,7 @@ function manifestProblems({ folder, manifest }: PackageView, rules: CommonRules)
   return problems;
 }
 
-/** In the workspace every entry resolves to its source. */
+/** Checks that each entry of `exports` resolves to a source file in the workspace. */
 function exportsProblems({ manifest, files }: PackageView): string[] {
   const exports = manifest.exports ?? {};
   const problems: string[] = [];
@@ -68,7 +68,7 @@ function exportsProblems({ manifest, files }: PackageView): string[] {
   return problems;
 }
 
-/** The first condition that matches wins, so the one for pages must come before all others. */
+/** Checks the order of export conditions. The first match wins, so `browser` comes first, and then the source. */
 function conditionProblems(name: string, target: ExportsMap, files: readonly string[]): string[] {
   const { [BROWSER_CONDITION]: forPages, ...others } = target;
   if (forPages !== undefined) {
@@ -110,8 +110,9 @@ function fileProblems({ files, indexes }: PackageView): string[] {
 }
 
 /**
- * True for text that consists of comments and `export { … } from "…"`, with or without `type`. It may also export all of a
- * file that keeps the same rule: the deprecated names, those that two entries share, and those of the client.
+ * Whether the text has only comments and `export { … } from "…"`, with or without `type`. `export *` is allowed from a
+ * few modules that keep the same rule: `deprecated.ts`, `common-names.ts`, and the entries of the client and of
+ * coordination.
  */
 export function isNamedExportsOnly(text: string): boolean {
   const code = text.replaceAll(/\/\*[\s\S]*?\*\//g, "").replaceAll(/\/\/.*$/gm, "");

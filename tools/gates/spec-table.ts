@@ -15,7 +15,7 @@ const ROW_START = /^\|\s*[*`]*(?<id>[A-Z]{1,3}[0-9]{1,3})[*`]*\s*\|/;
 const ITEM_START = /^[-*]\s+\*\*(?<id>[A-Z]{1,3}[0-9]{1,3})\*\*/;
 const ID = /\b[A-Z]{1,3}[0-9]{1,3}\b/g;
 const ID_RANGE = /\b(?<prefix>[A-Z]{1,3})(?<first>[0-9]{1,3})(?: to |-|–)\k<prefix>(?<last>[0-9]{1,3})\b/g;
-/** Acceptance suites are published sources, and tests all the same. */
+/** Matches the files that count as tests. That includes the acceptance suites, although they are published sources. */
 const TEST_FILE = /(\.test\.ts$|^test\/|^src\/testing\/)/;
 
 /** Where an id gets its meaning: a row of a SPEC.md, or a line of a comment in which two spaces follow the id. */
@@ -34,7 +34,7 @@ export function definitionsInSource(path: string, text: string): InvariantDefini
   });
 }
 
-/** An id has one meaning in the whole project, so that a reader can search for it. */
+/** Reports each id that is defined twice. An id must have one meaning, so that a reader can search for it. */
 export function duplicateProblems(definitions: readonly InvariantDefinition[]): string[] {
   const firstPlaces = new Map<string, string>();
   return definitions.flatMap(({ id, place }) => {
@@ -67,8 +67,8 @@ export function specProblems(spec: string, files: readonly CitingFile[]): string
 }
 
 /**
- * Ids that stand in the text as words of their own. The head of a source may cite a range, as in `S1 to S6`; a test
- * names each invariant that it shows.
+ * Collects the invariant ids that sources and tests cite. A source may cite a range, as in `S1 to S6`, but a test must
+ * name each invariant that it shows.
  */
 function citedIds(files: readonly CitingFile[]): { bySources: Set<string>; byTests: Set<string> } {
   const bySources = new Set<string>();

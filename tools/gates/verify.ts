@@ -15,9 +15,9 @@ import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 interface Step {
   readonly name: string;
   readonly purpose: string;
-  /** Run one after the other; the step fails when any does, and all are run. */
+  /** The commands run one after the other, also after a failure. The step fails if any of them fails. */
   readonly commands: readonly (readonly [string, ...string[]])[];
-  /** Where the interesting part of a failure starts; the first line when there is none. */
+  /** Matches the first line to print from the output of a failed step. Without it, printing starts at the top. */
   readonly failureStart?: RegExp;
 }
 
@@ -28,12 +28,12 @@ interface StepOutcome {
 }
 
 const FAILURE_LINES_MAX = 40;
-/** Most steps use one CPU core. The tests use all of them, and run alone. */
+/** How many steps run at the same time. Most steps use one CPU core. */
 const RUNNING_MAX = 2;
-/** Tests have deadlines and use all cores, so nothing runs next to them. */
+/** Steps that run with nothing next to them, because tests have deadlines and use all cores. */
 const RUN_ALONE = new Set(["network", "tests"]);
 
-/** In the order in which they start: the longest first. */
+/** The steps start in this order, with the longest first. */
 const steps: readonly Step[] = [
   {
     name: "packages",
@@ -94,7 +94,7 @@ const steps: readonly Step[] = [
   },
 ];
 
-// Most steps start Node many times, with the same modules.
+// A compile cache saves time, because most steps start Node.js many times with the same modules.
 process.env["NODE_COMPILE_CACHE"] ??= join(ROOT_DIRECTORY, "node_modules/.cache/compiled-sources");
 const chosen = chooseSteps();
 const logDirectory = mkdtempSync(join(tmpdir(), "aspen-verify-"));

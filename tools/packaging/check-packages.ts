@@ -31,9 +31,9 @@ import { checkClientSize, checkDocumentsSize } from "./page-bundles.ts";
 import { checkClients, checkEmbedded } from "./runtimes.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "aspen-packages-"));
-// npm, the builds and the examples start Node.js many times, with the same modules.
+// A compile cache saves time, because npm, the builds and the examples start Node.js often with the same modules.
 process.env["NODE_COMPILE_CACHE"] ??= join(scratch, "compiled");
-// The compiler and esbuild end so soon that collecting garbage is wasted.
+// The compiler and esbuild are Go programs that exit quickly, so they are told to collect garbage less often.
 process.env["GOGC"] ??= "800";
 try {
   const fromGit = await installFromGit(scratch);
@@ -64,7 +64,7 @@ async function checkCommands(directory: string): Promise<void> {
   );
 }
 
-/** The programs of users, which import `aspen` or the light client. */
+/** Runs programs as users would write them, which import `aspen` or the light client `@aspenjs/connect`. */
 async function checkPrograms(directory: string): Promise<void> {
   await checkClients(directory, await installSmall(directory, "connect"), scratch);
   await checkEmbedded(directory);
@@ -72,12 +72,13 @@ async function checkPrograms(directory: string): Promise<void> {
   await onEachNode("newcomer with git", (nodeDirectory) => newcomerProblems({ directory, nodeDirectory }));
   await checkClientSize(directory, "aspen");
   await checkDocumentsSize(directory, "aspen", "aspen/docs-crdt");
-  // It comes last, because it adds packages to the project, which could hide a missing dependency from the checks above.
+  // This step comes last, because it adds packages to the project, which could hide a missing dependency from the
+  // checks above.
   const installation = useInstallation(directory);
   await allOf([checkManual(installation), checkNotesExample(installation)]);
 }
 
-/** On the oldest and the current Node.js at the same time. */
+/** Runs a check on the oldest supported Node.js and on the current one, at the same time. */
 async function onEachNode(title: string, problemsOn: (nodeDirectory: string) => Promise<string[]>): Promise<void> {
   const oldest = oldestNodeDirectory();
   if (oldest === undefined) console.log(`skipped ${title} on the oldest Node.js, which is pinned for Linux only`);

@@ -2,7 +2,7 @@
 import { runCommand, type CommandOptions } from "../workspace/run-command.ts";
 
 export const NPM_FLAGS = ["--no-audit", "--no-fund", "--prefer-offline", "--loglevel=error"];
-/** A limit for what hangs, not for what is slow. */
+/** This limit is generous, because it should catch only a program that hangs. */
 export const PROGRAM_TIMEOUT_MS = 180_000;
 
 let failedCount = 0;
@@ -11,7 +11,7 @@ export function failedChecks(): number {
   return failedCount;
 }
 
-/** @returns whether the command has succeeded */
+/** Runs a command, records its result as a check, and returns whether it succeeded. */
 export async function check(
   title: string,
   command: string,
@@ -26,7 +26,7 @@ export async function check(
   return record(title, [ending, outcome.output.trim()]);
 }
 
-/** @returns whether there is no problem */
+/** Prints the result of a check, counts it if it failed, and returns whether it passed. */
 export function record(title: string, problems: readonly string[]): boolean {
   const seconds = `${Math.round(process.uptime())} s`.padStart(6);
   console.log(`${problems.length === 0 ? "ok    " : "FAILED"} ${seconds}  ${title}`);
@@ -35,7 +35,7 @@ export function record(title: string, problems: readonly string[]): boolean {
   return problems.length === 0;
 }
 
-/** Like `Promise.all`, but waits for all, so that none loses its files or its cluster because another has failed. */
+/** Like `Promise.all`, but rejects only after all have settled, so that cleanup does not disturb a running check. */
 export async function allOf(running: readonly Promise<unknown>[]): Promise<void> {
   await Promise.allSettled(running);
   await Promise.all(running);

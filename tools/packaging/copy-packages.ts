@@ -4,8 +4,9 @@ import { publishedManifest } from "../bundling/published-manifest.ts";
 import { readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 /**
- * Copies the built packages to `modules/@aspenjs`, ready for `npm pack`. There they are each other's peers: pnpm and Yarn
- * would ask the registry for a dependency, even if the project has its tarball.
+ * Copies the built packages to `modules/@aspenjs`, ready for `npm pack`. Their dependencies on each other become peer
+ * dependencies, because pnpm and Yarn would ask the registry for a plain dependency even if the project has its
+ * tarball.
  */
 export function copyPackages(modules: string): void {
   const packages = readWorkspace();

@@ -9,7 +9,7 @@ await aspen.queue("greetings").add({ to: "ada" });
 console.log("open");
 process.stdin.on("end", () => aspen.close()).resume();`;
 
-/** The installed dashboard in a terminal of 80x24, on a node inside a program, which has no port and no ticket. */
+/** Checks the installed dashboard in an 80x24 terminal, against an embedded node that has no port and no ticket. */
 export async function checkEmbeddedDashboard(project: string): Promise<void> {
   const directory = join(project, "embedded-dashboard");
   mkdirSync(directory);

@@ -44,7 +44,7 @@ function offer(output: string, name: string, entryPoint: string): void {
   write(`${path}.js`, code);
   write(`${path}.mjs`, isChunk ? reexport(`${chunk}.js`) : code);
   write(`${path}.cjs`, `module.exports = require("${isChunk ? `${chunk}.cjs` : entryPoint}");\n`);
-  // The default libraries of the compiler lack `AsyncDisposable`, and a web project has no types of Node.js that add it.
+  // The compiler's default libraries lack `AsyncDisposable`, and a web project has no `@types/node` to add it.
   const library = `/// <reference lib="esnext.disposable" />\n`;
   // To write an inferred type into a user's declarations, the compiler must have loaded an entry point that exports it.
   const related = offered.filter((other) => SHARED_TYPES.includes(other) || name.startsWith(`${other}/`));

@@ -3,7 +3,7 @@ import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export interface Footprint {
-  /** As npm counts them. */
+  /** The names of the installed packages, with one entry for each package that npm's lockfile lists. */
   readonly packages: readonly string[];
   /** The sum of the sizes of all files. */
   readonly bytes: number;
@@ -38,7 +38,7 @@ export function footprintOf(project: string): Footprint {
   };
 }
 
-/** What is beyond the limits, or is native, in words. */
+/** Describes each exceeded limit, each native file and each install script of an installation. */
 export function footprintProblems(footprint: Footprint, limits: { packagesMax: number; bytesMax: number }): string[] {
   const { packages, bytes, nativeFiles, withInstallScripts } = footprint;
   return [

@@ -6,7 +6,7 @@ import { requireCommand } from "../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { check, NPM_FLAGS } from "./checks.ts";
 
-/** It shares the machine with the build of the packages. */
+/** The time limit of an installation. It is generous, because other builds may share the machine. */
 const INSTALL_TIMEOUT_MS = 900_000;
 
 /**
@@ -28,7 +28,9 @@ export async function installFromGit(scratch: string): Promise<string | undefine
   return installRepository(repository, join(scratch, "from-git"));
 }
 
-/** Installs a commit of this repository. @returns as `installFromGit` */
+/**
+ * Installs a commit of this repository, and returns the project's folder, or `undefined` if the installation failed.
+ */
 export function installCommit(commit: string, scratch: string): Promise<string | undefined> {
   return installRepository(`${ROOT_DIRECTORY}#${commit}`, join(scratch, `from-${commit}`));
 }
@@ -36,7 +38,7 @@ export function installCommit(commit: string, scratch: string): Promise<string |
 async function installRepository(repository: string, project: string): Promise<string | undefined> {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), "{}");
-  // The installation builds Aspen with the Node.js of the user.
+  // The oldest supported Node.js comes first in the path, because a user's installation may build Aspen with it.
   const env = { PATH: [oldestNodeDirectory() ?? dirname(process.execPath), process.env["PATH"]].join(delimiter) };
   const install = ["install", ...NPM_FLAGS, `git+file://${repository}`];
   const options = { cwd: project, env, timeoutMs: INSTALL_TIMEOUT_MS };

@@ -31,7 +31,7 @@ try {
   await requireCommand("pnpm", ["run", "build"], source);
   await requireCommand("pnpm", ["pack", "--out", tarball], source);
   const clients = [await install("@aspenjs/connect", tarball), await install("etcd3", ETCD3)];
-  // They take turns, so that other load on the machine slows both.
+  // The two clients take turns, so that other load on the machine slows both alike.
   for (let run = 0; run < RUN_COUNT; run += 1) {
     for (const { name, project, samples } of clients) samples.push(await timeImport(name, project));
   }

@@ -14,7 +14,7 @@ import { requireCommand } from "../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
 export interface NewcomerProject {
-  /** Has Aspen in its `node_modules`. */
+  /** The folder of a project that has Aspen in its `node_modules`. */
   readonly directory: string;
   /** The folder of the `node` to use. */
   readonly nodeDirectory: string;
@@ -65,11 +65,11 @@ export async function walkNewcomerPath({ directory, nodeDirectory, packageName }
 
 interface PageSteps {
   readonly program: string;
-  /** Creates the secret of the cluster. */
+  /** The command that creates the secret of the cluster. */
   readonly secret: string;
   /** Commands that run until they are stopped. */
   readonly services: readonly string[];
-  /** Makes a ticket and runs the program. */
+  /** The commands that make a ticket and run the program. */
   readonly use: string;
 }
 
@@ -88,7 +88,7 @@ function pageSteps(): PageSteps {
   };
 }
 
-/** The ports of the page may be in use on this machine. */
+/** Replaces the ports in the manual's commands with free ones, because they may be in use on this machine. */
 async function onFreePorts(services: readonly string[]): Promise<readonly string[]> {
   const ports = await freePorts(services.length);
   return services.map((service) => service.replaceAll(/:760(\d)/g, (_, number) => `:${ports[Number(number) - 1]}`));
@@ -106,7 +106,7 @@ function expectGreeting(output: string): void {
   if (output.trim().split("\n").at(-1) !== "hello") throw new Error(`the program printed ${output}`);
 }
 
-/** Ends the service with the shells around it, which `npx` does not forward signals to. */
+/** Signals the service's whole process group, because `npx` and the shells around the service forward no signals. */
 async function stop(service: ChildProcess): Promise<void> {
   if (service.pid === undefined || service.exitCode !== null) return;
   const end = once(service, "exit");

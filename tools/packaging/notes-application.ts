@@ -1,4 +1,6 @@
-/** `examples/notes` next to the installed package: its types, a bundle by esbuild, and both servers of Vite in Chromium. */
+/**
+ * Checks `examples/notes` with the installed package: its types, an esbuild bundle, and both Vite servers in Chromium.
+ */
 import { join } from "node:path";
 import { findChromium, NO_CHROMIUM } from "../browser/src/chromium.ts";
 import { Profile } from "../browser/src/profile.ts";
@@ -7,15 +9,15 @@ import { copyNotes, freePortFlags, startNotes, type NotesCopy } from "../manual/
 import { check, record } from "./checks.ts";
 import { bundleForPage, kilobytes } from "./page-bundles.ts";
 
-/** Without the types of Node.js. */
+/** The compiler's arguments for checking the page's code, which must compile without the types of Node.js. */
 const TYPE_CHECK = ["src/main.ts", "--strict", "--noEmit", "--module", "preserve", "--allowImportingTsExtensions"];
-/** `open` reports its progress when a busy machine starts the node slowly. */
+/** Matches the warning that `open` prints when a busy machine starts the node slowly. The check ignores it. */
 const SLOW_START = /^\(node:\d+\) AspenWarning: open in .* is still waiting: .*\n(\(Use `node --trace-warnings.*\n)?/gm;
 
 export async function checkNotesExample(installation: Installation): Promise<void> {
   const copy = copyNotes(installation);
   const options = { cwd: copy.directory };
-  // Vite's templates do not set the condition, and so get the types of the entry for Node.js.
+  // Vite's templates do not set the condition `browser`, so their projects get the types of the entry for Node.js.
   await check("types of the notes page, with skipLibCheck", "tsc", [...TYPE_CHECK, "--skipLibCheck"], options);
   await check("the same with the condition browser", "tsc", [...TYPE_CHECK, "--customConditions", "browser"], options);
 
@@ -46,7 +48,7 @@ async function servingProblems(copy: NotesCopy, flags: readonly string[], profil
     problems.push(String(error));
   }
   const exitCode = await server.stop();
-  // Vite only warns of a module of Node.js, and replaces it with an empty one.
+  // Any other output is a problem, because Vite only warns when a page imports a module of Node.js.
   const warnings = server
     .output()
     .replace(/^Open .*\n/m, "")

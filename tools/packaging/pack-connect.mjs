@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// `aspen-pack-connect`, in `dist` of the installation from git. npm cannot install one folder of a repository.
+// The command `aspen-pack-connect` of an installation from git. It packs the light client as a tarball, because npm
+// cannot install one folder of a repository.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
@@ -10,7 +11,7 @@ Install it with "npm install ./NAME".`;
 
 const [first] = process.argv.slice(2);
 if (first === undefined) {
-  // npm is a batch file on Windows, so it needs a shell. The paths stay out of its line.
+  // npm needs a shell, because it is a batch file on Windows. Paths stay out of the command line, to avoid quoting.
   const { status, error } = spawnSync("npm pack . --loglevel=warn", {
     cwd: join(import.meta.dirname, "node_modules/@aspenjs/connect"),
     env: { ...process.env, npm_config_pack_destination: process.cwd() },

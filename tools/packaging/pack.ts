@@ -1,4 +1,7 @@
-/** `aspen-pack`. A package manager cannot install one folder of a repository, but it can install tarballs. */
+/**
+ * The command `aspen-pack`, which writes tarballs of single packages, because a package manager cannot install one
+ * folder of a repository.
+ */
 import { spawnSync } from "node:child_process";
 import { hash } from "node:crypto";
 import {
@@ -82,14 +85,20 @@ function withNeeded(names: readonly string[], packages: ReadonlyMap<string, Mani
   return [...needed].sort().flatMap((name) => packages.get(name) ?? []);
 }
 
-/** A native driver is a peer with an exact version, so that only those who use its package directly have to install it. */
+/**
+ * Returns the native drivers of a package, which are its peers with an exact version. They are peers so that only
+ * direct users of the package have to install them.
+ */
 function driversOf({ peerDependencies = {} }: Manifest): [name: string, version: string][] {
   return Object.entries(peerDependencies).filter(
     ([name, version]) => !name.startsWith(SCOPE) && /^[\d.]+$/.test(version),
   );
 }
 
-/** A driver that is installed anyway becomes a dependency. As a peer, it would forbid the project any other version. */
+/**
+ * Turns a native driver that is installed anyway from a peer into a dependency, because a peer would forbid the project
+ * any other version of it.
+ */
 function withOwnDrivers(manifest: Manifest, used: ReadonlySet<string>): Manifest {
   const own = Object.fromEntries(driversOf(manifest).filter(([name]) => used.has(name)));
   const others = <Value>(peers: Readonly<Record<string, Value>> = {}): Record<string, Value> =>
@@ -118,7 +127,8 @@ function writeTarballs(manifests: readonly Manifest[], modules: string, out: str
 }
 
 function runNpmPack(manifests: readonly Manifest[], modules: string, out: string): string[] {
-  // npm is a batch file on Windows, so it needs a shell. The user's paths stay out of its line.
+  // npm needs a shell, because it is a batch file on Windows. The user's paths stay out of the command line, to avoid
+  // quoting.
   const { status, stderr } = spawnSync(
     `npm pack --loglevel=error ${manifests.map(({ name }) => `./${name}`).join(" ")}`,
     {
@@ -131,7 +141,7 @@ function runNpmPack(manifests: readonly Manifest[], modules: string, out: string
   return manifests.map(({ name = "", version }) => join(out, `${name.replace(SCOPE, "aspenjs-")}-${version}.tgz`));
 }
 
-/** For a name that it has seen, Yarn 1 installs the old content from its cache. */
+/** Adds a hash to the tarball's name, because Yarn 1 installs old content from its cache for a name that it knows. */
 function nameByContent(tarball: string): string {
   const renamed = tarball.replace(/\.tgz$/, `-${hash("sha256", readFileSync(tarball)).slice(0, 8)}.tgz`);
   renameSync(tarball, renamed);

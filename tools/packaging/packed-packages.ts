@@ -10,11 +10,17 @@ import { check, NPM_FLAGS, PROGRAM_TIMEOUT_MS, record } from "./checks.ts";
 import { footprintOf, footprintProblems } from "./footprint.ts";
 import { checkClientSize } from "./page-bundles.ts";
 
-/** Any other copy comes from a missing dependency, or from an inferred type that needs an annotation. */
+/**
+ * For each package, the one other package of which its build may contain a copy. Any other copy comes from a missing
+ * dependency, or from an inferred type that needs an annotation.
+ */
 const INLINED: Readonly<Record<string, string>> = { api: "kv-rules", raft: "codec" };
 const LIMITS = { connect: { packagesMax: 10, bytesMax: 5_000_000 }, raft: { packagesMax: 3, bytesMax: 5_000_000 } };
 
-/** @param pack a command that prints tarballs @returns a new project that has them, and the `others` */
+/**
+ * Returns a new project in which the packed tarballs and the packages in `others` are installed.
+ * @param pack a command that writes tarballs and prints their paths
+ */
 async function install(fromGit: string, pack: readonly string[], others: readonly string[] = []): Promise<string> {
   const cwd = mkdtempSync(join(dirname(fromGit), "single packages "));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
@@ -24,7 +30,7 @@ async function install(fromGit: string, pack: readonly string[], others: readonl
   return cwd;
 }
 
-/** These packages promise a small installation. @returns a project with nothing else */
+/** Installs one package alone, checks that the installation is as small as promised, and returns the project. */
 export async function installSmall(fromGit: string, name: keyof typeof LIMITS): Promise<string> {
   const project = await install(fromGit, name === "connect" ? ["aspen-pack-connect"] : ["aspen-pack", name]);
   const footprint = footprintOf(project);
@@ -35,7 +41,7 @@ export async function installSmall(fromGit: string, name: keyof typeof LIMITS): 
   return project;
 }
 
-/** @returns a project with all packages and their peers */
+/** Installs all packages and their peers, checks them, and returns the project. */
 export async function installAll(fromGit: string): Promise<string> {
   const names = readWorkspace().map(({ manifest }) => manifest.name ?? "");
   const peers = readWorkspace().flatMap(({ manifest }) => Object.entries(manifest.peerDependencies ?? {}));
@@ -67,13 +73,13 @@ async function fileProblems(pkgDir: string): Promise<string[]> {
 }
 
 /**
- * Imports each, and compiles it as a user without `skipLibCheck` does, who has no types but those that the packages bring.
- * @param environment the types of Node.js, or only those that come with the compiler
+ * Imports each entry point, and type-checks it as a user would who has no `skipLibCheck` and no further types.
+ * @param environment whether the types of Node.js are available, or only those that come with the compiler
  */
 async function checkEntryPoints(project: string, environment: "node" | "standard"): Promise<void> {
   const folders = globSync("node_modules/@aspenjs/*", { cwd: project });
   const imported = folders.flatMap((folder) => entryPoints(readManifest(join(project, folder))));
-  // An import without a name would pass for an entry that has no types.
+  // Each entry gets a name, because a bare `import "…"` would compile even if the entry had no types.
   const lines = imported.map((name, position) => `export * as entry${position} from "${name}";\n`);
   writeFileSync(join(project, "types.mts"), lines.join(""));
   const nodeTypes = ["--types", "node", "--typeRoots", join(ROOT_DIRECTORY, "node_modules/@types")];
@@ -86,7 +92,7 @@ async function checkEntryPoints(project: string, environment: "node" | "standard
   await check(`import ${title}`, "node", ["--input-type=module", "--eval", code], { cwd: project });
 }
 
-/** The examples in the READMEs of earlier releases, as they were. */
+/** Runs the unchanged README examples of earlier releases against the current packages. */
 async function runReleasedExamples(project: string): Promise<void> {
   const releases = join(ROOT_DIRECTORY, "tools/compatibility/releases");
   const files = globSync("*/examples/*.txt", { cwd: releases }).sort();

@@ -24,7 +24,7 @@ const EMBEDDED_TOUR = "packages/embedded/test/programs/embedded-tour.ts";
 const LEADER = /the leader is (\d+)/;
 
 /**
- * The clients share one cluster and one failover.
+ * Runs a client program on each runtime against one cluster, and kills the leader while they all run.
  * @param fromGit a project with `aspen`
  * @param light a project with `@aspenjs/connect`
  */
@@ -41,7 +41,7 @@ export async function checkClients(fromGit: string, light: string, scratch: stri
     ),
   ];
   try {
-    // A tour that has failed is reported below.
+    // A program that has failed by now is reported by `finish` below.
     await Promise.allSettled(tours.map(({ job }) => job.waitFor(LEADER)));
     const leader = tours.flatMap(({ job }) => LEADER.exec(job.output)?.[1] ?? []).at(-1);
     if (leader !== undefined) {
@@ -77,7 +77,7 @@ function others(): Runtimes {
   return { bun: `"${programs.bun}" --no-install`, deno: `"${programs.deno}" run --allow-all --cached-only --no-lock` };
 }
 
-/** Each gets a name of its own as its argument. */
+/** Starts the program once on each runtime. Each process gets a unique name as its argument. */
 function startTours(
   source: string,
   { directory, packageName }: Project,
@@ -96,7 +96,7 @@ function startTours(
   }));
 }
 
-/** The program has to end by itself. */
+/** Closes the program's input, and records whether it then prints `done` and exits by itself. */
 async function finish({ title, job }: Tour): Promise<void> {
   job.endInput();
   try {

@@ -1,7 +1,7 @@
 /**
- * Runs before the tests and benchmarks that start processes. It builds the programs of `apps` as they are shipped, and lays
- * them out as an installation does. Tests name the sources all the same: `start-bundled-program.mjs` runs the build in their
- * place.
+ * Builds the programs of `apps` as they are shipped, and lays them out as an installation does. This runs before the
+ * tests and benchmarks that start processes. Those still name the programs' sources, and `start-bundled-program.mjs`
+ * runs the build instead.
  */
 import { createHash } from "node:crypto";
 import {
@@ -25,10 +25,10 @@ import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../works
 
 const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/start-bundled-program.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
-/** The longest run of tests uses its build for less. */
+/** A build that no run has asked for in this time is removed. Even the longest run of tests takes less. */
 const UNUSED_MS_MAX = 2 * 3_600_000;
 
-/** Several projects name this file; one build serves all of a run. */
+/** Vitest's global setup. Several Vitest projects call it, and only the first call of a run builds the programs. */
 export async function setup(): Promise<void> {
   const nodeOptions = process.env["NODE_OPTIONS"] ?? "";
   if (nodeOptions.includes(PRELOAD)) return;
@@ -36,7 +36,10 @@ export async function setup(): Promise<void> {
   process.env["NODE_OPTIONS"] = `${nodeOptions} --import=${PRELOAD}?${basename(directory)}`.trim();
 }
 
-/** Builds only if the sources have changed. @returns a folder that has the programs in its `node_modules` */
+/**
+ * Builds the programs, unless a build of the same sources exists.
+ * @returns a folder that has the programs in its `node_modules`
+ */
 export async function buildPrograms(): Promise<string> {
   const kept = join(FOLDER, hashOfSources());
   if (!existsSync(kept)) {
@@ -56,7 +59,7 @@ export async function buildPrograms(): Promise<string> {
   return kept;
 }
 
-/** A program finds the other programs next to it, and besides them only its own dependencies. */
+/** Builds a program into `directory`, where it can resolve only its own dependencies and the other programs. */
 async function install(program: Program, directory: string): Promise<void> {
   const source = join(ROOT_DIRECTORY, "apps", program);
   const manifest = publishedManifest(readManifest(source));
@@ -82,7 +85,7 @@ function hashOfSources(): string {
     "tools/test-runner/bundle-programs.ts",
     "tools/workspace/workspace.ts",
   ];
-  // The links to the dependencies are absolute.
+  // The root's path is part of the hash, because a build links to its dependencies by absolute paths.
   const hash = createHash("sha256").update(ROOT_DIRECTORY);
   for (const path of [...sources, ...settings, ...shared]) {
     hash.update(path).update(readFileSync(join(ROOT_DIRECTORY, path)));

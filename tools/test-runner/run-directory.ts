@@ -5,7 +5,7 @@ import { join } from "node:path";
 
 export const RUN_DIRECTORY_VARIABLE = "ASPEN_TEST_RUN_DIRECTORY";
 
-/** Several projects name this file; the first makes the directory. */
+/** Vitest's global setup. Several Vitest projects call it, and only the first call of a run makes the directory. */
 export function setup(): (() => void) | undefined {
   if (process.env[RUN_DIRECTORY_VARIABLE] !== undefined) return undefined;
   const directory = mkdtempSync(join(tmpdir(), "aspen-run-"));

@@ -32,7 +32,7 @@ const tier = options.get("--tier") ?? "unit";
 const seed = options.get("--seed") ?? String(searchSeed);
 const shard = options.get("--shard") === "commit" ? String(shardOfCommit(".")) : options.get("--shard");
 const isOpenEnded = ["long", "exhaustive", "all"].includes(tier) ? shard === undefined : options.has("--seconds");
-/** For a run that hangs outside of any test. */
+/** The time limit of the whole run, in case it hangs outside of any test. */
 const timeoutMs = (isOpenEnded ? 12 * 60 : 40) * 60_000;
 const title = `${tier} tests${shard === undefined ? "" : `, shard ${shard} of ${SHARD_COUNT}`}`;
 

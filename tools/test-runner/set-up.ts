@@ -1,4 +1,6 @@
-/** The only retry in the tests. It repeats what a test starts before it checks anything, and never the test. */
+/**
+ * The only retry that tests may use. It repeats a test's setup, such as starting a cluster, and never the test itself.
+ */
 
 /** The runner collects the lines that start with this, and prints them with the result. */
 export const RETRY_MARK = "retried after a time-out: ";

@@ -15,13 +15,13 @@ if (main.startsWith(apps) && main.endsWith(join(sep, "src", "main.ts"))) {
   const name = basename(dirname(dirname(main)));
   const built = new URL(`../../node_modules/.cache/programs/${folder}/node_modules/@aspenjs/${name}/`, import.meta.url);
   const bundle = new URL(name === "cli" ? "dist/main.cjs" : "dist/main.js", built);
-  // The programs print their own path, and start themselves again with it.
+  // The bundle's path replaces the source's, because the programs print their own path and start themselves with it.
   process.argv[1] = fileURLToPath(bundle);
   const source = pathToFileURL(realpathSync(main)).href;
   const hooks = module.registerHooks({
     resolve(specifier, context, nextResolve) {
       const resolved = nextResolve(specifier, context);
-      // Other modules that the process loads first come before it.
+      // Other preloaded modules may be resolved before the main file, and pass unchanged.
       if (resolved.url !== source) return resolved;
       hooks.deregister();
       return nextResolve(bundle.href, context);

@@ -8,16 +8,19 @@ export interface TestCounts {
   /** One line for each set-up that has run twice. */
   readonly retried: readonly string[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
-  /** Files that never got as far as their tests, errors that belong to no test, and tests that Vitest has repeated. */
+  /**
+   * Describes failures that `failed` omits: errors of whole files or suites, errors outside any test, and tests that
+   * passed only when Vitest repeated them.
+   */
   readonly broken: readonly string[];
 }
 
-/** Where the reporter leaves its counts; `run-tests.ts` sets it. */
+/** The environment variable that names the file for the counts. `run-tests.ts` sets it. */
 export const COUNTS_FILE_VARIABLE = "ASPEN_TEST_COUNTS_FILE";
 
 /**
- * Counts what a run came to. Vitest's own JSON report leaves out why a test was skipped and which errors belong to no
- * test, and both must be seen.
+ * Counts the results of a run. Vitest's own JSON report is not enough, because it leaves out why a test was skipped,
+ * and the errors that belong to no test.
  */
 export default class TestCountReporter implements Reporter {
   readonly #retried: string[] = [];
@@ -32,7 +35,7 @@ export default class TestCountReporter implements Reporter {
     for (const line of content.split("\n")) if (line.startsWith(RETRY_MARK)) this.#retried.push(`${line} (${file})`);
   }
 
-  /** Vitest prints the reasons of failures at the end of the run, which an interrupted run never reaches. */
+  /** Prints a failure at once. Vitest does so only at the end of the run, which an interrupted run never reaches. */
   onTestCaseResult(testCase: TestCase): void {
     const result = testCase.result();
     if (result.state !== "failed") return;

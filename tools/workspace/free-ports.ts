@@ -1,6 +1,6 @@
 /**
- * Ports that stay free until their program starts, and while it restarts. They are below those that the system hands out,
- * and test files that run at the same time take them from different ranges.
+ * Finds ports that stay free until a test's program starts, and while it restarts. They lie below the range that the
+ * operating system assigns by itself, and test files that run at the same time use different ranges.
  */
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
@@ -25,7 +25,7 @@ export function freePorts(count: number): Promise<number[]> {
   return Promise.all(Array.from({ length: count }, freePort));
 }
 
-/** For `aspen up`, whose nodes take the following ports too. */
+/** Returns a first port for `aspen up`, and reserves the next ones too, because its nodes use consecutive ports. */
 export async function freeClusterPort(): Promise<number> {
   const [first = 0] = await freePorts(8);
   return first;

@@ -1,4 +1,4 @@
-/** The installation from git offers each package below the name `aspen`. */
+/** The package that an installation from git offers as plain `aspen`. The others become `aspen/NAME`. */
 const MAIN_ENTRY = "@aspenjs/embedded";
 
 /** `aspen/client` for `@aspenjs/client`. */

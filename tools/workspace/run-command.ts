@@ -19,7 +19,7 @@ export interface CommandOutcome {
   readonly output: string;
 }
 
-/** More than all tests together take on a busy machine. */
+/** The default time limit of a command, which is longer than a tier of tests takes on a busy machine. */
 const TIMEOUT_MS_DEFAULT = 42 * 60_000;
 
 /** Runs a program without a shell. Never rejects for what the program does, only when it cannot be started. */
@@ -84,7 +84,7 @@ function readToolManifest(directory: string): ToolManifest {
   return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as ToolManifest;
 }
 
-/** Like `runCommand`, for a program whose failure leaves nothing to go on with. */
+/** Like `runCommand`, but returns only the output, and throws unless the program exits with 0. */
 export async function requireCommand(
   command: string,
   commandArguments: readonly string[],

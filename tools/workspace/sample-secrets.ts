@@ -1,4 +1,6 @@
-/** Tickets and secrets that open nothing, for tests that give them in the wrong place. */
+/**
+ * Tickets and secrets that grant no access. Tests pass them in the wrong place, and check that no output shows them.
+ */
 export const SAMPLE_SECRETS = {
   hex: "9901919a9117ec06f971545cc946f8382f460da75a62f974b1f2b6772f8d3a20",
   base32: "teazdgurc7wan6lrkromsrxyhaxumdnhljrps5fr6k3hol4nhiqa",
@@ -17,7 +19,10 @@ export const SAMPLE_SECRETS = {
 
 const PART_LENGTH = 12;
 
-/** The lines of the text that repeat any part of the secret, in either case. The kind of a ticket may appear. */
+/**
+ * Returns the lines of the text that contain any 12 consecutive characters of the secret, ignoring case. A ticket's
+ * prefix, such as `aspenclient`, is not secret.
+ */
 export function linesRepeating(secret: string, text: string): string[] {
   const content = secret.replace(/^aspen(?:client|doc)?/, "").toLowerCase();
   const parts = Array.from({ length: content.length - PART_LENGTH + 1 }, (_, at) =>

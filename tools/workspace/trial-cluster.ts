@@ -7,15 +7,18 @@ import { freeClusterPort } from "./free-ports.ts";
 
 export interface TrialCluster {
   readonly ticket: string;
-  /** Has a folder for each node, named after its ID. */
+  /** The directory that has a folder for each node, named after the node's ID. */
   readonly directory: string;
   stop(): Promise<void>;
 }
 
-/** A limit for what hangs, not for what is slow. */
+/** This limit is generous, because it should catch only a start that hangs. */
 const START_MS_MAX = 180_000;
 
-/** @param nodeArguments make Node.js run `aspen`: its main file, after any flags */
+/**
+ * Starts `aspen up`, and resolves when it prints that the cluster is ready.
+ * @param nodeArguments the flags for Node.js, followed by the main file of `aspen`
+ */
 export async function startTrialCluster(
   nodeArguments: readonly string[],
   directory: string,

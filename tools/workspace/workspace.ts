@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** The parts of a package.json that the tools judge. Nothing in it is trusted to be there. */
+/** The fields of a package.json that the tools read. Any of them may be missing. */
 export interface Manifest {
   readonly name?: string;
   readonly version?: string;
@@ -18,16 +18,16 @@ export interface Manifest {
   readonly exports?: ExportsMap;
   readonly imports?: ExportsMap;
   readonly typesVersions?: object;
-  /** Only the root has it. pnpm takes the tools of a checkout from there (`.pnpmfile.mjs`). */
+  /** The tools for working on a clone. Only the root has this field, which `.pnpmfile.mjs` hands to pnpm. */
   readonly checkout?: Pick<Manifest, "devDependencies">;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
-  /** What users install themselves for some entry points. */
+  /** The packages that users install themselves if they use certain entry points. */
   readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly peerDependenciesMeta?: Readonly<Record<string, object>>;
 }
 
-/** Files by subpath, or by condition. */
+/** The `exports` or `imports` of a package.json, which map subpaths and conditions to files. */
 export interface ExportsMap {
   readonly [key: string]: string | ExportsMap;
 }
@@ -42,14 +42,14 @@ export interface WorkspacePackage {
 export const ROOT_DIRECTORY = dirname(dirname(import.meta.dirname));
 
 export const SOURCE_CONDITION = "@aspenjs/source";
-/** Bundlers set it for pages and workers. An entry point has it first, with the usual conditions inside. */
+/** The export condition that bundlers set for web pages and workers. It comes first in an entry point's conditions. */
 export const BROWSER_CONDITION = "browser";
 
 export function readManifest(directory: string): Manifest {
   return JSON.parse(readFileSync(join(directory, "package.json"), "utf8")) as Manifest;
 }
 
-/** Every package and app that has a package.json, in order of its folder; of other groups when they are named. */
+/** Returns the folders with a package.json below these top-level folders, sorted by path. */
 export function readWorkspace(groups: readonly string[] = ["packages", "apps"]): WorkspacePackage[] {
   return groups
     .filter((group) => existsSync(join(ROOT_DIRECTORY, group)))
@@ -62,7 +62,7 @@ export function readWorkspace(groups: readonly string[] = ["packages", "apps"]):
     });
 }
 
-/** Paths of the files under a directory, relative to it, without what builds and installs put there. */
+/** Returns the relative paths of the files under a directory, without the output of builds and installations. */
 export function listFiles(directory: string): string[] {
   if (!existsSync(directory)) return [];
   return readdirSync(directory, { withFileTypes: true })
