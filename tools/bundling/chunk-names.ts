@@ -41,7 +41,7 @@ export function chunkNames(outputs: Metafile["outputs"], mainPackage?: string): 
 
 /** Makes the imports of other chunks in this code use their new names, with the given extension. */
 export function withChunkNames(code: string, names: ReadonlyMap<string, string>, extension: "js" | "cjs"): string {
-  return code.replaceAll(/"\.\/([\w.-]+)\.js"/g, (whole, name: string) =>
+  return code.replaceAll(/"\.\/([\w.-]+)\.c?js"/g, (whole, name: string) =>
     names.has(name) ? `"./${names.get(name)}.${extension}"` : whole,
   );
 }

@@ -8,6 +8,7 @@ import { writeFileSync } from "node:fs";
 import { basename, extname, join, sep } from "node:path";
 import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
+import { chunkNames, withChunkNames } from "./chunk-names.ts";
 import { clientWithoutPrimitives } from "./client-without-primitives.ts";
 import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { withScriptTexts } from "./script-text.ts";
@@ -32,7 +33,7 @@ const MODULE_URL = 'const importMetaUrl = require("node:url").pathToFileURL(__fi
 /** Writes `main.cjs`, which only checks the version of Node.js, `process.cjs`, which loads the program, and its parts. */
 export async function bundleCommandLine(output: string): Promise<Metafile> {
   const options = { ...OPTIONS, outdir: output };
-  await build({
+  const main = await build({
     ...options,
     entryPoints: ["apps/cli/src/main.ts"],
     format: "cjs",
@@ -59,8 +60,13 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
     write: false,
   });
   const files = new Map<string, string>();
-  for (const { path, text } of outputFiles) files.set(basename(path), await toCommonJs(text));
-  for (const [name, text] of await joinCore(files, coreFiles(metafile))) writeFileSync(join(output, name), text);
+  const names = chunkNames({ ...main.metafile.outputs, ...metafile.outputs });
+  const fileOf = (path: string): string => `${names.get(basename(path, ".cjs"))}.cjs`;
+  for (const { path, text } of outputFiles) {
+    files.set(fileOf(path), withChunkNames(await toCommonJs(text), names, "cjs"));
+  }
+  const core = new Set(Array.from(coreFiles(metafile), fileOf));
+  for (const [name, text] of await joinCore(files, core)) writeFileSync(join(output, name), text);
   writeFileSync(join(output, "quic.mjs"), `export * from "@chainsafe/libp2p-quic";\n`);
   return metafile;
 }
