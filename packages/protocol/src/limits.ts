@@ -2,34 +2,38 @@ import { limits } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 
 const KIB = 1_024;
-/** Heads and fixed fields of a message, besides its large part. */
+/** An upper bound on the CBOR headers and fixed fields of a message, without its payload. */
 const MESSAGE_OVERHEAD_BYTES_MAX = 4 * KIB;
-/** Heads, revisions, version and lease of one entry, besides its key and value. */
+/** An upper bound on the CBOR headers, revisions, version and lease of one entry, without its key and value. */
 const ENTRY_OVERHEAD_BYTES_MAX = 48;
-/** The list itself, key and value as four cells each, and four numbers. */
+/**
+ * What one entry counts towards a decoder's cell limit: 1 for its list, 4 each for key and value, and 4 for its
+ * numbers.
+ */
 const ENTRY_CELLS = 13;
 /** The cells of an answer besides its entries. */
 const ANSWER_CELLS = 32;
 /** The longest encoding of an integer. */
 const INTEGER_BYTES_MAX = 9;
 
-/** Heads and flags of one item of a multi command or a transaction, besides its keys and values. */
+/** An upper bound on the CBOR headers and flags of one item of a multi command or a transaction. */
 const ITEM_OVERHEAD_BYTES_MAX = 32;
-/** All heads and flags of one command. */
+/** An upper bound on all CBOR headers and flags of one command. */
 const COMMAND_OVERHEAD_BYTES_MAX = 64 * KIB;
 /** The length of the longest encoded command. */
 export const LOG_COMMAND_BYTES_MAX = limits.commandBytesMax + COMMAND_OVERHEAD_BYTES_MAX;
 
-/** The writes in one request, and those in one log entry. */
+/** The largest number of writes in one request, and in one log entry. */
 export const WRITE_BATCH_MAX = 500;
 
 /**
- * This many writes cost a node more than the sync and the messages that they share. So a program sends them to the node on its
- * machine without waiting for further ones, and that node starts on them while the program prepares the next.
+ * The number of writes that cost a node more time than the disk sync and the messages that they share. A client sends a
+ * batch of this size to a node on its machine without waiting for more, so that the node works on it while the client
+ * prepares the next.
  */
 export const PIPELINED_WRITES = 32;
 
-/** Heads and numbers in the result of one operation of a transaction, besides its entries. */
+/** An upper bound on the CBOR headers and numbers in the result of one transaction step, without its entries. */
 const OPERATION_OVERHEAD_BYTES_MAX = 32;
 const OPERATION_CELLS = 5;
 const RESULT_OVERHEAD_BYTES_MAX = 256;
@@ -53,7 +57,7 @@ const TICKET_KEY_PREFIXES_MAX = 16;
 const TICKET_BYTES_MAX = 32 * KIB;
 
 const REVOCATIONS_MAX = 10_000;
-/** The id of a ticket and when it expires. */
+/** The encoded size of one revocation: the id of a ticket and its expiry time. */
 const REVOCATION_BYTES_MAX = 16 + INTEGER_BYTES_MAX;
 
 const SECRET_NAME_BYTES = 16;
@@ -65,7 +69,7 @@ const DOCUMENTS_MAX = 1_000;
 
 const REMOVED_NODES_MAX = 32;
 const RELEASE_BYTES_MAX = 64;
-/** One node of the registry, with all its addresses. */
+/** The largest encoded size of one node in the registry, with all its addresses. */
 const REGISTERED_NODE_BYTES_MAX =
   limits.nodeAddressesMax * (limits.addressBytesMax + 3) +
   limits.peerIdBytesMax +
@@ -73,7 +77,7 @@ const REGISTERED_NODE_BYTES_MAX =
   4 * INTEGER_BYTES_MAX;
 
 const WATCH_CHANGE_OVERHEAD_BYTES = 2 * ENTRY_OVERHEAD_BYTES_MAX + 8;
-/** One change with its entry and the previous entry. */
+/** The largest encoded size of one change in a watch, with its entry and the previous entry. */
 const WATCH_CHANGE_BYTES_MAX = 2 * (limits.keyBytesMax + limits.valueBytesMax) + WATCH_CHANGE_OVERHEAD_BYTES;
 const WATCH_PART_BYTES = 256 * KIB;
 const WATCH_PART_CHANGES_MAX = 1_000;
@@ -81,7 +85,10 @@ const WATCH_REQUEST_BYTES_MAX = 2 * limits.rangeBoundBytesMax + KIB;
 const WATCH_EVENT_BYTES_MAX = WATCH_PART_BYTES + WATCH_CHANGE_BYTES_MAX + MESSAGE_OVERHEAD_BYTES_MAX;
 const WATCH_EVENT_CELLS_MAX = WATCH_PART_CHANGES_MAX * (2 * ENTRY_CELLS + 4) + ANSWER_CELLS;
 
-/** Limiting the ranges of a transaction to the prefixes of a subscription may lengthen both bounds of each range. */
+/**
+ * How much a transaction can grow when its key ranges are narrowed to the prefixes of a log subscription, which may
+ * lengthen both bounds of each range.
+ */
 const LOG_CUT_BYTES_MAX = limits.transactionItemsMax * 2 * (limits.keyBytesMax + 8);
 const LOG_REQUEST_BYTES_MAX = limits.logKeyPrefixesMax * (limits.keyBytesMax + 3) + KIB;
 const LOG_EVENT_BYTES_MAX = LOG_COMMAND_BYTES_MAX + LOG_CUT_BYTES_MAX + MESSAGE_OVERHEAD_BYTES_MAX;
@@ -145,7 +152,7 @@ export const protocolLimits = {
   documentTicketBytesMax: 128 * KIB,
   documentPeersMax: 16,
   documentGrantsMax: 8,
-  /** Tickets of one document that have neither expired nor been revoked. */
+  /** The number of tickets of one document that have neither expired nor been revoked. */
   documentTicketsMax: 10_000,
   /** Prefixes of one export, and of one filter of an import. */
   documentPrefixesMax: 32,
@@ -183,7 +190,7 @@ export const protocolLimits = {
   ticketBytesMax: TICKET_BYTES_MAX,
   /** Base32 has 5 bits per character. The kind of the ticket comes first. */
   ticketTextBytesMax: Math.ceil((TICKET_BYTES_MAX * 8) / 5) + 16,
-  // Former names, still valid.
+  // The following are former names of limits above. They are kept for compatibility.
   watchAskBytesMax: WATCH_REQUEST_BYTES_MAX,
   watchTellBytesMax: WATCH_EVENT_BYTES_MAX,
   watchTellCellsMax: WATCH_EVENT_CELLS_MAX,
@@ -192,7 +199,10 @@ export const protocolLimits = {
   refusalTextBytesMax: ERROR_MESSAGE_BYTES_MAX,
 } as const;
 
-/** A test calls this. At the top of the module, every page would load it. */
+/**
+ * Asserts that the limits are consistent with each other. Only a test calls it, so that it stays out of browser
+ * bundles.
+ */
 export function assertLimitsFit(): void {
   assert(
     Math.max(limits.batchItemsMax, limits.transactionItemsMax) * ITEM_OVERHEAD_BYTES_MAX + 256 <=

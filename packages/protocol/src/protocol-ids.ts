@@ -8,7 +8,7 @@ export const PROTOCOL_IDS = {
   client: "/aspen/client/1",
   watch: "/aspen/watch/1",
   log: "/aspen/log/1",
-  /** As `log`, but each write of a batch has a record of its own. */
+  /** The second version of the log stream, in which each write of a batch has a record of its own. */
   logWrites: "/aspen/log/2",
   values: "/aspen/values/1",
   backup: "/aspen/backup/1",

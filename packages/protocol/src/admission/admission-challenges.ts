@@ -5,7 +5,10 @@ import { admissionProof, isAdmissionProof, type AdmissionTranscript } from "./ad
 
 type Keyed = { readonly admissionKey: Parameters<typeof admissionProof>[0] };
 
-/** The responder's side of the exchange. It keeps one challenge for each peer, so that strangers cannot fill the table. */
+/**
+ * The responder's side of admission, in which two nodes prove that they know the cluster secret. It keeps only one
+ * challenge for each peer, so that an unauthenticated peer cannot fill the table.
+ */
 export class AdmissionChallenges {
   readonly #sent = new Map<PeerId, AdmissionTranscript>();
 
@@ -24,7 +27,10 @@ export class AdmissionChallenges {
     return this.#sent.has(peerId);
   }
 
-  /** The secret that the peer has proved. A challenge is good for one proof, right or wrong. */
+  /**
+   * Returns the secret that the peer's proof was made with, if any. The challenge is used up even if the proof is
+   * wrong.
+   */
   verify<Secret extends Keyed>(peerId: PeerId, proof: Uint8Array, secrets: readonly Secret[]): Secret | undefined {
     const transcript = this.#sent.get(peerId);
     this.delete(peerId);

@@ -6,7 +6,8 @@
  * 3. The dialer checks that proof and sends its own. When the proof is wrong it sends a decline, so that the responder
  *    learns why the dialer disconnects.
  *
- * The transport has authenticated both peer ids. PA1 to PA3 of SPEC.md hold for proofs.
+ * The transport has authenticated both peer ids. A proof discloses nothing about the key (PA1). It is bound to both
+ * peer ids, both nonces and the role, so that it cannot be replayed (PA2). Proofs are compared in constant time (PA3).
  */
 import type { PeerId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";

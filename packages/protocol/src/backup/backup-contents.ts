@@ -1,4 +1,4 @@
-/** The rows in the parts of a backup. SPEC.md, section 11. */
+/** Encodes and decodes the entries, leases, blobs and documents in the parts of a backup. See SPEC.md, section 11. */
 import type { KeyValueEntry, LeaseId, ValueBlob } from "@aspenjs/api";
 import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
@@ -14,15 +14,17 @@ import { SECRET_ROTATION_KEY } from "../secrets/secret-rotation.ts";
 import { REVOCATIONS_KEY } from "../tickets/revocation-list.ts";
 import { SESSION_KEY_KEY } from "../tickets/session-key.ts";
 
-/** A lease without its deadline: a restored one has its whole time again. */
+/** A lease in a backup. Its deadline is not stored, so a restored lease starts with its full time to live. */
 export interface BackupLease {
   readonly leaseId: LeaseId;
   readonly ttlMs: number;
-  /** The lease of one key, which ends with it. */
+  /** Whether the lease was made for the time to live of a single key, and so ends when that key is deleted. */
   readonly isOwnedByKey: boolean;
 }
 
-/** (PB4) They describe the nodes, secrets and clients of one cluster. */
+/**
+ * The system keys that a backup leaves out, because they describe the nodes, secrets and clients of one cluster (PB4).
+ */
 export const KEYS_WITHOUT_BACKUP: readonly string[] = [
   NODE_REGISTRY_KEY,
   ROSTER_KEY,
@@ -38,7 +40,11 @@ export function encodeBackupEntries(entries: readonly KeyValueEntry[]): Uint8Arr
   return encodeEntryList(entries);
 }
 
-/** The values share one copy of the content: a buffer for each would take longer than all the rest. @throws DecodeError */
+/**
+ * Decodes the entries of one part. All values are views of one copy of `content`, because allocating a buffer for each
+ * value would take longer than the rest of the decoding.
+ * @throws DecodeError
+ */
 export function decodeBackupEntries(content: Uint8Array): readonly KeyValueEntry[] {
   const { backupPartBytesMax, backupPartCellsMax } = protocolLimits;
   if (content.byteLength > backupPartBytesMax) throw new DecodeError("a part is too long");
@@ -48,7 +54,7 @@ export function decodeBackupEntries(content: Uint8Array): readonly KeyValueEntry
   return entries;
 }
 
-/** @param leases by id, up to `backupPartEntriesMax` */
+/** @param leases in the order of their ids, up to `backupPartEntriesMax` */
 export function encodeBackupLeases(leases: readonly BackupLease[]): Uint8Array {
   assert(leases.length <= protocolLimits.backupPartEntriesMax, "the leases of a part fit their bound");
   return encodeRow(
@@ -84,7 +90,7 @@ export function decodeBackupBlob(content: Uint8Array): ValueBlob {
   return blob;
 }
 
-/** A copy of a document, as a file. */
+/** Announces the file with one replica of a document. The bytes of the file follow in `content` parts. */
 export interface BackupDocument {
   readonly documentId: string;
   readonly byteLength: number;

@@ -4,12 +4,12 @@ import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { integerCell, textCell } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 
-/** What the other parts of a backup hold together. */
+/** The totals of what the parts after the head contain. */
 export interface BackupContents {
   readonly entryCount: number;
-  /** Entries that clients see. The others belong to the cluster itself. */
+  /** The number of entries that clients can see. The other entries have system keys, which belong to the cluster. */
   readonly keyCount: number;
-  /** Keys and values, without the content of large values. */
+  /** The total size of all keys and values, without the content of large values. */
   readonly entryBytes: number;
   readonly leaseCount: number;
   readonly blobCount: number;
@@ -23,7 +23,7 @@ export interface BackupHead extends BackupContents {
   readonly clusterId: string;
   /** The release of the node that made the backup. */
   readonly release: string;
-  /** Wall clock of that node. */
+  /** When the backup was made, by the wall clock of the node that made it. */
   readonly createdMs: number;
   /** The last entry of the log whose effect is in the backup. */
   readonly lastApplied: LogId;

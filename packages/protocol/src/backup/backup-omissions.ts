@@ -8,7 +8,7 @@ import { protocolLimits } from "../limits.ts";
 /** Keys of documents whose content no reachable member has. The backup has these keys without their content. */
 export interface BackupOmissions {
   readonly keyCount: number;
-  /** The first of them, up to 100. */
+  /** The first 100 of the keys whose content is missing, or all of them if there are fewer. */
   readonly keys: readonly { readonly document: string; readonly key: string }[];
 }
 
@@ -20,7 +20,7 @@ export function encodeBackupOmissions({ keyCount, keys }: BackupOmissions): Uint
   return joinBytes([Uint8Array.of(OMISSIONS), encodeRow([keyCount, named])]);
 }
 
-/** `undefined` for a chunk of another kind. @throws DecodeError */
+/** Returns `undefined` if the chunk is not a list of omissions. @throws DecodeError */
 export function decodeBackupOmissions(chunk: Uint8Array): BackupOmissions | undefined {
   if (chunk[0] !== OMISSIONS) return undefined;
   const row = decodeRow(chunk.subarray(1), protocolLimits.backupPartBytesMax);

@@ -1,6 +1,6 @@
 /**
- * A backup as bytes: a line that names the format, and parts. The checksum of each part covers all bytes before it. SPEC.md,
- * section 11.
+ * The file format of a backup: a line that names the format, followed by parts. Each part ends with a checksum over all
+ * earlier bytes of the file, so that missing or reordered parts are detected too. See SPEC.md, section 11.
  */
 import { AspenError } from "@aspenjs/api";
 import { assert, bytesToHex, equalBytes, joinBytes } from "@aspenjs/runtime/internal";
@@ -10,12 +10,12 @@ import { protocolLimits } from "../limits.ts";
 const FORMAT_VERSION = 1;
 const TITLE = "aspen-backup ";
 const FIRST_LINE = new TextEncoder().encode(`${TITLE}${FORMAT_VERSION}\n`);
-/** Kind and length of a part. */
+/** Each part starts with one byte for its kind and four bytes for its length. */
 const PART_HEAD_BYTES = 5;
 const CHECKSUM_BYTES = 8;
 const TITLE_BYTES_MAX = 32;
 
-/** Content follows the blob or the document that it belongs to. */
+/** The kinds of parts. `content` parts follow the `blob` or `document` part that they belong to. */
 const PART_KINDS = ["head", "entries", "leases", "blob", "document", "content", "end"] as const;
 const WITH_CONTENT: ReadonlySet<BackupPartKind | undefined> = new Set(["blob", "document", "content"]);
 
@@ -31,7 +31,7 @@ export class BackupWriter {
   readonly #hash = createSha256();
   #isStarted = false;
 
-  /** The bytes of the next part. */
+  /** Returns the next part with its header and checksum. The first part also gets the line that names the format. */
   part(kind: Exclude<BackupPartKind, "end">, content: Uint8Array): Uint8Array {
     assert((kind === "head") === !this.#isStarted, "PB1: a backup begins with its head");
     const firstLine = this.#isStarted ? new Uint8Array() : FIRST_LINE;
@@ -58,19 +58,24 @@ function sealedPart(hash: Sha256, kind: BackupPartKind, content: Uint8Array, bef
   return bytes;
 }
 
-/** Adds the bytes to the hash, and the checksum that follows them. */
+/** Adds the bytes to the running hash and returns the checksum up to here, which is then added to the hash as well. */
 function checksumWith(hash: Sha256, bytes: Uint8Array): Uint8Array {
   const checksum = hash.update(bytes).copy().digest().subarray(0, CHECKSUM_BYTES);
   hash.update(checksum);
   return checksum;
 }
 
-/** Splits the bytes of a backup into its parts, and checks them (PB2). Holds at most one incomplete part. */
+/**
+ * Splits the bytes of a backup into parts, and detects parts that are damaged, missing or out of order (PB2). It
+ * buffers at most one incomplete part.
+ */
 export class BackupParts {
   readonly #hash = createSha256();
   #rest: Uint8Array[] = [];
   #restBytes = 0;
-  /** The bytes needed next: the size of the first line, then that of the next part, as far as it is known. */
+  /**
+   * How many bytes must be buffered before parsing can go on: the first line, or the next part's header or whole size.
+   */
   #neededBytes = FIRST_LINE.byteLength;
   #checkedBytes = 0;
   #last: BackupPartKind | undefined;
@@ -81,7 +86,7 @@ export class BackupParts {
     return this.#checkedBytes;
   }
 
-  /** SHA-256 of the complete backup, in hexadecimal digits. @throws AspenError `corrupt`: it is not complete */
+  /** The SHA-256 of the whole backup, in hex. @throws AspenError `corrupt` if the backup is not complete */
   get digest(): string {
     if (this.#digest !== undefined) return this.#digest;
     const length = this.#checkedBytes + this.#restBytes;
@@ -92,7 +97,10 @@ export class BackupParts {
     });
   }
 
-  /** The parts that this chunk completes. @throws AspenError `corrupt`, `unsupported`, `invalid_request` */
+  /**
+   * Adds a chunk and returns the parts that it completes.
+   * @throws AspenError `corrupt`, `unsupported`, `invalid_request`
+   */
   push(chunk: Uint8Array): readonly BackupPart[] {
     if (chunk.byteLength === 0) return [];
     if (this.#digest !== undefined) throw this.#damage("more bytes follow its end");
@@ -111,7 +119,7 @@ export class BackupParts {
     return parts;
   }
 
-  /** Takes the first line or one part from the bytes, or learns how many bytes that needs. */
+  /** Consumes the first line or one part. If the part is incomplete, it only records how many bytes are needed. */
   #take(bytes: Uint8Array): BackupPart | undefined {
     if (this.#checkedBytes === 0) {
       assertFirstLine(bytes);
@@ -150,7 +158,9 @@ export class BackupParts {
     this.#neededBytes = PART_HEAD_BYTES;
   }
 
-  /** (PB1) */
+  /**
+   * Returns the kind of a part, and checks that the head comes first and content follows its blob or document (PB1).
+   */
   #kindOf(number: number): BackupPartKind {
     const kind = PART_KINDS[number];
     if (kind === undefined) {

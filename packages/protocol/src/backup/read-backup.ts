@@ -12,16 +12,16 @@ import {
 import { decodeBackupHead, type BackupContents, type BackupHead } from "./backup-head.ts";
 import { BackupParts, type BackupPart } from "./backup-parts.ts";
 
-/** What a reader of a backup gets, in this order. */
+/** The items that `readBackup` yields, in the order in which they appear in a backup. */
 export type BackupItem =
   | { readonly kind: "head"; readonly head: BackupHead }
-  /** In key order. */
+  /** The entries are in key order. */
   | { readonly kind: "entries"; readonly entries: readonly KeyValueEntry[] }
-  /** By id. */
+  /** The leases are in the order of their ids. */
   | { readonly kind: "leases"; readonly leases: readonly BackupLease[] }
-  /** Its content follows in pieces, of `byteLength` bytes together. */
+  /** The content of the blob follows in `content` items, which have `blob.byteLength` bytes together. */
   | { readonly kind: "blob"; readonly blob: ValueBlob }
-  /** Its content follows in pieces, as for a blob. */
+  /** The file of the document follows in `content` items. */
   | { readonly kind: "document"; readonly document: BackupDocument }
   | { readonly kind: "content"; readonly bytes: Uint8Array }
   /** The backup is complete and intact. `digest` is its SHA-256. */
@@ -30,7 +30,7 @@ export type BackupItem =
 type Counts = { -readonly [Name in keyof BackupContents]: number };
 
 /**
- * Reads a backup and checks all that it says of itself.
+ * Reads a backup, and verifies its checksums, its order and the totals in its head.
  * @throws AspenError `corrupt`; `unsupported`: a later release wrote it; `invalid_request`: it is not a backup
  */
 export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGenerator<BackupItem, void> {
@@ -45,7 +45,7 @@ export async function* readBackup(source: AsyncIterable<Uint8Array>): AsyncGener
   yield { kind: "end", digest: parts.digest, byteLength: parts.checkedBytes };
 }
 
-/** (PB3) Compares what the parts hold with what the head says. */
+/** Decodes the parts, and checks that together they contain exactly the totals that the head states (PB3). */
 class ContentCheck {
   readonly #counts: Counts = {
     entryCount: 0,
@@ -62,7 +62,7 @@ class ContentCheck {
   #lastLeaseId = 0;
   #missingBytes = 0;
 
-  /** `undefined` for the last part. @throws AspenError `corrupt` */
+  /** Decodes one part. Returns `undefined` for the `end` part. @throws AspenError `corrupt` */
   read({ kind, content }: BackupPart): BackupItem | undefined {
     try {
       return this.#read(kind, content);

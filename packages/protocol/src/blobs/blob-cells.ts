@@ -7,7 +7,7 @@ import { encodeHex } from "../text/hex.ts";
 
 const HASH_BYTES = 32;
 
-/** BLAKE3, as 32 bytes. */
+/** Encodes the BLAKE3 hash of a blob, which is given in hex, as 32 bytes. */
 export function blobHashCell(hash: string): Uint8Array {
   const bytes = Uint8Array.from(hexToBytes(hash));
   assert(bytes.byteLength === HASH_BYTES, "the hash of a blob has 64 hexadecimal digits");

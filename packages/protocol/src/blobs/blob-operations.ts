@@ -25,7 +25,10 @@ import {
 import { operation, ROUTING } from "../operations/operation.ts";
 import { blobHashCell, readBlobHash } from "./blob-cells.ts";
 
-/** The feature of clients and nodes that know references to blobs in place of large values. */
+/**
+ * The feature name by which clients and nodes announce that they understand references to blobs in place of large
+ * values.
+ */
 export const LARGE_VALUES = "largeValues";
 
 const { listedBlobsMax } = protocolLimits;
@@ -68,23 +71,23 @@ export const BLOB_OPERATIONS = [
     tag: 30,
     ...LOOKUP,
   }),
-  // The answer is `undefined` if no member has the blob and no key names it.
+  // The answer is `undefined` if no member has the blob and no key refers to it.
   operation({ request: message("blobStatus", { hash: BLOB_HASH }), answer: optional(STATUS), tag: 31, ...LOOKUP }),
-  // Removes a blob that no key names from all members. The answer is the number of members that had it.
+  // Removes a blob that no key refers to from all members. The answer is the number of members that had it.
   operation({
     request: message("deleteBlob", { hash: BLOB_HASH }),
     answer: integer(0, limits.peersMax),
     tag: 32,
     ...MAINTENANCE,
   }),
-  // Removes what no key names and what is older than its grace period, from each member that answers.
+  // Has each reachable member remove the blobs that no key refers to and that are older than the grace period.
   operation({
     request: message("collectBlobs", { isDryRun: BOOLEAN }),
     answer: list(limits.peersMax, MEMBER_COLLECTION),
     tag: 33,
     ...MAINTENANCE,
   }),
-  // Asks each member how far it is with comparing its blobs with their hashes. With `isStarting` they begin to.
+  // Asks each member for its progress in checking its blobs against their hashes. `isStarting` starts such a check.
   operation({
     request: message("verifyBlobs", { isStarting: BOOLEAN }),
     answer: list(limits.peersMax, MEMBER_VERIFICATION),

@@ -10,7 +10,7 @@ import { protocolLimits } from "../limits.ts";
 import type { Permission } from "../operations/operation.ts";
 import { blobCells, readBlob } from "./blob-cells.ts";
 
-/** The client reads some groups of a blob: see the SPEC.md of `@aspenjs/blobs`. */
+/** A request to read a range of a blob, counted in groups of 16 KiB. See the SPEC.md of `@aspenjs/blobs`. */
 export interface ReadBlobStream {
   readonly kind: "read";
   readonly blob: ValueBlob;
@@ -21,9 +21,9 @@ export interface ReadBlobStream {
 /** The client sends content, which the node stores on several members. */
 export interface WriteBlobStream {
   readonly kind: "write";
-  /** 16 random bytes. A client that has lost its connection names the same upload again. */
+  /** 16 random bytes. After a lost connection, the client sends the same id to resume the upload. */
   readonly uploadId: Uint8Array;
-  /** If the client knows it. */
+  /** The size of the content, if the client knows it in advance. */
   readonly byteLength: number | undefined;
   /** The content is an index with the files of a directory, as the SPEC.md of `@aspenjs/blobs` says. */
   readonly isDirectory: boolean;
@@ -31,18 +31,21 @@ export interface WriteBlobStream {
 
 export type BlobStreamRequest = ReadBlobStream | WriteBlobStream;
 
-/** A hash does not tell which keys name the blob, so the node looks them up. */
+/**
+ * The permissions for reading and writing blobs. The node checks a ticket's key prefixes in the handler, because it
+ * must first look up which keys refer to the blob.
+ */
 export const BLOB_STREAMS: Readonly<Record<BlobStreamRequest["kind"], Permission<BlobStreamRequest>>> = {
   read: { access: "read", scope: () => "filteredByHandler" },
   write: { access: "write", scope: () => "filteredByHandler" },
 };
 
 export type BlobStreamEvent =
-  /** The node is working for the client, and has nothing else to send. */
+  /** A keep-alive event: the node is busy with the request, and has nothing else to send. */
   | { readonly kind: "working" }
-  /** The next part of the slice that proves the groups. */
+  /** The next bytes of the slice, which is the requested content together with the hashes that verify it. */
   | { readonly kind: "slice"; readonly bytes: Uint8Array }
-  /** The node has the content up to here. The client sends what follows. */
+  /** The node has received this many bytes of the upload. The client continues from there. */
   | { readonly kind: "received"; readonly byteLength: number }
   /** The content that the client has sent is durable on enough members. */
   | { readonly kind: "stored"; readonly blob: ValueBlob };
@@ -56,7 +59,7 @@ const RECEIVED = 3;
 const GROUP_BYTES = 16_384;
 const GROUPS_MAX = limits.blobBytesMax / GROUP_BYTES;
 
-/** The bytes of a node's chunk in front of a slice. */
+/** The number of bytes that precede the slice in a `slice` event. */
 export const SLICE_EVENT_HEAD_BYTES = 1;
 
 export function encodeBlobStreamRequest(request: BlobStreamRequest): Uint8Array {
@@ -91,7 +94,9 @@ export function encodeBlobStreamEvent(event: Exclude<BlobStreamEvent, { readonly
   return Uint8Array.of(STORED, ...encodeRow(blobCells(event.blob)));
 }
 
-/** Makes the event of a slice from a frame that has `SLICE_EVENT_HEAD_BYTES` free in front. */
+/**
+ * Turns a frame into a `slice` event in place. The frame must have `SLICE_EVENT_HEAD_BYTES` unused bytes at its start.
+ */
 export function markSliceEvent(frame: Uint8Array): void {
   frame[0] = SLICE;
 }

@@ -3,7 +3,10 @@ import { encodeRow } from "@aspenjs/codec";
 import { tryDecodeRow } from "@aspenjs/codec/internal";
 import { protocolLimits } from "../limits.ts";
 
-/** The members that are known to understand references to blobs. Without this key, no entry holds one. */
+/**
+ * The system key that lists the members known to understand references to blobs. While this key is absent, no entry
+ * contains such a reference.
+ */
 export const LARGE_VALUE_MEMBERS_KEY = `${SYSTEM_KEY_PREFIX}large-value-members`;
 
 const VERSION = 1;
@@ -13,7 +16,7 @@ export function encodeLargeValueMembers(peerIds: readonly string[]): Uint8Array 
   return encodeRow([VERSION, peerIds]);
 }
 
-/** `undefined` for a value of another version. */
+/** Returns the peer ids, or `undefined` if the value is malformed or has another format version. */
 export function decodeLargeValueMembers(bytes: Uint8Array): readonly string[] | undefined {
   return tryDecodeRow(bytes, limits.valueBytesMax, (row) => {
     row.integer("version", VERSION, VERSION);

@@ -1,6 +1,6 @@
 /**
- * The result of a command: in answers to clients, and in the session table of every replica, which answers retries from
- * it. An entry that was not requested and an entry that did not exist have the same encoding: null.
+ * Encodes the result of a command. It is sent to clients, and stored in every replica's session table, from which
+ * retries are answered. An entry that was not requested and an entry that did not exist are both encoded as null.
  */
 import { limits, WRITE_REFUSALS, type CommandResult } from "@aspenjs/api";
 import type { ByTag } from "@aspenjs/api/internal";

@@ -1,4 +1,7 @@
-/** The result of each write and of each transaction step. The entries of a result are bounded together (PR1). */
+/**
+ * Encodes the result of each write and of each transaction step. The limits on the number and size of entries apply to
+ * a result as a whole (PR1).
+ */
 import { limits, type CompareResult, type KeyValueEntry, type OperationResult, type WriteResult } from "@aspenjs/api";
 import { mapResult, type ByTag } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
@@ -14,7 +17,9 @@ import { leaseIdCell, leaseTtlCell, readLeaseId, readLeaseTtl } from "../fields/
 import { integerCell, keyCell, readKey } from "../fields/scalars.ts";
 import { kindOf, variantCodec, type VariantCodec } from "../fields/variant-codec.ts";
 
-/** Each outcome of a compare has a code of its own. */
+/**
+ * The results by name. Each outcome of a compare-and-swap has its own code on the wire, so it counts as its own kind.
+ */
 type Results = Omit<ByTag<WriteResult, "kind">, "compare"> & ByTag<CompareResult, "outcome">;
 
 const resultCodec = variantCodec<Results>((result) => (result.kind === "compare" ? result.outcome : result.kind), {
@@ -184,9 +189,9 @@ export function readWriteResult(row: RowReader): WriteResult {
   return result;
 }
 
-/** PR1 */
+/** Returns a message if all entries of the result together exceed the limits on their number or size (PR1). */
 function resultProblem(result: WriteResult): string | undefined {
-  // The most frequent result has at most one entry, which cannot exceed the bounds.
+  // A `set`, the most frequent write, returns at most one entry, which cannot exceed the limits.
   if (result.kind === "set") return undefined;
   const entries: KeyValueEntry[] = [];
   mapResult(result, { entry: (entry) => void entries.push(entry) });

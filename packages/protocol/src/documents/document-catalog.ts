@@ -1,6 +1,7 @@
 /**
- * The documents of a cluster in the replicated state: one list, and from write level 4 on a row for each document that is not in
- * it. They hold the private keys by which every member is an equal copy. Clients do not see system keys.
+ * The catalog of a cluster's documents in the replicated state. It is one list under a single key. From write level 4
+ * on, a document that is not in the list has a key of its own. The catalog contains the private keys that make every
+ * member an equal replica of a document. Clients cannot read it, because it is stored under system keys.
  */
 import {
   limits,
@@ -27,22 +28,25 @@ export interface CatalogedDocument extends DocumentSettings {
 }
 
 export interface DocumentCatalog {
-  /** In the order of their names. */
+  /** The documents, sorted by name. */
   readonly documents: readonly CatalogedDocument[];
-  /** Members delete their copies of these. The latest comes last. */
+  /** The ids of removed documents, oldest first. Members delete their replicas of these documents. */
   readonly removedIds: readonly string[];
 }
 
 export const DOCUMENT_CATALOG_KEY = `${SYSTEM_KEY_PREFIX}documents`;
-/** Followed by a name. The value is a list of this one document. */
+/** This prefix and a document's name form a key whose value is a catalog with only that document. */
 export const DOCUMENT_ROW_PREFIX = `${DOCUMENT_CATALOG_KEY}/by-name/`;
-/** Followed by an id. The value is the name of its row, or empty after the document was removed. */
+/** This prefix and a document's id form a key whose value is the document's name, or empty after its removal. */
 export const DOCUMENT_ID_PREFIX = `${DOCUMENT_CATALOG_KEY}/by-id/`;
 
 const VERSION = 1;
 const CATALOG_CELLS = 3;
 const { documentsMax, removedDocumentsMax, documentKeysBytesMax, documentPeersMax } = protocolLimits;
-/** Enough for all documents with all their prefixes, and as many peers as fit the bytes of a value. */
+/**
+ * The cell limit for decoding a catalog. It allows all documents with all their prefixes, and as many peers as fit into
+ * a value.
+ */
 const CELLS_MAX = 500_000;
 
 export function encodeDocumentCatalog({ documents, removedIds }: DocumentCatalog): Uint8Array {
@@ -51,7 +55,7 @@ export function encodeDocumentCatalog({ documents, removedIds }: DocumentCatalog
 
 /** @throws DecodeError on anything that `encodeDocumentCatalog` does not write */
 export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
-  // Half a million cells take a while to parse, so bytes of another kind are refused first.
+  // Parsing up to half a million cells is slow, so bytes that do not start like a catalog are refused first.
   if (!new CellParser(bytes, 1).skipsListHead(CATALOG_CELLS)) throw new DecodeError("not a list of documents");
   const row = decodeRow(bytes, limits.valueBytesMax, CELLS_MAX);
   row.integer("version", VERSION, VERSION);
@@ -62,7 +66,7 @@ export function decodeDocumentCatalog(bytes: Uint8Array): DocumentCatalog {
   return { documents, removedIds };
 }
 
-/** The entries of a document that is not in the list: by its id, and by its name. */
+/** Returns the two entries, one by id and one by name, that store a document outside the catalog's single list. */
 export function documentEntries(document: CatalogedDocument): readonly [KeyValuePair, KeyValuePair] {
   return [
     { key: DOCUMENT_ID_PREFIX + document.documentId, value: new TextEncoder().encode(document.name) },
@@ -73,12 +77,15 @@ export function documentEntries(document: CatalogedDocument): readonly [KeyValue
   ] as const;
 }
 
-/** All documents of a state, with the ids that its rows and removals name. */
+/**
+ * Reads all documents from a snapshot. `namesById` has the ids of the documents with their own keys, and of removed
+ * ones.
+ */
 export async function documentsIn(snapshot: Pick<SnapshotReader, "entriesAfter">) {
   const documents: CatalogedDocument[] = [];
-  /** Empty for a removed document. */
+  /** The name is empty for a document that was removed. */
   const namesById = new Map<string, string>();
-  // This sorts behind the issuers of tickets, and before the list.
+  // This start key sorts after the `document-issuers/` keys and just before the catalog's keys.
   let page = await snapshot.entriesAfter(`${SYSTEM_KEY_PREFIX}document.`);
   while (page !== undefined) {
     for (const { key, value } of decodeBackupEntries(page.part)) {

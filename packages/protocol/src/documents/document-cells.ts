@@ -9,7 +9,7 @@ import { encodeHex } from "../text/hex.ts";
 
 const KEY_BYTES = 32;
 
-/** Ids of documents and authors are public keys. */
+/** Encodes the id of a document or an author, which is a public key in hex, as bytes. */
 export function keyIdCell(id: string): Uint8Array {
   return Uint8Array.from(hexToBytes(id));
 }

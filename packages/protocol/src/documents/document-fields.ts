@@ -41,14 +41,17 @@ import {
   readPriority,
 } from "./document-cells.ts";
 
-/** A place in the order in which entries came to one copy. */
+/** A position in the order in which entries arrived at one replica of a document. */
 export interface DocumentPosition {
-  /** The peer that has the copy. */
+  /** The peer that has the replica. */
   readonly peerId: string;
   readonly position: number;
 }
 
-/** These limits keep the answer small even if every document of a cluster is held back. */
+/**
+ * Limits on the reported reasons why a replica holds back entries. They keep the answer small even if every document
+ * has reasons.
+ */
 const REASONS_MAX = 3;
 const REASON_CHARACTERS_MAX = 200;
 const WRITE_KINDS = ["put", "delete", "deletePrefix"] as const satisfies readonly DocumentWrite["kind"][];

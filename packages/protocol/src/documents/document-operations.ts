@@ -1,4 +1,6 @@
-/** Operations on the documents of a cluster. To a ticket, the keys of a document are those of `documentScopeKey`. */
+/**
+ * Operations on the documents of a cluster. A ticket's key prefixes are matched against `documentScopeKey(name, key)`.
+ */
 import { documentScopeKey } from "@aspenjs/api/internal";
 import { protocolLimits } from "../limits.ts";
 import { BOOLEAN, COUNT, fields, integer, KEY, list, message, NOTHING, optional, text } from "../operations/field.ts";
@@ -28,7 +30,10 @@ import {
 const { documentChangesMax, documentGrantsMax, documentsMax, documentWaitMsMax } = protocolLimits;
 const TICKET = text(protocolLimits.documentTicketBytesMax);
 
-/** Every node answers from its own copy. Another node may have intact what one cannot read, or room for a change. */
+/**
+ * The routing of requests that any node answers from its own replica of a document. The client tries another node if
+ * this replica is damaged or this disk is full.
+ */
 const OWN_COPY: Routing = {
   ...ROUTING.member,
   prefers: "documentNode",
@@ -36,8 +41,8 @@ const OWN_COPY: Routing = {
 };
 
 /**
- * The key K of a document that is exported or imported is also the key K of the cluster. This is the scope of a request
- * among those keys.
+ * Returns the keys of the cluster that a request on a document reaches indirectly. When a document exports or imports
+ * keys, its key K is also the cluster's key K, so the ticket must cover that key too.
  * @param copied narrows a prefix to the keys that are exported or imported
  */
 export type TransferScope<Request> = (request: Request, copied: (prefix: string) => readonly string[]) => KeyScope;
@@ -72,7 +77,8 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // The documents behind the name `after`. With `isWatched`, only those that transfer keys, were joined or hold entries back.
+  // Lists the documents whose names sort after `after`. With `isWatched`, it lists only documents that export or import
+  // keys, were joined with a ticket, or hold entries back.
   documentOperation({
     request: message("pageDocuments", {
       prefix: PREFIX,
@@ -88,7 +94,7 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // Asks why the copies of the answering node hold entries back. Documents without a reason are left out.
+  // Asks why the answering node's replicas of documents hold entries back. Documents without a reason are left out.
   documentOperation({
     request: message("listHeldBack"),
     answer: list(documentsMax, HELD_BACK),
@@ -99,8 +105,8 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // With a ticket, the cluster becomes a copy of a document that exists. Settings export or import keys of the cluster.
-  // If the answer is lost, a second try would find the name taken.
+  // With a ticket, the cluster joins an existing document as a replica. Settings can export or import any key of the
+  // cluster. The request is sent only once, because a retry after a lost answer would find the name taken.
   documentOperation({
     request: message("createDocument", { name: NAME, ticket: optional(TICKET), settings: SETTINGS }),
     answer: STATUS,
@@ -142,7 +148,7 @@ export const DOCUMENT_OPERATIONS = [
     routing: ROUTING.member,
     retry: "once",
   }),
-  // Asks for a ticket with which others get a copy.
+  // Asks for a ticket with which other peers can get a replica of the document.
   documentOperation({
     request: message("shareDocument", { name: NAME, grants: list(documentGrantsMax, GRANT), ttlMs: TICKET_TTL }),
     answer: TICKET,
@@ -197,7 +203,8 @@ export const DOCUMENT_OPERATIONS = [
     tag: 41,
     access: "write",
     scope: ({ name, changes }) => scopeOfPrefixes(changes.map(({ key }) => documentScopeKey(name, key))),
-    // A write counts outside of the copied prefixes too: other clusters may import all keys of the document.
+    // The ticket must cover every written key, even outside the prefixes that this cluster exports or imports, because
+    // other clusters may import all keys of the document.
     transferScope: ({ changes }) => scopeOfPrefixes(changes.map(({ key }) => key)),
     routing: OWN_COPY,
     retry: "repeatable",
@@ -218,7 +225,8 @@ export const DOCUMENT_OPERATIONS = [
     routing: OWN_COPY,
     retry: "repeatable",
   }),
-  // Has the answering node compare its copy with all connected peers, and the leader all exported or imported keys.
+  // Makes the answering node sync its replica with all connected peers, and the leader compare all exported or imported
+  // keys.
   documentOperation({
     request: message("synchronizeDocument", { name: NAME }),
     answer: fields({ equalPeers: COUNT, failedPeers: COUNT }),

@@ -1,6 +1,6 @@
 /**
- * Which document a key was imported from: one entry in the replicated state for each imported key. Both are written
- * together, so their revisions are equal until the key is changed in this cluster.
+ * Records which document a key was imported from, in one system entry for each imported key. The key and this entry are
+ * written together, so their revisions are equal until the key is changed in this cluster.
  */
 import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
@@ -10,7 +10,10 @@ import { keyIdCell, readKeyId } from "./document-cells.ts";
 
 const VERSION = 1;
 
-/** The hash makes room for the longest keys. */
+/**
+ * Returns the system key that records the origin of `key`. It contains a hash, because prefix and key could be too
+ * long.
+ */
 export function keyOriginKey(key: string): string {
   return `${SYSTEM_KEY_PREFIX}key-origins/${bytesToHex(sha256(key))}`;
 }

@@ -6,7 +6,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { cell, type Field } from "../operations/field.ts";
 
 const MICROSECONDS_PER_MS = 1_000;
-/** 71 years. Beyond that, converting microseconds to milliseconds and back would lose precision. */
+/** The longest duration, 71 years. Beyond that, converting to milliseconds and back would lose precision. */
 const MICROSECONDS_MAX = 2 ** 51 - 1;
 
 export const DURATION = durationFrom(0);

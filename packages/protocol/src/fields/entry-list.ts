@@ -1,4 +1,7 @@
-/** Lists of entries, written and read without a row for each. The bytes are those of `keyValueEntryRow`. */
+/**
+ * A fast path that writes and reads lists of entries without building an array for each entry. It produces the same
+ * bytes as `keyValueEntryRow`.
+ */
 import { limits, type KeyValueEntry } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
 import { CellWriter, headLength, type CellParser } from "@aspenjs/codec/internal";
@@ -30,7 +33,7 @@ export function encodeEntryList(
   return bytes;
 }
 
-/** Asserts the same bounds as `keyValueEntryRow`. */
+/** Returns the encoded length of an entry. Asserts the same bounds as `keyValueEntryRow`. */
 function entryLength(entry: KeyValueEntry, keyLength: number): number {
   assert(keyLength <= limits.keyBytesMax, "a key fits its bound");
   const valueLength = valueCell(entry.value).byteLength;
@@ -53,7 +56,7 @@ function writeEntry(entry: KeyValueEntry, keyLength: number): void {
   else writer.integer(entry.leaseId);
 }
 
-/** @returns `undefined` for anything else @throws DecodeError */
+/** @returns `undefined` unless the next cell is a list of at most `entriesMax` valid entries @throws DecodeError */
 export function readEntryList(cells: CellParser, entriesMax: number): KeyValueEntry[] | undefined {
   const entryCount = cells.listLength();
   if (entryCount === undefined || entryCount > entriesMax) return undefined;
@@ -66,7 +69,7 @@ export function readEntryList(cells: CellParser, entriesMax: number): KeyValueEn
   return entries;
 }
 
-/** Checks the same bounds as `readKeyValueEntry`. */
+/** Reads one entry, or returns `undefined` if it is invalid. Checks the same bounds as `readKeyValueEntry`. */
 function readEntry(cells: CellParser): KeyValueEntry | undefined {
   if (!cells.skipsListHead(ENTRY_CELLS)) return undefined;
   const key = cells.cell();

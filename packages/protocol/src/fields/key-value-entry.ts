@@ -45,7 +45,7 @@ export function readEntries(row: RowReader, name: string, countMax: number): Key
   return row.list(name, countMax, (items) => readKeyValueEntry(items.row("entry")));
 }
 
-/** Checks the bounds of all entries of one answer together (PR1). `undefined` when they hold. */
+/** Returns a message if the entries of one answer together exceed the given count or size (PR1), else `undefined`. */
 export function entriesProblem(
   entries: readonly KeyValueEntry[],
   entriesMax: number,

@@ -26,7 +26,9 @@ export function readLeaseTtl(row: RowReader): number {
   return row.integer("ttlMs", limits.leaseTtlMsMin, limits.leaseTtlMsMax);
 }
 
-/** A key is bound to an existing lease, has a time to live of its own, or keeps what it has. A cell says one of them. */
+/**
+ * Encodes the lifetime of a key: bound to a lease, its own time to live, or unchanged. `null` means that it has none.
+ */
 export function leaseBindingCell({ leaseId, ttlMs, keepLifetime }: LeaseBinding): Row | null {
   if (keepLifetime === true) {
     assert(leaseId === undefined && ttlMs === undefined, "a key keeps its lifetime or gets a new one, not both");

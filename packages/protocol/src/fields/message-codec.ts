@@ -1,6 +1,6 @@
 import type { Row, RowReader } from "@aspenjs/codec";
 
-/** Writes and reads the fields of one kind of message. They stand after the cells that all kinds have in common. */
+/** Writes and reads the fields of one kind of message. These fields follow the header cells that all kinds share. */
 export interface MessageCodec<Message> {
   readonly cells: (message: Message) => Row;
   /** Stops after the last field; the caller checks that the row ends there. @throws DecodeError */

@@ -35,7 +35,7 @@ export function textCell(name: string, text: string, bytesMax: number): string {
   return text;
 }
 
-/** Shortens a message that exceeds its bound, because readers would refuse it. */
+/** Encodes the message of an error. A message beyond the size limit is shortened, because readers would refuse it. */
 export function errorMessageCell(message: string): string {
   const { errorMessageBytesMax } = protocolLimits;
   if (utf8ByteLength(message) <= errorMessageBytesMax) return message;
@@ -48,7 +48,7 @@ export function readErrorMessage(row: RowReader): string {
   return row.text("message", protocolLimits.errorMessageBytesMax);
 }
 
-/** Has the same default bounds as `RowReader.integer`. */
+/** Returns the integer after asserting its range. The default range is the same as in `RowReader.integer`. */
 export function integerCell(name: string, value: number, min = 0, max = Number.MAX_SAFE_INTEGER): number {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return value;
   throw new AssertionFailure(`${name} is an integer from ${min} to ${max}`);
@@ -68,7 +68,9 @@ export function readEnum<Value extends string>(row: RowReader, name: string, val
   return value;
 }
 
-/** Whether values are in order and each occurs once: the one form that a set has in a row. */
+/**
+ * Whether the values ascend without duplicates. Sets are encoded in this order, so that each set has only one encoding.
+ */
 export function isStrictlyAscending(values: readonly (number | string)[]): boolean {
   return values.every((value, position) => {
     const previous = values[position - 1];

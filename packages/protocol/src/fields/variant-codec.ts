@@ -2,9 +2,9 @@ import { entryOf } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 
-/** The row of one member of a union. Its first cell is a number that says which. */
+/** The codec of one member of a union. The first cell of its row is a code that identifies the member. */
 export interface Variant<Value> {
-  /** Stored in logs and sent to other releases: never change or reuse one. */
+  /** The code is stored in logs and sent to other releases, so it must never be changed or reused. */
   readonly code: number;
   /** Returns the whole row, with the code first. Asserts every bound that `read` checks. */
   readonly row: (code: number, value: Value, bytesMax?: number) => Row;

@@ -8,7 +8,9 @@ import { ed25519Signer, ed25519Verifier, randomBytes, type Ed25519Signer } from 
 export const SIGNATURE_BYTES = 64;
 const SEED_BYTES = 32;
 
-/** libp2p's protobuf form of a private key: its type, then 64 bytes, which are seed and public key. */
+/**
+ * The header of a private key in libp2p's protobuf form: the key type, and a length of 64 bytes (seed and public key).
+ */
 const IDENTITY_HEAD = Uint8Array.of(0x08, 0x01, 0x12, 0x40);
 const IDENTITY_BYTES = IDENTITY_HEAD.byteLength + SEED_BYTES + PUBLIC_KEY_BYTES;
 
@@ -37,7 +39,10 @@ export class SigningKey {
     return new SigningKey(seed);
   }
 
-  /** A new key. @param random for tests and simulations; without it, the key is a secret */
+  /**
+   * Generates a key.
+   * @param random makes the key reproducible in tests; by default, the system's secure source is used
+   */
   static generate(random?: Pick<Random, "bytes">): SigningKey {
     return new SigningKey(random?.bytes(SEED_BYTES) ?? randomBytes(SEED_BYTES));
   }
@@ -55,12 +60,12 @@ export class SigningKey {
       throw new AspenError("corrupt", "not an Ed25519 private key");
     }
     const key = new SigningKey(bytes.subarray(IDENTITY_HEAD.byteLength, -PUBLIC_KEY_BYTES));
-    // With another public key next to its seed, it would make signatures that no peer accepts.
+    // If the stored public key did not match the seed, no peer would accept the signatures of this key.
     if (equalBytes(bytes.subarray(-PUBLIC_KEY_BYTES), key.publicKey)) return key;
     throw new AspenError("corrupt", "the private key does not match its public key");
   }
 
-  /** The secret. It is a getter, so that a key that is logged or serialized does not show it. */
+  /** The secret seed. It is a getter, so that logging or serializing the key does not show it. */
   get seed(): Uint8Array {
     return this.#seed;
   }

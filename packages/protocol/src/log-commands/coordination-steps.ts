@@ -1,4 +1,7 @@
-/** The rows of the steps `append`, `move` and `add`. Defaults are written out (PC3). */
+/**
+ * Encodes the transaction steps `append`, `move` and `add`. Default values are written explicitly, so that replicas of
+ * every release apply the same operation (PC3).
+ */
 import { limits, type AddStep, type AppendStep, type MoveStep } from "@aspenjs/api";
 import { arePrefixesNested } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";

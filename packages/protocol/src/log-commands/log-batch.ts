@@ -18,12 +18,17 @@ import type { SessionReference } from "./session-reference.ts";
 export interface BatchItem {
   readonly session: SessionReference | undefined;
   readonly command: WriteCommand;
-  /** Where its cells lie among the items. The head of its byte string is between the previous `end` and this `start`. */
+  /**
+   * The offset of this write's cells in the batch's items. Its CBOR header lies between the previous `end` and this
+   * `start`.
+   */
   readonly start: number;
   readonly end: number;
 }
 
-/** Writes for a log entry: the cells of one, as `logCommandCells` makes them, or the items of some. */
+/**
+ * Input for a batch: either the `cells` of one write, from `logCommandCells`, or the encoded `items` of several writes.
+ */
 export interface BatchPart {
   readonly kind: "cells" | "items";
   readonly bytes: Uint8Array;
@@ -31,14 +36,14 @@ export interface BatchPart {
 
 const FORMAT_VERSION = 2;
 const BATCH_CELLS = 3;
-/** The head of a list of three cells. A single command has four. */
+/** The CBOR header of a list of three cells. It identifies a batch, because a single command is a list of four. */
 const BATCH_HEAD = 0x83;
 
 const SLAB_BYTES = 8_192;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
-/** The parts have at most `WRITE_BATCH_MAX` writes together. */
+/** Joins the parts into one log entry. Together they must have at most `WRITE_BATCH_MAX` writes. */
 export function encodeLogBatch(parts: readonly BatchPart[], logTimeMs: number): Uint8Array {
   let itemsBytes = 0;
   for (const { kind, bytes } of parts) {
@@ -65,7 +70,10 @@ export function isLogBatch(bytes: Uint8Array): boolean {
   return bytes[0] === BATCH_HEAD;
 }
 
-/** The items are a view of the given bytes. @throws DecodeError */
+/**
+ * Returns the log time and the encoded writes of a batch. `items` is a view of `bytes`, not a copy.
+ * @throws DecodeError
+ */
 export function decodeLogBatch(bytes: Uint8Array): { readonly logTimeMs: number; readonly items: Uint8Array } {
   const row = decodeRow(bytes, LOG_COMMAND_BYTES_MAX, undefined, true);
   row.integer("version", FORMAT_VERSION, FORMAT_VERSION);
@@ -75,8 +83,8 @@ export function decodeLogBatch(bytes: Uint8Array): { readonly logTimeMs: number;
 }
 
 /**
- * Values are views of the items, which must not change.
- * @param pool for the short value of a `set`, which then does not retain the items
+ * Decodes the writes of a batch. Their values are views of `items`, so the caller must not change those bytes.
+ * @param pool receives a copy of the short value of a `set`, so that the value does not keep all of `items` in memory
  * @throws DecodeError
  */
 export function decodeBatchItems(items: Uint8Array, pool?: SlabAllocator): readonly BatchItem[] {
@@ -93,7 +101,10 @@ export function decodeBatchItems(items: Uint8Array, pool?: SlabAllocator): reado
   return writes;
 }
 
-/** Other actions rely on an index of their own. For example, a session has the index of its entry as its id. */
+/**
+ * Decodes one write of a batch. Other actions are refused, because they need a log index of their own: for example, the
+ * id of a session is the index of the entry that opened it.
+ */
 function decodeAnyWrite(cells: Uint8Array): Pick<BatchItem, "session" | "command"> {
   const { session, action } = decodeLogCommand(stampLogCommand(cells, 0), true);
   if (!isWrite(action)) throw new DecodeError("a batch holds only writes");
@@ -101,7 +112,8 @@ function decodeAnyWrite(cells: Uint8Array): Pick<BatchItem, "session" | "command
 }
 
 /**
- * The commands of a log entry for `decodeLogCommand`: its only one, or the entry that each write of a batch would have alone.
+ * Splits a log entry into commands for `decodeLogCommand`. Each write of a batch is encoded as if it were an entry of
+ * its own.
  * @throws DecodeError
  */
 export function commandsOfEntry(bytes: Uint8Array): readonly Uint8Array[] {

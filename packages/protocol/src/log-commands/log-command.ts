@@ -1,12 +1,12 @@
 /**
- * One command of the replicated log: a row `[version, logTimeMs, session | null, action]`. SPEC.md, section 1; PC1 to PC4
- * hold.
+ * One command of the replicated log: a row `[version, logTimeMs, session | null, action]`. SPEC.md, section 1, says
+ * which actions name a session and which rows a reader refuses (PC1 to PC4).
  *
  * The writer asserts every bound that the reader checks: a command that cannot be decoded would stop all replicas.
  *
- * The action is the last cell, so that its bytes are the end of the command's bytes. Two tries of one write have the same
- * action bytes (`logCommandActionBytes`), although their log times and acknowledgements differ. By them the state machine
- * tells a retried write from another write with the same number.
+ * The action is the last cell, so that its bytes are the end of the command's bytes. Two tries of one write have the
+ * same action bytes (`logCommandActionBytes`), although their log times and acknowledgements differ. The state machine
+ * compares these bytes to tell a retry from a different write with the same sequence number.
  */
 import type { LeaseId, LogAction, WriteCommand } from "@aspenjs/api";
 import { isWrite, WRITE_LEVEL_MAX, type ByTag } from "@aspenjs/api/internal";
@@ -21,7 +21,10 @@ import { cellsOf, readPlainSet } from "./plain-set.ts";
 import { readSessionReference, sessionReferenceRow, type SessionReference } from "./session-reference.ts";
 import { COMMANDS } from "./write-command.ts";
 
-/** A write may belong to a session; without one, a retry may take effect again. Other actions: see `SESSION_RULES`. */
+/**
+ * A decoded command of the log. A write without a session may take effect twice when it is retried. `SESSION_RULES`
+ * says which other actions have a session.
+ */
 export interface LogCommand {
   /** The leader's log time when it proposed the command, in whole milliseconds. */
   readonly logTimeMs: number;
@@ -31,9 +34,9 @@ export interface LogCommand {
 
 const FORMAT_VERSION = 1;
 const COMMAND_CELLS = 4;
-/** The head of a short list. */
+/** The CBOR header of a list of fewer than 24 cells has one byte. */
 const LIST_HEAD_BYTES = 1;
-/** The head of the row, the version and the longest log time. */
+/** The most bytes that `stampLogCommand` adds: the list header, the version and the log time. */
 const STAMP_BYTES_MAX = 11;
 
 const SLAB_BYTES = 65_536;
@@ -55,7 +58,8 @@ const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
     read: (row) => ({ kind: "expireLeases", leaseIds: readLeaseBatch(row) }),
   },
   extendLeases: emptyVariant(14, { kind: "extendLeases" }),
-  // A node stops at a level that it does not support, instead of applying other rules than the rest.
+  // A node that does not support the new write level fails to decode this command and stops. Otherwise it would apply
+  // writes by other rules than the other nodes.
   raiseWriteLevel: {
     code: 15,
     row: (code, { level }) => [code, integerCell("a write level", level, 1, WRITE_LEVEL_MAX)],
@@ -65,10 +69,15 @@ const actionCodec = variantCodec<ByTag<LogAction, "kind">>(kindOf, {
 
 const CBOR_NULL = 0xf6;
 const CBOR_EMPTY_LIST = 0x80;
-/** A CBOR head contains integers below this. From here on, 1, 2, 4 or 8 bytes follow. */
+/**
+ * CBOR stores an integer below 24 in the header byte itself. The values 24 to 27 mean that 1, 2, 4 or 8 bytes follow.
+ */
 const CBOR_ONE_BYTE_FOLLOWS = 24;
 
-/** PC1. Any write may name a session, which makes it safe to retry. */
+/**
+ * Whether each action that is not a write must name a session. A write may name one, which makes it safe to retry
+ * (PC1).
+ */
 const SESSION_RULES: Readonly<Record<Exclude<LogAction, WriteCommand>["kind"], "none" | "one">> = {
   openSession: "none",
   closeSession: "one",
@@ -78,7 +87,7 @@ const SESSION_RULES: Readonly<Record<Exclude<LogAction, WriteCommand>["kind"], "
   raiseWriteLevel: "none",
 };
 
-/** Asserts the bounds of the command: the caller has validated it before. */
+/** Encodes a command. A command beyond the limits fails an assertion, because the caller must have validated it. */
 export function encodeLogCommand({ logTimeMs, ...rest }: LogCommand): Uint8Array {
   return stampLogCommand(logCommandCells(rest), logTimeMs);
 }
@@ -92,11 +101,12 @@ export function logCommandCells({ session, action }: Omit<LogCommand, "logTimeMs
 }
 
 /**
- * The same of a write that a client asks for. Its request ends with these cells, so this is a view of it.
- * @param request accepted by `decodeClientCall`, as a write
+ * Returns the encoded session and action of a client's write request, as `logCommandCells` would. The request ends with
+ * exactly these cells, so the result is a view of it and nothing is encoded again.
+ * @param request a write that `decodeClientCall` has accepted
  */
 export function writeRequestCells(request: Uint8Array): Uint8Array {
-  // Before them are version, kind and deadline.
+  // This skips the version, the kind and the deadline, which precede the session.
   const start = skipInteger(request, skipInteger(request, skipInteger(request, LIST_HEAD_BYTES)));
   return boundedCells(request.subarray(start));
 }
@@ -106,7 +116,9 @@ function boundedCells(cells: Uint8Array): Uint8Array {
   return cells;
 }
 
-/** Copies the cells after the version and the log time. */
+/**
+ * Builds a complete log command: the version and the log time, followed by a copy of the encoded session and action.
+ */
 export function stampLogCommand(cells: Uint8Array, logTimeMs: number): Uint8Array {
   const stampBytes = LIST_HEAD_BYTES + headLength(FORMAT_VERSION) + headLength(integerCell("a log time", logTimeMs));
   const bytes = slabs.take(stampBytes + cells.byteLength);
@@ -120,7 +132,7 @@ export function stampLogCommand(cells: Uint8Array, logTimeMs: number): Uint8Arra
 
 /**
  * @param sharesBytes values are views of the given bytes, which must not change; by default they are copies
- * @param pool for the short value of a `set`, which then does not retain the given bytes
+ * @param pool receives a copy of the short value of a `set`, so that the value does not keep `bytes` in memory
  * @throws DecodeError on anything that `encodeLogCommand` does not write
  */
 export function decodeLogCommand(bytes: Uint8Array, sharesBytes = false, pool?: SlabAllocator): LogCommand {
@@ -159,7 +171,7 @@ export function logCommandActionBytes(bytes: Uint8Array): Uint8Array {
   return actionBytesIn(bytes, skipInteger(bytes, 2), bytes.byteLength);
 }
 
-/** The same of the cells of a session and an action, which lie between these positions. */
+/** Returns a view of the encoded action, given the offsets between which a session and an action are encoded. */
 export function actionBytesIn(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const head = bytes[start] ?? CBOR_NULL;
   let offset = start + 1;

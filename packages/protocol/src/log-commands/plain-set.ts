@@ -1,6 +1,7 @@
 /**
- * The most frequent write, a `set` with at most a time to live, written and read without a row in between. Log commands and requests
- * of clients end with the same cells: a session or null, then the write.
+ * A fast path for the most frequent write: a `set` with no option but a time to live. It is written and read directly,
+ * without building arrays first. Log commands and client requests both use it, because they end with the same cells: a
+ * session or null, then the write.
  */
 import { limits, type LogAction, type SetCommand } from "@aspenjs/api";
 import { utf8ByteLength } from "@aspenjs/api/internal";
@@ -17,7 +18,7 @@ export interface PlainSet {
 
 const SESSION_CELLS = 3;
 const SET_CELLS = 5;
-/** More than a plain `set` and the cells before it count. */
+/** The parser's cell limit for a plain `set`. It is more than the write and the cells before it need. */
 export const PLAIN_SET_CELLS_MAX = 64;
 
 const SLAB_BYTES = 8_192;
@@ -25,8 +26,8 @@ const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
 /**
- * The cells of the session and the write. Asserts their bounds.
- * @returns `undefined` for other writes
+ * Encodes the session and a plain `set`, and asserts their bounds.
+ * @returns `undefined` for any other write, which needs the general encoder
  */
 export function encodePlainSet(session: SessionReference | undefined, command: LogAction): Uint8Array | undefined {
   if (command.kind !== "set" || command.returnPrevious === true) return undefined;
@@ -36,7 +37,7 @@ export function encodePlainSet(session: SessionReference | undefined, command: L
   const keyBytes = utf8ByteLength(key);
   const ttlMs = command.ttlMs === undefined ? undefined : leaseTtlCell(command.ttlMs);
   const integers = session === undefined ? [] : sessionReferenceRow(session);
-  // The heads of the session and of the write, its kind and its two options have one byte each.
+  // The 5 is one byte each for the session's header, the write's header, its kind and its two options.
   let byteLength = 5 + headLength(keyBytes) + keyBytes + headLength(value.byteLength) + value.byteLength;
   for (const integer of integers) byteLength += headLength(integer);
   if (ttlMs !== undefined) byteLength += 1 + headLength(ttlMs);
@@ -71,8 +72,8 @@ export function cellsOf(
 }
 
 /**
- * Reads to the given position.
- * @returns `undefined` for everything else. The row decoder, which also says what is wrong, reads it from its start
+ * Reads a session and a plain `set`, which must end exactly at the offset `end`.
+ * @returns `undefined` for anything else. The caller then starts again with the general decoder, which reports errors
  * @throws DecodeError on bytes that are not a row
  */
 export function readPlainSet(cells: CellParser, end: number): PlainSet | undefined {
@@ -108,7 +109,10 @@ function readSession(cells: CellParser): SessionReference | null | undefined {
   return isInteger(earlier, 1) ? { sessionId, sequence, acknowledgedThrough, after: [earlier] } : undefined;
 }
 
-/** Short enough in any alphabet: a UTF-16 code unit has at most three bytes in UTF-8. */
+/**
+ * Whether the cell is a key that fits the limit without being measured: a UTF-16 code unit has at most 3 bytes in
+ * UTF-8.
+ */
 function isShortKey(cell: unknown): cell is string {
   return typeof cell === "string" && cell.length > 0 && cell.length * 3 <= limits.keyBytesMax;
 }

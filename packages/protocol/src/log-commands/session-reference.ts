@@ -13,7 +13,10 @@ export interface SessionReference {
   readonly sequence: number;
   /** The client has the results of all writes up to this sequence and will not retry them. */
   readonly acknowledgedThrough: number;
-  /** The write is refused unless the session has the results of these sequences. Not empty; needs write level 3. */
+  /**
+   * Earlier writes of the session that must be applied first: this write is refused unless the session has their
+   * results. The list is never empty, and needs write level 3.
+   */
   readonly after?: readonly number[];
 }
 
@@ -32,7 +35,7 @@ function assertSessionReference(session: SessionReference): void {
   }
 }
 
-/** `[sessionId, sequence, acknowledgedThrough, ...after]` */
+/** Encodes the reference as `[sessionId, sequence, acknowledgedThrough, ...after]`. */
 export function sessionReferenceRow(session: SessionReference): readonly number[] {
   assertSessionReference(session);
   const { sessionId, sequence, acknowledgedThrough, after } = session;

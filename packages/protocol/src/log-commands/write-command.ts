@@ -38,7 +38,7 @@ import { kindOf, variantCodec, type Variant, type VariantCodec, type Variants } 
 import { compareCodec, expectedCodec } from "./conditions.ts";
 import { ADD_CELLS, APPEND_CELLS, MOVE_CELLS } from "./coordination-steps.ts";
 
-// These three have the same cells as commands and as steps, behind different codes.
+// `set`, `delete` and `deleteRange` have the same cells as commands and as transaction steps. Only their codes differ.
 const SET_CELLS: Omit<Variant<SetCommand>, "code"> = {
   row: (code, set) => [
     code,
@@ -96,7 +96,8 @@ export const COMMANDS: Variants<ByTag<WriteCommand, "kind">> = {
   },
   compareAndSwap: {
     code: 6,
-    // Earlier releases know the row without a binding, and refuse a longer one.
+    // The cell for a lease or time to live is left out when there is none, because earlier releases refuse a longer
+    // row.
     row: (code, swap) => {
       const row = [code, keyCell(swap.key), expectedCodec.row(swap.expected), valueCell(swap.value)];
       const binding = leaseBindingCell(swap);
@@ -225,7 +226,7 @@ function readReturnPrevious(row: RowReader): { readonly returnPrevious?: boolean
   return row.boolean("returnPrevious") ? { returnPrevious: true } : {};
 }
 
-/** Checks the bounds of the transaction as a whole. `undefined` when they hold. */
+/** Returns a message if the transaction as a whole is empty, too large or too deeply nested, else `undefined`. */
 function transactionProblem(
   transaction: TransactionCommand,
   bytesMax: number = limits.commandBytesMax,

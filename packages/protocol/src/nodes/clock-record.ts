@@ -3,13 +3,16 @@ import { DecodeError, decodeRow, encodeRow } from "@aspenjs/codec";
 
 /** How the wall clocks of the members relate to log time. SPEC.md, section 6. */
 export interface ClockRecord {
-  /** The term of the leader that wrote it. */
+  /** The term of the leader that wrote this record. */
   readonly term: Term;
-  /** The log time from which the holders of leases have had a leader to return to. */
+  /** The log time since which the cluster has had a leader again, so that lease holders could renew their leases. */
   readonly resumedMs: number;
   /** Each member's wall clock minus log time. */
   readonly offsetsMs: ReadonlyMap<NodeId, number>;
-  /** The highest offset that a right clock can have. Release 0.4.0 writes it only for a lone node whose clock has gone back. */
+  /**
+   * The highest offset from log time that a correct wall clock can have. Release 0.4.0 writes it only in a cluster of
+   * one node whose clock was set back.
+   */
   readonly trustedOffsetMs: number | undefined;
 }
 

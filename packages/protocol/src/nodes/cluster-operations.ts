@@ -1,11 +1,16 @@
-/** Operations for the calls of `ClusterController`. Their requests have its arguments, with defaults filled in. */
+/**
+ * Operations for the methods of `ClusterController`. Each request has the method's arguments, with defaults filled in.
+ */
 import { limits } from "@aspenjs/api";
 import { BOOLEAN, ID, list, message, optional, record } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
 import { ADDRESSES, CLUSTER_STATE, LOG_ID, NODE_RECORD, NODE_RECORDS } from "./node-fields.ts";
 import { NODE_METRICS } from "./node-metrics.ts";
 
-/** A change concerns the nodes, which hold all keys. If its answer is lost, `currentState` shows whether it was made. */
+/**
+ * The rules for requests that change the cluster. They need a ticket for all keys, because every node holds all keys.
+ * They are not retried: if the answer is lost, `currentState` shows whether the change was made.
+ */
 const CHANGE = { access: "admin", scope: () => "allKeys" as const, routing: ROUTING.member, retry: "once" } as const;
 const LOOKUP = {
   access: "read",

@@ -18,5 +18,8 @@ export const CLUSTER_STATE: Field<ClusterState> = record({
 });
 export const NODE_RECORD = nested(nodeRecordToRow, readNodeRecord);
 export const NODE_RECORDS = list(limits.peersMax, NODE_RECORD);
-/** Names of what a client or a node understands. Later releases know more. */
+/**
+ * The names of the features that a client or a node supports. Later releases may list names that this one does not
+ * know.
+ */
 export const FEATURES = list(protocolLimits.featuresMax, text(protocolLimits.featureBytesMax));

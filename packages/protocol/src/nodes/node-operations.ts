@@ -25,7 +25,8 @@ const ABOUT_NODE = {
 } as const;
 
 export const NODE_OPERATIONS = [
-  // The first request on every connection. It has the binary form of the ticket that all later ones are checked against.
+  // The first request on every connection. It carries the ticket, in binary form, against which later requests are
+  // checked.
   operation({
     request: message("hello", { ticket: plain((row, name) => row.bytes(name, protocolLimits.ticketBytesMax)) }),
     answer: fields({
@@ -53,7 +54,8 @@ export const NODE_OPERATIONS = [
     tag: 24,
     ...ABOUT_NODE,
   }),
-  // As `observe`, whose answer earlier clients read to its end.
+  // Like `observe`, but it also says whether each link is direct or relayed. It is a separate operation because earlier
+  // clients refuse extra cells in the answer to `observe`.
   operation({
     request: message("observeLinks"),
     answer: nodeObservation(true),
@@ -74,7 +76,7 @@ export const NODE_OPERATIONS = [
     tag: 27,
     ...ABOUT_NODE,
   }),
-  // Whether the node has found its copy of the state damaged.
+  // Asks whether the node has found damage in its replica of the state.
   operation({ request: message("checkState"), answer: STATE_CHECK, tag: 28, ...ABOUT_NODE }),
   operation({
     request: message("checkStateDetails"),

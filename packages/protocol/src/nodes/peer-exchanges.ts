@@ -1,4 +1,7 @@
-/** What admitted nodes ask of each other outside consensus. `cluster-message.ts` encodes it. SPEC.md, section 6. */
+/**
+ * The requests that admitted nodes send each other outside consensus. `cluster-message.ts` encodes them. See SPEC.md,
+ * section 6.
+ */
 import { ERROR_CODES, limits, PEER_CONTACTS, type ErrorCode, type ValueBlob } from "@aspenjs/api";
 import { DecodeError, type Row, type RowReader } from "@aspenjs/codec";
 import { membershipToRow } from "@aspenjs/codec/internal";
@@ -36,7 +39,10 @@ export type PrepareInitAnswer =
   | { readonly kind: "accepted" }
   | { readonly kind: "refused"; readonly code: ErrorCode; readonly reason: string };
 
-/** `pending`: ask again. `absent`: the member takes no part. `damaged`: it knows that its state is wrong. */
+/**
+ * A member's answer when it is asked for the checksum of its state. `pending`: the checksum is not ready, so ask again.
+ * `absent`: the member takes no part in this comparison. `damaged`: it already knows that its state is wrong.
+ */
 export type ChecksumAnswer =
   | { readonly kind: "pending" | "absent" | "damaged" }
   | { readonly kind: "computed"; readonly index: number; readonly checksum: string };
@@ -44,13 +50,16 @@ export type ChecksumAnswer =
 export interface KeepBlobMessage {
   readonly kind: "keepBlob";
   readonly blob: ValueBlob;
-  /** The ticket under which a client has added the content. Writes under that ticket may name the blob. */
+  /** The ticket with which a client uploaded the content. Writes made with that ticket may refer to the blob. */
   readonly ticketId: string | undefined;
 }
 
 const CHECKSUM_ANSWERS = ["pending", "absent", "damaged", "computed"] as const;
 const CHECKSUM_BYTES_MAX = 256;
-/** Ids are spread evenly over 4,096 prefixes, so this is enough for ten million documents. */
+/**
+ * The most digests in one answer. Document ids are spread evenly over 4,096 prefixes, which is enough for ten million
+ * documents.
+ */
 const DIGESTS_MAX = 4_096;
 const ACCEPTED = 0;
 const REFUSED = 1;
@@ -73,7 +82,7 @@ const KEEP_BLOB: Message<KeepBlobMessage> = {
 };
 
 export const PEER_EXCHANGES = [
-  // To every founding member, before the cluster is formed.
+  // A node sends this to every founding member before it forms the cluster. Each accepts or refuses the membership.
   {
     request: message("prepareInit", {
       clusterId: CLUSTER_ID,
@@ -82,7 +91,7 @@ export const PEER_EXCHANGES = [
     answer: PREPARE_INIT_ANSWER,
     tag: 0,
   },
-  // From a node that wants to join to any member, which passes it on to the leader.
+  // A node that wants to join sends this to any member, which passes it on to the leader.
   { request: message("joinAsLearner", { node: NODE_RECORD }), answer: CLUSTER_STATE, tag: 1 },
   {
     request: message("describe"),
@@ -96,17 +105,18 @@ export const PEER_EXCHANGES = [
     }),
     tag: 2,
   },
-  // To every connected member from time to time, to measure the difference between wall clocks. The answer has the
-  // member's clock, in whole milliseconds since 1970.
+  // A node sends this to every connected member from time to time, to measure the difference between wall clocks. The
+  // answer has the member's clock, in whole milliseconds since 1970.
   { request: message("compareClocks"), answer: fields({ receivedAtMs: NUMBER, answeredAtMs: NUMBER }), tag: 3 },
-  // From the leader to a member, during a secret rotation: the member is to store these secrets. `isHolding` is `false`
-  // until it has applied the entry that names them.
+  // During a secret rotation, the leader asks each member to store these secrets. `isHolding` is `false` until the
+  // member has applied the log entry that names them.
   {
     request: message("holdSecrets", { secrets: list(protocolLimits.secretsMax, SECRET) }),
     answer: fields({ isHolding: BOOLEAN }),
     tag: 4,
   },
-  // From a member to the leader, for the registry of nodes: on start, on new addresses, and before it stops.
+  // A member reports itself to the leader for the node registry: when it starts, gets new addresses, or is about to
+  // stop.
   {
     request: message("report", {
       addresses: ADDRESSES,
@@ -116,69 +126,75 @@ export const PEER_EXCHANGES = [
     answer: NOTHING,
     tag: 5,
   },
-  // To one member from time to time: can it reach the sender at these addresses? It answers for each, in their order.
+  // A node periodically asks one member to dial it at these addresses. The answer has one result for each address, in
+  // order.
   {
     request: message("tryAddresses", { addresses: ADDRESSES }),
     answer: list(limits.nodeAddressesMax, enumeration(PEER_CONTACTS)),
     tag: 6,
   },
-  // To every member, before the leader begins something that nodes of earlier releases would not understand. They refuse
-  // this message.
+  // The leader asks every member for its features before it uses one that earlier releases would not understand. Nodes
+  // of releases that predate this message refuse it.
   { request: message("listFeatures"), answer: FEATURES, tag: 7 },
-  // To a member that is to have a blob: it fetches the content from the sender or another member, and protects it from
-  // garbage collection until the write that needs it has ended. Answered when the content is durable there.
+  // Asks a member to store a replica of a blob. The member fetches the content from the sender or another member, and
+  // protects it from garbage collection until the write that needs it has ended. It answers when the content is
+  // durable.
   { request: KEEP_BLOB, answer: NOTHING, tag: 8 },
-  // Has a member collect its garbage, as it does by itself from time to time.
+  // Asks a member to remove its unused blobs now, as it also does by itself from time to time.
   { request: message("collectMemberBlobs", { isDryRun: BOOLEAN }), answer: fields(COLLECTION), tag: 9 },
-  // Has a member remove one blob, unless a key or a write needs it. It answers whether it had the blob.
+  // Asks a member to remove one blob, unless a key or a write needs it. The answer says whether it had the blob.
   { request: message("deleteMemberBlob", { hash: BLOB_HASH }), answer: BOOLEAN, tag: 10 },
-  // Asks a member how far it is with comparing its blobs with their hashes. With `isStarting` it begins to.
+  // Asks a member for its progress in checking its blobs against their hashes. `isStarting` starts such a check.
   { request: message("verifyMemberBlobs", { isStarting: BOOLEAN }), answer: fields(VERIFICATION), tag: 11 },
-  // To the leader: start a comparison of the replicas' states.
+  // Asks the leader to start a comparison of the checksums of all replicas' states.
   { request: message("requestComparison"), answer: NOTHING, tag: 12 },
-  // From the leader to every member, before it proposes the log entry at which they compute their checksums. A member
-  // answers whether it takes part. It does not while it is busy with an earlier comparison.
+  // The leader sends this to every member before it proposes the log entry at which they compute checksums of their
+  // states. A member answers whether it takes part. It declines while it is busy with an earlier comparison.
   { request: message("expectComparison", { comparisonId: NUMBER }), answer: BOOLEAN, tag: 13 },
-  // From one member to another during a comparison.
+  // Asks another member for the checksum of its state during a comparison of replicas.
   { request: message("getChecksum", { comparisonId: NUMBER }), answer: CHECKSUM_ANSWER, tag: 14 },
-  // Asks a member whether this blob has arrived for an entry of the document whose key has this prefix.
+  // Asks a member whether it has received this blob as the content of a document entry whose key has this prefix.
   {
     request: message("hasDocumentContent", { documentId: KEY_ID, hash: BLOB_HASH, prefix: PREFIX }),
     answer: BOOLEAN,
     tag: 15,
   },
-  // From a node with a list of members to any member, which passes it on to the leader. The leader adds the node if it
-  // is no member, and answers what it has to wait for before it is ready, or may leave.
+  // An instance that was configured with a list of members announces itself to any member, which passes this on to the
+  // leader. The leader adds the node if it is not a member yet. The answer says what the node must wait for before it
+  // is ready or may leave.
   {
     request: message("announceCopy", {
       node: NODE_RECORD,
-      /** `empty`: it has no log. `fetching`: it lacks content. */
+      /** `empty` means that the node has no log, and `fetching` that it still lacks large values or documents. */
       phase: enumeration(["empty", "fetching", "complete", "leaving"] as const),
-      /** Its setting. */
+      /** The number of voters that the announcing node is configured to want. */
       voters: optional(ID),
-      /** The members that its list does not lead to, although every address answers. */
+      /** The members that the node did not find through its configured addresses, although every address answered. */
       unlisted: NODE_IDS,
-      /** It has started with an empty directory, and is not ready yet. */
+      /** Whether the node started with an empty directory and is not ready yet. */
       isNew: BOOLEAN,
     }),
     answer: optional(cell((reason: string) => errorMessageCell(reason), readErrorMessage)),
     tag: 16,
   },
-  // Answered when the member has the large values and documents that it must store with these voters.
+  // Asks a member to fetch the large values and documents that it must store if these nodes are the voters. It answers
+  // when it has them.
   { request: message("fetchContent", { voters: NODE_IDS }), answer: NOTHING, tag: 17 },
-  // Asks a new node whether its list of members consists of this name.
+  // Asks a new node whether its configured list of members consists of exactly these addresses.
   { request: message("hasOnlyName", { addresses: ADDRESSES }), answer: BOOLEAN, tag: 18 },
-  // To the leader, before a member's first read in a term. Answered when the leader has deleted the keys that have expired.
+  // A member sends this to the leader before its first read in a term. The leader answers when it has deleted expired
+  // keys.
   { request: message("awaitLeader"), answer: NOTHING, tag: 19 },
-  // Asks a member for the digests of its copies of documents, one level below this beginning of their ids.
+  // Asks a member for digests of its replicas of documents, grouped by the next longer prefixes of the documents' ids.
   {
     request: message("digestDocuments", { prefix: ID_PREFIX }),
     answer: list(DIGESTS_MAX, record({ prefix: ID_PREFIX, digest: KEY_ID })),
     tag: 20,
   },
-  // From a node that closes to each member, again and again until it stops. The member answers whether it closes too.
+  // A closing node sends this to each member repeatedly until it stops. The member answers whether it is closing too.
   { request: message("announceClosing"), answer: BOOLEAN, tag: 21 },
-  // To a node that has the secret and is not a member. `foundingId` is `undefined` until its cluster has one.
+  // Asks a node that has the same secret but is not a member which cluster it belongs to. `foundingId` is `undefined`
+  // until that cluster has an id.
   {
     request: message("describeFounding"),
     answer: fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN }),

@@ -2,15 +2,17 @@ import { limits, SYSTEM_KEY_PREFIX, type NodeId } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { ID, list } from "../operations/field.ts";
 
-/** The nodes whose membership the leader manages by itself. SPEC.md, section 6. */
+/** The nodes that the leader adds, promotes and removes automatically, without an operator. See SPEC.md, section 6. */
 export interface Roster {
   readonly members: readonly NodeId[];
-  /** Nodes that may join with a log of their own, because no operator has removed them. The latest come last. */
+  /**
+   * Nodes that may join although they already have a log, because no operator has removed them. The newest comes last.
+   */
   readonly invited: readonly NodeId[];
 }
 
 export const ROSTER_KEY = `${SYSTEM_KEY_PREFIX}roster`;
-/** Its value is a random number that tells this cluster from others with the same secret. */
+/** The system key whose value, a random number, tells this cluster from others that have the same secret. */
 export const FOUNDING_ID_KEY = `${SYSTEM_KEY_PREFIX}founding`;
 
 const VERSION = 1;

@@ -6,7 +6,9 @@ import type { AnyField, Field, Message, ValueOf } from "./field.ts";
 export interface Exchange<Request extends { readonly kind: string }, Answer, Tag extends number = number> {
   readonly request: Message<Request>;
   readonly answer: Field<Answer>;
-  /** The kind on the wire. A new kind takes the next free number, and no tag ever changes. */
+  /**
+   * The number that stands for this kind on the wire. A new kind takes the next free number, and no tag ever changes.
+   */
   readonly tag: Tag;
 }
 
@@ -30,9 +32,9 @@ type KindsByTag<Definition extends AnyExchange, Found extends string[] = []> = F
   : Readonly<Found>;
 
 export interface ExchangeTable<Definition extends AnyExchange> {
-  /** The position of a kind is its tag. */
+  /** All kinds of requests. The index of a kind in this list is its tag on the wire. */
   readonly kinds: KindsByTag<Definition>;
-  /** Asserts that the kind is defined. */
+  /** Returns the definition of a kind of request, and asserts that there is one. */
   readonly find: (kind: string) => Definition;
 }
 

@@ -7,14 +7,14 @@ import type { Cell, Row, RowReader } from "@aspenjs/codec";
 import { emptyMessage } from "../fields/message-codec.ts";
 import { enumCell, integerCell, keyCell, readEnum, readKey } from "../fields/scalars.ts";
 
-/** A value as some cells of a row. */
+/** The codec of one field, which writes a value as cells of a row and reads it back. */
 export interface Field<Value> {
   readonly cells: (value: Value) => Row;
-  /** @param name for the message of the error @throws DecodeError */
+  /** @param name the name of the field, for error messages @throws DecodeError */
   readonly read: (row: RowReader, name: string) => Value;
 }
 
-/** All fields of one kind of message. */
+/** The codec of all fields of one kind of message. */
 export interface Message<Value extends { readonly kind: string }> extends Field<Value> {
   readonly kind: Value["kind"];
 }
@@ -30,17 +30,17 @@ type Fields = Readonly<Record<string, AnyField>>;
 type Values<Named extends Fields> = { readonly [Name in keyof Named]: ValueOf<Named[Name]> } & {};
 type WithKind<Kind, Named extends Fields> = Values<{ readonly kind: Field<Kind> } & Named> & { readonly kind: Kind };
 
-/** One cell. */
+/** Describes a field that is encoded as exactly one cell. */
 export function cell<Value>(write: (value: Value) => Cell, read: Field<NoInfer<Value>>["read"]): Field<Value> {
   return { cells: (value) => [write(value)], read };
 }
 
-/** A value that is its own cell. Only the reader checks it. */
+/** Describes a field whose value is written as it is, in one cell. It is validated only when it is read. */
 export function plain<Value extends Cell>(read: Field<Value>["read"]): Field<Value> {
   return { cells: (value) => [value], read };
 }
 
-/** Has the same default bounds as `RowReader.integer`. */
+/** Describes an integer field. The default range is the same as in `RowReader.integer`. */
 export function integer(min?: number, max?: number): Field<number> {
   return cell(
     (value: number) => integerCell("a field", value, min, max),
@@ -52,12 +52,12 @@ export function text(bytesMax: number): Field<string> {
   return plain((row, name) => row.text(name, bytesMax));
 }
 
-/** One of these words, as text. */
+/** Describes a field that holds one of the given words, encoded as text. */
 export function word<Word extends string>(words: readonly Word[]): Field<Word> {
   return plain((row, name) => row.word(name, words));
 }
 
-/** One of these words, as its position. */
+/** Describes a field that holds one of the given words, encoded as its index in the list. */
 export function enumeration<Word extends string>(words: readonly Word[]): Field<Word> {
   return cell(
     (value: Word) => enumCell(words, value),
@@ -65,7 +65,7 @@ export function enumeration<Word extends string>(words: readonly Word[]): Field<
   );
 }
 
-/** `undefined` travels as `null`. */
+/** Describes an optional field. `undefined` is encoded as `null`. */
 export function optional<Value>(field: Field<Value>): Field<Value | undefined> {
   return {
     cells: (value) => (value === undefined ? [null] : field.cells(value)),
@@ -77,7 +77,7 @@ export function list<Item>(itemsMax: number, item: Field<Item>): Field<readonly 
   return {
     cells: (items) => {
       assert(items.length <= itemsMax, "a list fits its bound");
-      // `flatMap` takes several times as long.
+      // This is a loop because `flatMap` takes several times as long.
       const cells: Cell[] = [];
       for (const value of items) cells.push(...item.cells(value));
       return [cells];
@@ -86,7 +86,7 @@ export function list<Item>(itemsMax: number, item: Field<Item>): Field<readonly 
   };
 }
 
-/** An object whose fields follow each other in the enclosing row. */
+/** Describes an object whose fields are written one after the other into the enclosing row. */
 export function fields<Named extends Fields>(named: Named): Field<Values<Named>> {
   const entries = Object.entries(named);
   return {
@@ -95,7 +95,7 @@ export function fields<Named extends Fields>(named: Named): Field<Values<Named>>
   };
 }
 
-/** An object as a row of its own. */
+/** Describes an object that is encoded as a nested row. */
 export function record<Named extends Fields>(named: Named): Field<Values<Named>> {
   const { cells, read } = fields(named);
   return nested(cells, (row) => {
@@ -105,12 +105,14 @@ export function record<Named extends Fields>(named: Named): Field<Values<Named>>
   });
 }
 
-/** A row of its own. @param read reads it to its end */
+/** Describes a value that is encoded as a nested row. @param read must read that row to its end */
 export function nested<Value>(write: (value: Value) => Row, read: (row: RowReader) => NoInfer<Value>): Field<Value> {
   return cell(write, (row, name) => read(row.row(name)));
 }
 
-/** The kind has no cell here: it travels as the tag in front of the fields. */
+/**
+ * Describes a message of the given kind. The kind gets no cell here, because the tag before the fields stands for it.
+ */
 export function message<Kind extends string>(kind: Kind): Message<{ readonly kind: Kind }>;
 export function message<Kind extends string, Named extends Fields>(
   kind: Kind,

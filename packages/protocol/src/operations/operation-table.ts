@@ -9,7 +9,7 @@ import { TICKET_OPERATIONS } from "../tickets/ticket-operations.ts";
 import { exchangeTable, type AnswersByKind, type RequestsByKind } from "./exchange.ts";
 import type { Operation } from "./operation.ts";
 
-// An inferred type would make the declaration import from `client`.
+// The type is written out, because with an inferred type the generated declaration file would import from `client`.
 const GROUPS: {
   blobs: typeof BLOB_OPERATIONS;
   cluster: typeof CLUSTER_OPERATIONS;
@@ -28,7 +28,7 @@ const GROUPS: {
   writes: WRITE_OPERATIONS,
 };
 
-/** The operations that are defined in one file, and handled in one file. */
+/** The name of a group of operations. Each group is defined in one file and handled in one file. */
 export type OperationGroup = keyof typeof GROUPS;
 type Operations = (typeof GROUPS)[OperationGroup];
 

@@ -6,7 +6,7 @@ import type { ErrorCode, KeyRange } from "@aspenjs/api";
 import type { TicketAccess } from "../tickets/client-ticket.ts";
 import type { Exchange } from "./exchange.ts";
 
-/** What a ticket with key prefixes has to reach. */
+/** The keys that a request reaches. A ticket that is limited to key prefixes must cover all of them. */
 export type KeyScope =
   | { readonly keys: readonly string[]; readonly ranges: readonly KeyRange[] }
   /** The request concerns the whole cluster, or any key. Only a ticket without prefixes may send it. */
@@ -16,7 +16,7 @@ export type KeyScope =
   /** The request and its answer describe the nodes, and no key. */
   | "noKeys";
 
-/** The ticket that a request or a stream needs. */
+/** The access level and the keys that a ticket must have for a request or a stream. */
 export interface Permission<Request> {
   readonly access: TicketAccess;
   readonly scope: (request: Request) => KeyScope;
@@ -24,28 +24,37 @@ export interface Permission<Request> {
 
 /** Which node gets a request. Any node that is not the right one answers `not_leader`. */
 export interface Routing {
-  /** `member`: a node that was removed refuses it. `state`: so does one that no longer applies the log. */
+  /**
+   * What the answering node must be. With `member`, a node that was removed refuses the request. With `state`, a node
+   * that no longer applies the log refuses it too.
+   */
   readonly needs: "nothing" | "member" | "state";
-  /** The node that a client asks first. `documentNode` is the one that it last asked about entries of documents. */
+  /**
+   * The node that a client asks first. `documentNode` is the node that the client last asked about entries of
+   * documents.
+   */
   readonly prefers: "leader" | "nearest" | "documentNode";
   /** Errors that are the fault of one node alone, after which the client asks the others. */
   readonly failsOverOn: readonly ErrorCode[];
-  /** Where the node's activity counts it. */
+  /** Whether the node's activity statistics count the request as a read, a write, or neither. */
   readonly countsAs: "reads" | "writes" | undefined;
 }
 
 export const ROUTING = {
-  /** Every node answers from its own copy of the state. */
+  /** Any node can answer a read from its own replica of the state. */
   read: { needs: "state", prefers: "nearest", failsOverOn: ["corrupt", "internal"], countsAs: "reads" },
   write: { needs: "state", prefers: "leader", failsOverOn: [], countsAs: "writes" },
-  /** Depends on the state, but is neither a read nor a write of keys. */
+  /** For requests that need the replicated state, but are neither reads nor writes of keys. */
   state: { needs: "state", prefers: "leader", failsOverOn: [], countsAs: undefined },
   member: { needs: "member", prefers: "leader", failsOverOn: [], countsAs: undefined },
-  /** Also answered by a node that has failed or was removed. */
+  /** For requests that even a node that has failed or was removed answers. */
   anyNode: { needs: "nothing", prefers: "leader", failsOverOn: [], countsAs: undefined },
 } as const satisfies Record<string, Routing>;
 
-/** `repeatable`: reads, and writes that a session protects. `once`: repeating the request could change more. */
+/**
+ * Whether a request may be retried. Reads, and writes that a session deduplicates, are `repeatable`. A request is sent
+ * only `once` if repeating it could have a further effect.
+ */
 export type Repeatability = "repeatable" | "once";
 
 export interface Operation<Request extends { readonly kind: string }, Answer, Tag extends number = number>
@@ -55,7 +64,10 @@ export interface Operation<Request extends { readonly kind: string }, Answer, Ta
   readonly retry: Repeatability;
 }
 
-/** Infers the types of a definition. The copy has its fields in one order, which keeps access to them fast. */
+/**
+ * Defines an operation and infers its types. It copies the fields in a fixed order, so that all definitions have the
+ * same object shape in V8, which keeps access to them fast.
+ */
 export function operation<Request extends { readonly kind: string }, Answer, const Tag extends number>(
   definition: Operation<Request, Answer, Tag>,
 ): Operation<Request, Answer, Tag> {

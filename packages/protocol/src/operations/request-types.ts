@@ -1,4 +1,6 @@
-/** Names of some requests and answers. A new operation needs none: use `RequestByKind` and `AnswerOfKind`. */
+/**
+ * Type aliases for some requests and answers. A new operation needs no alias: use `RequestByKind` and `AnswerOfKind`.
+ */
 import type { AnswerOfKind, RequestByKind, RequestKindOf } from "./operation-table.ts";
 
 export type HelloRequest = RequestByKind["hello"];

@@ -1,6 +1,7 @@
 /**
- * Requests of clients over `/aspen/client/1`: rows `[version, kind, deadlineMs, ...fields]`. SPEC.md, section 2, says what
- * a node does with each. PE1 to PE3 hold for the bytes.
+ * Requests of clients over `/aspen/client/1`: rows `[version, kind, deadlineMs, ...fields]`. SPEC.md, section 2, says
+ * what a node does with each. Each value has one encoding (PE1), readers check sizes first (PE2), and no layout ever
+ * changes (PE3).
  */
 import { decodeRow, encodeRow } from "@aspenjs/codec";
 import { CellWriter, headLength, SlabAllocator } from "@aspenjs/codec/internal";
@@ -13,7 +14,7 @@ import type { WriteRequest } from "./write-operations.ts";
 
 /** A request with the remaining time of its call. */
 export interface ClientCall {
-  /** Whole milliseconds, from 1. */
+  /** The time that the call has left, in whole milliseconds and at least 1. */
   readonly deadlineMs: number;
   readonly request: ClientRequest;
 }
@@ -23,14 +24,14 @@ const WRITE = operationOf("write").tag;
 const WRITE_CELLS = 5;
 const WRITE_BATCH = operationOf("writeBatch").tag;
 const WRITE_BATCH_CELLS = 4;
-/** The head of a short list. */
+/** The CBOR header of a list of fewer than 24 cells has one byte. */
 const LIST_HEAD_BYTES = 1;
 
 const SLAB_BYTES = 8_192;
 const slabs = /* @__PURE__ */ new SlabAllocator(SLAB_BYTES);
 const writer = /* @__PURE__ */ new CellWriter();
 
-/** Asserts the bounds of the request: the client has validated it before. */
+/** Encodes a request. A request beyond the limits fails an assertion, because the client must have validated it. */
 export function encodeClientCall({ deadlineMs, request }: ClientCall): Uint8Array {
   assert(Number.isSafeInteger(deadlineMs), "a deadline is whole milliseconds");
   assert(deadlineMs >= 1 && deadlineMs <= protocolLimits.deadlineMsMax, "a deadline fits its bounds");
@@ -46,7 +47,10 @@ export function writeCells(request: WriteRequest): Uint8Array {
   return plain ?? encodeRow(operationOf("write").request.cells(request)).subarray(LIST_HEAD_BYTES);
 }
 
-/** As `encodeClientCall`, for writes that are encoded already: a `write` for one, and a `writeBatch` for several. */
+/**
+ * Builds a request from writes that `writeCells` has encoded: a `write` for a single one, and a `writeBatch` for
+ * several.
+ */
 export function encodeWriteCall(deadlineMs: number, writes: readonly Uint8Array[]): Uint8Array {
   const isBatch = writes.length > 1;
   const tag = isBatch ? WRITE_BATCH : WRITE;

@@ -71,7 +71,7 @@ function scanCells(result: ScanResult): Row {
   return [...before, result.entries.map(keyValueEntryRow), ...after];
 }
 
-/** The cells before and after the list of entries. */
+/** Returns the cells of a scan's answer that come before the list of entries, and those that come after it. */
 export function scanCellsAround(result: ScanResult): readonly [Row, Row] {
   assert(result.entries.length <= limits.scanLimitMax, "a page fits its bound");
   return [labelCells(result), [result.count, result.isTruncated, result.continuation ?? null]];
@@ -130,7 +130,7 @@ function readLease(row: RowReader): GetLeaseResult {
   return result;
 }
 
-/** A node limits the keys that it names of a lease as it limits a page of entries (PR1). */
+/** Returns a message if the keys listed for a lease exceed the count or size that a page of entries may have (PR1). */
 function leaseKeysProblem(keys: readonly string[]): string | undefined {
   if (keys.length > limits.scanLimitMax) return `${keys.length} keys exceed ${limits.scanLimitMax}`;
   const bytes = keys.reduce((sum, key) => sum + utf8ByteLength(key), 0);

@@ -41,7 +41,7 @@ import {
 } from "./read-answer.ts";
 import { readSqlCell, sqlCell } from "./sql-values.ts";
 
-/** The feature of nodes that answer `getWitnessed` and `getTerm`. */
+/** The feature name by which a node announces that it answers `getWitnessed` and `getTerm`. */
 export const WITNESSED_READS = "witnessedReads";
 
 export interface GetKeyRequest {
@@ -53,7 +53,7 @@ export interface GetKeyRequest {
 export interface GetWitnessedRequest {
   readonly kind: "getWitnessed";
   readonly key: string;
-  /** The peers that the client asks for their term. */
+  /** The voters that the client asks for their current term at the same time, to confirm that this node still leads. */
   readonly witnesses: readonly PeerId[];
 }
 
@@ -135,7 +135,8 @@ export const READ_OPERATIONS = [
     routing: ROUTING.member,
     retry: "repeatable",
   }),
-  // The date by the clocks of the voters, in milliseconds since 1970. None if the cluster does not trust them.
+  // Asks for the time by the voters' clocks, in milliseconds since 1970. The answer is `undefined` if the cluster does
+  // not trust those clocks.
   operation({
     request: message("getTime"),
     answer: optional(NUMBER),
@@ -185,7 +186,8 @@ export const READ_OPERATIONS = [
     routing: ROUTING.read,
     retry: "repeatable",
   }),
-  // Lists the leases with higher ids than `after`, which is 0 for all. An id does not tell for which keys a lease is.
+  // Lists the leases with ids above `after`, which is 0 for all. It needs a ticket for all keys, because a lease id
+  // does not show which keys the lease is for.
   operation({
     request: message("listLeases", { after: integer(0, limits.leaseIdMax), limit: LIMIT, consistency: CONSISTENCY }),
     answer: LEASE_LIST_ANSWER,
@@ -195,7 +197,7 @@ export const READ_OPERATIONS = [
     routing: ROUTING.read,
     retry: "repeatable",
   }),
-  // One SQL statement that reads, with one parameter for each `?`. It is repeated only if a node's state is damaged.
+  // Runs one read-only SQL statement, with one parameter for each `?`. It is retried only if a node's state is damaged.
   operation({
     request: message("query", {
       sql: text(limits.sqlTextBytesMax),

@@ -1,4 +1,7 @@
-/** The answer to a scan, written and read without a row for each entry. It has the same bytes as `SCAN_ANSWER`. */
+/**
+ * A fast path that writes and reads the answer to a scan without building an array for each entry. It produces the same
+ * bytes as `SCAN_ANSWER`.
+ */
 import { limits, type ScanResult } from "@aspenjs/api";
 import { encodeRow, RowReader, type Row } from "@aspenjs/codec";
 import { CellParser } from "@aspenjs/codec/internal";
@@ -6,13 +9,14 @@ import { encodeEntryList, readEntryList } from "../fields/entry-list.ts";
 import { protocolLimits } from "../limits.ts";
 import { SCAN_ANSWER, scanCellsAround } from "./read-answer.ts";
 
-/** The label has three cells, and three more follow the entries. */
+/** The cells of the answer: consistency, applied index and revision, the list of entries, and three cells after it. */
 const ANSWER_CELLS = 7;
 
 /** @param head the cells before those of the answer */
 export function encodeScanAnswer(head: Row, result: ScanResult): Uint8Array {
   const [label, end] = scanCellsAround(result);
-  // A short list has a head of one byte, so that is all of the empty one that stands for the entries.
+  // The row is encoded with an empty list in place of the entries, and cut just before that list. The header of a short
+  // list has one byte, and an empty list is only its header.
   const after = encodeRow(end).subarray(1);
   const before = encodeRow([...head, ...label, [], ...end]).subarray(0, -1 - after.byteLength);
   return encodeEntryList(result.entries, before, after);
@@ -21,7 +25,7 @@ export function encodeScanAnswer(head: Row, result: ScanResult): Uint8Array {
 /**
  * @param head the numbers before the cells of the answer
  * @param sharesBytes values are views of the given bytes, which must not change
- * @returns `undefined` for anything else. The row decoder then says what is wrong
+ * @returns `undefined` unless the bytes are a valid answer to a scan. The general decoder then reports the error
  * @throws DecodeError
  */
 export function decodeScanAnswer(

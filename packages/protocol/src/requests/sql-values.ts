@@ -1,7 +1,7 @@
 /**
  * SQL values as cells. Rows have neither floats nor integers beyond 2^53 - 1. A REAL is a list with its eight bytes
  * (IEEE 754, big-endian), a larger INTEGER a list with its decimal text. Every safe integer is a plain integer, so that
- * each value has one encoding (PE1). PR2 bounds a table of values.
+ * each value has one encoding (PE1). The total weight of a result's column names and cells is limited (PR2).
  */
 import { AspenError, limits, type SqlCell, type SqlTable } from "@aspenjs/api";
 import { SqlResultBudget } from "@aspenjs/api/internal";
@@ -70,7 +70,7 @@ function tableProblem({ columns, rows }: SqlTable): string | undefined {
 }
 
 function readContent<Content extends string | Uint8Array>(content: Content, bytesMax: number): Content {
-  // For text this is a lower bound of its bytes. `SqlResultBudget` counts them exactly.
+  // For text, `length` is only a lower bound on the bytes. `SqlResultBudget` counts them exactly later.
   if (content.length <= bytesMax) return content;
   throw new DecodeError(`a cell exceeds ${bytesMax} bytes`);
 }

@@ -1,4 +1,4 @@
-/** `checkStateDetails`: what the checks of a node have found. SPEC.md, section 2. */
+/** The answer to `checkStateDetails`: what a node's integrity checks have found. See SPEC.md, section 2. */
 import { limits, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
 import type { Row, RowReader } from "@aspenjs/codec";
 import { textByteLength } from "@aspenjs/runtime/internal";
@@ -8,8 +8,8 @@ import { keyCell, readKey } from "../fields/scalars.ts";
 export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
 
 /**
- * A node lists this task in `failingTasks` while it meets another cluster with its secret. Clients of earlier releases can show
- * that, whereas they would refuse an answer with one more field.
+ * A node lists this task in `failingTasks` while it sees a second cluster with the same secret. It is reported as a
+ * task because earlier clients can show that, whereas they would refuse an answer with an additional field.
  */
 export const OTHER_CLUSTER_TASK = "the check for a second cluster";
 
@@ -60,7 +60,7 @@ function readTask(items: RowReader): FailingTask {
   return task;
 }
 
-/** A node that is inside its reserve has no room. */
+/** Encodes a node's disk space. `roomBytes` is negative once the node uses its reserve, and is then sent as 0. */
 function spaceRow({ status, limit, reserveBytes, roomBytes, quota }: NodeSpace): Row {
   const bytes = [reserveBytes, roomBytes, ...(quota === undefined ? [] : [quota.quotaBytes, quota.usedBytes])];
   return [status, limit, ...bytes.map((count) => Math.max(0, Math.round(count)))];

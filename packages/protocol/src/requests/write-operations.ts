@@ -51,7 +51,10 @@ const WRITE: Message<WriteRequest> = {
 
 const RESULT = nested(commandResultRow, readCommandResult);
 
-/** The feature of a node that answers `writeBatch`, and serves the log with one record for each write of a batch. */
+/**
+ * The feature name by which a node announces that it answers `writeBatch`, and can serve the log with one record for
+ * each write of a batch.
+ */
 export const WRITE_BATCHES = "writeBatches";
 
 /**
@@ -71,7 +74,7 @@ const BATCHED_ANSWER: Field<BatchedAnswer> = {
 };
 
 export const WRITE_OPERATIONS = [
-  // Clients send every write in a session, which recognises a repetition.
+  // Writes may be retried, because clients send each one in a session, by which the cluster recognises a duplicate.
   operation({
     request: WRITE,
     answer: RESULT,
@@ -108,7 +111,8 @@ export const WRITE_OPERATIONS = [
     routing: ROUTING.write,
     retry: "repeatable",
   }),
-  // The node adds the value. The revision keeps a request that arrives late from changing a later entry.
+  // Changes the time to live of a key. The node supplies the current value, so the client need not send it.
+  // `modRevision` keeps a delayed request from changing a newer entry.
   operation({
     request: message("setLifetime", { key: KEY, modRevision: ID, ttlMs: optional(cell(leaseTtlCell, readLeaseTtl)) }),
     answer: BOOLEAN,
@@ -118,10 +122,11 @@ export const WRITE_OPERATIONS = [
     routing: ROUTING.write,
     retry: "repeatable",
   }),
-  // The items are those of `log-batch.ts`. The node checks and answers each write as if it had come alone.
+  // `items` has the encoding that `log-batch.ts` describes. The node checks and answers each write as if it had come
+  // alone.
   operation({
     request: message("writeBatch", { items: ENCODED }),
-    // The bound of a list counts cells, and an answer has up to three.
+    // The limit of a list counts cells, and the answer to one write has up to three cells.
     answer: list(3 * WRITE_BATCH_MAX, BATCHED_ANSWER),
     tag: 56,
     access: "write",

@@ -1,6 +1,7 @@
 /**
  * The secret that all nodes of a cluster share, and the keys derived from it with HKDF-SHA256 (RFC 5869). A holder of
- * the secret can join the cluster and sign tickets. PS1 and PS2 of SPEC.md hold.
+ * the secret can join the cluster and sign tickets. Each purpose has its own key, which discloses neither the secret
+ * nor another key (PS1). Only explicit calls return the secret, so that it is not printed by accident (PS2).
  */
 import { AspenError, type Random } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
@@ -57,17 +58,17 @@ export class ClusterSecret {
     return encodeHex(this.#bytes);
   }
 
-  /** The secret itself. */
+  /** Returns a copy of the bytes of the secret. */
   bytes(): Uint8Array {
     return Uint8Array.from(this.#bytes);
   }
 
-  /** For proofs of membership to other nodes. */
+  /** Returns the key with which a node proves to other nodes that it knows the secret. */
   admissionKey(): KeyObject {
     return createSecretKey(this.#derive("aspen/admission/1"));
   }
 
-  /** Signs tickets. */
+  /** Returns the key that signs tickets. */
   ticketKey(): KeyObject {
     return createSecretKey(this.#derive("aspen/ticket/1"));
   }

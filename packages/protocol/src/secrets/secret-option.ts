@@ -5,8 +5,9 @@ import { ClusterSecret } from "./cluster-secret.ts";
 export const SECRET_ADVICE = 'Give all nodes the same secret; "openssl rand -hex 32" prints one';
 
 /**
- * Hex and base32 mean what they mean to `aspen-node`, and other text means its bytes. Bytes that are text are read as that
- * text, so that a secret file has one meaning, whether the program reads it with an encoding or without.
+ * Turns the `secret` option into a cluster secret. Hex and base32 are decoded, as in `aspen-node`, and any other text
+ * stands for its UTF-8 bytes. Bytes that contain text are treated as that text, so that a secret file gives the same
+ * secret whether the program reads it as a string or as bytes.
  * @throws AspenError `invalid_request`
  */
 export function secretOf(given: string | Uint8Array): ClusterSecret {

@@ -23,9 +23,9 @@ export type SecretRotation = SettledSecret | OpenRotation;
 /** The state of a cluster whose secret is not being replaced. */
 export interface SettledSecret {
   readonly phase: "settled";
-  /** The name of a secret is 16 bytes in lower-case hex. */
+  /** The name of the secret in use, as `ClusterSecret.name` returns it: 16 bytes in lower-case hex. */
   readonly current: string;
-  /** The latest one last. */
+  /** The names of former secrets, oldest first. */
   readonly retired: readonly string[];
 }
 
@@ -46,7 +46,10 @@ export interface SecretRotationStatus {
   readonly missing: readonly NodeId[];
 }
 
-/** Positions are numbers on the wire. The `…Anyway` steps do not wait for members that lack the next secret. */
+/**
+ * The steps of a rotation. The index of a step is its number on the wire. The `…Anyway` steps do not wait for members
+ * that lack the next secret.
+ */
 export const ROTATION_STEPS = ["look", "begin", "beginAnyway", "finish", "finishAnyway"] as const;
 export type RotationStep = (typeof ROTATION_STEPS)[number];
 
@@ -54,14 +57,17 @@ export type RotationStep = (typeof ROTATION_STEPS)[number];
 export interface RotateSecretRequest {
   readonly kind: "rotateSecret";
   readonly step: RotationStep;
-  /** The secret to replace. A repeated step has no effect, because it names a secret that was replaced. Not for `look`. */
+  /**
+   * The name of the secret to replace, or `undefined` for `look`. It makes a repeated step harmless, because that step
+   * names a secret that has already been replaced.
+   */
   readonly secretName: string | undefined;
 }
 
 export const SECRET_ROTATION_KEY = `${SYSTEM_KEY_PREFIX}secret-rotation`;
 
 const VERSION = 1;
-/** Positions are numbers in the row. */
+/** The index of a phase is its stored number, so the order must not change. */
 const PHASES = ["settled", "offered", "shared"] as const satisfies readonly SecretRotation["phase"][];
 
 export function encodeSecretRotation(rotation: SecretRotation): Uint8Array {

@@ -5,7 +5,7 @@ import { DecodeError } from "@aspenjs/codec";
 const LENGTH_BYTES = 4;
 const NO_BYTES = new Uint8Array(0);
 
-/** The frames as one chunk. */
+/** Joins the frames into one chunk, each preceded by its length. */
 export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(frames.reduce((sum, frame) => sum + LENGTH_BYTES + frame.byteLength, 0));
   const view = new DataView(bytes.buffer);
@@ -21,7 +21,7 @@ export function joinFrames(frames: readonly Uint8Array[]): Uint8Array {
 /** Splits a stream into its frames. Buffers at most one incomplete frame. */
 export class FrameAssembly {
   readonly #frameBytesMax: number;
-  /** What has arrived of the incomplete frame, its length included. */
+  /** The chunks received so far of the incomplete frame, including its length prefix. */
   #parts: Uint8Array[] = [];
   #bufferedBytes = 0;
 
@@ -30,7 +30,7 @@ export class FrameAssembly {
     this.#frameBytesMax = frameBytesMax;
   }
 
-  /** The frames that this chunk completes. @throws DecodeError for a frame beyond the bound */
+  /** Adds a chunk and returns the frames that it completes. @throws DecodeError for a frame beyond the size limit */
   push(chunk: Uint8Array): readonly Uint8Array[] {
     if (chunk.byteLength === 0) return [];
     this.#parts.push(chunk);
@@ -49,7 +49,10 @@ export class FrameAssembly {
     return frames;
   }
 
-  /** The length of the incomplete frame, as far as the first part tells it. Parts are joined only when that has arrived. */
+  /**
+   * Returns how many bytes must be buffered before the chunks are joined: the whole frame if the first chunk contains
+   * its length, and otherwise only the length prefix.
+   */
   #neededBytes(): number {
     const [first = NO_BYTES] = this.#parts;
     const frameBytes = this.#frameLength(first);
@@ -59,7 +62,8 @@ export class FrameAssembly {
   #frameLength(bytes: Uint8Array): number | undefined {
     if (bytes.byteLength < LENGTH_BYTES) return undefined;
     const frameBytes = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0);
-    // No message is empty, and a chunk of empty frames would cost an object for every four bytes.
+    // Empty frames are refused, because no message is empty and a chunk full of them would cost an object for every 4
+    // bytes.
     if (frameBytes === 0) throw new DecodeError("a frame is empty");
     if (frameBytes <= this.#frameBytesMax) return frameBytes;
     throw new DecodeError(`a frame of ${frameBytes} bytes exceeds ${this.#frameBytesMax}`);

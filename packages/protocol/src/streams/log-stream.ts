@@ -22,13 +22,16 @@ import { readLegalMembership } from "../nodes/cluster-state.ts";
 import { scopeOfPrefixes, type Permission } from "../operations/operation.ts";
 
 export interface LogStreamRequest {
-  /** `undefined` for entries that are committed after the stream was opened. */
+  /** The first log index to report. `undefined` asks for the entries that are committed after the stream was opened. */
   readonly fromIndex: LogIndex | undefined;
-  /** Empty for every key that the ticket allows. */
+  /** The keys to report. An empty list means every key that the ticket allows. */
   readonly keyPrefixes: readonly string[];
 }
 
-/** Checked with the key prefixes of the request. Without any, the node takes those of the ticket. */
+/**
+ * The permission for a log subscription. The ticket must cover the requested key prefixes. If the request has none, the
+ * node uses the ticket's prefixes.
+ */
 export const LOG_STREAM: Permission<readonly string[]> = {
   access: "read",
   scope: (keyPrefixes) => (keyPrefixes.length === 0 ? "filteredByHandler" : scopeOfPrefixes(keyPrefixes)),

@@ -17,7 +17,9 @@ import { errorMessageCell, integerCell, keyCell, readErrorMessage, readKey } fro
 import { protocolLimits } from "../limits.ts";
 import { scopeOfKeys, type Permission } from "../operations/operation.ts";
 
-/** Checked with the filter of each watch that opens, and without one for the stream itself. */
+/**
+ * The permission for watches. It is checked without a filter when the stream opens, and with the filter of each watch.
+ */
 export const WATCH_STREAM: Permission<WatchFilter | undefined> = {
   access: "read",
   scope: (filter) => {
@@ -28,10 +30,10 @@ export const WATCH_STREAM: Permission<WatchFilter | undefined> = {
 
 export interface OpenWatch {
   readonly kind: "open";
-  /** Chosen by the client; unique on the stream. */
+  /** The client chooses this id, which must be unique on the stream. */
   readonly watchId: number;
   readonly filter: WatchFilter;
-  /** `undefined` for changes after the watch was opened. */
+  /** The first revision to report. `undefined` asks for the changes after the watch was opened. */
   readonly fromRevision: Revision | undefined;
   readonly withPrevious: boolean;
 }

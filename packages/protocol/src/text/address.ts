@@ -1,4 +1,4 @@
-/** Addresses as people write them, for all programs and options. No library of multiaddrs is loaded for this. */
+/** Parses network addresses as people write them, for all programs and options, without loading a multiaddr library. */
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/api";
 import { shownAddress, withoutToken } from "@aspenjs/runtime/internal";
@@ -9,7 +9,7 @@ const IP4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 const NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_.-]*$/u;
 const MULTIADDR = /^(?:\/ip6zone\/[^/]+)?\/(ip4|ip6|dns[46]?)\/([^/]+)\/(?:tcp|udp)\/(\d{1,5})(\/.*)?$/;
 const AFTER_PORT = /^(?:\/(?:wss?|tls|quic-v1|p2p-circuit|(?:p2p|ipfs|sni|http-path)\/[^/\s]+))*\/?$/;
-/** libp2p looks these up in the DNS. */
+/** Matches a `/dnsaddr` multiaddr, which has no port because libp2p resolves it through the DNS. */
 const DNSADDR = /^\/dnsaddr\/[^/\s]+(?:\/p2p\/[^/\s]+)?$/;
 const SHOWN_CHARACTERS_MAX = 200;
 
@@ -24,7 +24,8 @@ export function parseNodeAddress(text: string): string {
 }
 
 /**
- * As `parseNodeAddress`. A port alone, with or without a colon, means all IPv4 interfaces, and port 0 means any free port.
+ * Converts an address to listen on into a multiaddr, like `parseNodeAddress`. A port alone, with or without a colon,
+ * means all IPv4 interfaces, and port 0 means any free port.
  * @throws AspenError `invalid_request`
  */
 export function parseListenAddress(text: string): string {
@@ -65,7 +66,9 @@ function malformed(text: string, forms: string): AspenError {
   );
 }
 
-/** `host:port` for a multiaddr that has this form, for messages. */
+/**
+ * Shortens a plain TCP multiaddr to `host:port` for messages. Other addresses only lose their token, if they have one.
+ */
 export function shortAddress(address: string): string {
   const [, protocol, host, port] = /^\/(ip4|ip6|dns)\/([^/]+)\/tcp\/(\d+)$/.exec(address) ?? [];
   if (protocol === undefined) return withoutToken(address);

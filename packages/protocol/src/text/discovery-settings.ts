@@ -1,6 +1,8 @@
-/** The settings of discovery, which `aspen-node` and `open` offer under the same names. No code of discovery is loaded for this. */
+/**
+ * The discovery settings that `aspen-node` and `open` offer under the same names. This file loads no discovery code.
+ */
 
-/** `dht` and `dhtPeers` are multiaddrs. */
+/** How a node finds other nodes. `dht` and `dhtPeers` are lists of multiaddrs. */
 export interface DiscoverySettings {
   readonly mdns?: boolean | undefined;
   readonly libp2pMdns?: boolean | undefined;
@@ -16,12 +18,15 @@ export interface DiscoverySettings {
 const SOURCES = ["mdns", "libp2pMdns", "dht", "dnsNames", "dnsServices"] as const;
 const NEEDING_DHT = ["dhtPeers", "dhtGossip", "documentGossip"] as const;
 
-/** The settings by which the node searches for others. */
+/** Returns the names of the enabled settings by which the node searches for other nodes. */
 export function discoverySourcesOf(settings: DiscoverySettings): (typeof SOURCES)[number][] {
   return SOURCES.filter((name) => isOn(settings[name]));
 }
 
-/** A setting that lacks the setting `dht`. A node that uses the DHT must also serve it, because others may know no other address. */
+/**
+ * Returns an enabled setting that needs the setting `dht`, if `dht` is missing. A node that uses the DHT must also
+ * serve it, because other nodes may know no other address.
+ */
 export function settingWithoutDht(settings: DiscoverySettings): (typeof NEEDING_DHT)[number] | undefined {
   return settings.dht === undefined ? NEEDING_DHT.find((name) => isOn(settings[name])) : undefined;
 }

@@ -27,7 +27,7 @@ export function nodeOptionShapes(peersMax: number): Record<Name, typeof argument
   };
 }
 
-/** Names the option in a refusal of `read`. */
+/** Runs `read`, and adds the name of the option and an example to an `AspenError` that it throws. */
 export function readOption<Value>(name: string, example: string, read: () => Value): Value {
   try {
     return read();
@@ -36,7 +36,10 @@ export function readOption<Value>(name: string, example: string, read: () => Val
   }
 }
 
-/** A port without a host must be reachable at the addresses in `peers`. Not every machine has IPv6, so only if needed. */
+/**
+ * Adds an IPv6 listen address for each port that was given without a host, if any peer has an IPv6 address. Otherwise
+ * it adds none, because not every machine has IPv6.
+ */
 export function withIp6(listen: readonly string[], peers: readonly string[], given: unknown): readonly string[] {
   if (!peers.some((address) => address.startsWith("/ip6/"))) return listen;
   const ports = [given].flat().flatMap((address) => /^:?(\d+)$/.exec(String(address).trim())?.[1] ?? []);

@@ -32,7 +32,7 @@ export interface ClientTicket {
   readonly clusterId: string;
   readonly addresses: readonly string[];
   readonly access: TicketAccess;
-  /** The bearer reaches only keys that start with one of these. Empty for every key. */
+  /** The bearer may access only keys that start with one of these prefixes. An empty list allows every key. */
   readonly keyPrefixes: readonly string[];
   /** Milliseconds since 1970; `undefined` for a ticket that does not expire. */
   readonly expiresAtMs: number | undefined;
@@ -60,7 +60,7 @@ export function encodeClientTicket(ticket: ClientTicket, ticketKey: KeyObject): 
   return ticketText(KIND, encodeRow([TICKET_VERSION, ...ticketCells(ticket), ticketSignature(ticket, ticketKey)]));
 }
 
-/** The binary form, which a client sends in its hello. */
+/** Converts the text of a client ticket into the binary form that a client sends in its `hello` request. */
 export function clientTicketBytes(text: string): TicketBytesOutcome {
   return ticketBytes(KIND, text);
 }
@@ -100,7 +100,7 @@ export function readKeyPrefixes(row: RowReader): string[] {
   );
 }
 
-/** Covers every field, and the kind and version of the ticket (PT1). */
+/** Returns the signature of a ticket, which covers every field, and the kind and version of the ticket (PT1). */
 export function ticketSignature(ticket: ClientTicket, ticketKey: KeyObject): Uint8Array {
   const statement = encodeRow([KIND, TICKET_VERSION, ...ticketCells(ticket)]);
   return hmacSha256(ticketKey, statement);

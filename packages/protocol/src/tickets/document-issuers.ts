@@ -1,6 +1,6 @@
 /**
- * Which client ticket has issued the tickets of a document, or has given the cluster its own ticket for it: one entry in the
- * replicated state for each document. Earlier releases apply it like any other entry.
+ * Records which client ticket was used to issue each ticket of a document, or to give the cluster its own ticket for
+ * that document. There is one system entry for each document, which earlier releases apply like any other entry.
  */
 import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
@@ -14,12 +14,15 @@ export interface DocumentIssuer {
   readonly author: string;
   /** The id of the client ticket. */
   readonly issuerId: string;
-  /** When the ticket of the document expires. The row can be forgotten then. */
+  /** When the document's ticket expires. This record can be dropped after that time. */
   readonly expiresAtMs: number | undefined;
 }
 
 const VERSION = 1;
-/** A row, a number, and two byte strings, which count as four cells each. */
+/**
+ * The decoder's cell limit. Each issuer counts 10: one for its row, one for a number, and four for each of two byte
+ * strings.
+ */
 const CELLS_MAX = 10 * protocolLimits.documentTicketsMax + 3;
 
 export function documentIssuersKey(documentId: string): string {

@@ -1,6 +1,6 @@
 /**
- * Which keys the ticket reached that created a lease: one entry in the replicated state for each lease that was created
- * with key prefixes. It is bound to the lease and ends with it. Earlier releases apply it like any other entry.
+ * Records the key prefixes of the ticket that created a lease, in one system entry for each lease whose creator had
+ * prefixes. The entry is bound to the lease, so it ends with it. Earlier releases apply it like any other entry.
  */
 import { SYSTEM_KEY_PREFIX, type LeaseId } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
@@ -15,7 +15,7 @@ export function leaseOwnerKey(leaseId: LeaseId): string {
   return `${SYSTEM_KEY_PREFIX}lease-owners/${leaseIdCell(leaseId)}`;
 }
 
-/** @param keyPrefixes of the ticket: at least one */
+/** @param keyPrefixes the prefixes of the ticket that created the lease; there must be at least one */
 export function encodeLeaseOwner(keyPrefixes: readonly string[]): Uint8Array {
   assert(keyPrefixes.length > 0, "a lease that was created without key prefixes has no owner");
   return encodeRow([VERSION, keyPrefixes]);

@@ -11,7 +11,7 @@ import { encodeHex } from "../text/hex.ts";
 import { ticketIdCell } from "./client-ticket.ts";
 
 export interface Revocation {
-  /** 16 bytes as lower-case hex. */
+  /** The id of the revoked ticket: 16 bytes as lower-case hex. */
   readonly ticketId: string;
   /** When the ticket expires, in milliseconds since 1970. The revocation can be forgotten then. */
   readonly expiresAtMs: number | undefined;

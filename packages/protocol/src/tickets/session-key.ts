@@ -1,4 +1,7 @@
-/** The key that hides the numbers of client sessions: one value in the replicated state, which never changes. */
+/**
+ * The system key under which the cluster stores the encryption key that hides session ids from clients. The value never
+ * changes.
+ */
 import { SYSTEM_KEY_PREFIX } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { decodeRow, encodeRow } from "@aspenjs/codec";

@@ -1,6 +1,6 @@
 /**
- * Where a node checks the ticket that a client presents: first the signature, then the cluster, the expiry and the list
- * of revoked tickets. PT1 to PT3 of SPEC.md hold.
+ * Verifies the ticket that a client presents. The signature covers every field (PT1), and is checked before any field
+ * is used (PT2). A ticket of another cluster, or one that has expired or was revoked, is refused (PT3).
  */
 import { equalSecrets, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { readSignedTicket, ticketSignature, type ClientTicket } from "./client-ticket.ts";

@@ -6,11 +6,11 @@ import { readSecretRotationStatus, ROTATE_SECRET, secretRotationStatusCells } fr
 import { encodeHex } from "../text/hex.ts";
 import { readKeyPrefixes, TICKET_ACCESSES, ticketIdCell } from "./client-ticket.ts";
 
-/** 16 bytes as lower-case hex. */
+/** The field for the id of a ticket, which is 16 bytes, written as lower-case hex outside of messages. */
 export const TICKET_ID = cell(ticketIdCell, (row, name) =>
   encodeHex(row.fixedBytes(name, protocolLimits.ticketIdBytes)),
 );
-/** `undefined` for a ticket that does not expire. */
+/** The field for a ticket's time to live. It is `undefined` for a ticket that does not expire. */
 export const TICKET_TTL = optional(plain((row, name) => row.integer(name, 1, protocolLimits.ticketTtlMsMax)));
 const TICKET_TEXT = text(protocolLimits.ticketTextBytesMax);
 
@@ -20,7 +20,7 @@ export const TICKET_OPERATIONS = [
   operation({
     request: message("issueTicket", {
       access: word(TICKET_ACCESSES),
-      /** Empty for every key. */
+      /** An empty list allows every key. */
       keyPrefixes: plain<readonly string[]>(readKeyPrefixes),
       ttlMs: TICKET_TTL,
     }),
@@ -30,7 +30,7 @@ export const TICKET_OPERATIONS = [
     // A client can only grant access to keys that it can reach itself.
     scope: ({ keyPrefixes }) => (keyPrefixes.length === 0 ? "allKeys" : scopeOfPrefixes(keyPrefixes)),
   }),
-  // A join ticket contains the cluster secret.
+  // This needs a ticket for all keys, because a join ticket contains the cluster secret.
   operation({
     request: message("joinTicket"),
     answer: TICKET_TEXT,
@@ -48,7 +48,7 @@ export const TICKET_OPERATIONS = [
     answer: integer(1, protocolLimits.revocationsMax),
     tag: 23,
     ...ADMINISTRATION,
-    // The id of a ticket does not show which keys it covers.
+    // This needs a ticket for all keys, because the id of the revoked ticket does not show which keys it covers.
     scope: () => "allKeys",
   }),
   operation({

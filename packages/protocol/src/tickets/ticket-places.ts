@@ -2,14 +2,16 @@
 
 /** The default data directory of `aspen up`. */
 export const DATA_DIRECTORY_DEFAULT = ".aspen";
-/** The file in that directory, and in that of an embedded node, that holds the ticket of the cluster. */
+/** The name of the file that holds the cluster's ticket, in the data directory of `aspen up` or of an embedded node. */
 export const TICKET_FILE_NAME = "ticket";
-/** More than any ticket has. */
+/** The size limit for reading a ticket file. It is more than the longest ticket needs. */
 export const TICKET_FILE_BYTES_MAX = 64 * 1_024;
 
 export interface FoundTicket {
   readonly text: string;
-  /** For error messages: a ticket from an unexpected source leads to the wrong cluster. */
+  /**
+   * Where the ticket was found. Errors name it, because a ticket from an unexpected source leads to the wrong cluster.
+   */
   readonly source: string;
 }
 
@@ -29,8 +31,8 @@ export async function findDefaultTicket(
 }
 
 /**
- * A ticket that was copied from a terminal may have line breaks. One that was scanned from a QR code is in upper case,
- * which makes the code smaller.
+ * Normalizes the text of a ticket. It removes the line breaks of a ticket that was copied from a terminal, and lowers
+ * the case of a ticket from a QR code, where upper case makes the code smaller.
  */
 export function plainTicket(text: string): string {
   const lines = text.split(/[\r\n]/);

@@ -35,8 +35,9 @@ export type TicketOutcome<Ticket> =
 export const TICKET_VERSION = 1;
 
 /**
- * The name of a kind has no q, r or s behind "aspen", because the row begins with one of them: a row of a few cells
- * starts with the bits 100, which are q, r or s in base32. The kind ends before the first of these letters.
+ * Matches the kind at the start of a ticket's text, which has no separator. The encoded row after the kind starts with
+ * the bits 100, which are q, r or s in base32. So no kind has one of these letters after "aspen", and the kind ends
+ * before the first of them.
  */
 const KIND = /^aspen[a-pt-z]*/;
 
@@ -60,7 +61,10 @@ export function ticketError(reason: TicketRefusal): AspenError {
   return new AspenError(code, message, { details: { reason } });
 }
 
-/** Whether a node refused a ticket because it belongs to another cluster. This says nothing about the ticket. */
+/**
+ * Whether a node refused a ticket because it belongs to another cluster. The ticket may still be valid for its own
+ * cluster.
+ */
 export function isOfOtherCluster({ details }: AspenError): boolean {
   return details["reason"] === ("otherCluster" satisfies TicketRefusal);
 }
@@ -83,7 +87,7 @@ export type TicketBytesOutcome =
   | { readonly kind: "bytes"; readonly bytes: Uint8Array }
   | { readonly kind: "refused"; readonly reason: TicketRefusal };
 
-/** The binary form in a text of this kind. Its content is not checked. */
+/** Decodes the text of a ticket of the given kind into bytes, without checking their content. */
 export function ticketBytes(kind: TicketKind, text: string): TicketBytesOutcome {
   if (ticketKindOf(text) !== kind) return { kind: "refused", reason: "unknownKind" };
   if (text.length > protocolLimits.ticketTextBytesMax) return { kind: "refused", reason: "tooLong" };
@@ -121,7 +125,9 @@ const BYTES = 2;
 const TEXT = 3;
 const LIST = 4;
 const SIMPLE = 7;
-/** Below this, the head contains the argument. From here on, 1, 2, 4 or 8 bytes follow. */
+/**
+ * CBOR stores a length or integer below 24 in the header byte. The values 24 to 27 mean that 1, 2, 4 or 8 bytes follow.
+ */
 const ONE_BYTE_FOLLOWS = 24;
 const EIGHT_BYTES_FOLLOW = 27;
 
