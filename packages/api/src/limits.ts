@@ -4,7 +4,7 @@ export const limits = {
   keyBytesMax: 1_024,
   /** The maximum size of a value in the replicated state. Larger values are stored as blobs. */
   valueBytesMax: 1_048_576,
-  /** A blob. The setting `value-bytes-max` of a node is lower by default (`value_too_large`). */
+  /** The size of a blob. The setting `value-bytes-max` of a node is lower by default (`value_too_large`). */
   blobBytesMax: 2 ** 44,
   /** Content of large values that one call returns (`value_too_large`). Streams have no such limit. */
   largeValuesBytesMax: 256 * 1_048_576,
@@ -33,9 +33,9 @@ export const limits = {
   leaseTtlMsMax: 10 * 366 * 86_400_000,
   /** Granted leases of a cluster (`resource_exhausted`). Keys with `ttlMs` do not count. */
   leasesMax: 100_000,
-  /** Entries in a page of a scan, or leases in one of a list, without `limit`. */
+  /** The number of entries in a page of a scan, or of leases in a page of a list, when the request has no `limit`. */
   scanLimitDefault: 1_000,
-  /** The largest `limit` of such a page (`invalid_request`). */
+  /** The largest `limit` for a page of a scan or of a list of leases (`invalid_request`). */
   scanLimitMax: 10_000,
   /** Keys and values in a page of a scan. The page ends there, without an error. */
   scanPageBytesMax: 4 * 1_048_576,
@@ -51,7 +51,7 @@ export const limits = {
   sqlParameterBytesMax: 1_048_576,
   /** Rows of the result of a query (`batch_too_large`). A result is never truncated. */
   sqlRowsMax: 10_000,
-  /** The size of that result (`batch_too_large`). */
+  /** The size of the result of a query (`batch_too_large`). */
   sqlResultBytesMax: 4 * 1_048_576,
   /**
    * Bounds the memory that a reader allocates for the cells of one result, column names included. A NULL or a safe

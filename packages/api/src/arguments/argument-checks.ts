@@ -4,7 +4,7 @@ import * as is from "./shapes.ts";
 import { signature } from "./signature.ts";
 import { callOptions, READ_FIELDS, requestSignature, source, TRANSFER_FIELDS } from "./store-signatures.ts";
 
-/** What other packages describe the arguments of their own calls with. */
+/** The building blocks with which other packages check the argument types of their own methods at run time. */
 export const argumentChecks = {
   is,
   signature,
@@ -12,7 +12,7 @@ export const argumentChecks = {
   requestSignature,
   callOptions,
   source,
-  // Without the name, the declaration would import the type from `client`.
+  // `satisfies` names the type, because the generated declaration file would otherwise import it from `client`.
   READ_FIELDS: READ_FIELDS satisfies FieldShapes<ReadOptions>,
   TRANSFER_FIELDS,
   topics: { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION },

@@ -1,4 +1,7 @@
-/** The shapes of write commands. `writes/refused-fields.ts` tells the compiler the most common of the same mistakes. */
+/**
+ * Run-time type checks for write commands. `writes/refused-fields.ts` catches the most common of these mistakes at
+ * compile time.
+ */
 import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValuePair } from "../entries/key-value-entry.ts";
 import type { LeaseBinding } from "../leases/lease.ts";
@@ -47,7 +50,10 @@ export const RANGES: FieldShapes<Ranges> = {
 };
 export const range = is.tagged("kind", RANGES);
 
-/** The shapes that hold a value, which is bytes in a store and anything in a typed one. */
+/**
+ * Returns the checks for the commands that contain a value, which is bytes in a plain store and anything in a typed
+ * store.
+ */
 export function valueShapes(
   value: is.Shape,
 ): Readonly<Record<"pair" | "set" | "compareAndSwap" | "compareAndDelete", is.Shape>> {
@@ -121,7 +127,10 @@ const STEPS: Omit<FieldShapes<Steps>, "transaction"> = {
   add: exact<AddStep>({ kind, key, amount: is.number, min: amount, max: amount, isDraining: flag }),
 };
 
-/** Counts the levels, so that a transaction that contains itself is refused too. */
+/**
+ * Returns the check for a transaction. It limits the nesting depth, so that a transaction that contains itself is
+ * refused.
+ */
 function transaction(levelsLeft: number): is.Shape {
   if (levelsLeft < 0) return () => ` is nested in more than ${limits.transactionDepthMax} transactions`;
   const branch = is.listOf(is.tagged("kind", { ...STEPS, transaction: transaction(levelsLeft - 1) }));
@@ -167,7 +176,7 @@ const EXAMPLES: Readonly<Record<WriteCommand["kind"], string>> = {
   leaseRevoke: "leaseId",
 };
 
-/** A right call with a command of the same kind. */
+/** Returns an example of a correct call with the same kind of command, for an error message. */
 export function exampleOfCommand(given: unknown): string {
   const named = is.isFields(given) ? given["kind"] : undefined;
   const [name, fields] = Object.entries(EXAMPLES).find(([known]) => known === named) ?? ["set", EXAMPLES.set];

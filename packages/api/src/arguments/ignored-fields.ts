@@ -1,15 +1,21 @@
 /**
- * Which undeclared fields a request may have. Releases have ignored all of them, and programs pass entries and their own
- * records as requests. So a field passes unless its name says that the caller expects an effect of it: a lifetime, a
- * condition, other keys, or a declared field in another spelling.
+ * Decides which undeclared fields a request may have. Earlier releases ignored all of them, and programs pass entries
+ * and their own records as requests, so they cannot all be refused. A field is refused only if its name shows that the
+ * caller expects an effect: a lifetime, a condition, other keys, or a declared field in another spelling.
  */
 import * as is from "./shapes.ts";
 
-/** A kind of effect. The names are tested in lower case and without `_` and `-`. */
+/**
+ * A group of field names that suggest one kind of effect, and the advice to give when such a field is refused. Names
+ * are matched in lower case and without `_` and `-`.
+ */
 export interface Topic {
   readonly names: RegExp;
   readonly reason: string;
-  /** Also harmless next to a `value`, where a request to write is used again to name its key. */
+  /**
+   * Whether such a field is allowed in an object that has a `value`. There, a write request is being reused for its
+   * key.
+   */
   readonly isPartOfWrite?: boolean;
 }
 
@@ -59,7 +65,10 @@ const ENTRY_FIELDS = new Set(["key", "value", "createRevision", "modRevision", "
 /** A shape for each field, so that a new field does not compile without one. */
 export type FieldShapes<Type> = { readonly [Name in keyof Type]-?: is.Shape };
 
-/** An object of a released type, with these fields and any harmless others. */
+/**
+ * Returns the check for a request that has these fields. Other fields pass unless their names match one of the
+ * `topics`.
+ */
 export function request<Type>(fields: NoInfer<FieldShapes<Type>>, ...topics: readonly Topic[]): is.Shape {
   return is.object(fields, ignoredField(Object.keys(fields), topics));
 }
@@ -95,7 +104,10 @@ function plain(name: string): string {
   return name.toLowerCase().replaceAll(/[_-]/g, "");
 }
 
-/** The same for `isDryRun` and `dryRun`, `ttlMs` and `ttl`, `keyPrefixes` and `keyPrefix`. */
+/**
+ * Reduces a field name to its stem, so that `isDryRun` matches `dryRun`, `ttlMs` matches `ttl`, and `keyPrefixes`
+ * matches `keyPrefix`.
+ */
 function stemOf(plainName: string): string {
   return plainName.replace(/^is/, "").replace(/(?:ms|(?<=x)es|s)$/, "");
 }

@@ -11,7 +11,8 @@ export const COMMON_OPTIONS = {
 };
 
 /**
- * For callers without type checks, whose misspelled option would be ignored. An option that is `undefined` passes.
+ * Refuses unknown options, because a misspelled option of a caller without type checks would otherwise be ignored. An
+ * option that is `undefined` passes.
  * @param known the shape of each option, or only their names if the caller checks all but the common ones itself
  * @throws AspenError `invalid_request`
  */

@@ -5,12 +5,18 @@
  */
 import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
-/** Returns the problem as the end of a sentence that starts with the value's name, or `undefined` if there is none. */
+/**
+ * A run-time type check. It returns `undefined` for a valid value, and otherwise the problem, as the end of a sentence
+ * that starts with the value's name.
+ */
 export type Shape = (value: unknown) => string | undefined;
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** Says why a field that the object does not declare is refused. `undefined` lets it pass. */
+/**
+ * Decides about an undeclared field of an object. It returns the reason to refuse the field, or `undefined` to allow
+ * it.
+ */
 export type ExtraField = (name: string, holder: Fields) => string | undefined;
 
 const NAME_LENGTH_MAX = 40;
@@ -35,12 +41,14 @@ function typeText(value: unknown): string {
   return typeof value === "object" ? "an object" : `a ${typeof value}`;
 }
 
-/** The values that pass the test. */
+/** Returns a check that accepts the values that pass `test`. Its message names the `wanted` type and the actual one. */
 export function where(wanted: string, test: (value: unknown) => boolean): Shape {
   return (value) => (test(value) ? undefined : mismatch(wanted, value));
 }
 
-/** As `where`, for a test that a value of the right type can fail. */
+/**
+ * Like `where`, but the message does not name the actual type, because a value of the right type can fail this test.
+ */
 export function satisfying(wanted: string, test: (value: unknown) => boolean): Shape {
   return (value) => (test(value) ? undefined : ` must be ${wanted}`);
 }
@@ -58,7 +66,7 @@ export function optional(shape: Shape): Shape {
   return (value) => (value === undefined ? undefined : shape(value));
 }
 
-/** For places in which a release has taken `null` to mean that the value is left out. */
+/** Also accepts `undefined` and `null`. It is used where an earlier release treated `null` as an omitted value. */
 export function nullable(shape: Shape): Shape {
   return (value) => (value === undefined || value === null ? undefined : shape(value));
 }
@@ -84,13 +92,16 @@ export function isFields(value: unknown): value is Fields {
   return !Array.isArray(value) && !(value instanceof Uint8Array) && !(value instanceof Promise);
 }
 
-/** An object with these fields. Other fields pass unless `extra` refuses them; one that is `undefined` always passes. */
+/**
+ * Checks an object with these fields. Other fields pass unless `extra` refuses them, and always if they are
+ * `undefined`.
+ */
 export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraField): Shape {
   const declared = Object.entries(fields).map(([name, shape]) => ({ name, shape }));
   const names = new Set(Object.keys(fields));
   return (value) => {
     if (!isFields(value)) return mismatch("an object", value);
-    // First, because a misspelled field explains a missing one.
+    // Undeclared fields are checked first, because a misspelled field explains why a declared one is missing.
     if (extra !== undefined) {
       for (const name in value) {
         const reason = names.has(name) || value[name] === undefined ? undefined : extra(name, value);
@@ -105,13 +116,15 @@ export function object(fields: Readonly<Record<string, Shape>>, extra?: ExtraFie
   };
 }
 
-/** An object with no other fields. Only for arguments that no release has accepted with more. */
+/**
+ * Checks an object and refuses all other fields. Use it only where no earlier release has accepted additional fields.
+ */
 export function exactObject(fields: Readonly<Record<string, Shape>>): Shape {
   const reason = onlyFields(Object.keys(fields));
   return object(fields, () => reason);
 }
 
-/** An object whose field `tag` says which of the shapes it has. */
+/** Checks a tagged union: the object's field named by `tag` selects which of the shapes applies. */
 export function tagged(tag: string, shapes: Readonly<Record<string, Shape>>): Shape {
   const byTag = new Map<unknown, Shape>(Object.entries(shapes));
   const tagShape = oneOf(Object.keys(shapes));
@@ -122,7 +135,7 @@ export function tagged(tag: string, shapes: Readonly<Record<string, Shape>>): Sh
   };
 }
 
-/** The first problem of several shapes. */
+/** Combines two checks, and returns the first problem that they find. */
 export function allOf(first: Shape, second: Shape): Shape {
   return (value) => first(value) ?? second(value);
 }

@@ -7,7 +7,8 @@ export type Signature = ((first?: unknown, second?: unknown, third?: unknown, fo
 };
 
 /**
- * @param example a right call, which every refusal shows; a function chooses it by the first argument
+ * Builds the function that checks the arguments of one method.
+ * @param example a correct call, which every error message shows; if it is a function, it gets the first argument
  * @param parameters the name and the shape of each parameter, in order
  */
 export function signature(
@@ -29,7 +30,7 @@ export function wrongCall(problem: string, example: string): AspenError {
   return new AspenError("invalid_request", `${problem}. Example: ${example}`, { details: { outcome: "not_applied" } });
 }
 
-/** By structure, because a signal may come from a polyfill or from another realm. */
+/** Recognises an `AbortSignal` by its members, because it may come from a polyfill or from another realm. */
 const signal = is.where(
   "an AbortSignal",
   (value) => is.isFields(value) && typeof value["addEventListener"] === "function" && "aborted" in value,
@@ -39,16 +40,19 @@ export const CALL_FIELDS = { deadlineMs: is.optional(is.number), signal: is.opti
 
 export const RELEASED_CALL_FIELDS = { deadlineMs: is.nullable(is.number), signal: is.nullable(signal) };
 
-/** A signal has no fields of its own to refuse, so in the place of options it would be ignored. */
+/**
+ * Refuses an `AbortSignal` that is passed in place of the options. It would otherwise pass as empty options and be
+ * ignored.
+ */
 export const notASignal: is.Shape = (value) =>
   signal(value) === undefined ? " must be { signal }, not a signal" : undefined;
 
-/** The last argument of a call, which may be left out. */
+/** Returns the check for the options argument of a call, which may be omitted. */
 export function options(shape: is.Shape): is.Shape {
   return is.optional(is.allOf(shape, notASignal));
 }
 
-/** The same for a released call, which takes `null` too. */
+/** Like `options`, but it also accepts `null`, because earlier releases of the call did. */
 export function releasedOptions(shape: is.Shape): is.Shape {
   return is.nullable(options(shape));
 }

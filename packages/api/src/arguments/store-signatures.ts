@@ -1,4 +1,6 @@
-/** The arguments of the calls with request objects. Every store and every view checks them before anything else. */
+/**
+ * Checks the arguments of the store methods that take request objects. Every store and view runs these checks first.
+ */
 import type { GetStreamRequest, LargeValueStore, PutStreamRequest } from "../blobs/large-value-store.ts";
 import type { GetLeaseRequest, ListLeasesRequest } from "../reads/lease-read.ts";
 import {
@@ -50,7 +52,9 @@ const ignoredOption = ignoredField(Object.keys(RELEASED_CALL_FIELDS), [
 ]);
 const CALL_NAMES = Object.keys(RELEASED_CALL_FIELDS);
 
-/** The options of a released call that has no request. */
+/**
+ * Returns the check for the options of a method without a request object. It accepts `null`, as earlier releases did.
+ */
 export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}, ...topics: readonly Topic[]): is.Shape {
   return releasedOptions(request({ ...RELEASED_CALL_FIELDS, ...fields }, ...topics, NO_LIFETIME, CONDITION, WAITING));
 }
@@ -58,8 +62,8 @@ export function callOptions(fields: Readonly<Record<string, is.Shape>> = {}, ...
 export const TRANSFER_FIELDS = { onProgress: is.nullable(is.callback) };
 
 /**
- * A call with a request and options. A field of the one in the other is refused, unless it is in both: then the caller
- * has used one object for the two.
+ * Builds the argument check for a method that takes a request and options. It refuses an option in the request, and a
+ * request field in the options. A field that is in both is allowed, because the caller then passed one object twice.
  */
 export function requestSignature(
   example: string | ((first: unknown) => string),
@@ -119,7 +123,8 @@ const assertGet = requestSignature('get({ key: "a" })', {
   request: request<GetRequest>(GET_FIELDS, SELECTION, HISTORY),
 });
 
-// Most calls are a bare set or get. These two tests pass them several times faster than the shapes do.
+// Most calls are a `set` or `get` without options. These two functions accept those several times faster than the
+// shapes.
 function isBareSet(given: unknown): boolean {
   if (!is.isFields(given)) return false;
   for (const name in given) if (name !== "kind" && name !== "key" && name !== "value") return false;

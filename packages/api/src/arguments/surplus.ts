@@ -92,7 +92,7 @@ export function limitArguments(target: object, rejecting: object, throwing: obje
       } catch (error) {
         if (name in throwing) throw error;
         const refusal = Promise.reject(error);
-        // `scan` and `watch` are also used in `for await`.
+        // The refusal is iterable too, because the results of `scan` and `watch` are also used in `for await`.
         return Object.assign(refusal, { [Symbol.asyncIterator]: () => ({ next: () => refusal }) });
       }
       return method?.apply(this, given);

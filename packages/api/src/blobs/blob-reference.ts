@@ -1,17 +1,17 @@
 /**
- * A large value lies outside of the replicated state, as a blob. Its entry holds a reference, which is a text in place of
- * the value: `{"aspenBlob":1,"hash":"…","size":5242880}`. SQL and `kv get` of a state file show it as it is.
+ * A large value lies outside of the replicated state, as a blob. Its entry holds a reference, which is a text in place
+ * of the value: `{"aspenBlob":1,"hash":"…","size":5242880}`. SQL and `kv get` of a state file show it as it is.
  *
  * Invariants
  * AB1  A reference has exactly one encoding, so equal values have equal references, and comparisons of values hold.
- * AB2  A value that reads as a reference is one. Clients store such a value of a user as a blob, and nodes refuse it from
- *      clients that do not know references.
+ * AB2  A stored value that looks like a reference is one. Clients store a user's value that looks like one as a blob,
+ *      and nodes refuse it from clients that do not know references.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { ValueBlob } from "./value-blob.ts";
 
-/** No other text of the state is likely to begin like this. */
+/** The start of every reference to a blob. It is chosen so that an ordinary value is unlikely to begin like this. */
 const START = '{"aspenBlob":1,"hash":"';
 const MIDDLE = '","size":';
 const SEQUENCE = ',"format":"sequence"';
@@ -26,7 +26,7 @@ const START_BYTES = new TextEncoder().encode(START);
 const NO_BYTES = new Uint8Array(0);
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-/** The bytes with which every reference begins, to find those in a command without decoding it. */
+/** The bytes with which every blob reference begins. Searching for them finds references without decoding a command. */
 export const VALUE_BLOB_START: Uint8Array = START_BYTES;
 
 export function encodeValueBlob({ hash, byteLength, format }: ValueBlob): Uint8Array {
@@ -35,7 +35,10 @@ export function encodeValueBlob({ hash, byteLength, format }: ValueBlob): Uint8A
   return new TextEncoder().encode(text);
 }
 
-/** The reference, if these bytes are one. It costs other values a comparison of their length. */
+/**
+ * Returns the blob that a value refers to, or `undefined` for an ordinary value. Most of those are ruled out by their
+ * length.
+ */
 export function decodeValueBlob(value: Uint8Array): ValueBlob | undefined {
   const { byteLength } = value;
   if (byteLength < BYTES_MIN || byteLength > BYTES_MAX) return undefined;
@@ -53,5 +56,5 @@ export function withValueBlob(entry: KeyValueEntry): KeyValueEntry {
   return blob === undefined ? entry : { ...entry, value: NO_BYTES, blob };
 }
 
-/** The keys by which blob tickets reach their blobs. */
+/** The prefix of the keys that refer to shared blobs. A blob ticket gets access to its blob through such a key. */
 export const BLOB_SHARE_PREFIX = "blob-shares/";

@@ -22,7 +22,7 @@ export type ValueSource = Uint8Array | AsyncIterable<Uint8Array> | Iterable<Uint
 export interface PutStreamRequest extends LeaseBinding {
   readonly key: string;
   readonly source: ValueSource;
-  /** If it is known: a node without room for this much refuses the call at once. */
+  /** The size of the content, if it is known. A node without room for it then refuses the call at once. */
   readonly byteLength?: number;
 }
 
@@ -35,13 +35,13 @@ export interface PutStreamResult extends SetResult {
 export interface GetStreamRequest extends GetRequest {
   /** The first byte to return. Default: 0. */
   readonly start?: number;
-  /** The first byte not to return. Default: the end of the value. */
+  /** The offset after the last byte to return. Default: the end of the value. */
   readonly end?: number;
 }
 
 /** A value that is read piece by piece. It stays the value of this revision, even when the key changes meanwhile. */
 export interface ValueStream extends ReadLabel, AsyncIterable<Uint8Array> {
-  /** With an empty `value`. */
+  /** The entry of the key. Its `value` is empty, because the content comes from the stream. */
   readonly entry: KeyValueEntry;
   /** The size of the whole value. */
   readonly byteLength: number;
@@ -51,7 +51,7 @@ export interface ValueStream extends ReadLabel, AsyncIterable<Uint8Array> {
 export interface LargeValueStore extends KeyValueStore {
   /** Sets a key to content that need not fit in memory. Readers see the old value until all of it is stored. */
   putStream(request: PutStreamRequest, options?: TransferOptions): Promise<PutStreamResult>;
-  /** `undefined` when the key does not exist. */
+  /** Opens the value of a key as a stream. Resolves with `undefined` if the key does not exist. */
   getStream(request: GetStreamRequest, options?: TransferOptions): Promise<ValueStream | undefined>;
   /** Reads a large value that an entry names in `blob`. */
   readBlob(blob: ValueBlob, options?: CallOptions): Promise<Uint8Array>;

@@ -8,44 +8,46 @@ export type BlobState = (typeof BLOB_STATES)[number];
 
 /** A blob as the answering node knows it. */
 export interface StoredBlob extends ValueBlob {
-  /** The keys that name it. 0: it was added, or released, a moment ago. */
+  /**
+   * The number of keys that refer to the blob. It is 0 if the blob was just added, or its last key was just removed.
+   */
   readonly keyCount: number;
-  /** On the answering node. */
+  /** How much of the blob the answering node has. */
   readonly state: BlobState;
 }
 
 /** How much of a blob one member has. */
 export interface BlobCopy {
   readonly nodeId: NodeId;
-  /** `undefined`: the node does not answer. */
+  /** The state is `undefined` if the node does not answer. */
   readonly state: BlobState | undefined;
 }
 
 /** How many keys refer to a blob, and which members have it. */
 export interface StoredBlobStatus extends ValueBlob {
   readonly keyCount: number;
-  /** One for each member. */
+  /** The state of the blob on each member. */
   readonly copies: readonly BlobCopy[];
 }
 
-/** How far a node is with a comparison of its blobs with their hashes that a client has asked for. */
+/** A node's progress in checking its blobs against their hashes, after a client has asked for such a check. */
 export interface BlobVerification {
   readonly isRunning: boolean;
   readonly verifiedBytes: number;
-  /** 0: no client has asked since the node started, or it has no blobs. */
+  /** The bytes to check. It is 0 if no client has asked since the node started, or if the node has no blobs. */
   readonly totalBytes: number;
-  /** The node fetches their damaged parts from other members. */
+  /** The number of blobs that did not match their hashes. The node fetches their damaged parts from other members. */
   readonly damagedBlobs: number;
 }
 
 /** What one member found when it compared its blobs with their hashes. */
 export interface MemberBlobVerification {
   readonly nodeId: NodeId;
-  /** `undefined`: the node does not answer, or has an earlier release. */
+  /** The result is `undefined` if the node does not answer, or runs a release without this check. */
   readonly verification: BlobVerification | undefined;
 }
 
-/** What a collection of garbage did on one node. */
+/** What a garbage collection of blobs did on one node. */
 export interface BlobCollection {
   readonly nodeId: NodeId;
   readonly removedBlobs: number;

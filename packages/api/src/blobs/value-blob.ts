@@ -1,8 +1,11 @@
-/** The content of a large value. */
+/** Identifies the blob that holds the content of a large value. */
 export interface ValueBlob {
-  /** BLAKE3, in 64 lower-case hexadecimal digits. */
+  /** The BLAKE3 hash of the content, in 64 lower-case hexadecimal digits. */
   readonly hash: string;
   readonly byteLength: number;
-  /** The content is a list of hashes, whose blobs belong to it. Directories are stored so. */
+  /**
+   * `sequence` means that the content is a list of hashes of further blobs, which belong to it. Directories are stored
+   * this way.
+   */
   readonly format?: "sequence";
 }

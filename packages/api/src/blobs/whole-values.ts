@@ -9,7 +9,7 @@ import type { ValueBlob } from "./value-blob.ts";
 /** Reads the content of a large value. */
 export type ReadBlob = (blob: ValueBlob, options?: CallOptions) => Promise<Uint8Array>;
 
-/** Views of a store with large values can read them, too. */
+/** Returns the store's `readBlob` method, if it has one, so that a view of the store can read large values too. */
 export function blobReaderOf(store: KeyValueStore): ReadBlob | undefined {
   const { readBlob } = store as Partial<LargeValueStore>;
   return readBlob?.bind(store);
@@ -18,7 +18,8 @@ export function blobReaderOf(store: KeyValueStore): ReadBlob | undefined {
 const READS_AT_A_TIME = 4;
 
 /**
- * The same entries with the content of their large values, which scans, watches and the results of writes only name.
+ * Returns the entries with the content of their large values filled in. Scans, watches and the results of writes return
+ * only references to such values.
  * @throws AspenError `value_too_large` beyond `largeValuesBytesMax`
  */
 export async function withWholeValues<Entry extends KeyValueEntry | undefined>(

@@ -11,7 +11,7 @@ export interface AddLearnerOptions extends CallOptions {
 
 /** Which voter a promoted learner replaces, and whether its health is checked first. */
 export interface PromoteLearnerOptions extends CallOptions {
-  /** A voter that the same change removes. */
+  /** A voter that is removed in the same membership change. */
   readonly replace?: NodeId;
   /** Skips the checks of lag and health. The checks that keep the cluster safe remain. */
   readonly force?: boolean;
@@ -34,7 +34,9 @@ export interface ClusterController {
   /** Replaces the set of voters by any other, with joint consensus. Every id must be that of a member. */
   changeMembership(voters: readonly NodeId[], options?: ChangeMembershipOptions): Promise<ClusterState>;
   removeNode(nodeId: NodeId, options?: CallOptions): Promise<ClusterState>;
-  /** Default: the voter that is most up to date. Resolves with the new leader. */
+  /**
+   * Hands leadership to the given voter, by default the most up-to-date one. Resolves with the id of the new leader.
+   */
   transferLeadership(nodeId?: NodeId, options?: CallOptions): Promise<NodeId>;
   currentState(options?: CallOptions): Promise<ClusterState>;
   /** Metrics of the answering node. */

@@ -7,7 +7,7 @@ export interface ClusterState {
   readonly clusterId: string;
   readonly term: Term;
   readonly leader: NodeId | undefined;
-  /** The addresses are the latest that the answering node knows. */
+  /** The members, each with the latest addresses that the answering node knows. */
   readonly membership: Membership;
   /** The log entry that holds `membership`. */
   readonly membershipLogId: LogId;
@@ -53,9 +53,9 @@ export interface NodeMetrics {
   readonly appliedIndex: LogIndex;
   readonly snapshotLogId: LogId;
   readonly purgedLogId: LogId;
-  /** On a leader only; empty elsewhere. */
+  /** The replication progress of each peer. It is empty unless the node is the leader. */
   readonly peers: readonly PeerMetrics[];
-  /** On a leader only. */
+  /** The time since a quorum last acknowledged this node as leader. It is `undefined` on other nodes. */
   readonly quorumAckAgeMs: number | undefined;
   readonly proposalsInFlight: number;
   readonly readsWaiting: number;

@@ -5,7 +5,7 @@ import type { LatencySummary } from "./cluster-state.ts";
 /** A new leader, or the loss of one, as one node has noticed it. */
 export interface LeaderChange {
   readonly term: Term;
-  /** `undefined`: the node knew no leader from then on. */
+  /** The new leader, or `undefined` if the node knew no leader from then on. */
   readonly leader: NodeId | undefined;
   /** The time since the change. */
   readonly ageMs: number;
@@ -17,12 +17,17 @@ export interface NodeActivity {
   readonly uptimeMs: number;
   /** Memory of the process; `undefined` when unknown. */
   readonly memoryBytes: number | undefined;
-  /** Writes of clients that this node has answered: all of them are counted, the latencies are those of the last ones. */
+  /**
+   * The client writes that this node has answered. The count includes all of them, and the latencies only recent ones.
+   */
   readonly writes: LatencySummary;
-  /** Reads and queries, likewise. */
+  /**
+   * The reads and queries that this node has answered. The count includes all of them, and the latencies only recent
+   * ones.
+   */
   readonly reads: LatencySummary;
   /** Open watches of clients. */
   readonly watchCount: number;
-  /** The latest changes, oldest first. */
+  /** The latest changes of leader, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
 }

@@ -1,7 +1,7 @@
 import type { NodeId } from "../membership/node-record.ts";
 import type { PeerContact } from "./peer-contact.ts";
 
-/** The difference of two wall clocks, rated by the limits of the node that compares them. */
+/** The ratings for the difference between two wall clocks, by the limits of the node that compares them. */
 export const CLOCK_STANDINGS = ["steady", "drifting", "alarming"] as const;
 /** How the difference between two nodes' wall clocks compares with the configured bounds. */
 export type ClockStanding = (typeof CLOCK_STANDINGS)[number];
@@ -22,32 +22,41 @@ export interface PeerObservation {
   readonly contact: PeerContact;
   /** The time since `contact` last changed. */
   readonly contactAgeMs: number;
-  /** `undefined` before the first comparison. */
+  /** The comparison of the peer's clock with this node's, or `undefined` before the first one. */
   readonly clock: PeerClock | undefined;
-  /** Left out without a connection, and by nodes before release 0.4.0. */
+  /**
+   * Whether the connection passes through a relay. It is absent without a connection, and on nodes before release
+   * 0.4.0.
+   */
   readonly link?: "direct" | "relayed";
 }
 
-/** Whether another member can reach this node at its announced addresses. A node behind a router cannot test this. */
+/**
+ * Whether another member can reach this node at its announced addresses. A node behind a router cannot test this by
+ * itself.
+ */
 export interface OwnReach {
-  /** The member that tried. */
+  /** The member that tried to dial this node. */
   readonly nodeId: NodeId;
   /** The time since the attempt. */
   readonly ageMs: number;
   readonly addresses: readonly { readonly address: string; readonly contact: PeerContact }[];
 }
 
-/** How much more data a node takes. */
+/** How much more data a node can store. */
 export interface NodeSpace {
-  /** `full`: the cluster refuses writes that add data. `reclaiming`: the node shrinks its log and WAL, and they may wait. */
+  /**
+   * `full`: the cluster refuses writes that add data. `reclaiming`: the node shrinks its log and WAL, and such writes
+   * may have to wait.
+   */
   readonly status: "ok" | "reclaiming" | "full";
-  /** The limit that the node has reached, or that is closer. */
+  /** Whether the disk's reserve or the quota is the limit that the node has reached, or is closer to. */
   readonly limit: "reserve" | "quota";
   /** Free disk space that data must not take. */
   readonly reserveBytes: number;
   /** Free disk space beyond the reserve, after accepted writes are stored. Negative inside the reserve. */
   readonly roomBytes: number;
-  /** `undefined` without a quota. */
+  /** The storage quota and its use, or `undefined` if the node has no quota. */
   readonly quota: { readonly quotaBytes: number; readonly usedBytes: number } | undefined;
 }
 
@@ -56,7 +65,7 @@ export interface NodeObservation {
   readonly nodeId: NodeId;
   /** Free disk space for its log and state; `undefined` when unknown. */
   readonly diskAvailableBytes: number | undefined;
-  /** Only from `observe` of a node in this process that keeps a reserve. */
+  /** The room for more data. It is present only if the node runs in this process and keeps a reserve of disk space. */
   readonly space?: NodeSpace;
   /** Empty on a node that does not observe its peers. */
   readonly peers: readonly PeerObservation[];

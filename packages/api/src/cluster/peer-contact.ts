@@ -15,7 +15,9 @@ export type PeerContact = (typeof PEER_CONTACTS)[number];
 const REFUSALS: ReadonlySet<string> = new Set(["ECONNREFUSED"]);
 /** System error codes when the machine does not answer or cannot be reached. */
 const SILENCES: ReadonlySet<string> = new Set(["ETIMEDOUT", "EHOSTUNREACH", "EHOSTDOWN", "ENETUNREACH"]);
-/** Bounds the search. A dial fails for a few reasons, each wrapped in a few layers. */
+/**
+ * The most nested errors to inspect. It is ample, because a dial fails for a few reasons, each wrapped in a few layers.
+ */
 const ERRORS_MAX = 64;
 
 /** Classifies a failed dial by its error. */

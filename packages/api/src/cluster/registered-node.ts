@@ -15,17 +15,20 @@ export type RegisteredStatus = (typeof REGISTERED_STATUSES)[number];
 
 /** The software of a node, as the node reports it. */
 export interface NodeSoftware {
-  /** For example `1.4.0`. */
+  /** The version number of the release, for example `1.4.0`. */
   readonly release: string;
-  /** Version of its data directory. */
+  /** The format version of the node's data directory. */
   readonly dataVersion: number;
 }
 
 /** A member or former member in the replicated registry. For operators only: consensus decides about membership. */
 export interface RegisteredNode extends NodeRecord {
   readonly status: RegisteredStatus;
-  /** `undefined` when the node has never reported it. */
+  /** The node's release and data version, or `undefined` if it has never reported them. */
   readonly software: NodeSoftware | undefined;
-  /** By the leader's wall clock. Up to a minute old for a node that is online. */
+  /**
+   * When the leader last heard from the node, by the leader's wall clock. It may be a minute old for a node that is
+   * online.
+   */
   readonly lastSeenWallMs: number | undefined;
 }

@@ -1,41 +1,43 @@
 import type { NodeId } from "../membership/node-record.ts";
 import type { NodeSpace } from "./node-observation.ts";
 
-/** Blobs since the start of a node. */
+/** Counts of the damaged blobs that a node has found since it started. */
 export interface BlobRepairs {
-  /** The node fetches their damaged parts from other members. */
+  /** The number of blobs that were found damaged. The node fetches their damaged parts from other members. */
   readonly damagedBlobs: number;
-  /** Those among them that are whole again. */
+  /** The number of damaged blobs that are intact again. */
   readonly repairedBlobs: number;
 }
 
-/** What a node has found out about its own copy of the data. */
+/** What a node has found out about its own replica of the data. */
 export interface StateCheck extends BlobRepairs {
   readonly nodeId: NodeId;
   /**
-   * The first damage that the node has found, in words. It leaves leading to other voters then, and reads of damaged keys
-   * to other nodes. `undefined`: none so far.
+   * A description of the first damage that the node has found, or `undefined` if there is none. A damaged node leaves
+   * leadership to other voters, and reads of damaged keys to other nodes.
    */
   readonly damage: string | undefined;
-  /** Only if the caller has asked for details, and the release of the node has them. */
+  /**
+   * The results of further checks. They are present only if the caller asked for them and the node's release has them.
+   */
   readonly details?: StateDetails;
 }
 
 /** The results of a node's own checks. Counts begin at the start of the node. */
 export interface StateDetails {
-  /** Comparisons in which the state of this node was that of a majority of the voters. */
+  /** The number of checksum comparisons in which this node's state matched that of a majority of the voters. */
   readonly matchedComparisons: number;
-  /** Comparisons in which it differed from that of a majority. */
+  /** The number of checksum comparisons in which this node's state differed from that of a majority. */
   readonly failedComparisons: number;
   /** How often a snapshot of another member has replaced its damaged or differing state. */
   readonly stateRepairs: number;
   /** Members whose state differs from this node's, while no majority shows which is right. */
   readonly disputedWith: readonly NodeId[];
-  /** Large values that keys name, and that no member has. */
+  /** The number of large values that keys refer to, but whose content no member has. */
   readonly lostValues: number;
-  /** The first of those keys that the caller may read. */
+  /** The first keys whose large values are lost, limited to those that the caller may read. */
   readonly lostKeys: readonly string[];
-  /** `undefined` if the node does not measure its disk. */
+  /** The node's room for more data, or `undefined` if it does not measure its disk. */
   readonly space?: NodeSpace | undefined;
   /**
    * Background tasks that currently fail because of damage or a disk fault, and the check for a second cluster while it

@@ -1,2 +1,2 @@
-/** The former place of `@aspenjs/runtime/deterministic`. All its names are deprecated. */
+/** This entry point has moved to `@aspenjs/runtime/deterministic`. All its names are deprecated. */
 export * from "./deprecated.ts";

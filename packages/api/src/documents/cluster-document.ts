@@ -4,7 +4,7 @@ export interface DocumentImport {
   readonly priority: number;
   /** While it is `false`, the imported keys stay as they are. */
   readonly isEnabled: boolean;
-  /** Empty: all keys. */
+  /** Only keys with one of these prefixes are imported. An empty list means all keys. */
   readonly prefixes: readonly string[];
   readonly excludedPrefixes: readonly string[];
 }
@@ -13,23 +13,26 @@ export interface DocumentImport {
 export interface DocumentSettings {
   /** The cluster keeps the document equal to its keys with these prefixes. Empty: the document is not an export. */
   readonly exportedPrefixes: readonly string[];
-  /** `undefined`: no key is imported. */
+  /** How the document's keys are imported into the cluster, or `undefined` if they are not. */
   readonly imported: DocumentImport | undefined;
 }
 
-/** How far the leader is with copying keys between the cluster and a document. */
+/** The leader's progress in copying keys between the cluster and a document. */
 export interface KeyTransfer {
   /** Keys that still have to be compared. */
   readonly waitingKeys: number;
-  /** Since when both sides have been equal. `undefined`: they are not known to be. */
+  /** For how long the cluster's keys and the document have been equal, or `undefined` if they are not known to be. */
   readonly equalForMs: number | undefined;
   /** Keys that were set or deleted since this leader began. */
   readonly changedKeys: number;
-  /** Imported keys that were set in this cluster, which keeps its own value. Above 65,536 keys, counts are estimates. */
+  /**
+   * The number of imported keys that were overwritten in this cluster, which keeps its own values for them. Above
+   * 65,536 keys, counts are estimates.
+   */
   readonly localKeys: number;
-  /** Keys that another document provides. */
+  /** The number of keys that are imported from another document instead, because that one has priority. */
   readonly outrankedKeys: number;
-  /** Keys that the other side cannot have: directories, and values that are too large or damaged. */
+  /** The number of keys that cannot be copied: directories, and values that are too large or damaged. */
   readonly unfitKeys: number;
   /** Why the transfer makes no progress. */
   readonly problem: string | undefined;
@@ -38,19 +41,22 @@ export interface KeyTransfer {
 /** A document as the answering node has it. */
 export interface DocumentStatus extends DocumentSettings {
   readonly name: string;
-  /** The same for all copies, in all clusters. */
+  /** The id of the document, which is the same for all its replicas in all clusters. */
   readonly documentId: string;
   /** Whether this cluster can issue tickets for it. */
   readonly isOwned: boolean;
-  /** Values and deletions of all authors. */
+  /** The number of entries, counting the values and deletions of all authors. */
   readonly entryCount: number;
-  /** Equal for equal copies. */
+  /** A hash of the entries, which is the same on replicas with equal content. */
   readonly fingerprint: string;
   /** Connected peers outside of the cluster that share the document. */
   readonly peerCount: number;
-  /** Only from the leader, and only of a document that is exported or imported. */
+  /** The progress of the export or import. Only the leader reports it, and only for a document that has one. */
   readonly transfer: KeyTransfer | undefined;
-  /** In lists: what this copy or a connected peer holds back, and why. Absent if there is nothing. */
+  /**
+   * The reasons why this replica or a connected peer holds back entries. It appears only in lists, and only if there
+   * are any.
+   */
   readonly heldBack?: readonly string[];
 }
 
@@ -66,7 +72,7 @@ interface DocumentEntryHead {
 export interface DocumentValue extends DocumentEntryHead {
   readonly kind: "put";
   readonly byteLength: number;
-  /** `undefined` in lists and changes, if the value is large: get the key to read it. */
+  /** The value. In lists and changes it is `undefined` for a large value, which must be read with `get`. */
   readonly value: Uint8Array | undefined;
 }
 
@@ -79,7 +85,7 @@ export interface DocumentDeletion extends DocumentEntryHead {
 /** A new value or a deletion, as reported to those who follow a document. */
 export type DocumentChange = DocumentValue | DocumentDeletion;
 
-/** One of the changes that a write makes together. */
+/** One change to a document. A write applies a list of such changes together. */
 export type DocumentWrite =
   | { readonly kind: "put"; readonly key: string; readonly value: Uint8Array }
   | { readonly kind: "delete" | "deletePrefix"; readonly key: string };
@@ -93,30 +99,33 @@ export type DocumentAccess = (typeof DOCUMENT_ACCESSES)[number];
 export interface DocumentGrant {
   /** `write` includes reading. */
   readonly access: DocumentAccess;
-  /** Empty: all keys. */
+  /** The grant covers the keys with this prefix. The empty prefix means all keys. */
   readonly prefix: string;
 }
 
 /** Where an imported key comes from. */
 export interface KeyOrigin {
-  /** The name of the document in this cluster. `undefined`: it was removed. */
+  /** The name of the document in this cluster, or `undefined` if the document was removed. */
   readonly document: string | undefined;
   readonly documentId: string;
-  /** `false` after the key was changed in this cluster, which keeps its own value. */
+  /** Whether the key still has the imported value. It is `false` after the key was changed in this cluster. */
   readonly isCurrent: boolean;
 }
 
-/** The result of comparing a node's copy of a document with those of its peers. */
+/** The result of comparing a node's replica of a document with those of its peers. */
 export interface DocumentSynchronization {
-  /** Peers outside of the cluster and other members whose copies are equal to that of the answering node now. */
+  /** The number of members and outside peers whose replicas now equal that of the answering node. */
   readonly equalPeers: number;
   /** Connected peers that did not answer. */
   readonly failedPeers: number;
-  /** What this copy or a peer that has answered holds back, in one sentence for each reason. */
+  /** The reasons why this replica or a peer that has answered holds back entries, with one sentence for each. */
   readonly heldBack?: readonly string[];
 }
 
-/** Changes the settings that it names. Naming one of an import makes the document one. */
+/**
+ * A change to a document's settings, in which omitted fields keep their values. Giving any import setting makes the
+ * cluster import the document.
+ */
 export interface DocumentSettingsChange extends Partial<DocumentImport> {
   readonly exportedPrefixes?: readonly string[];
 }

@@ -3,10 +3,10 @@ import { utf8ByteLength } from "../entries/key.ts";
 
 export const DOCUMENT_NAME_BYTES_MAX = 128;
 const UNUSABLE = /[\p{Cc}\u2028\u2029/]/u;
-/** To a ticket with key prefixes, the key K of the document NAME is the key `documents/NAME/K`. */
+/** When a ticket's key prefixes are checked, the key K of the document NAME counts as the key `documents/NAME/K`. */
 const SCOPE_PREFIX = "documents/";
 
-/** Why a cluster cannot give a document this name. */
+/** Returns why a document cannot have this name, or `undefined` if the name is valid. */
 export function documentNameProblem(name: string): string | undefined {
   if (name === "") return "a document needs a name";
   if (!name.isWellFormed()) return "the name of a document must not hold an unpaired surrogate";

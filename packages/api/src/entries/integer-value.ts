@@ -1,4 +1,4 @@
-/** The sign and the digits of the lowest safe integer. */
+/** The longest text of a safe integer: a minus sign and 16 digits. */
 const BYTES_MAX = 17;
 const PATTERN = /^(0|-?[1-9][0-9]*)$/;
 

@@ -20,8 +20,8 @@ export interface KeyValueEntry {
   /** Absent when the key has no lease. */
   readonly leaseId?: LeaseId;
   /**
-   * Only of a large value, which is stored as a blob. `get` and `getMulti` return the content in `value` too. Scans, watches
-   * and the results of writes name the blob, and their `value` is empty. `readBlob` of the store reads it.
+   * The blob that holds the content, if this is a large value. `get` and `getMulti` return the content in `value` too.
+   * Scans, watches and the results of writes leave `value` empty; the store's `readBlob` then reads the content.
    */
   readonly blob?: ValueBlob;
 }

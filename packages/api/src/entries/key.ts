@@ -4,11 +4,16 @@ import { limits } from "../limits.ts";
 /** The start of every system key. Clients cannot use such keys, and scans never return them. */
 export const SYSTEM_KEY_PREFIX = "\u0000";
 
-/** For keys as long as paths, the engine's own search and comparison are several times as fast as a loop. */
+/**
+ * These patterns enable fast paths: for keys as long as file paths, the engine's built-in search and string comparison
+ * are several times as fast as a loop.
+ */
 const NOT_ASCII = /[\u0080-\uffff]/;
 const SURROGATE_OR_ABOVE = /[\ud800-\uffff]/;
 
-/** Checks and encoders measure the same key, or the same prefix, many times in a row. */
+/**
+ * The last ASCII text that was measured. It is cached because checks and encoders measure one key many times in a row.
+ */
 let lastAscii = "";
 
 /**
@@ -67,7 +72,8 @@ export function assertUserKey(key: string): void {
  * instead, and so puts U+10000 and above (surrogates) before U+E000 to U+FFFF.
  */
 export function compareKeys(left: string, right: string): number {
-  // The two orders differ only where both keys have such a unit.
+  // UTF-16 and UTF-8 order differ only where both keys have a code unit from U+D800 up, so the fast comparison is
+  // right.
   if (!SURROGATE_OR_ABOVE.test(left)) return left < right ? -1 : Number(left !== right);
   const length = Math.min(left.length, right.length);
   for (let index = 0; index < length; index += 1) {

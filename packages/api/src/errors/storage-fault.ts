@@ -9,7 +9,7 @@ export interface StorageFault {
   readonly cause?: unknown;
 }
 
-/** The end of an operation on storage. A fault of the disk is returned, not thrown. */
+/** The result of an operation on storage. A fault of the disk is returned, not thrown. */
 export type StorageOutcome = { readonly kind: "done" } | { readonly kind: "fault"; readonly fault: StorageFault };
 
 /** The outcome that a backend returns for a write that succeeded. */

@@ -18,7 +18,11 @@ export function assertLeaseTtl(ttlMs: number): void {
   });
 }
 
-/** The lifetime for a time that a program has computed: rounded up, and none for `Infinity`. @throws AspenError `invalid_request` */
+/**
+ * Converts a time to live that a program has computed into the fields of a write. It is rounded up, and `Infinity`
+ * means no expiry.
+ * @throws AspenError `invalid_request`
+ */
 export function computedLifetime(given: number): Pick<LeaseBinding, "ttlMs" | "keepLifetime"> {
   if (given === Infinity) return { keepLifetime: false };
   if (typeof given === "number" && given > 0 && given <= limits.leaseTtlMsMax) {
@@ -31,7 +35,7 @@ export function computedLifetime(given: number): Pick<LeaseBinding, "ttlMs" | "k
 
 /** @throws AspenError `invalid_request` */
 export function assertLeaseBinding({ leaseId, ttlMs, expiresAt, keepLifetime }: LeaseBinding): void {
-  // Earlier releases ignored `null`.
+  // `null` counts as omitted, because earlier releases ignored it.
   if (expiresAt !== undefined && expiresAt !== null) {
     epochMsOf("expiresAt", expiresAt);
     if (leaseId !== undefined || ttlMs !== undefined || keepLifetime === true) {

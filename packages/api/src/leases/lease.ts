@@ -7,22 +7,30 @@ export type LeaseId = number;
 /** How long a lease was granted for, and how much of that time is left. */
 export interface LeaseStatus {
   readonly leaseId: LeaseId;
-  /** As granted. Every keep-alive starts it again. */
+  /** The time to live that was granted. Every keep-alive restarts it. */
   readonly ttlMs: number;
-  /** By the log time of the answering node. 0 for a lease that is due but has not ended yet. */
+  /** The time left, by the answering node's log time. It is 0 for a lease that is due but has not ended yet. */
   readonly remainingMs: number;
 }
 
-/** Limits how long a key exists: by an existing lease, by its own time to live, or as before. At most one of them. */
+/**
+ * How long a key lives: as long as an existing lease, for its own time to live, or as before. Give at most one field.
+ */
 export interface LeaseBinding {
-  /** Fails with `not_found` when there is no such lease, or when it was created by a key's `ttlMs`. */
+  /**
+   * Binds the key to this lease. The write fails with `not_found` if there is no such lease, or if it was created by a
+   * key's `ttlMs`.
+   */
   readonly leaseId?: LeaseId;
   /**
    * Creates a lease for this key alone. It ends with the key or with its next change that does not keep it. No
    * other key can be bound to it, and it does not count towards the limit of leases.
    */
   readonly ttlMs?: number;
-  /** As `ttlMs`, until this date by the clocks of the cluster. A number is milliseconds since 1970. The past is refused. */
+  /**
+   * Like `ttlMs`, but the key ends at this date by the cluster's clocks. A number is milliseconds since 1970. A date in
+   * the past is refused.
+   */
   readonly expiresAt?: Date | number;
   /**
    * The key keeps its lease or its time to live, which does not start again. A new key gets neither, and stays until it is

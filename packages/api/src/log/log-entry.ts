@@ -5,7 +5,7 @@ import type { LogId, LogIndex, Term } from "./log-id.ts";
 export type EntryPayload =
   /** A new leader's first entry. Committing it commits the entries of earlier terms. */
   | { readonly kind: "blank" }
-  /** Opaque to consensus. */
+  /** A command for the state machine. Consensus does not interpret its bytes. */
   | { readonly kind: "command"; readonly command: Uint8Array }
   | { readonly kind: "membership"; readonly membership: Membership };
 

@@ -15,7 +15,7 @@ export type LogAction =
   | { readonly kind: "openSession" }
   | { readonly kind: "closeSession" }
   | LeaseAction
-  /** Turns on commands and rules that all members now support. Subscribers of the log do not get it. */
+  /** Turns on commands and rules that all members now support. Subscribers of the log do not receive this action. */
   | { readonly kind: "raiseWriteLevel"; readonly level: number };
 
 /** Identifies a client's write. Retries of the write that reached the log have the same values. */
@@ -52,7 +52,7 @@ export interface CommandRecord extends LogRecordHead {
   readonly logTimeMs: number;
   readonly write?: LoggedWrite;
   readonly action: LogAction;
-  /** The subscription's prefixes removed a part of the action, or shortened a range. */
+  /** Whether filtering by the subscription's key prefixes removed a part of the action, or narrowed a range. */
   readonly isPartial: boolean;
 }
 

@@ -33,7 +33,7 @@ export interface LogBatch {
  */
 export interface LogSubscription extends AsyncIterable<LogBatch, undefined>, AsyncDisposable {
   readonly fromIndex: LogIndex;
-  /** Drops batches that were not read yet. May be called again. */
+  /** Ends the subscription and drops batches that were not read yet. It may be called more than once. */
   close(): Promise<void>;
 }
 

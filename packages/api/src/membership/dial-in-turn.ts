@@ -2,9 +2,10 @@ import type { PeerId } from "./node-record.ts";
 import { isIrohAddress } from "./relay-addresses.ts";
 
 /**
- * Dials one address for each step. Behind a router, addresses may lead nowhere, and each would take its timeout. So all
- * addresses of a peer with one of iroh are one step, in which the transport gives each a head start over the next.
- * @param peerId for addresses that do not end with their peer
+ * Dials the addresses one after the other, and yields a promise for each attempt. A peer that has an iroh address is
+ * probably behind a router, where other addresses may lead nowhere and each would cost a timeout. So all addresses of
+ * such a peer are dialled in one attempt, in which the transport gives each a head start over the next.
+ * @param peerId the peer of the addresses that do not end with a peer id
  */
 export function* dialInTurn(
   addresses: readonly string[],

@@ -10,7 +10,7 @@ export interface Membership {
   readonly voters: readonly NodeId[];
   readonly outgoingVoters: readonly NodeId[];
   readonly learners: readonly NodeId[];
-  /** One record for each of these nodes. */
+  /** One record for each voter and learner. */
   readonly nodes: readonly NodeRecord[];
 }
 
@@ -43,7 +43,9 @@ export function findNodeRecord(membership: Membership, nodeId: NodeId): NodeReco
   return membership.nodes.find((record) => record.nodeId === nodeId);
 }
 
-/** Describes what is wrong with a membership; `undefined` when it is valid. The empty membership is not. */
+/**
+ * Describes what is wrong with a membership, or returns `undefined` if it is valid. The empty membership is not valid.
+ */
 export function membershipProblem(membership: Membership): string | undefined {
   const { voters, outgoingVoters, learners, nodes } = membership;
   if (voters.length === 0) return "a membership needs at least one voter";

@@ -1,4 +1,7 @@
-/** Pages reach a node only at its WebSocket addresses, and all other peers prefer the rest. A list must serve both. */
+/**
+ * Matches WebSocket addresses. Browsers can reach a node only at these, while all other peers prefer the other
+ * addresses, so a shortened list must keep both kinds.
+ */
 import { limits } from "../limits.ts";
 
 const WEB_SOCKET =
@@ -10,8 +13,8 @@ export function isWebSocketAddress(address: string): boolean {
 }
 
 /**
- * At most `max` of the addresses, those of WebSockets last. If there are too many, WebSockets and the others each get half
- * of the places, and those that the other kind does not need.
+ * Returns at most `max` of the addresses, with the WebSocket addresses last. If there are too many, WebSocket and other
+ * addresses each get half of the places, plus any places that the other kind does not need.
  */
 export function selectAddresses(addresses: readonly string[], max: number = limits.nodeAddressesMax): string[] {
   const unique = [...new Set(addresses)];
@@ -21,7 +24,10 @@ export function selectAddresses(addresses: readonly string[], max: number = limi
   return [...kept, ...webSockets.slice(0, max - kept.length)];
 }
 
-/** As `selectAddresses`, from the first address of each kind of every node, then the second ones, and so on. */
+/**
+ * Selects at most `max` addresses fairly among several nodes: first each node's first WebSocket address and first other
+ * address, then their second ones, and so on.
+ */
 export function selectAddressesOfNodes(nodes: readonly (readonly string[])[], max: number): string[] {
   const lists = nodes.flatMap((addresses) => [
     addresses.filter((address) => !isWebSocketAddress(address)),

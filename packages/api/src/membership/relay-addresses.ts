@@ -1,15 +1,20 @@
-/** Addresses that lead through a relay: one of iroh, or a member. */
+/** Helpers for addresses that lead through a relay, which is either an iroh relay server or a member of the cluster. */
 import { AspenError } from "@aspenjs/runtime";
 
 const IROH = /^\/(?:ip[46]|dns)\/[\w.:-]+\/tcp\/\d+(?:\/tls)?\/iroh(?:\/token\/[\w.~=+-]+)?(?:\/p2p\/\w+)?$/;
-/** With a peer id, an address must fit the 190 bytes of discovery. */
+/**
+ * The longest iroh address. With a peer id appended, it must fit the 190 bytes that discovery allows for an address.
+ */
 const IROH_CHARACTERS_MAX = 133;
 
 export function isIrohAddress(address: string): boolean {
   return IROH.test(address);
 }
 
-/** The address to listen on for the URL of a relay. No message holds the token. @throws AspenError `invalid_request` */
+/**
+ * Converts the URL of an iroh relay into the address to listen on. Error messages never contain the URL's token.
+ * @throws AspenError `invalid_request`
+ */
 export function irohAddressOf(url: string): string {
   const [, secure, token, name, ip6, port = secure ? 443 : 80] =
     /^http(s?):\/\/(?:([^@/]+)@)?(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::([1-9]\d*))?\/?$/.exec(url) ?? [];

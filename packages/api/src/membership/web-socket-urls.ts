@@ -1,4 +1,4 @@
-/** The URL of a WebSocket, and its multiaddr. All nodes of a cluster may have the same one. */
+/** Converts between WebSocket URLs and multiaddrs. All nodes of a cluster may share one URL. */
 import { AspenError } from "@aspenjs/runtime";
 
 const EXAMPLE = "wss://example.com/aspen";
@@ -21,9 +21,9 @@ export function addressOfUrl(text: string): string {
   return `/${family}/${hostname.replaceAll(/[[\]]/g, "")}/tcp/${scheme}${path}`;
 }
 
-/** The path of a WebSocket's multiaddr, as it stands in a URL, or the empty text. */
+/** Returns the URL path in the multiaddr of a WebSocket, or the empty string if it has none. */
 export function webSocketPathOf(address: string): string {
   const [, encoded] = /\/http-path\/(?:%2F)?([^/]*)/i.exec(address) ?? [];
-  // Other characters stay encoded, so that an address cannot add a query or a line to a request.
+  // Only these harmless characters are decoded, so that an address cannot add a query or a line to an HTTP request.
   return encoded === undefined ? "" : `/${encoded.replaceAll(/%(?:2[4-6BCF]|3[ABD]|40)/gi, decodeURIComponent)}`;
 }

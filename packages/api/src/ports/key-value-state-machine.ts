@@ -21,7 +21,10 @@ export type CommandResult =
   | { readonly kind: "refused"; readonly reason: WriteRefusal }
   /** The leases that were renewed or ended. The command's other leases do not exist or are not due. */
   | { readonly kind: "leasesTouched"; readonly revision: Revision; readonly leaseIds: readonly LeaseId[] }
-  /** The entry held several writes, and these are their results in order. A client gets only that of its own write. */
+  /**
+   * The log entry held several writes, and these are their results in order. A client gets only the result of its own
+   * write.
+   */
   | { readonly kind: "batch"; readonly results: readonly CommandResult[] };
 
 /** The number of keys that are bound to a lease, and the first of them in key order. */
@@ -53,13 +56,13 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   /** The first revision whose changes are still kept. The next revision when none is kept. */
   readonly firstRevision: Revision;
   /**
-   * The four reads of leases also find those of keys with a time to live, as `AllLeases` of `@aspenjs/kv-rules` does. Unless
-   * all members have this, such keys count towards the limit of leases.
+   * Whether the four methods that read leases also find the leases of keys with a time to live, as `AllLeases` of
+   * `@aspenjs/kv-rules` does. Unless this is true on all members, such keys count towards the limit of leases.
    */
   readonly hasExpiryIndex?: boolean | undefined;
   /**
-   * `apply` takes entries that hold several writes, as `decodeEntries` and `ReplicaState` of `@aspenjs/state-machine` do.
-   * Unless all members have this, each write takes a log entry of its own.
+   * Whether `apply` accepts log entries that hold several writes, as `decodeEntries` and `ReplicaState` of
+   * `@aspenjs/state-machine` do. Unless this is true on all members, each write takes a log entry of its own.
    */
   readonly appliesBatches?: boolean | undefined;
   get(key: string): KeyValueEntry | undefined;
@@ -75,8 +78,8 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
   /** Leases whose deadline is at or before this log time, in the order of their ids. */
   leasesDueBy(logTimeMs: number, limit: number): readonly LeaseId[];
   /**
-   * The same for the leases of keys with a time to live. Without this method, such keys get the grace of granted leases
-   * after a change of leader.
+   * Like `leasesDueBy`, but only for the leases of keys with a time to live. Without this method, such keys get the
+   * same grace period as granted leases after a change of leader.
    */
   keyLeasesDueBy?(logTimeMs: number, limit: number): readonly LeaseId[];
   leaseKeys(leaseId: LeaseId, limit: number): LeaseKeys;
@@ -85,10 +88,10 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    * `firstRevision`; empty when the store has not reached `revision`.
    */
   changesFrom(revision: Revision, bytesMax: number): ChangePage;
-  /** Disk space of the state. `undefined` while it is replaced, and without a disk. */
+  /** The disk space of the state. It is `undefined` while the state is being replaced, and for a state in memory. */
   readonly space?:
     | {
-        /** Pages of the state file that are in use, and free ones. */
+        /** The size of the state file's pages that are in use. `reusableBytes` is that of its free pages. */
         readonly usedBytes: number;
         readonly reusableBytes: number;
         /** An estimate of what is applied and not yet in the state file. */
@@ -99,7 +102,7 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
         readonly walBytes?: number;
       }
     | undefined;
-  /** As `flush`. Also frees the disk space of the WAL, and of a snapshot that is older than the state. */
+  /** Flushes like `flush`, and also frees the disk space of the WAL and of a snapshot that is older than the state. */
   reclaimSpace?(): Promise<FlushOutcome>;
   /**
    * Reads the state for a backup, without taking a snapshot. The reader has all that was applied before the call, as of one
@@ -107,7 +110,7 @@ export interface KeyValueStateMachine extends StateMachine<CommandResult> {
    * @throws AspenError `corrupt`, `disk_full`, `unavailable`
    */
   openReader?(): Promise<SnapshotReader>;
-  /** Only with a backend that supports SQL. */
+  /** Runs SQL queries on the state. It is present only if the backend supports SQL. */
   readonly sql?: SqlReader | undefined;
   /**
    * BLAKE3 of the replicated state in canonical form, in lower-case hex. Replicas have equal checksums at equal

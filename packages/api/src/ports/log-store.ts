@@ -19,16 +19,23 @@ export interface LogWriteBatch {
   readonly hardState?: HardState;
   /** Removes the entries from this index on. Never at or below `purged` or `committed`. */
   readonly truncateFrom?: LogIndex;
-  /** Contiguous, and contiguous with the remaining entries. May be empty. */
+  /** The entries to append, possibly none. Their indexes are consecutive, and continue those that remain in the log. */
   readonly entries: readonly LogEntry[];
-  /** For the next start: entries up to this index may be applied without contacting a peer. Never decreases. */
+  /**
+   * The commit index, which never decreases. After a restart, entries up to it may be applied without contacting a
+   * peer.
+   */
   readonly committed?: LogIndex;
   /**
-   * The node has no other members. So no message waits while the store syncs on its thread, and no follower reads old entries.
+   * A hint that the node is the only member. The store may then sync on the calling thread, because no message waits
+   * for that thread, and no follower will read old entries.
    * @internal
    */
   readonly isAlone?: boolean;
-  /** The node has other commands to work on during the sync, so the store should not block its thread. @internal */
+  /**
+   * A hint that the node has other commands to work on, so the store should not block the calling thread to sync.
+   * @internal
+   */
   readonly isBusy?: boolean;
 }
 
@@ -45,7 +52,7 @@ export interface LogState {
 /** The entries that a log store has read, or why it could not read them. */
 export type LogReadOutcome =
   | { readonly kind: "entries"; readonly entries: readonly LogEntry[] }
-  /** The range starts at or below `purged`. */
+  /** The requested range starts at or below `purged`, so its first entries have been removed. */
   | { readonly kind: "purged"; readonly purged: LogId }
   | { readonly kind: "fault"; readonly fault: StorageFault };
 
@@ -70,7 +77,7 @@ export interface LogStore {
   read(from: LogIndex, to: LogIndex, bytesMax: number): LogReadOutcome;
   /**
    * How many bytes the entries from `from` (included) to `to` (excluded) take. Purged ones take none. Answers from
-   * memory. The log of a store without it is compacted by the number of entries alone.
+   * memory. Without this method, the log is compacted by the number of entries alone.
    */
   byteLength?(from: LogIndex, to: LogIndex): number;
   /**

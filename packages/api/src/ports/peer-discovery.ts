@@ -7,7 +7,7 @@ import type { PeerAddress } from "./transport.ts";
 export interface FoundPeer extends PeerAddress {
   /** The kind of source, such as `mdns`. For operators. */
   readonly source: string;
-  /** By the monotonic clock of the source. A hint that is not repeated by then is out of date. May be infinite. */
+  /** When the hint goes out of date unless it is repeated, by the monotonic clock of the source. It may be infinite. */
   readonly expiresAtMs: number;
 }
 
@@ -28,6 +28,6 @@ export interface PeerDiscovery {
    * @throws AspenError `invalid_request` for more than `nodeAddressesMax` addresses or a malformed one
    */
   setOwnAddresses(addresses: readonly string[]): void;
-  /** `onFound` is not called after this resolves. */
+  /** Stops searching and announcing. `onFound` is not called after this resolves. */
   stop(): Promise<void>;
 }

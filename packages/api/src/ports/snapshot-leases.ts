@@ -1,6 +1,6 @@
 import type { SnapshotContents, SnapshotReader } from "./snapshot.ts";
 
-/** All leases of a snapshot by id, in pages of up to `leasesMax`. */
+/** Yields all leases of a snapshot in the order of their ids, in pages of up to `leasesMax`. */
 export async function* leasePagesOf(
   reader: SnapshotReader,
   leasesMax: number,

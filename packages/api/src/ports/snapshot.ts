@@ -27,22 +27,28 @@ export interface SnapshotContents {
   readonly revision: Revision;
   readonly logTimeMs: number;
   readonly entryCount: number;
-  /** Entries that clients see. The others belong to the cluster itself. */
+  /** The number of entries that clients can see. The other entries have system keys, which belong to the cluster. */
   readonly keyCount: number;
-  /** Keys and values. */
+  /** The total size of all keys and values. */
   readonly entryBytes: number;
-  /** Also counts the leases in the expiry index. Default: the length of `leases`. */
+  /**
+   * The number of all leases, including those of keys with a time to live in the expiry index. Default:
+   * `leases.length`.
+   */
   readonly leaseCount?: number;
-  /** By id, without those in the expiry index. */
+  /** The leases in the order of their ids, without those of keys with a time to live that are in the expiry index. */
   readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
-  /** Each blob that an entry names, once. */
+  /** The blobs that entries refer to, without duplicates. */
   readonly blobs: readonly ValueBlob[];
 }
 
 /** Reads the entries of a snapshot. Must be closed. Rejects with `AspenError` if the disk fails or the content is damaged. */
 export interface SnapshotReader {
   readonly contents: SnapshotContents;
-  /** The entries after a key, as one part of a backup (SPEC.md of `@aspenjs/protocol`). `undefined`: there are none. */
+  /**
+   * Returns the next entries after `key`, encoded as one part of a backup (see SPEC.md of `@aspenjs/protocol`), or
+   * `undefined` if there are none.
+   */
   entriesAfter(key: string): Promise<
     | {
         readonly part: Uint8Array;
@@ -52,7 +58,10 @@ export interface SnapshotReader {
       }
     | undefined
   >;
-  /** All leases with higher ids, by id. Only a backend with an expiry index needs it. */
+  /**
+   * Returns the next leases after `leaseId`, in the order of their ids. A backend needs this method only if it keeps
+   * leases in an expiry index, which `contents.leases` leaves out.
+   */
   leasesAfter?(leaseId: LeaseId, limit: number): Promise<SnapshotContents["leases"]>;
   close(): Promise<void>;
 }
@@ -62,7 +71,10 @@ export interface SnapshotSource {
   readonly meta: SnapshotMeta;
   /** Reads `length` bytes from `offset`; fewer only at the end. */
   read(offset: number, length: number): Promise<SnapshotReadOutcome>;
-  /** For backups. Only with a backend that supports them. @throws AspenError `unavailable` if a newer one has replaced it */
+  /**
+   * Opens the snapshot's entries for a backup. It is present only if the backend supports backups.
+   * @throws AspenError `unavailable` if a newer snapshot has replaced this one
+   */
   openReader?(): Promise<SnapshotReader>;
   close(): Promise<void>;
 }

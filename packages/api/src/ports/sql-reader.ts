@@ -16,7 +16,7 @@ export interface SqlReading {
   readonly signal?: AbortSignal;
 }
 
-/** The rows are read at this position. */
+/** The rows of a query, with the log index and the revision at which they were read. */
 export interface SqlReadResult extends SqlTable {
   readonly appliedIndex: LogIndex;
   readonly revision: Revision;

@@ -22,8 +22,9 @@ export type ApplyOutcome<Result> =
       readonly kind: "damaged";
       readonly fault: StorageFault;
       /**
-       * The only member of a cluster may refuse the write at `index` instead. `prepare` makes the damage final, durably. The
-       * machine then takes the batch again, with a blank entry in place of the write.
+       * Lets a cluster with only one member, which can get no snapshot, refuse the write at `index` instead. `prepare`
+       * durably records the damage as final. The machine then accepts the batch again, with a blank entry in place of
+       * the write.
        */
       readonly refusable?: { readonly index: number; prepare(): Promise<void> };
     }
@@ -34,7 +35,10 @@ export type FlushOutcome =
   | {
       readonly kind: "flushed";
       readonly durable: LogId;
-      /** A flush now would be expensive. The machine flushes by itself before the log grows too long. */
+      /**
+       * The machine has put off a full flush, because it would be expensive now. It flushes by itself before the log
+       * grows too long.
+       */
       readonly isFlushPostponed?: true;
     }
   | { readonly kind: "fault"; readonly fault: StorageFault };
@@ -56,7 +60,9 @@ export interface StateMachine<Result> {
    * write of the log was refused, so no other replica may apply this log.
    */
   readonly damage?: (StorageFault & { readonly isFinal?: true }) | undefined;
-  /** The machine has ended by itself, perhaps between two calls. Every later call gets this fault. */
+  /**
+   * The fault with which the machine has stopped by itself, possibly between two calls. Every later call returns it.
+   */
   readonly fault?: StorageFault | undefined;
   apply(entries: readonly LogEntry[]): Promise<ApplyOutcome<Result>>;
   /**
@@ -72,8 +78,8 @@ export interface StateMachine<Result> {
   /** Writes a durable snapshot of the current state, concurrently with `apply`. Replaces the latest one. */
   takeSnapshot(): Promise<TakeSnapshotOutcome>;
   /**
-   * An installed snapshot becomes the latest before it replaces the state, so that a restart in between still finds the
-   * snapshot that the state came from.
+   * The metadata of the latest snapshot. An installed snapshot becomes the latest before it replaces the state, so that
+   * a restart in between still finds the snapshot that the state came from.
    */
   readonly latestSnapshot: SnapshotMeta | undefined;
   /** The latest snapshot's bytes; `undefined` when there is none. */

@@ -18,7 +18,7 @@ export type SendOutcome = "queued" | "not_connected" | "overloaded";
 export interface RequestOptions {
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
-  /** The request leaves at once, and not with the other frames of this turn of the event loop. @internal */
+  /** Sends the request at once, instead of together with the other frames of this turn of the event loop. @internal */
   readonly isUrgent?: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface IncomingRequest {
 /** An ordered, flow-controlled stream of chunks in both directions. The chunks that arrive belong to the reader. */
 export interface TransportStream extends AsyncIterable<Uint8Array> {
   readonly peerId: PeerId;
-  /** Sent by the peer that opened the stream. */
+  /** The bytes that the side that opened the stream passed to `openStream`. */
   readonly header: Uint8Array;
   /** Resolves when the peer has room for the chunk, which bounds the memory on both sides. The caller may then reuse its bytes. */
   write(chunk: Uint8Array): Promise<void>;
@@ -50,7 +50,10 @@ export interface ProtocolHandlers {
    * body belongs to the handler. Must not throw.
    */
   readonly onMessage?: (peerId: PeerId, body: Uint8Array) => void;
-  /** An `AspenError` is sent back with its code and details. Any other error is logged here and sent as `internal`. */
+  /**
+   * Answers a request. An `AspenError` that it throws is sent back with its code and details. Any other error is logged
+   * on this node and sent as `internal`.
+   */
   readonly onRequest?: (request: IncomingRequest) => Promise<Uint8Array>;
   readonly onStream?: (stream: TransportStream) => Promise<void>;
 }
@@ -78,7 +81,7 @@ export interface Transport {
   start(): Promise<void>;
   /** Rejects pending calls with `shutting_down` and closes all connections. */
   stop(): Promise<void>;
-  /** Must be called before `start`, once for each protocol. */
+  /** Registers the handlers of a protocol. It must be called before `start`, once for each protocol. */
   handle(protocol: string, handlers: ProtocolHandlers): void;
   /** Dials an address and returns the peer that answers. Reuses an open connection to it. */
   connect(address: string, options: RequestOptions): Promise<PeerId>;
@@ -94,7 +97,7 @@ export interface Transport {
   /** Whether the session with a peer passes through a relay at this moment. `undefined` without a session. */
   linkTo?(peerId: PeerId): "direct" | "relayed" | undefined;
   onPeerEvent(listener: (event: PeerEvent) => void): () => void;
-  /** Never waits. Drops the message if its queue is full; the outcome says so. */
+  /** Queues a message without waiting. If the queue is full, the message is dropped and the outcome says so. */
   send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome;
   /**
    * Sends bulk data: one message, in pieces. Bulk messages keep their order among themselves, and the other messages of

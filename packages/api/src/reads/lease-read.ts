@@ -14,7 +14,7 @@ export interface GetLeaseResult extends ReadLabel {
   readonly lease: LeaseStatus | undefined;
   /** The number of all keys that are bound to the lease. */
   readonly keyCount: number;
-  /** The first of these keys in key order, at most 4 MiB. */
+  /** The first keys that are bound to the lease, in key order, with at most 4 MiB together. */
   readonly keys: readonly string[];
 }
 
@@ -22,7 +22,9 @@ export interface GetLeaseResult extends ReadLabel {
 export interface ListLeasesRequest extends ReadOptions {
   /** Lists leases with higher ids only. For the next page: the last id of the page before. Default 0. */
   readonly after?: LeaseId;
-  /** Default 1,000, at most 10,000. With 0, `isTruncated` says whether there is any lease. */
+  /**
+   * The most leases to return. Default 1,000, at most 10,000. With 0, `isTruncated` says whether there is any lease.
+   */
   readonly limit?: number;
 }
 

@@ -57,7 +57,7 @@ export function assertReadEntries(entries: readonly (KeyValueEntry | undefined)[
   });
 }
 
-/** Checks the lease id behind which a page of leases starts. @throws AspenError `invalid_request` */
+/** Checks the lease id after which a page of leases starts. @throws AspenError `invalid_request` */
 export function assertLeasePosition(after: LeaseId): void {
   if (Number.isSafeInteger(after) && after >= 0) return;
   throw new AspenError("invalid_request", "leases are listed after a lease id, or after 0 for all");

@@ -3,6 +3,7 @@ import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
 import type { LogIndex } from "../log/log-id.ts";
 
 /**
+ * The consistency levels of a read:
  * - `linearizable`: sees every write that was acknowledged before the call (default)
  * - `lease`: the same, as long as clocks drift less than the configured bound; without leader leases as `linearizable`
  * - `stale`: sees what the answering node has applied
@@ -26,7 +27,7 @@ export interface ReadOptions {
   readonly fallback?: ReadFallback;
 }
 
-/** The consistency and the position of a result. */
+/** Says with which consistency a result was read, and at which log index and revision. */
 export interface ReadLabel {
   readonly consistency: ReadConsistency;
   /** The node's applied log index when it answered. */
@@ -36,7 +37,9 @@ export interface ReadLabel {
 }
 
 export interface ValueOptions {
-  /** Names large values by `blob` alone, and leaves their `value` empty. Default: the content is returned. */
+  /**
+   * Returns only the `blob` reference of a large value, and leaves its `value` empty. Default: the content is returned.
+   */
   readonly omitLargeValues?: boolean;
 }
 
@@ -53,7 +56,7 @@ export interface GetResult extends ReadLabel {
 
 /** Asks for several keys, which are all read at the same revision. */
 export interface GetMultiRequest extends ReadOptions, ValueOptions {
-  /** 1 to 1,000. */
+  /** The keys to read: at least 1 and at most 1,000. */
   readonly keys: readonly string[];
 }
 
@@ -69,7 +72,7 @@ export interface GetMultiResult extends ReadLabel {
 /** A scan as a state machine gets it, with defaults filled in and the continuation decoded. */
 export interface ScanQuery {
   readonly range: KeyRange;
-  /** 0 only counts. */
+  /** The most entries to return. With 0, the scan only counts the keys. */
   readonly limit: number;
   readonly reverse: boolean;
   readonly keysOnly: boolean;
@@ -80,7 +83,10 @@ export interface ScanQuery {
 /** The entries that one scan returns, in the order of the scan. */
 export interface ScanPage {
   readonly entries: readonly KeyValueEntry[];
-  /** With `limit: 0`, the number of keys from the start of this page to the end of the range; else of `entries`. */
+  /**
+   * The number of `entries`. With `limit: 0`, it is the number of keys from the start of this page to the end of the
+   * range.
+   */
   readonly count: number;
   /** More keys follow: the page reached its limit of entries or bytes. */
   readonly isTruncated: boolean;
@@ -89,17 +95,17 @@ export interface ScanPage {
 /** Asks for one page of the entries in a range of keys. */
 export interface ScanRequest extends ReadOptions {
   readonly range: KeyRange;
-  /** Default 1,000, at most 10,000. 0 only counts. */
+  /** The most entries to return. Default 1,000, at most 10,000. With 0, the scan only counts the keys. */
   readonly limit?: number;
   readonly reverse?: boolean;
   /** Returns entries with empty values. */
   readonly keysOnly?: boolean;
-  /** Opaque, from an earlier result. */
+  /** The `continuation` of the previous page, to get the next one. Its content is opaque. */
   readonly continuation?: string;
 }
 
 /** One page of a scan. Pass its `continuation` to the next request to get the next page. */
 export interface ScanResult extends ReadLabel, ScanPage {
-  /** Present when the page is truncated. */
+  /** The token with which to ask for the next page. It is present only if this page is truncated. */
   readonly continuation?: string | undefined;
 }

@@ -17,15 +17,15 @@ export type SqlParameter = SqlCell | boolean;
  * - `leases(lease_id, ttl_ms, deadline_ms, key_count)`, where `deadline_ms` is a log time
  */
 export interface SqlQueryRequest {
-  /** Default: `linearizable`. */
+  /** How current the queried state must be. Default: `linearizable`. */
   readonly consistency?: ReadConsistency;
-  /** At most 64 KiB of UTF-8. */
+  /** The statement, with at most 64 KiB of UTF-8. */
   readonly sql: string;
   /** One value for each `?` of the statement, at most 100. */
   readonly parameters?: readonly SqlParameter[];
 }
 
-/** All rows are read at one revision. */
+/** The columns and rows that a query returns. All rows are read at one revision. */
 export interface SqlTable {
   readonly columns: readonly string[];
   /** Each row has one cell for every column. */
@@ -38,7 +38,7 @@ export interface SqlQueryResult extends ReadLabel, SqlTable {}
 /** Read-only SQL queries over the state. */
 export interface SqlStore {
   /**
-   * The deadline is 5 s by default, and at most 30 s.
+   * Runs one read-only query. The deadline is 5 s by default, and at most 30 s.
    * @throws AspenError `invalid_request` when the statement is not allowed, `batch_too_large` when the result has more
    * than 10,000 rows, 4 MiB or too many cells, `timeout` when the query was interrupted, `resource_exhausted` when it
    * needs too much memory or too many queries run at once, `unsupported` when the node's state machine has no SQL

@@ -2,7 +2,10 @@ import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import type { AcceptanceCase } from "./acceptance-case.ts";
 
-/** No other client may write to the store while a case runs. The cases do not change existing keys and leases. */
+/**
+ * The store that the acceptance cases test. No other client may write to the store while a case runs. The cases do not
+ * change existing keys and leases.
+ */
 export interface KeyValueStoreSubject {
   readonly store: KeyValueStore;
   /** Bytes that the store adds in front of every key, as a namespace does. They count towards limits. Default 0. */
@@ -23,8 +26,8 @@ interface CaseContext {
   readonly subject: KeyValueStoreSubject;
   readonly store: KeyValueStore;
   /**
-   * No earlier case has used it, in this run or another. It contains the current revision, and every case that leaves keys
-   * in the store has taken a revision.
+   * A key prefix that no earlier case has used, in this run or another. It is unique because it contains the current
+   * revision, which every case that leaves keys in the store has raised.
    */
   readonly prefix: string;
   /** A key with this prefix. */
@@ -42,7 +45,9 @@ export function test(name: string, body: (context: CaseContext) => Promise<void>
   return { name, run };
 }
 
-/** The bytes of an ASCII prefix that count towards the limit of keys. */
+/**
+ * Returns how many bytes an ASCII prefix counts towards the key size limit, including the prefix that the store adds.
+ */
 export function countedLength({ keyPrefixBytes = 0 }: KeyValueStoreSubject, prefix: string): number {
   return keyPrefixBytes + prefix.length;
 }
@@ -55,7 +60,7 @@ export async function setAll({ store }: Pick<KeyValueStoreSubject, "store">, key
   await store.write({ kind: "setMulti", pairs: keys.map((key) => ({ key, value: bytes(`value of ${key}`) })) });
 }
 
-/** One line for each entry. Keeps the message of a failed comparison short when a faulty store returns megabytes. */
+/** Describes each entry in one line, so that a failed comparison stays short when a faulty store returns megabytes. */
 export function described(entries: readonly (KeyValueEntry | undefined)[]): string[] {
   return entries.map((entry) => {
     if (entry === undefined) return "nothing";
@@ -70,7 +75,7 @@ export function keysOf(entries: readonly KeyValueEntry[]): string[] {
   return entries.map((entry) => entry.key);
 }
 
-/** The keys that exist. */
+/** Returns those of the given keys that exist in the store. */
 export async function presentKeys(
   { store }: Pick<KeyValueStoreSubject, "store">,
   keys: readonly string[],

@@ -62,7 +62,10 @@ async function* currentPages(
   } while (continuation !== undefined);
 }
 
-/** Yields all entries of a scan over all its pages. `scanPages` also returns the labels. */
+/**
+ * Yields all entries of a scan over all its pages. Use `scanPages` to get the revision and consistency of each page
+ * too.
+ */
 export async function* scanAll(
   store: KeyValueStore,
   request: ScanAllRequest,

@@ -10,7 +10,7 @@ import type { ShortForms } from "./short-forms/short-forms.ts";
 import { withCodec, type TypedStore } from "./typed-store.ts";
 import { ValueCoder } from "./value-coder.ts";
 
-/** Keys with text values, and views of the same keys with values of other types. Clients and namespaces are one. */
+/** Keys with text values, and views of the same keys with other value types. Clients and namespaces implement it. */
 export interface TextStore extends ShortForms<string> {
   /** The same keys with JSON values, of a type that nothing checks when they are read. */
   json<Value = JsonValue>(): TypedStore<Value>;
@@ -24,7 +24,7 @@ export interface TextStore extends ShortForms<string> {
   withCodec<Value>(codec: Codec<Value>): TypedStore<Value>;
 }
 
-/** The base of clients and namespaces. */
+/** The base class of clients and namespaces, which gives them the calls with text values and the typed views. */
 export abstract class TextCalls extends ShortCalls<string> implements TextStore {
   static {
     limitArguments(this.prototype as Omit<TextCalls, keyof ShortCalls<string>>, {}, { json: 1, withCodec: 1 });

@@ -30,7 +30,7 @@ export interface TypedPutRequest<Value> extends Omit<SetCommand, "kind" | "value
   readonly value: Value;
 }
 
-/** Values are compared in their encoded form. */
+/** The state of the key that a typed compare-and-swap requires. Values are compared in their encoded form. */
 export type TypedExpected<Value> =
   | Exclude<Expected, { readonly kind: "value" }>
   | { readonly kind: "value"; readonly value: Value };
@@ -46,7 +46,10 @@ export interface TypedCompareAndDeleteRequest<Value> extends Omit<CompareAndDele
   readonly expected: TypedExpected<Value>;
 }
 
-/** Without `keysOnly`, because entries without values do not have the type. Scan the untyped store for keys alone. */
+/**
+ * A {@link ScanRequest} without `keysOnly`, because empty values could not be decoded. Scan the untyped store for keys
+ * alone.
+ */
 export type TypedScanRequest = Omit<ScanRequest, "keysOnly">;
 /** A {@link ScanAllRequest} without `keysOnly`, because empty values could not be decoded. */
 export type TypedScanAllRequest = Omit<ScanAllRequest, "keysOnly">;

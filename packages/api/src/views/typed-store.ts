@@ -96,7 +96,7 @@ export interface TypedStore<Value> extends ShortForms<Value> {
    * not exist.
    */
   compareAndSwap(key: string, expected: Value | undefined, value: Value, options?: PutOptions): Promise<boolean>;
-  /** Can also expect a revision, and returns the current entry after a conflict. */
+  /** Sets the key only if it has the expected value or revision, and returns the current entry after a conflict. */
   compareAndSwap(request: TypedCompareAndSwapRequest<Value>, options?: CallOptions): Promise<TypedCompareResult<Value>>;
   compareAndDelete(
     request: TypedCompareAndDeleteRequest<Value>,
@@ -298,7 +298,9 @@ function applied({ revision }: { readonly revision: Revision }): ErrorDetails {
   return { outcome: "applied", revision };
 }
 
-/** For callers without type checks: the codec would take an omitted value for an empty one. */
+/**
+ * Refuses `keysOnly` from callers without type checks, because the codec would decode the omitted values as empty ones.
+ */
 function assertHasValues(request: ScanRequest | ScanAllRequest): void {
   if (request.keysOnly !== true) return;
   throw new AspenError("invalid_request", "a typed scan needs values; scan the untyped store for keys alone");

@@ -5,19 +5,22 @@ import * as is from "../arguments/shapes.ts";
 import { signature } from "../arguments/signature.ts";
 import { READ_FIELDS, requestSignature, SCAN_FIELDS, SCAN_TOPICS } from "../arguments/store-signatures.ts";
 
-/** A codec may be a class with static methods. */
+/** This checks only the methods and not the type, because a codec may be a class with static methods. */
 const codec = is.where("a codec, with encode and decode", (value) => {
   const { encode, decode } = (value ?? {}) as is.Fields;
   return typeof encode === "function" && typeof decode === "function";
 });
 
-/** A program's own store may have only the methods that it needs. A client has them too, but for text. */
+/**
+ * Accepts any object as a store, because a program's own store may have only the methods that it needs. Only a client
+ * or typed view that is passed in place of its `.store` is refused.
+ */
 const store: is.Shape = (value) => {
   if (!is.isFields(value)) return is.mismatch("a store", value);
   return "store" in value && "update" in value && !("write" in value) ? " must be a store: pass its .store" : undefined;
 };
 
-/** A schema may be a function, as those of ArkType are. */
+/** This checks only the `~standard` member, because a schema may be a function, as in ArkType. */
 const schema = is.where("a Standard Schema", (value) => {
   const standard = (value as { readonly "~standard"?: unknown } | null)?.["~standard"];
   return is.isFields(standard) && typeof standard["validate"] === "function";

@@ -21,8 +21,8 @@ import { VIEW_SIGNATURES } from "./view-signatures.ts";
 const NO_BYTES = new Uint8Array();
 
 /**
- * Any store with the streams of a client's store, so that programs can be tested without a cluster. Values pass through
- * memory, and are as large as the store takes them.
+ * Adds `putStream` and `getStream` to any store, so that programs can be tested without a cluster. Values pass through
+ * memory, and the store's own size limit applies.
  */
 export function withStreams(store: KeyValueStore): LargeValueStore {
   VIEW_SIGNATURES.store(store);
@@ -86,7 +86,7 @@ async function collect(source: ValueSource): Promise<Uint8Array> {
   const pieces: Uint8Array[] = [];
   for await (const piece of source) {
     if (!(piece instanceof Uint8Array)) throw new AspenError("invalid_request", "a source yields Uint8Arrays");
-    // The source may use its memory again.
+    // The piece is copied, because the source may reuse its buffer.
     pieces.push(new Uint8Array(piece));
   }
   return concatBytes(pieces);

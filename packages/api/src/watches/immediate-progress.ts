@@ -4,7 +4,10 @@ import { compareKeys } from "../entries/key.ts";
 import { limits } from "../limits.ts";
 import type { WatchFilter, WatchRequest } from "./watch.ts";
 
-/** A symbol, so that views pass it on with the request and other stores overlook it. */
+/**
+ * Marks a watch request that wants progress notices at once. It is a symbol, so that views pass it on with the request
+ * and stores that do not know it ignore it.
+ */
 const IMMEDIATE_PROGRESS = Symbol.for("@aspenjs/api/promptProgress");
 
 /**
@@ -21,8 +24,9 @@ export function wantsImmediateProgress(request: WatchRequest): boolean {
 }
 
 /**
- * A node answers a watch of an empty range with a progress notice for all watches of the client. Otherwise it sends one
- * each second. The empty range lies within the given one, so that the same ticket allows it.
+ * Returns a watch request for an empty range, which a node answers with an immediate progress notice for all watches of
+ * the client, instead of the regular one each second. The empty range lies within the given one, so that the same
+ * ticket allows it.
  */
 export function progressRequest(within: KeyRange): WatchRequest {
   const start = within.kind === "prefix" ? within.prefix : within.start;

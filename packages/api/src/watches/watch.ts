@@ -48,7 +48,7 @@ export type WatchBatch = RevisionChanges;
  */
 export interface Watch extends AsyncIterable<WatchBatch, undefined>, AsyncDisposable {
   readonly fromRevision: Revision;
-  /** Drops batches that were not read yet. May be called again. */
+  /** Ends the watch and drops batches that were not read yet. It may be called more than once. */
   close(): Promise<void>;
 }
 

@@ -1,6 +1,6 @@
 /**
- * What the layers above do with a command or result of any kind. All of it follows from `definitions.ts`. Every put
- * passes here several times, so a `set` takes shortcuts that have the same outcome.
+ * Generic operations on a command or result of any kind, all derived from the tables in `definitions.ts`. Every put
+ * passes through here several times, so a `set` has shortcuts with the same outcome.
  */
 import { assert } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
@@ -21,14 +21,14 @@ export function addsData(command: WriteCommand): boolean {
   return commandDefinition(command).addsData(command);
 }
 
-/** The command with the fields that the map replaces; the same object if there are none. */
+/** Returns the command with the fields that `map` replaces, or the same object if it replaces none. */
 export function mapCommand(command: WriteCommand, map: FieldMap): WriteCommand {
   const mapped = commandFields(command, map, "");
   assert(mapped !== HIDDEN, "only a filter hides fields");
   return mapped;
 }
 
-/** As `mapCommand`, for a result. */
+/** Returns the result with the fields that `map` replaces, or the same object if it replaces none. */
 export function mapResult(result: WriteResult, map: FieldMap): WriteResult {
   if (result.kind === "set" && result.previous === undefined) return result;
   const mapped = resultFields(result, map, "");
@@ -75,7 +75,7 @@ export function filterCommand(
   return visible === command || namesKeys(visible) ? visible : undefined;
 }
 
-/** Whether the command names any key or range. Those about leases do not. */
+/** Whether the command names any key or range. Commands that grant or revoke a lease do not. */
 export function namesKeys(command: WriteCommand): boolean {
   const { keys, ranges } = reachOfWrite(command);
   return keys.length + ranges.length > 0;
@@ -90,7 +90,10 @@ export function visitCommandValues(
   else mapCommand(command, valueVisitor(visit));
 }
 
-/** A function of its own, because a closure in the caller would allocate on every call. */
+/**
+ * This is a separate function, because a closure in `visitCommandValues` would allocate on every call, even for a
+ * `set`.
+ */
 function valueVisitor(visit: (value: Uint8Array, use: ValueUse, key: string) => void): FieldMap {
   return {
     value: (value, use, key) => {
@@ -100,7 +103,7 @@ function valueVisitor(visit: (value: Uint8Array, use: ValueUse, key: string) => 
   };
 }
 
-/** The command with other values. */
+/** Returns the command with each value replaced by the result of `map`. */
 export function mapCommandValues(command: WriteCommand, map: (value: Uint8Array) => Uint8Array): WriteCommand {
   return mapCommand(command, { value: (value) => map(value) });
 }

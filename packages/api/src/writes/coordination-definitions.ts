@@ -1,4 +1,7 @@
-/** The definitions of `append`, `move` and `add`. A prefix has the role of a key: what reaches it reaches all behind it. */
+/**
+ * The definitions of the steps `append`, `move` and `add`. Their prefixes are checked like keys, because a ticket or
+ * namespace that covers a prefix also covers every key that starts with it.
+ */
 import { AspenError } from "@aspenjs/runtime";
 import { assertUserKey, utf8ByteLength } from "../entries/key.ts";
 import { assertValue } from "../entries/value-validation.ts";
@@ -42,7 +45,7 @@ export const MOVE: Definition<MoveStep> = {
     }
   },
   scope: { from: is.readKey, to: is.readKey },
-  // It adds no key and no value. Nodes count separately by how much it makes keys longer.
+  // A move adds no key and no value. Nodes account separately for the bytes by which it makes keys longer.
   addsData: () => false,
 };
 
@@ -57,7 +60,9 @@ export const ADD: Definition<AddStep> = {
   addsData: () => true,
 };
 
-/** A move between such prefixes could overwrite a key that it has yet to move. */
+/**
+ * Whether one prefix starts with the other. A move between such prefixes could overwrite a key that it has yet to move.
+ */
 export function arePrefixesNested(from: string, to: string): boolean {
   return from.startsWith(to) || to.startsWith(from);
 }

@@ -9,12 +9,12 @@ import type { LeaseId } from "../leases/lease.ts";
  */
 export interface AppendStep {
   readonly kind: "append";
-  /** Must not be empty. */
+  /** The start of the new key. It must not be empty. */
   readonly prefix: string;
   readonly value: Uint8Array;
-  /** Default 0, at most ten years. */
+  /** How long after the current log time the key is due. Default 0, at most ten years. */
   readonly delayMs?: number;
-  /** In place of `delayMs`: a date by the clocks of the cluster. One in the past means now. */
+  /** When the key is due, as a date by the cluster's clocks, in place of `delayMs`. A date in the past means now. */
   readonly dueAt?: Date | number;
   readonly leaseId?: LeaseId;
 }
@@ -27,15 +27,15 @@ export interface AppendStep {
  */
 export interface MoveStep {
   readonly kind: "move";
-  /** Must not be empty. Neither prefix may start with the other. */
+  /** The prefix of the keys to take. It must not be empty, and neither `from` nor `to` may start with the other. */
   readonly from: string;
   readonly to?: string;
-  /** At most 10,000. With 0, the step only tells the time. */
+  /** The most keys to take, up to 10,000. With 0, the step takes none and only reports the times in its result. */
   readonly limit: number;
   /**
-   * A key that ends with a stamp whose time has not come ends its line: the step skips it and all later keys that sort
-   * before its prefix followed by `{`, and goes on behind them. So keep no other keys under a prefix to which you
-   * append, since the step may skip them too.
+   * Takes only keys that are due. At a key whose stamp (see {@link AppendStep}) lies in the future, the step skips that
+   * key and the rest of its prefix, up to the prefix followed by `{`, and continues after that. So keep no other keys
+   * under a prefix to which you append, because the step may skip them too.
    */
   readonly isDueOnly?: boolean;
   /** Returns entries with empty values. */
@@ -50,7 +50,7 @@ export interface MoveStep {
 export interface AddStep {
   readonly kind: "add";
   readonly key: string;
-  /** A safe integer. It may be negative. */
+  /** The safe integer to add, which may be negative. */
   readonly amount: number;
   readonly min?: number;
   readonly max?: number;
@@ -72,7 +72,7 @@ export interface MoveResult {
   readonly kind: "move";
   /** The entries under their new keys, or as they were deleted. */
   readonly entries: readonly KeyValueEntry[];
-  /** More keys could have been taken. */
+  /** Whether more keys qualified than the step has taken. */
   readonly isTruncated: boolean;
   readonly logTimeMs: number;
   /** With `isDueOnly`: the earliest log time at which one of the keys that the step has passed over is due. */

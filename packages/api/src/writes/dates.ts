@@ -8,10 +8,13 @@ import type { WriteCommand } from "./write-command.ts";
 
 type Item = WriteCommand | TransactionOperation;
 
-/** As milliseconds this is in 1973, and as seconds beyond the year 5000. */
+/**
+ * Smaller dates are probably seconds given by mistake: this number is in 1973 as milliseconds, and after the year 5000
+ * as seconds.
+ */
 const SECONDS_MAX = 1e11;
 
-/** Also for a `Date` of another realm, as under Jest. */
+/** Whether the value is a number or a `Date`, including a `Date` of another realm, as under Jest. */
 export function isDate(value: unknown): boolean {
   return typeof value === "number" || Object.prototype.toString.call(value) === "[object Date]";
 }
@@ -25,7 +28,10 @@ export function epochMsOf(name: string, date: Date | number): number {
   return epochMs;
 }
 
-/** @returns a negative number for the past @throws AspenError `invalid_request` */
+/**
+ * @returns the milliseconds from `nowMs` to the date, which are negative for the past
+ * @throws AspenError `invalid_request`
+ */
 export function durationUntil(name: string, date: Date | number, nowMs: number): number {
   const epochMs = epochMsOf(name, date);
   const durationMs = Math.ceil(epochMs - nowMs);

@@ -1,7 +1,7 @@
 /**
  * One definition for each command, transaction step, compare and result. A kind without a complete definition does not
- * compile, and one that is unknown at run time is refused. The bytes of each are in a table of `@aspenjs/protocol`, and
- * its effect is in one of `@aspenjs/kv-rules`.
+ * compile, and one that is unknown at run time is refused. Similar tables define the encoding of each kind in
+ * `@aspenjs/protocol`, and its effect in `@aspenjs/kv-rules`.
  */
 import { invalid } from "../arguments/invalid.ts";
 import { unreachable } from "@aspenjs/runtime/internal";
@@ -46,7 +46,7 @@ export const resultFields = is.oneOf<WriteResult>((result) => entryOf(RESULTS, r
 const branchFields = is.listOf(is.oneOf<TransactionOperation>(stepDefinition));
 const expectedFields = is.objectOf<Expected>({ value: is.comparedValue });
 
-// These three are commands, and steps of a transaction too.
+// `set`, `delete` and `deleteRange` are both commands and steps of a transaction.
 const SET: Definition<SetCommand> = {
   validate: (set) => {
     assertPair(set);
@@ -65,7 +65,7 @@ const DELETE_RANGE: Definition<DeleteRangeCommand> = {
   scope: { range: is.changedRange },
   addsData: () => false,
 };
-/** A transaction is a step of a transaction too. */
+/** The definition of a transaction, which is both a command and, when nested, a step. */
 const BRANCHES: Definition<TransactionCommand> = {
   validate: assertBranches,
   scope: {
@@ -206,7 +206,10 @@ const STEP_RESULTS: Scopes<ByTag<OperationResult, "kind">> = {
   add: { scope: {} },
 };
 
-/** The entry of a table with one for each kind. Any other name, such as "constructor", fails an assertion. */
+/**
+ * Looks up a kind in a table that has an entry for each kind. Any other name, such as "constructor", fails an
+ * assertion.
+ */
 export function entryOf<Table extends object, Name extends keyof Table>(table: Table, name: Name): Table[Name] {
   return Object.hasOwn(table, name) ? table[name] : unreachable(name as never);
 }
@@ -236,8 +239,8 @@ export function transactionByteLength(transaction: TransactionCommand): number {
 }
 
 /**
- * Whether two of the branch's own `set` and delete steps change one key, which is taken for a mistake. Other steps may
- * change a key again; watches then report what all changes make together.
+ * Whether two `set`, `delete` or `deleteRange` steps directly in the branch change the same key, which is treated as a
+ * mistake. Other steps may change a key again; watches then report the combined effect.
  */
 export function changesKeyTwice(branch: readonly TransactionOperation[]): boolean {
   const own = branch.filter(({ kind }) => kind === "set" || kind === "delete" || kind === "deleteRange");

@@ -1,4 +1,4 @@
-/** Commands in words, for a listing of the log. This is apart from their definitions, which every page contains. */
+/** Describes commands in words, for a listing of the log. It is a separate file to keep it out of browser bundles. */
 import { unreachable } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
 import type { Compare, RangeCompare, TransactionOperation } from "./transaction.ts";

@@ -1,4 +1,4 @@
-/** The measures of a command that follow from its scope. */
+/** Computes the size of a command and finds keys that it changes twice, by visiting its keys, ranges and values. */
 import { firstWhere } from "@aspenjs/runtime/internal";
 import type { KeyRange } from "../entries/key-range.ts";
 import { compareKeys, utf8ByteLength } from "../entries/key.ts";
@@ -31,8 +31,8 @@ export function hasRepeatedChange<Item>(fields: Field<Item>, item: Item): boolea
 }
 
 /**
- * Whether the range holds any of the sorted keys. Only the first key at or behind the start needs a look, which a
- * binary search finds: a valid transaction may have hundreds of long keys and as many ranges.
+ * Whether the range contains any of the sorted keys. It uses a binary search for the first key at or after the range's
+ * start, because a valid transaction may have hundreds of long keys and as many ranges.
  */
 function reaches(range: KeyRange, sorted: readonly string[]): boolean {
   const start = range.kind === "prefix" ? range.prefix : range.start;

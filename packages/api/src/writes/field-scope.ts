@@ -1,6 +1,7 @@
 /**
- * What the fields of a command or result are: keys, ranges, values, leases or entries. Ticket checks, namespaces, log
- * filters and large values all work from this, so they cannot disagree about the keys of a command.
+ * Describes which fields of a command or result are keys, ranges, values, leases or entries. This description is the
+ * command's "scope". Ticket checks, namespaces, log filters and large values all use it, so they cannot disagree about
+ * the keys of a command.
  */
 import type { KeyRange } from "../entries/key-range.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
@@ -9,10 +10,13 @@ import type { LeaseId } from "../leases/lease.ts";
 /** A value that a command writes, or only compares with the current one. */
 export type ValueUse = "stored" | "compared";
 
-/** In place of a key or range, it removes the list item or the command that has the field. */
+/** A `FieldMap` returns this instead of a key or range to remove the list item or command that contains the field. */
 export const HIDDEN: unique symbol = Symbol("hidden");
 
-/** Each function gets the fields of one type. It returns a replacement, or `undefined` to keep the field. */
+/**
+ * A visitor for the fields of a command, with a function for each kind of field. Each returns a replacement, or
+ * `undefined` to keep the field.
+ */
 export interface FieldMap<Hidden = never> {
   key?(key: string, isChanged: boolean): string | Hidden | undefined;
   range?(range: KeyRange, isChanged: boolean): KeyRange | Hidden | undefined;
@@ -24,10 +28,13 @@ export interface FieldMap<Hidden = never> {
 
 export type HidingMap = FieldMap<typeof HIDDEN>;
 
-/** Passes a field to the map. It returns the same object if nothing in it is replaced. */
+/** Applies a `FieldMap` to one field. It returns the same object if nothing in the field is replaced. */
 export type Field<Type> = (field: Type, map: HidingMap, key: string) => Type | typeof HIDDEN;
 
-/** Numbers, flags and enumerations cannot name anything, except for the number of a lease. */
+/**
+ * Keeps a field's name if a scope must describe the field. Numbers, flags and enumerations need no description, except
+ * `leaseId`.
+ */
 type ScopedName<Item, Name extends keyof Item> = Name extends "leaseId"
   ? Name
   : string extends Item[Name]
@@ -67,18 +74,22 @@ export function objectOf<Item extends object>(scope: NoInfer<Scope<Item>>): Fiel
   return (item, map, key) => mapFields(item, scope, map, key);
 }
 
-/** An object whose scope depends on its kind. */
+/** Describes a field that is a union, whose scope depends on the kind of the object. */
 export function oneOf<Item extends object>(definitionOf: (item: Item) => { readonly scope: object }): Field<Item> {
   return (item, map, key) => mapFields(item, definitionOf(item).scope, map, key);
 }
 
-/** Copies nothing unless a field is replaced. `Scope` has checked the types that are dropped here. */
+/**
+ * Applies the map to each field in the scope, and copies the item only if a field is replaced. The casts are safe
+ * because `Scope` has checked the types.
+ */
 function mapFields<Item>(item: Item, scope: object, map: HidingMap, outerKey: string): Item | typeof HIDDEN {
   const fields = item as Readonly<Record<string, unknown>>;
   const roles = scope as Readonly<Record<string, Field<unknown>>>;
   const key = typeof fields["key"] === "string" ? fields["key"] : outerKey;
   let copy: Record<string, unknown> | undefined;
-  // With `for…in`, V8 13 compiles this function and discards the code without end when an item has the shape of its scope.
+  // This avoids `for…in`, with which V8 13 optimizes and deoptimizes this function endlessly when an item has the same
+  // object shape as its scope.
   for (const name of Object.keys(roles)) {
     const field = fields[name];
     const mapped = field === undefined ? field : roles[name]?.(field, map, key);

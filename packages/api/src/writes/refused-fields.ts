@@ -1,12 +1,16 @@
 /**
- * Makes the compiler refuse fields that a command would ignore. It looks for unknown fields neither in the argument of a
- * generic call nor in a variable, so the common mistakes are named here. The types of the commands stay free of them.
+ * Makes the compiler refuse fields that a command would ignore. TypeScript reports unknown fields neither in the
+ * argument of a generic call nor in a variable, so the common mistakes are listed here, apart from the types of the
+ * commands.
  */
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { TransactionCommand, TransactionOperation } from "./transaction.ts";
 import type { WriteCommand } from "./write-command.ts";
 
-/** The compiler's message shows the reason, as the type that the field should have had. */
+/**
+ * Forbids the named fields by giving them the reason as their type, so that the compiler's error message shows the
+ * reason.
+ */
 type Refuse<Name extends string, Reason extends string> = { readonly [Field in Name]?: Reason | undefined };
 
 type Misspelled = Refuse<

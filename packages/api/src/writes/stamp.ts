@@ -1,4 +1,7 @@
-/** The end of a key that an `append` step creates. It is stored, so its form never changes. */
+/**
+ * The time, revision and position that an `append` step encodes at the end of its key. Keys are stored, so the format
+ * never changes.
+ */
 import type { Revision } from "../entries/key-value-entry.ts";
 
 export interface Stamp {
@@ -14,7 +17,7 @@ const TIME_LENGTH = 9;
 const REVISION_LENGTH = 11;
 const POSITION_LENGTH = 2;
 export const STAMP_LENGTH = TIME_LENGTH + REVISION_LENGTH + POSITION_LENGTH;
-/** Sorts behind every stamp. */
+/** A character that sorts after every stamp, because stamps consist of digits and lower-case letters. */
 export const BEHIND_STAMPS = "{";
 const DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
 const ZERO = 0x30;
@@ -22,7 +25,10 @@ const NINE = 0x39;
 const LETTER_A = 0x61;
 const LETTER_Z = 0x7a;
 
-/** The keys that one command appends mostly differ in their positions only. */
+/**
+ * Caches the last formatted time and revision, because the keys that one command appends mostly differ only in
+ * position.
+ */
 let last = { dueMs: -1, revision: -1, text: "" };
 
 export function formatStamp({ dueMs, revision, position }: Stamp): string {
@@ -32,7 +38,7 @@ export function formatStamp({ dueMs, revision, position }: Stamp): string {
   return last.text + DIGITS.charAt(Math.floor(position / RADIX)) + DIGITS.charAt(position % RADIX);
 }
 
-/** The stamp with which the key ends, if it does. */
+/** Parses the stamp at the end of a key. Returns `undefined` if the key does not end with one. */
 export function stampOf(key: string): Stamp | undefined {
   const start = key.length - STAMP_LENGTH;
   const dueMs = numberAt(key, start, TIME_LENGTH);
@@ -41,7 +47,7 @@ export function stampOf(key: string): Stamp | undefined {
   return Number.isNaN(dueMs + revision + position) ? undefined : { dueMs, revision, position };
 }
 
-/** `NaN` unless all characters are digits. */
+/** Parses `length` base-36 digits at `start`. Returns `NaN` if any character is not such a digit. */
 function numberAt(text: string, start: number, length: number): number {
   let number = 0;
   for (let at = start; at < start + length; at += 1) {

@@ -4,11 +4,14 @@ import type { TransactionCommand } from "./transaction.ts";
 export interface TransactionShape {
   /** The compares and steps of all branches, with those of nested transactions. */
   readonly itemCount: number;
-  /** 1 without nested transactions. */
+  /** The nesting depth, which is 1 without nested transactions. */
   readonly depth: number;
 }
 
-/** Stops counting beyond the limits, so that it also ends for a transaction that contains itself. */
+/**
+ * Counts the items and the depth of a transaction. It stops beyond the limits, so that it also ends for a transaction
+ * that contains itself.
+ */
 export function transactionShape({ compares, success, failure }: TransactionCommand, level = 1): TransactionShape {
   let itemCount = compares.length + success.length + failure.length;
   let depth = level;

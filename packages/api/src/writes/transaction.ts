@@ -21,11 +21,12 @@ export interface ValueCompare extends CompareHead {
 
 /** All values of {@link NumberTarget}. */
 export const NUMBER_TARGETS = ["version", "createRevision", "modRevision", "lease"] as const;
-/** The number of a key's entry that a {@link NumberCompare} looks at. */
+/** Which number in a key's entry a {@link NumberCompare} looks at. */
 export type NumberTarget = (typeof NUMBER_TARGETS)[number];
 
 /**
- * The number is 0 for a key that does not exist or has no lease. So `version = 0` means that the key does not exist.
+ * Compares a number in a key's entry. The number is 0 for a key that does not exist or has no lease. So `version = 0`
+ * means that the key does not exist.
  */
 export interface NumberCompare extends CompareHead {
   readonly target: NumberTarget;
@@ -61,7 +62,7 @@ export type TransactionOperation =
   | {
       readonly kind: "scan";
       readonly range: KeyRange;
-      /** Default 1,000, at most 10,000; 0 counts only. */
+      /** The most entries to return. Default 1,000, at most 10,000. With 0, the scan only counts the keys. */
       readonly limit?: number;
       readonly reverse?: boolean;
       readonly keysOnly?: boolean;
@@ -74,9 +75,8 @@ export type TransactionOperation =
 /**
  * Runs the operations of `success` when all `compares` hold, otherwise those of `failure`. An empty list of compares
  * holds. The operations run in order and at one revision, and each sees the effects of those before it. A branch must
- * not set or delete a key twice. At most 1,000 compares and operations together, nested ones included.
- * A transaction whose results exceed 4 MiB or
- * 10,000 entries fails with `batch_too_large` and changes nothing.
+ * not set or delete a key twice. There may be at most 1,000 compares and operations together, nested ones included. A
+ * transaction whose results exceed 4 MiB or 10,000 entries fails with `batch_too_large` and changes nothing.
  */
 export interface TransactionCommand {
   readonly kind: "transaction";

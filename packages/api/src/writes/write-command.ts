@@ -9,22 +9,25 @@ export type Expected =
   | { readonly kind: "value"; readonly value: Uint8Array }
   | { readonly kind: "modRevision"; readonly modRevision: Revision };
 
-/** Replaces the key's lease too: without a binding the key has no lease afterwards. */
+/**
+ * Sets a key. It replaces the key's lifetime too: without one of the {@link LeaseBinding} fields, the key does not
+ * expire.
+ */
 export interface SetCommand extends KeyValuePair, LeaseBinding {
   readonly kind: "set";
   readonly returnPrevious?: boolean;
 }
 
-/** Atomic, at one revision. A key must not appear twice. */
+/** Sets several keys atomically, at one revision. A key must not appear twice. */
 export interface SetMultiCommand {
   readonly kind: "setMulti";
   readonly pairs: readonly KeyValuePair[];
 }
 
 /**
- * Idempotent: deleting a key that does not exist succeeds and takes no revision. `returnPrevious` returns at most 4 MiB
- * and 10,000 entries. A deletion that would return more, this or one below, fails with `batch_too_large` and deletes
- * nothing.
+ * Deletes one key. Deleting a key that does not exist succeeds and takes no revision. In every kind of deletion,
+ * `returnPrevious` returns at most 4 MiB and 10,000 entries; one that would return more fails with `batch_too_large`
+ * and deletes nothing.
  */
 export interface DeleteCommand {
   readonly kind: "delete";
@@ -65,11 +68,11 @@ export interface CompareAndDeleteCommand {
   readonly expected: Expected;
 }
 
-/** At most 100,000 leases can be granted, with at most 10,000 keys each. */
+/** Creates a lease. At most 100,000 leases can be granted, with at most 10,000 keys each. */
 export interface LeaseGrantCommand {
   readonly kind: "leaseGrant";
   readonly ttlMs: number;
-  /** Default: an id from the log. An id that is in use fails with `conflict`. */
+  /** The id for the new lease. Default: an id from the log. An id that is in use fails with `conflict`. */
   readonly leaseId?: LeaseId;
 }
 
@@ -92,11 +95,11 @@ export type WriteCommand =
   | LeaseGrantCommand
   | LeaseRevokeCommand;
 
-/** `revision` is the store's revision after the command, even when the command changed nothing. */
+/** The result of a `set`. As in every result, `revision` is the store's revision after the command. */
 export interface SetResult {
   readonly kind: "set";
   readonly revision: Revision;
-  /** Only with `returnPrevious`. `undefined` when the key did not exist. */
+  /** The entry that was replaced. It is present only with `returnPrevious`, and only if the key existed. */
   readonly previous?: KeyValueEntry | undefined;
 }
 

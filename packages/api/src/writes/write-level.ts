@@ -9,9 +9,12 @@ import type { TransactionCommand } from "./transaction.ts";
 import type { WriteCommand } from "./write-command.ts";
 
 export const WRITE_LEVELS = {
-  /** Releases 0.1.0 and 0.2.0. */
+  /** The level of releases 0.1.0 and 0.2.0. */
   first: 0,
-  /** Swaps with a lifetime, `keepLifetime`, the steps `append`, `move` and `add`, nested transactions, and compares of ranges. */
+  /**
+   * This level adds swaps with a lifetime, `keepLifetime`, the steps `append`, `move` and `add`, nested transactions,
+   * and compares of ranges.
+   */
   coordination: 1,
   /** The leases of keys with a time to live are in the expiry index, and do not count towards the limit of leases. */
   expiryIndex: 2,
@@ -25,7 +28,7 @@ export const WRITE_LEVELS = {
 
 export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.batches;
 
-/** Its value is the level, as one byte. Without this key the level is 0. */
+/** The system key that stores the cluster's write level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;
 
 export function writeLevelIn(table: { get(key: string): KeyValueEntry | undefined }): number {
@@ -108,7 +111,9 @@ function stepsAtFirstLevel(steps: readonly Step[]): readonly Step[] {
     .filter((step) => levelOfStep(step) === first);
 }
 
-/** How nodes and clients say which levels they support: one feature for each, from 1 on. */
+/**
+ * Returns the feature names by which a node or client announces its write levels: one name for each level from 1 on.
+ */
 export function writeLevelFeatures(levelMax: number): readonly string[] {
   return Array.from({ length: levelMax }, (_, below) => `writeLevel${below + 1}`);
 }

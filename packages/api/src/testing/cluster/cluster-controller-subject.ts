@@ -8,11 +8,14 @@ import type { NodeRecord, NodeId } from "../../membership/node-record.ts";
 /** A running cluster that was never initialized, with the nodes that can be its first members. */
 export interface NewCluster {
   readonly controller: ClusterController;
-  /** At least two. */
+  /** The nodes that can be the first members. There must be at least two. */
   readonly members: readonly NodeRecord[];
 }
 
-/** No other client may change the cluster while a case runs. Every case restores the membership. */
+/**
+ * The cluster that the acceptance cases test. No other client may change the cluster while a case runs. Every case
+ * restores the membership.
+ */
 export interface ClusterControllerSubject {
   /** The controller of an initialized cluster with a quorum and room for two more members. */
   readonly controller: ClusterController;
@@ -44,7 +47,7 @@ export async function retryWhileBusy<Result>(
   }
 }
 
-/** The error passes by itself: an election or another change is in progress, or a node lags. */
+/** Whether the error is temporary: an election or another change is in progress, or a node lags. */
 function isBusy(error: unknown): boolean {
   if (!(error instanceof AspenError)) return false;
   return (
@@ -69,8 +72,8 @@ export function remove(subject: ClusterControllerSubject, nodeId: NodeId): Promi
 }
 
 /**
- * Makes a change that is refused when it was already made. If the leader fails during the call, its outcome is unknown.
- * When a retry is then refused, the state shows whether the first call succeeded.
+ * Makes a membership change, with retries. If the leader fails during a call, its outcome is unknown, and the retry is
+ * refused if the change was already made. The cluster's state then shows whether the first call succeeded.
  */
 async function changed(
   subject: ClusterControllerSubject,

@@ -2,10 +2,10 @@ import type { LeaseId } from "../../leases/lease.ts";
 import { limits } from "../../limits.ts";
 import type { KeyValueStoreSubject } from "../key-value-store-subject.ts";
 
-/** Above the ids that logs and other programs use. */
+/** The lowest lease id that the cases choose themselves. It is above the ids that the log and other programs use. */
 const LOWEST = 2 ** 52;
 
-/** Longer than any case takes. Cases that let leases end use shorter times. */
+/** A time to live that is longer than any case takes. Cases that let leases expire use shorter times. */
 export const LONG_TTL_MS = 600_000;
 
 /** Consecutive lease ids that are not in use, followed by as many free ones. */

@@ -39,7 +39,7 @@ const endCases: readonly KeyValueStoreCase[] = [
     const keys = ["a", "b", "free"].map((end) => prefix + end);
     const [a = "", b = "", free = ""] = keys;
     await setAll(subject, [free]);
-    // Long enough to bind the keys on a slow machine.
+    // The time to live is long enough to bind the keys on a slow machine.
     const leaseId = await grant(subject, 5 * SHORT_TTL_MS);
     const { revision } = await store.write({
       kind: "transaction",
@@ -102,7 +102,7 @@ const endCases: readonly KeyValueStoreCase[] = [
   test("a key that was set again is not deleted when its former lease is due", async ({ subject, store, prefix }) => {
     const keys = ["again", "anew", "longer", "unbound"].map((end) => prefix + end);
     const [again = "", anew = "", longer = "", unbound = ""] = keys;
-    // Long enough to set all keys again on a slow machine.
+    // The time to live is long enough to set all keys again on a slow machine.
     const ttlMs = 5 * SHORT_TTL_MS;
     for (const key of [again, anew, longer]) await store.write({ kind: "set", key, value, ttlMs });
     // This lease is due last: when it has ended, the former leases of all keys would have ended too.

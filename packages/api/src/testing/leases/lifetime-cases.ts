@@ -8,7 +8,7 @@ import { boundKeys, grant, leaseOf, LONG_TTL_MS, revoke } from "./lease-numbers.
 const value = bytes("value");
 const absent = { kind: "absent" } as const;
 
-/** Each way to change a key that has `value`. */
+/** Returns one command for each way to overwrite a key that currently holds `value`, each with the given lifetime. */
 function changes(key: string, binding: LeaseBinding): readonly WriteCommand[] {
   const set = { kind: "set", key, value, ...binding } as const;
   return [

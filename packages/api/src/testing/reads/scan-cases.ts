@@ -2,7 +2,7 @@ import { deepEqual, equal, ok } from "@aspenjs/runtime/internal/assertions";
 import { SYSTEM_KEY_PREFIX } from "../../entries/key.ts";
 import { bytes, described, setAll, test, type KeyValueStoreCase } from "../key-value-store-subject.ts";
 
-/** Ordered by their UTF-8 bytes. In UTF-16 order the last three would come before U+E000. */
+/** Key suffixes in the order of their UTF-8 bytes. In UTF-16 order the last three would come before U+E000. */
 const ENDS_IN_BYTE_ORDER = [
   "",
   "\u0001",

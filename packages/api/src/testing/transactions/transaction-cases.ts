@@ -5,7 +5,7 @@ import { bytes, setAll, test, type KeyValueStoreCase, type KeyValueStoreSubject 
 const RIVALS = 8;
 const STORED = new Uint8Array([0x62, 0x80]);
 
-/** How the stored value compares with others: by unsigned bytes, and a prefix before the longer value. */
+/** How `STORED` compares with other values. Bytes compare as unsigned, and a prefix sorts before the longer value. */
 const VALUE_ORDERS: readonly [other: readonly number[], stored: "less" | "same" | "more"][] = [
   [[0x62, 0x80], "same"],
   [[], "more"],
@@ -33,7 +33,7 @@ async function holds({ store }: KeyValueStoreSubject, ...compares: Compare[]): P
   return result.succeeded;
 }
 
-/** The operators that hold between the key's number and this one. */
+/** Returns the operators, separated by spaces, for which comparing the key's `target` with `number` succeeds. */
 async function holdingOperators(
   subject: KeyValueStoreSubject,
   key: string,

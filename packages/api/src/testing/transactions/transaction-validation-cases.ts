@@ -58,7 +58,7 @@ export const transactionValidationCases: readonly KeyValueStoreCase[] = [
     const tooLarge = new Uint8Array(limits.valueBytesMax + 1);
     const compare = { key, target: "value", operator: "=", value: tooLarge } as const;
     const compared = store.write({ kind: "transaction", compares: [compare], success: [], failure: [] });
-    // A store that keeps larger values elsewhere can compare them, and finds no key that has this one.
+    // A store that supports large values accepts the comparison, which then fails. Any other store refuses the value.
     const isEqual = await compared.then(
       ({ succeeded }) => succeeded,
       async () => {

@@ -1,7 +1,7 @@
 import { deepEqual, equal } from "@aspenjs/runtime/internal/assertions";
 import { keysOf, setAll, test, type KeyValueStoreCase, type KeyValueStoreSubject } from "../key-value-store-subject.ts";
 
-/** More keys than a page holds by default. The last ones sort differently in UTF-16 and UTF-8. */
+/** Suffixes for more keys than a page holds by default. The last ones sort differently in UTF-16 and UTF-8. */
 const MANY_KEY_ENDS = [
   ...Array.from({ length: 900 }, (_, item) => String(item).padStart(4, "0")),
   ...Array.from({ length: 100 }, (_, item) => `\uFFFF${String(item).padStart(4, "0")}`),

@@ -34,7 +34,7 @@ export const resultBoundCases: readonly KeyValueStoreCase[] = [
     store,
     prefix,
   }) => {
-    // Four entries that fill a result exactly, and a small one.
+    // The first four entries fill a result exactly, so that the small fifth one exceeds the limit.
     const keys = ["a", "b", "c", "d", "e"].map((end) => prefix + end);
     const full = keys.slice(0, 4);
     const value = new Uint8Array(limits.resultBytesMax / 4 - countedLength(subject, prefix) - 1).fill(1);

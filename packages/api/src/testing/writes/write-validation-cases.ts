@@ -30,7 +30,7 @@ export const writeValidationCases: readonly KeyValueStoreCase[] = [
     }
   }),
   test("a key has at most 1,024 bytes of UTF-8", async ({ subject, store, prefix }) => {
-    // Characters of two bytes: a store that counts characters accepts a key of twice the length.
+    // The key has two-byte characters, so that a store that counts characters instead of bytes fails this case.
     const room = limits.keyBytesMax - countedLength(subject, prefix);
     const longest = prefix + "é".repeat(room >> 1);
     const key = longest.padEnd(longest.length + (room & 1), "x");

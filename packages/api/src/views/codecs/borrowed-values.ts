@@ -1,11 +1,15 @@
-/** A buffer for each value takes a third of the time of a scan. A codec that makes text of the bytes needs none. */
+/**
+ * Lets a store return values as views of one shared buffer ("borrowed"), because allocating a buffer for each value
+ * takes a third of the time of a scan. This is safe if the codec keeps no reference to the bytes, as when it decodes
+ * text.
+ */
 import type { CallOptions } from "../../call-options.ts";
 import type { Codec } from "./codec.ts";
 
-/** In the options of a scan or a get: the values may be views of one buffer. A store may ignore it. */
+/** An option of a scan or a get that allows the values to be views of one shared buffer. A store may ignore it. */
 export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
 
-/** The options of a call that has no others. They need no check. */
+/** Call options that contain only `BORROWS_VALUES`. The argument checks recognise this object and skip it. */
 export const ONLY_BORROWS: object = Object.freeze({ [BORROWS_VALUES]: true });
 
 const codecs = new WeakSet<object>();

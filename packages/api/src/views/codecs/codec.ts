@@ -8,7 +8,7 @@ export interface Codec<Value> {
   decode(bytes: Uint8Array): Value;
 }
 
-/** Values that are bytes already. */
+/** Returns the codec for values that are already bytes, which it passes through unchanged. */
 export function bytes(): Codec<Uint8Array> {
   return { encode: (value) => value, decode: (value) => value };
 }

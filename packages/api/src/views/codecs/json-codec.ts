@@ -14,7 +14,7 @@ export type JsonValue =
   | readonly JsonValue[]
   | { readonly [name: string]: JsonValue };
 
-/** Limits of an error's details. */
+/** Limits on how many schema issues, and how much text, an error includes. */
 const ISSUES_SHOWN_MAX = 10;
 const ISSUES_LENGTH_MAX = 1_000;
 const NAME_LENGTH_MAX = 100;
@@ -103,13 +103,13 @@ function assertNoHiddenContent(name: string, value: object, memberCount: number)
   if (kind === "Error" && !Object.keys(value).includes("message")) {
     throw contentError(name, "an Error", "use { name: error.name, message: error.message }");
   }
-  // The items of a typed array are its members.
+  // A typed array is exempt, because its items are its members, and so an empty one hides nothing.
   if (memberCount === 0 && kind !== "Object" && !("length" in value)) {
     throw contentError(name, `of the class ${kind}`, "convert it to text, an array or a plain object");
   }
 }
 
-/** Unlike `instanceof`, it also works for objects of another realm. */
+/** Returns the name of a value's built-in class. Unlike `instanceof`, this also works for objects of another realm. */
 function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }
@@ -130,7 +130,7 @@ function parse(written: string): unknown {
 function validated(schema: StandardSchema, value: unknown, code: ErrorCode): unknown {
   const result = schema["~standard"].validate(value);
   if (result instanceof Promise) {
-    // The call fails anyway; a rejection must not go unhandled.
+    // The promise is abandoned because the call fails below, so its rejection must not become an unhandled one.
     result.catch(() => undefined);
     throw new AspenError("invalid_request", "the schema is asynchronous; use one that validates synchronously");
   }

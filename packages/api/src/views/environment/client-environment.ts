@@ -2,7 +2,7 @@ import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from 
 import { sleep } from "@aspenjs/runtime/internal";
 import type { CleanUp, CleanUpPhase, StoreEnvironment } from "./environment.ts";
 
-/** How long `close` waits for each phase. A lease that it could not revoke in this time expires by itself. */
+/** How long `close` waits for each phase of clean-ups. A lease that was not revoked in this time expires by itself. */
 const PHASE_TIMEOUT_MS = 2_000;
 
 export interface ClientEnvironmentOptions {
@@ -12,7 +12,10 @@ export interface ClientEnvironmentOptions {
   readonly logger?: Logger;
 }
 
-/** The environment of a client, which ends what was built on its store before it closes its connections. */
+/**
+ * A client's clocks and random source, and the clean-ups of the leases, mirrors and other objects built on its store.
+ * The client runs these clean-ups before it closes its connections.
+ */
 export class ClientEnvironment implements StoreEnvironment {
   readonly clock: Clock;
   readonly retryClock: Clock;
@@ -34,7 +37,7 @@ export class ClientEnvironment implements StoreEnvironment {
 
   onClose(cleanUp: CleanUp, phase: CleanUpPhase = "work"): () => void {
     if (this.#state !== "open") throw new AspenError("shutting_down", "the client is closed");
-    // The same function may be registered twice.
+    // The wrapper gives each registration its own identity, because the same function may be registered twice.
     const registered: CleanUp = (signal) => cleanUp(signal);
     this.#cleanUps[phase].add(registered);
     return () => void this.#cleanUps[phase].delete(registered);

@@ -17,11 +17,11 @@ export const PLATFORM_CLOCK: Clock = {
   soon: (callback) => queueMicrotask(callback),
 };
 
-/** Its timers do not keep a process of Node.js running: for retries that may never succeed. */
+/** A clock whose timers do not keep a Node.js process running. It is for retries that may never succeed. */
 export const BACKGROUND_CLOCK: Pick<Clock, "setTimer"> = {
   setTimer: (delayMs, callback) => {
     const timer = setTimeout(callback, Math.min(TIMER_MS_MAX, Math.ceil(delayMs)));
-    // In a page, a timer is a number.
+    // In a browser, a timer is a number and has no `unref`.
     if (typeof timer === "object") timer.unref();
     return () => clearTimeout(timer);
   },
@@ -29,7 +29,7 @@ export const BACKGROUND_CLOCK: Pick<Clock, "setTimer"> = {
 
 export const PLATFORM_RANDOM: Random = {
   below: (bound) => {
-    // With 64 bits for a bound of at most 32, the bias is too small to be measured.
+    // Reducing 64 random bits modulo a bound of at most 32 bits leaves a bias that is too small to measure.
     const [drawn = 0n] = crypto.getRandomValues(new BigUint64Array(1));
     return Number(drawn % BigInt(bound));
   },
@@ -42,7 +42,7 @@ export const PLATFORM_RANDOM: Random = {
   },
 };
 
-/** Shows an error that no caller waits for. */
+/** Prints a warning for an error that cannot be thrown, because no caller is waiting for it. */
 export function warn(error: Error): void {
   globalThis.console.warn(`aspen: ${error.message}`);
 }

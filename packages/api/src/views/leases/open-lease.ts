@@ -32,13 +32,14 @@ export async function openLease(store: KeyValueStore, options: LeaseOptions = {}
     throwIfAborted(signal);
     const calledAt = now(clock);
     const leftMs = deadlineMs === undefined ? undefined : Math.max(1, deadlineMs - (clock.nowMs() - start));
-    // The grant is not aborted with the call: only its answer tells which lease to revoke.
+    // The caller's signal does not abort the grant, because only its answer tells which lease must be revoked.
     const granting = grant(store, ttlMs, leftMs);
     const lease = await unlessAborted(granting, signal).catch((error: unknown) => {
       discard(granting);
       throw error;
     });
-    // A grant that has waited for a connection or an election has used up too much of its time.
+    // A grant that had to wait for a connection or an election has used up too much of its time to live, and is
+    // repeated.
     const isFresh = elapsedMs(clock, calledAt) < ttlMs / 3;
     if (lease.isAlive && (isFresh || grants === GRANTS_MAX)) return lease;
     discard(granting);
@@ -72,7 +73,10 @@ function grant(store: KeyValueStore, ttlMs: number, deadlineMs: number | undefin
   return granting;
 }
 
-/** Revokes a lease that nobody got. Its caller has an error already, and a lease that remains has no keys and expires. */
+/**
+ * Revokes a lease that is not returned to the caller. A failure is ignored, because such a lease has no keys and
+ * expires.
+ */
 function discard(granting: Promise<RenewedLease>): void {
   granting.then((lease) => lease.end(new AspenError("not_found", "the lease was not needed"))).catch(() => undefined);
 }

@@ -1,6 +1,10 @@
 /**
+ * A lease that renews itself in the background. Its holder must stop relying on it before the cluster lets it expire,
+ * even if no answer arrives, so the lease measures its own age and ends early.
+ *
  * AVL1  The lease counts as alive for at most two thirds of its time to live after the call of the last successful
- *       grant or renewal, by the monotonic clock and by the wall clock. The cluster starts counting later than that call.
+ *       grant or renewal, by the monotonic clock and by the wall clock. The cluster starts counting later than that
+ *       call.
  * AVL2  A lease that has ended stays ended, also if a renewal succeeds afterwards.
  * AVL3  The signal aborts before the revocation is sent.
  */
@@ -15,13 +19,19 @@ import { environmentOf, type StoreEnvironment } from "../environment/environment
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import type { Lease } from "./lease.ts";
 
-/** After a renewal fails, half of the time to live is left to find a new leader. */
+/**
+ * The lease is renewed six times per time to live, so that after a failed renewal half of that time is left to find a
+ * new leader.
+ */
 const RENEWALS_PER_TTL = 6;
-/** The holder of a long lease, too, learns soon that another has revoked it. */
+/** The longest interval between renewals, so that even the holder of a long lease soon learns that it was revoked. */
 const RENEWAL_INTERVAL_MS_MAX = 10_000;
 const CALL_DEADLINE_MS = 10_000;
 
-/** A moment by both clocks. The monotonic one stands still while the machine is suspended. */
+/**
+ * A point in time by both the monotonic and the wall clock, because the monotonic one stops while the machine is
+ * suspended.
+ */
 export interface Moment {
   readonly monotonicMs: number;
   readonly wallMs: number;
@@ -41,7 +51,7 @@ export interface Grant {
   readonly calledAt: Moment;
   /** Aborts when the client is about to close its connections. */
   readonly giveUp: AbortSignal;
-  /** Called once, when the lease needs its client no longer. */
+  /** Called once, when the lease has ended and no longer needs its client. */
   readonly onSettled: () => void;
 }
 
@@ -56,7 +66,10 @@ export class RenewedLease implements Lease {
   readonly #environment: StoreEnvironment;
   readonly #grant: Grant;
   readonly #alive = new AbortController();
-  /** Listeners of the signal run in the context that asked for the lease, whoever ends it or notices its loss. */
+  /**
+   * Aborts the signal. Its listeners run in the async context that opened the lease, no matter which code ends the
+   * lease.
+   */
   readonly #abort = bindToContext((reason: AspenError) => this.#alive.abort(reason));
   #confirmedAt: Moment;
   #lastFailure: unknown;
@@ -94,16 +107,21 @@ export class RenewedLease implements Lease {
     try {
       await this.revoke();
     } catch (error) {
-      // The lease expires by itself, and an error here would hide the one that ended the block.
+      // The error is ignored, because the lease expires by itself, and throwing would hide an error of the `using`
+      // block.
       if (!(error instanceof AspenError)) throw error;
     }
   }
 
-  /** Resolves when the cluster has ended the lease too. Nobody has to wait for that. */
+  /**
+   * Ends the lease locally at once, and resolves when the cluster has revoked it too. The caller need not wait for
+   * that.
+   */
   end(reason: AspenError): Promise<void> {
     if (this.#revocation !== undefined) return this.#revocation;
     this.#cancelLossTimer?.();
-    // AVL3: it starts after the listeners of the signal have run, and they find it if they call `revoke`.
+    // The revocation is sent only after the signal's listeners have run (AVL3). Its promise is stored before they run,
+    // so that a listener that calls `revoke` finds it.
     this.#revocation = Promise.resolve().then(() => this.#revokeOnCluster());
     this.#revocation.then(this.#grant.onSettled, this.#grant.onSettled);
     this.#abort(reason);
@@ -115,7 +133,10 @@ export class RenewedLease implements Lease {
     return { id: this.id, ttlMs: this.ttlMs, isAlive: this.isAlive };
   }
 
-  /** (AVL1) @returns how long the lease stays alive without another renewal */
+  /**
+   * Ends the lease if two thirds of its time to live have passed since the last successful renewal was sent (AVL1).
+   * @returns how long the lease stays alive without another renewal
+   */
   #checkClocks(): number {
     const leftMs = (this.ttlMs * 2) / 3 - elapsedMs(this.#environment.clock, this.#confirmedAt);
     if (leftMs <= 0 && this.#revocation === undefined) {
@@ -127,7 +148,7 @@ export class RenewedLease implements Lease {
   #watchForLoss(): void {
     const leftMs = this.#checkClocks();
     if (this.#revocation !== undefined) return;
-    // At least 1 ms, because a rest that is lost in rounding would not move a virtual clock.
+    // The delay is at least 1 ms, because a delay that is rounded down to 0 would never advance a virtual clock.
     const delayMs = Math.max(1, Math.floor(leftMs));
     this.#cancelLossTimer = this.#environment.clock.setTimer(delayMs, () => this.#watchForLoss());
   }
@@ -144,14 +165,14 @@ export class RenewedLease implements Lease {
       const calledAt = now(clock);
       try {
         await this.#store.keepLeaseAlive(this.id, { deadlineMs, signal });
-        // AVL2
+        // A lease that has ended stays ended, even if this renewal succeeded (AVL2).
         if (!this.isAlive) return;
         this.#confirmedAt = calledAt;
         this.#lastFailure = undefined;
         failures = 0;
       } catch (error) {
         if (AspenError.isCode(error, "not_found")) void this.end(this.#error("not_found", "has ended", error));
-        // Such as for an expired ticket, which no further attempt changes.
+        // The ticket was refused, for example because it has expired, and retrying would not change that.
         else if (AspenError.isCode(error, "unauthorized") || AspenError.isCode(error, "forbidden")) {
           void this.end(error);
         }
@@ -161,7 +182,10 @@ export class RenewedLease implements Lease {
     }
   }
 
-  /** A lease does not age while the cluster has no leader, so its keys would outlast an outage of any length. */
+  /**
+   * Revokes the lease, and retries throughout an outage. Waiting for it to expire is not enough, because a lease does
+   * not age while the cluster has no leader.
+   */
   async #revokeOnCluster(): Promise<void> {
     const { retryClock, random } = this.#environment;
     const signal = this.#grant.giveUp;

@@ -8,14 +8,14 @@ const END = { done: true, value: undefined } as const;
 
 export interface AppliedChange<Value> {
   readonly change: MirrorChange<Value>;
-  /** Whether the key was absent before. A codec may decode a value as `undefined`. */
+  /** Whether the key was absent before. `previous` cannot tell, because a codec may decode a value as `undefined`. */
   readonly isNew: boolean;
   readonly bytes: number;
 }
 
 /**
- * The changes that one reader has not read yet. Beyond a bound they are combined by key, so that they take no more
- * memory than the content that the reader saw last and the current one.
+ * Buffers the changes of a mirror that one reader has not read yet. Beyond a limit, it keeps only one combined change
+ * for each key, so that it takes no more memory than the content that the reader saw last plus the current content.
  */
 export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<Value>, undefined> {
   static {
@@ -23,11 +23,11 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
   }
 
   readonly #onEnded: () => void;
-  /** Read first, from its end. */
+  /** The changes that are being handed to the reader, in reverse order so that `pop` returns the next one. */
   #reading: AppliedChange<Value>[] = [];
   #exact: AppliedChange<Value>[] = [];
   #exactBytes = 0;
-  /** Later than all exact changes, in the order of their revisions. */
+  /** One combined change for each key, in revision order. They all happened after the changes in `#exact`. */
   readonly #combined = new Map<string, AppliedChange<Value>>();
   readonly #waiting: (() => void)[] = [];
   #end: AspenError | "closed" | undefined;
@@ -37,7 +37,8 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
   }
 
   push(applied: AppliedChange<Value>): void {
-    // The exact changes are taken together with the combined ones, so they stay full while there are any of those.
+    // `#exact` and `#combined` are only emptied together. So `#exact` stays full while there are combined changes, and
+    // a later change cannot overtake them.
     if (this.#exact.length < EXACT_CHANGES_MAX && this.#exactBytes < EXACT_BYTES_MAX) {
       this.#exact.push(applied);
       this.#exactBytes += applied.bytes;
@@ -47,7 +48,7 @@ export class ChangeReader<Value> implements AsyncIterableIterator<MirrorChange<V
     this.#wake();
   }
 
-  /** The reader gets the earlier changes before the end. */
+  /** Ends the iteration, with an error or normally, after the reader has read the changes that are already buffered. */
   end(end: AspenError | "closed"): void {
     if (this.#end !== undefined) return;
     this.#end = end;

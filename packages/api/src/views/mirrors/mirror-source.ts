@@ -9,7 +9,7 @@ import type { Codec } from "../codecs/codec.ts";
 import { askForProgress } from "../one-revision/ask-for-progress.ts";
 import { readRange } from "../one-revision/read-range.ts";
 
-/** Errors of reading a large value that concern this value only. */
+/** The error codes that mean that one large value cannot be read, while the mirror as a whole can go on. */
 const UNREADABLE: ReadonlySet<string> = new Set(["not_found", "value_too_large", "corrupt", "unsupported"]);
 
 export type KeyUpdate<Value> = { readonly key: string } & (
@@ -18,7 +18,7 @@ export type KeyUpdate<Value> = { readonly key: string } & (
   | { readonly kind: "delete" }
 );
 
-/** What takes a mirror from the revision of the step before to this one. */
+/** The updates that take a mirror from its previous revision to `revision`. */
 export interface Step<Value> {
   readonly revision: Revision;
   readonly updates: readonly KeyUpdate<Value>[];
@@ -30,7 +30,9 @@ export class MirrorSource<Value> {
   readonly #codec: Codec<Value>;
   readonly #range: KeyRange;
   readonly #options: CallOptions;
-  /** Also of the keys with unreadable values, so that these are reported once. */
+  /**
+   * The `modRevision` of each known key. Keys with unreadable values are included, so that each is reported only once.
+   */
   #modRevisions = new Map<string, Revision>();
   #revision: Revision = 0;
 
@@ -41,7 +43,7 @@ export class MirrorSource<Value> {
     this.#options = options;
   }
 
-  /** Reads all keys, and returns how they differ from the steps so far. */
+  /** Reads all keys, and returns how they differ from what this source has reported so far. */
   async readAll(): Promise<Step<Value>> {
     const { revision, entries } = await readRange(this.#store, { range: this.#range }, this.#options);
     if (revision < this.#revision) {
@@ -60,7 +62,7 @@ export class MirrorSource<Value> {
     return { revision, updates };
   }
 
-  /** Passes on each later revision, until it fails. */
+  /** Watches the range and calls `apply` with each later revision. It ends only by throwing. */
   async follow(apply: (step: Step<Value>) => void): Promise<never> {
     const watch = await this.#store.watch(watchWithProgress(this.#range, this.#revision + 1), this.#options);
     for await (const { revision, changes } of watch) {
@@ -81,7 +83,9 @@ export class MirrorSource<Value> {
     throw new AspenError("shutting_down", "the store was closed");
   }
 
-  /** A revision that includes every write that was acknowledged before. The watch learns of it soon. */
+  /**
+   * Returns a revision that includes every write acknowledged so far, and prompts the node to tell the watch about it.
+   */
   async currentRevision(options: CallOptions): Promise<Revision> {
     const { revision } = await this.#store.scan({ range: this.#range, limit: 1, keysOnly: true }, options);
     if (this.#revision < revision) await askForProgress(this.#store, this.#range);

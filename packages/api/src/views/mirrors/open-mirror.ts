@@ -1,4 +1,8 @@
 /**
+ * A mirror is a local `Map` of the keys with a prefix. It reads them at one revision and then applies the changes from
+ * a watch. A step is the set of updates from one revision to a later one. If the history no longer has the changes that
+ * the watch needs, the mirror reads all keys again and applies the difference as one step.
+ *
  * AVM1  The map changes only by whole steps, each within one turn of the event loop. So a program sees the content of
  *       one revision, also after the mirror has read all keys again.
  * AVM2  A mirror that has stopped changes no more.
@@ -68,14 +72,16 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   readonly #environment: StoreEnvironment;
   readonly #onError: (error: AspenError) => unknown;
   readonly #running = new AbortController();
-  /** Listeners of the signal run in the context that opened the mirror, whoever closes it. */
+  /**
+   * Aborts the signal. Its listeners run in the async context that opened the mirror, no matter which code closes it.
+   */
   readonly #abort = bindToContext((reason: AspenError) => this.#running.abort(reason));
   readonly #readers = new Set<ChangeReader<Value>>();
   readonly #waiters = new Set<Waiter>();
   readonly #release: () => void;
   readonly #notifier: Notifier;
   readonly #subscribable: Subscribable<MapSnapshot<Value>>;
-  /** Made when it is asked for, and dropped at the next change. */
+  /** The cached result of `getSnapshot`. It is created on demand, and dropped at the next change. */
   #snapshot: MapSnapshot<Value> | undefined;
   #stopReason: AspenError | undefined;
   #revision: Revision = 0;
@@ -209,7 +215,10 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
     }
   }
 
-  /** (AVM1, AVM2) No code of the program runs before the whole step is applied. */
+  /**
+   * Applies all updates of a step before any user code runs, so that a program sees only whole revisions (AVM1). A
+   * mirror that has stopped ignores the step (AVM2).
+   */
   #apply({ revision, updates }: Step<Value>): void {
     if (this.signal.aborted) return;
     for (const update of updates) this.#update(update, revision);

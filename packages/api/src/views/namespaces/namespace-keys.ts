@@ -89,7 +89,7 @@ export class NamespaceKeys {
       : { kind: "delete", key: this.fromStore(change.key), ...before };
   }
 
-  /** The keys that are in the namespace, without the prefix. */
+  /** Returns those of the store's keys that are in the namespace, without the prefix. */
   ownKeys(keys: readonly string[]): readonly string[] {
     const own = keys.filter((key) => key.startsWith(this.prefix)).map((key) => this.fromStore(key));
     return own.filter((key) => key !== "" && !key.startsWith(SYSTEM_KEY_PREFIX));

@@ -54,7 +54,7 @@ export async function* listNamespaces(
     const name = found === undefined ? undefined : namespaceOf(found);
     if (name === undefined) {
       start = isTruncated ? `${keys.at(-1) ?? ""}\u0000` : undefined;
-      // Keys without a namespace often come in numbers.
+      // The page size grows, because keys outside any namespace often come in long runs.
       limit = Math.min(limits.scanLimitDefault, limit * 4);
       continue;
     }

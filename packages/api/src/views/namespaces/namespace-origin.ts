@@ -1,6 +1,6 @@
 import type { KeyValueStore } from "../../key-value-store.ts";
 
-/** Where the keys of a view really are. */
+/** The underlying store of a namespace, and the prefix of the namespace's keys in it. */
 export interface Origin {
   readonly store: KeyValueStore;
   readonly prefix: string;
@@ -12,7 +12,7 @@ export function setOrigin(namespace: KeyValueStore, origin: Origin): void {
   ORIGINS.set(namespace, origin);
 }
 
-/** A store that is not a namespace is its own origin. */
+/** Returns the underlying store and prefix of a namespace. Any other store is returned itself, with an empty prefix. */
 export function originOf(store: KeyValueStore): Origin {
   return ORIGINS.get(store) ?? { store, prefix: "" };
 }

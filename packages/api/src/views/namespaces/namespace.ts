@@ -170,7 +170,8 @@ class KeyNamespace extends TextCalls implements Namespace {
     STORE_SIGNATURES.getLease(request, options);
     const { keysLimit = 0 } = request;
     assertScanLimit(keysLimit);
-    // Only the full list of keys shows which of them are in the namespace.
+    // This asks for as many keys as possible, because those of other namespaces are filtered out before the limit
+    // applies.
     const askedLimit = keysLimit === 0 ? 0 : limits.scanLimitMax;
     const result = await this.#store.getLease({ ...request, keysLimit: askedLimit }, options);
     return { ...result, keys: this.#keys.ownKeys(result.keys).slice(0, keysLimit) };

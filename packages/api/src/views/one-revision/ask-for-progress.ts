@@ -3,10 +3,13 @@ import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { progressRequest } from "../../watches/immediate-progress.ts";
 
-/** By then the node has sent its regular notice. */
+/** Waiting longer than this is pointless, because the node sends its regular progress notice every second. */
 const DEADLINE_MS = 1_000;
 
-/** Lets the watches of the store's client learn the current revision now. A refusal only costs them that second. */
+/**
+ * Makes the node send a progress notice with the current revision to all watches of this client now. A failure is
+ * ignored, because the watches then get the regular notice within a second.
+ */
 export async function askForProgress(store: KeyValueStore, range: KeyRange): Promise<void> {
   try {
     const watch = await store.watch(progressRequest(range), { deadlineMs: DEADLINE_MS });

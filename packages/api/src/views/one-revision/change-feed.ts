@@ -13,10 +13,10 @@ const DEADLINE_MS_DEFAULT = 10_000;
 
 export interface ChangeFeedRequest {
   readonly range: KeyRange;
-  /** The revision of the first page. */
+  /** The feed reports the changes after this revision, which is that of the scan's first page. */
   readonly after: Revision;
   readonly withPrevious: boolean;
-  /** An error in it ends the feed. */
+  /** Called with the changes of each revision. If it throws, the feed fails. */
   readonly onBatch: (batch: WatchBatch) => void;
 }
 
@@ -39,12 +39,15 @@ export class ChangeFeed {
     this.#revision = request.after;
   }
 
-  /** `onBatch` has got every change up to this revision, and none of a later one. */
+  /** The revision up to which `onBatch` has received every change. It has received no later one. */
   get revision(): Revision {
     return this.#revision;
   }
 
-  /** Call it with the revision of each page, so that the changes are read before the history drops them. */
+  /**
+   * Starts the watch if `revision` is ahead of the feed. Call it with the revision of each page, so that the changes
+   * are read before the history drops them.
+   */
   async expect(revision: Revision): Promise<void> {
     if (revision <= this.#revision) return;
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -54,7 +57,7 @@ export class ChangeFeed {
     void this.#read(this.#watch);
   }
 
-  /** The deadline applies to each step towards the revision. */
+  /** Waits until the feed has reported all changes up to `revision`. The deadline starts again with each batch. */
   async reach(revision: Revision): Promise<void> {
     await this.expect(revision);
     if (this.#revision < revision) await askForProgress(this.#store, this.#request.range);

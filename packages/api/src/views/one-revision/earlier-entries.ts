@@ -1,8 +1,9 @@
 /**
- * What the keys that a scan has not reached yet were at its revision.
+ * Remembers how the keys that a scan has not reached yet looked at the scan's revision, so that later pages can be
+ * restored to that revision.
  *
- * AVS2  The first change of a key after that revision says what the key was. An entry of a page that has not changed
- *       since is right as it is. If neither is known, the scan fails.
+ * AVS2  The first change of a key after that revision carries the key's previous entry. An entry of a page that has not
+ *       changed since that revision is correct as it is. If neither is known, the scan fails.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { firstWhere } from "@aspenjs/runtime/internal";
@@ -12,16 +13,16 @@ import type { ScanResult } from "../../reads/read.ts";
 import { changedKey, type KeyChange, type WatchBatch } from "../../watches/watch.ts";
 
 const EARLIER_BYTES_MAX = 256 * 1_048_576;
-/** About what the objects of an entry take besides its key and value. */
+/** The approximate memory of an entry's objects, without its key and value. */
 const ENTRY_OVERHEAD_BYTES = 200;
 const NO_BYTES = new Uint8Array();
 
-/** The history keeps no previous entries of such a write. */
+/** The reason why a scan fails when the history has omitted the previous entries of a large write. */
 export const PREVIOUS_OMITTED = "one write has replaced more than 1 MiB of entries";
 
 interface Earlier {
   readonly key: string;
-  /** `unknown`: the history did not keep the previous entry. */
+  /** The key's entry at the scan's revision. It is `unknown` if the history did not keep the previous entry. */
   readonly entry: KeyValueEntry | "absent" | "unknown";
 }
 
@@ -33,7 +34,7 @@ export class EarlierEntries {
   readonly #revision: Revision;
   readonly #direction: number;
   readonly #keysOnly: boolean;
-  /** The key that the scan reaches next comes last. */
+  /** The changed keys that the scan has not reached, in reverse scan order, so that the next one is at the end. */
   readonly #ahead: Earlier[] = [];
   #position: string | undefined;
   #bytes = 0;
@@ -62,7 +63,10 @@ export class EarlierEntries {
     );
   }
 
-  /** (AVS2) The entries of the next page as they were. All changes up to the page's revision must be recorded. */
+  /**
+   * Returns the entries of the next page as they were at the scan's revision, by undoing later changes (AVS2). All
+   * changes up to the page's revision must have been passed to `record`.
+   */
   restore(page: ScanResult): KeyValueEntry[] {
     const entries = page.entries.filter(({ modRevision }) => modRevision <= this.#revision);
     const end = page.continuation === undefined ? undefined : page.entries.at(-1)?.key;

@@ -4,7 +4,10 @@ import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { ScanRequest, ScanResult } from "../../reads/read.ts";
 
-/** Reads a page at this revision or a later one. A `stale` read may reach a node that is behind the first page. */
+/**
+ * Reads a page at the revision `first` or a later one. It repeats the read as linearizable if needed, because a `stale`
+ * read may reach a node that is behind the first page.
+ */
 export async function readLaterPage(
   store: KeyValueStore,
   request: ScanRequest,

@@ -1,4 +1,8 @@
 /**
+ * Scans a range page by page, as of one revision. The store keeps no old versions, so plain paging would mix revisions.
+ * Instead, a watch reports each change after the scan's revision with the previous entry, and these changes are undone
+ * in every later page. A page is yielded only when the watch has reached the page's revision.
+ *
  * AVS3  A scan that ends has returned as many entries as the range had. Without previous entries, a key that one
  *       transaction has deleted and created again looks like a new one, and only this count shows that it is missing.
  */
@@ -17,7 +21,7 @@ import { readLaterPage } from "./later-page.ts";
  */
 const READ_AHEAD_BYTES_MAX = 32 * 1_048_576;
 
-/** The pages of a scan as of one revision at its start. The store keeps no old versions, so later changes are undone. */
+/** Yields the pages of a scan as of one revision at its start, by undoing the changes that are made later. */
 export async function* pagesAtOneRevision(
   store: KeyValueStore,
   request: ScanRequest,
@@ -34,7 +38,7 @@ export async function* pagesAtOneRevision(
   try {
     for await (const page of restoredPages(store, request, revision, first, options)) {
       missingCount -= page.entries.length;
-      // AVS3
+      // At the end, the scan must have returned as many entries as the range had at its revision (AVS3).
       if (!page.isTruncated && missingCount !== 0) throw scanOvertaken(revision, PREVIOUS_OMITTED);
       if (page.entries.length === 0 && page.isTruncated) continue;
       yield { ...page, revision, appliedIndex, count: page.entries.length };
@@ -45,7 +49,10 @@ export async function* pagesAtOneRevision(
   }
 }
 
-/** @param first is read again unless it has the revision */
+/**
+ * Yields the pages with all changes after `revision` undone.
+ * @param first the first page, which is read again unless it was read at `revision`
+ */
 async function* restoredPages(
   store: KeyValueStore,
   request: ScanRequest,

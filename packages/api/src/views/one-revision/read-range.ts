@@ -1,8 +1,10 @@
 /**
- * Reads a range into memory, as of one revision.
+ * Reads a whole range into memory, as of one revision. Pages are read at different revisions, so joining them could
+ * give a state that never existed. A change feed (a watch from the first page's revision) therefore brings the result
+ * forward to a revision that is at least that of every page.
  *
  * AVS1  Each page has a revision from the first page's to the feed's. So a key that has not changed between these two
- *       is right in its page, and any other key is as its last change left it.
+ *       is correct in its page, and any other key is as its last change left it.
  */
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
@@ -14,23 +16,29 @@ import { changedKey, type WatchBatch } from "../../watches/watch.ts";
 import { ChangeFeed, isHistoryGone } from "./change-feed.ts";
 import { readLaterPage } from "./later-page.ts";
 
-/** An attempt fails only if the feed falls behind the whole history, as during a long pause of this process. */
+/**
+ * An attempt fails only if the watch falls behind the history that the node keeps, as during a long pause of this
+ * process.
+ */
 const ATTEMPTS_MAX = 3;
 
 export interface RangeRequest {
   readonly range: KeyRange;
-  /** Default: all entries. */
+  /** The most entries to return. Default: all. */
   readonly limit?: number;
   readonly reverse?: boolean;
 }
 
 export interface RangeContent {
   readonly revision: Revision;
-  /** In the order of the scan. */
+  /** The entries, in the order of the scan. */
   readonly entries: readonly KeyValueEntry[];
 }
 
-/** The revision is one at which the store was during the call. The deadline applies to each page. */
+/**
+ * Returns the entries of a range as of one revision that the store had during the call. The deadline applies to each
+ * page.
+ */
 export async function readRange(
   store: KeyValueStore,
   request: RangeRequest,
@@ -70,7 +78,7 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
       if (page.continuation !== undefined && read.length < limit) continue;
       await feed.reach(newest);
       const entries = withLatest(read, latest, { reverse, isComplete: page.continuation === undefined });
-      // Deletions may have left fewer entries than the limit.
+      // Deletions during the scan may have left fewer entries than the limit, in which case more pages are needed.
       if (page.continuation !== undefined && entries.length < limit) continue;
       return { revision: feed.revision, entries: entries.slice(0, limit) };
     }
@@ -79,7 +87,10 @@ async function readOnce(store: KeyValueStore, request: RangeRequest, options: Ca
   }
 }
 
-/** (AVS1) */
+/**
+ * Replaces each entry that changed during the scan by its latest state, and adds or drops created and deleted keys
+ * (AVS1).
+ */
 function withLatest(
   read: readonly KeyValueEntry[],
   latest: ReadonlyMap<string, KeyValueEntry | undefined>,

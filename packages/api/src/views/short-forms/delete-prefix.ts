@@ -17,7 +17,10 @@ import type { DeleteRangeCommand, DeleteResult } from "../../writes/write-comman
 import type { DeletePrefixOptions } from "./short-forms.ts";
 import { callOptionsOf, SHORT_SIGNATURES } from "./short-signatures.ts";
 
-/** Leaves room for keys that are written between the scan of a step and its deletion. */
+/**
+ * The keys deleted per step. It is half the limit, to leave room for keys written between a step's scan and its
+ * deletion.
+ */
 const STEP_KEYS = limits.changedKeysMax / 2;
 
 /** Returns the number of deleted keys. */
@@ -51,7 +54,7 @@ export async function deletePrefix(
 
 type Deleted = Pick<DeleteResult, "revision" | "deletedCount">;
 
-/** A deletion needs no values, so it works with any view of them. */
+/** The part of a store that `deleteInSteps` needs. It leaves out values, so that a view with any value type fits. */
 interface DeletingStore {
   write(command: DeleteRangeCommand, options?: CallOptions): Promise<Deleted>;
   scan(
@@ -60,12 +63,19 @@ interface DeletingStore {
   ): Promise<Omit<ScanResult, "entries"> & { readonly entries: readonly { readonly key: string }[] }>;
 }
 
-/** The first step deletes nothing, and has the revision at which the deletion began. */
+/**
+ * The result of one step of a deletion. The first step deletes nothing, and has the revision at which the deletion
+ * began.
+ */
 interface DeletionStep extends Deleted {
   readonly isLast: boolean;
 }
 
-/** Deletes a range in atomic steps. A step is taken only when the reader asks for it. (AD2, AD3) */
+/**
+ * Deletes a range in atomic steps, each taken only when the caller asks for the next. Every key that exists at the
+ * start and is not written again is deleted (AD2). The steps stop at the key that was last at the start, so writers
+ * cannot prolong them (AD3).
+ */
 export async function* deleteInSteps(
   store: DeletingStore,
   range: KeyRange,
@@ -87,7 +97,7 @@ export async function* deleteInSteps(
     const last = page.entries.at(-1);
     if (first === undefined || last === undefined) return;
     const result = await deleteIfSmall(store, { kind: "range", start: first.key, end: behind(last.key) }, options);
-    // A step of one key always fits.
+    // A range with too many keys is tried again with half as many. This ends, because a step of one key always fits.
     limit = result === undefined ? Math.ceil(page.entries.length / 2) : stepKeys;
     if (result === undefined) continue;
     yield { revision: result.revision, deletedCount: result.deletedCount, isLast: !page.isTruncated };
@@ -96,7 +106,7 @@ export async function* deleteInSteps(
   }
 }
 
-/** `undefined` if the range has too many keys, and then nothing is deleted. */
+/** Deletes the range with one command. If it has too many keys for that, deletes nothing and returns `undefined`. */
 async function deleteIfSmall(
   store: DeletingStore,
   range: KeyRange,
@@ -110,7 +120,7 @@ async function deleteIfSmall(
   }
 }
 
-/** The next possible key. */
+/** Returns the smallest possible key that sorts after `key`. */
 function behind(key: string): string {
   return `${key}\u0000`;
 }

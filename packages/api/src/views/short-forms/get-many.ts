@@ -18,7 +18,7 @@ export async function getMany<Value>(
     try {
       const { entries } = await coder.store.getMulti({ keys: part, ...read }, call);
       for (const entry of await coder.entries(entries, call)) values.push(entry?.value);
-      // A few large values must not slow down all the keys behind them.
+      // The batch grows again after each success, so that a few large values do not slow down all the keys after them.
       count = Math.min(limits.batchItemsMax, Math.ceil(count * 1.2));
     } catch (error) {
       const isTooMuch = AspenError.isCode(error, "batch_too_large") || AspenError.isCode(error, "value_too_large");

@@ -1,4 +1,4 @@
-/** Looks at keys and renews them without moving their values. */
+/** Inspects keys and renews their lifetimes without transferring their values. */
 import { AspenError } from "@aspenjs/runtime";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
@@ -27,10 +27,10 @@ export interface LifetimeStore {
   readonly lifetimeSetterFor: (store: KeyValueStore) => LifetimeSetter | undefined;
 }
 
-/** A key that changes all the time is left to `update`, which knows how to wait. */
+/** After this many conflicts, `touch` falls back to `update`, which backs off when a key changes all the time. */
 const SETTING_ATTEMPTS_MAX = 3;
 
-/** The entry with an empty value. */
+/** Returns the entry of a key without transferring its value, so `value` is empty. */
 export async function headOf(
   store: KeyValueStore,
   key: string,
@@ -95,6 +95,6 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
       return true;
     }
   }
-  // The contract of stores gives a key another lease only with a value.
+  // The last resort is to write the value again, because a plain `KeyValueStore` can change a lifetime only that way.
   return (await update(new ValueCoder(store, bytes()), key, (value) => value, options)) !== undefined;
 }

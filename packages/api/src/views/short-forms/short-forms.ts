@@ -9,13 +9,19 @@ import type { WatchView } from "../watch-view.ts";
 /** How current a read must be, and how long it may take. */
 export interface GetOptions extends CallOptions, ReadOptions {}
 
-/** Gives the key another lifetime. At most one of `ttlMs`, `expiresAt`, `lease` and `leaseId`. */
+/**
+ * Options of `update`, which may give the key a new lifetime. Give at most one of `ttlMs`, `expiresAt`, `lease` and
+ * `leaseId`.
+ */
 export interface UpdateOptions extends CallOptions, Pick<LeaseBinding, "ttlMs" | "expiresAt" | "leaseId"> {
   /** The key is deleted when this lease ends. */
   readonly lease?: { readonly id: LeaseId } | LeaseId;
 }
 
-/** At most one of `ttlMs`, `expiresAt`, `lease`, `leaseId` and `keepLifetime`. Without any, the key does not expire. */
+/**
+ * Options of `put`. Give at most one of `ttlMs`, `expiresAt`, `lease`, `leaseId` and `keepLifetime`. Without any, the
+ * key does not expire.
+ */
 export interface PutOptions extends UpdateOptions {
   /** The key keeps its lease, or the time that it has left. */
   readonly keepLifetime?: boolean;
@@ -23,7 +29,10 @@ export interface PutOptions extends UpdateOptions {
 
 /** Options of `touch`. */
 export interface TouchOptions extends CallOptions {
-  /** The new time to live; `Infinity` for none. If the key had another, it gets a new revision. */
+  /**
+   * The new time to live, or `Infinity` for none. If this differs from the key's current one, the key gets a new
+   * revision.
+   */
   readonly ttlMs?: number;
 }
 

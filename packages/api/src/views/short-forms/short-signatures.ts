@@ -1,4 +1,7 @@
-/** The arguments of the short forms. Their options are new, so every unknown one is refused. */
+/**
+ * Checks the arguments of the calls that take a key instead of a request object. Every unknown option is refused,
+ * because no earlier release accepted any.
+ */
 import * as is from "../../arguments/shapes.ts";
 import { date } from "../../arguments/command-shapes.ts";
 import { CALL_FIELDS, options, signature } from "../../arguments/signature.ts";
@@ -100,7 +103,7 @@ export function lifetimeOf(store: KeyValueStore, given: PutOptions | undefined):
   return lifetime;
 }
 
-/** Only the options that every call has. A store refuses the others there, because it would ignore them. */
+/** Picks `deadlineMs` and `signal` from the options, because a store refuses other options instead of ignoring them. */
 export function callOptionsOf(given: CallOptions | undefined): CallOptions | undefined {
   if (given === undefined) return undefined;
   const { deadlineMs, signal } = given;

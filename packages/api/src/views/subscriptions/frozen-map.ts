@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 
-/** A real `Map`, so that it is printed and compared as one, which only its subclass can change. */
+/** A read-only map that only its subclass can change. It extends `Map` so that it is printed and compared as one. */
 export abstract class GuardedMap<Value> extends Map<string, Value> {
   override set(): never {
     throw readOnly();
@@ -30,7 +30,10 @@ class FrozenMap<Value> extends GuardedMap<Value> {
   }
 }
 
-/** A copy of the entries that refuses changes, with these properties. They are hidden from comparisons of maps. */
+/**
+ * Returns a read-only copy of the entries. The extra properties are not enumerable, so that comparisons of maps skip
+ * them.
+ */
 export function frozenMap<Value, Properties extends object>(
   entries: Iterable<readonly [string, Value]>,
   properties: Properties,

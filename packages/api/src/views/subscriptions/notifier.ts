@@ -4,15 +4,21 @@ import { wrongCall } from "../../arguments/signature.ts";
 import { warn } from "../environment/platform.ts";
 import type { Subscribable } from "./subscribable.ts";
 
-/** About one frame of a display. */
+/** The least time that a round of listener calls counts as for rate limiting, which is about one display frame. */
 const PERIOD_MS = 16;
-/** Rounds that may follow each other without a pause. */
+/** How many rounds of listener calls may follow each other without a pause, before the rate limit applies. */
 const PROMPT_ROUNDS = 8;
-/** Slow listeners get longer pauses, so that they take at most a third of the time. */
+/** A round counts as three times its real duration, so that slow listeners take at most a third of the time. */
 const PERIODS_PER_COST = 3;
-/** Input events come less often than this. Writes in a loop do not, and soon share their rounds. */
+/**
+ * The least time that a round caused by user input counts as. Real input events are rarer than this, so they are never
+ * delayed. Writes in a loop are more frequent, and soon share rounds.
+ */
 const INPUT_PERIOD_MS = 0.5;
-/** So that one stall of the page does not delay the next keystroke. */
+/**
+ * How far input rounds may run ahead of their rate limit, so that one stall of the page does not delay the next
+ * keystroke.
+ */
 const INPUT_CREDIT_MS = 500;
 
 interface ObservedView {
@@ -25,16 +31,21 @@ interface ObservedView {
 }
 
 /**
- * Calls the listeners of all views of one source in the same round, so that they show the same moment. A listener
- * usually takes a snapshot, which copies the view. The rate of rounds is limited for that reason.
+ * Calls the listeners of all views of one source together, in one "round", so that they all show the same moment. The
+ * rate of rounds is limited, because a listener usually takes a snapshot, which copies the view.
  */
 export class Notifier {
   readonly #clock: Clock;
-  /** Only views with listeners. */
+  /** The views that currently have listeners. */
   readonly #observedViews = new Set<ObservedView>();
-  /** When the rounds so far would have ended if each had taken its period. */
+  /**
+   * The state of the rate limit: the time at which the rounds so far would have ended if each had taken its full
+   * period.
+   */
   #paidUntilMs = Number.NEGATIVE_INFINITY;
-  /** The same for the rounds of `changedByUser`, which changes from elsewhere must not hold up. */
+  /**
+   * A separate rate limit for the rounds of `changedByUser`, so that changes from elsewhere do not delay user input.
+   */
   #inputPaidUntilMs = Number.NEGATIVE_INFINITY;
   #isInRound = false;
   #isQueued = false;
@@ -44,7 +55,10 @@ export class Notifier {
     this.#clock = clock;
   }
 
-  /** @param read returns the same object until the state changes, and does not throw */
+  /**
+   * Returns `subscribe` and `getSnapshot` for one view.
+   * @param read returns the same object until the state changes, and does not throw
+   */
   subscribable<Snapshot extends object>(read: () => Snapshot): Subscribable<Snapshot> {
     const view: ObservedView = { read, listeners: new Set(), lastNotified: undefined, lastUnobserved: undefined };
     return {
@@ -54,7 +68,8 @@ export class Notifier {
         if (view.listeners.size === 0) {
           view.lastUnobserved = new WeakRef(snapshot);
         } else if (snapshot !== view.lastNotified) {
-          // The caller is about to show what the listeners do not know yet. They must follow before the next frame.
+          // The caller is about to show a newer snapshot than the listeners have seen, so they must run before the next
+          // frame.
           this.#schedule(2 * PROMPT_ROUNDS);
         }
         return snapshot;
@@ -62,12 +77,17 @@ export class Notifier {
     };
   }
 
-  /** Call it when a snapshot may have changed. It runs no listener before it returns. */
+  /**
+   * Schedules a round of listener calls. Call it when a snapshot may have changed. No listener runs before it returns.
+   */
   changed(): void {
     if (this.#observedViews.size > 0 && this.#cancelTimer === undefined) this.#schedule(PROMPT_ROUNDS);
   }
 
-  /** Runs the listeners before it returns. React resets a field whose state has not changed by the end of its input event. */
+  /**
+   * Runs the listeners synchronously, unless the rate limit forbids it, because React resets an input field whose state
+   * has not changed by the end of its input event.
+   */
   changedByUser(): void {
     if (this.#observedViews.size === 0) return;
     const startMs = this.#clock.nowMs();
@@ -85,12 +105,13 @@ export class Notifier {
     if (typeof listener !== "function") throw wrongCall("the listener is not a function", "subscribe(() => …)");
     if (view.listeners.size === 0) {
       const snapshot = view.read();
-      // React renders first and subscribes later. It does not always look for a change in between.
+      // React renders first and subscribes later, and does not always check for a change in between. So the listener is
+      // called if the state has changed since the last snapshot was taken.
       view.lastNotified = view.lastUnobserved?.deref() ?? snapshot;
       view.lastUnobserved = undefined;
       if (view.lastNotified !== snapshot) this.#schedule(2 * PROMPT_ROUNDS);
     }
-    // The same function may be subscribed twice.
+    // The wrapper gives each subscription its own identity, because the same function may be subscribed twice.
     const subscribed = bindToContext(() => listener());
     view.listeners.add(subscribed);
     this.#observedViews.add(view);

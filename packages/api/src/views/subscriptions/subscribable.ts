@@ -18,6 +18,9 @@ export interface Subscribable<Snapshot> {
 
 /** The keys and values of one moment. Values are shared between snapshots, so do not modify them. */
 export interface MapSnapshot<Value> extends ReadonlyMap<string, Value> {
-  /** Why the content follows its source no longer: `shutting_down` after a close, or the failure. */
+  /**
+   * Why the content is no longer updated: `shutting_down` after a close, or else the failure. It is `undefined` while
+   * live.
+   */
   readonly error: AspenError | undefined;
 }

@@ -7,7 +7,10 @@ import type { LeaseBinding } from "../../leases/lease.ts";
 /** The bytes of a key; `undefined` if it does not exist. */
 export type State = Uint8Array | undefined;
 
-/** What a callback made of one state. It counts only when that state turns out to have been the key's. */
+/**
+ * The result of running an update's callback on one value. `settle` ends the call with that result, and may be called
+ * only after the value is confirmed to have been the key's.
+ */
 export type Step =
   | { readonly kind: "changed"; readonly bytes: Uint8Array; readonly settle: () => void }
   | { readonly kind: "unchanged"; readonly settle: () => void };
@@ -24,17 +27,20 @@ export interface UpdateCallOptions extends CallOptions {
   readonly reject: (error: unknown) => void;
 }
 
-/** One call of `update`. It ends once: with its step, with an error, at its deadline or by its signal. */
+/** One call of `update`. It ends exactly once: with its result, with an error, at its deadline or by its signal. */
 export class UpdateCall {
   readonly options: UpdateCallOptions;
   readonly expiresAtMs: number | undefined;
   /** How often the key changed between the read and the write. */
   conflictCount = 0;
-  /** It is written without other calls, so that a refusal of its value is its own. */
+  /**
+   * Whether this call must not share a write with other calls, so that a `value_too_large` error can be attributed to
+   * it.
+   */
   isAlone = false;
-  /** A write with its change is on the way. */
+  /** Whether a write with this call's change is in flight, which makes the outcome unknown if the call ends now. */
   isSent = false;
-  /** The step of a slow callback, which the others did not wait for. */
+  /** The result of a slow callback that the other calls did not wait for, with the value that it was computed from. */
   late: { readonly state: State; readonly step: Step } | undefined;
   onEnd: (() => void) | undefined;
   readonly #cancelDeadline: CancelTimer | undefined;

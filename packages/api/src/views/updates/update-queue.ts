@@ -1,8 +1,10 @@
 /**
- * The updates of one key by one client. A round reads the key, passes the value through the callbacks of the waiting
- * calls in their order, and writes the last result if the key has not changed.
+ * Combines the concurrent updates of one key by one client, because as separate compare-and-swaps they would keep
+ * conflicting with each other. A round reads the key, passes the value through the callbacks of the waiting calls in
+ * their order, and writes the last result if the key has not changed.
  *
- * AU1  A change is tried again only after a write that is known to have had no effect. An unknown outcome ends the call.
+ * AU1  A change is tried again only after a write that is known to have had no effect. An unknown outcome ends the
+ *      call.
  * AU2  A call gets its result, or the error of its callback, only when the value that the callback saw is confirmed: by
  *      the write, or without a write by a read that started after the call.
  * AU3  The change of a call that has ended is never sent.
@@ -18,11 +20,11 @@ import { isSameBytes } from "../value-coder.ts";
 import type { State, Step, UpdateCall } from "./update-call.ts";
 
 const ROUND_CALLS_MAX = 1_000;
-/** A round starts no more callbacks after this time, because a long round is likely to lose to another writer. */
+/** A round starts no more callbacks after this time, because a long round is likely to conflict with another writer. */
 const ROUND_CALLBACKS_MS = 50;
-/** The other calls wait this long for a callback. */
+/** How long a round waits for an asynchronous callback before it goes on with the other calls. */
 const CALLBACK_PATIENCE_MS = 1_000;
-/** For calls without a deadline. */
+/** A call without a deadline fails after this many conflicts with other writers. */
 const CONFLICTS_MAX = 100;
 const BACKOFF_MS_MAX = 250;
 
@@ -35,12 +37,13 @@ export class UpdateQueue {
   #waiting: UpdateCall[] = [];
   #conflictsInARow = 0;
 
-  /** @param add returns a call to the queue of its key, which may be another one by then */
+  /** @param add puts a call back into the queue of its key, which may be a new queue by then */
   constructor(environment: StoreEnvironment, add: (call: UpdateCall) => void, onIdle: () => void) {
     this.#environment = environment;
     this.#add = add;
     this.#onIdle = onIdle;
-    // Calls that are made in the same turn share the first round. The loop serves them all, so it has the context of none.
+    // The microtask lets calls from the same turn share the first round. The loop serves all callers, so it runs
+    // outside the async context of any of them.
     outsideContext(() => queueMicrotask(() => void this.#run()));
   }
 
@@ -61,7 +64,8 @@ export class UpdateQueue {
       this.#waiting = [...round].filter((call) => !call.isEnded).concat(this.#waiting);
       this.#conflictsInARow = isConflict ? this.#conflictsInARow + 1 : 0;
       if (!isConflict) continue;
-      // In units of the round's own time, which suits any network, and does not wait for a test's clock that stands still.
+      // The back-off is a multiple of the round's own duration. That suits any network, and is zero when a test's clock
+      // stands still.
       const windowMs = Math.min(BACKOFF_MS_MAX, (clock.nowMs() - startMs) * 2 ** Math.min(this.#conflictsInARow, 20));
       const delayMs = random.below(Math.floor(windowMs) + 1);
       if (delayMs > 0) await sleep(clock, delayMs);
@@ -69,7 +73,7 @@ export class UpdateQueue {
     this.#onIdle();
   }
 
-  /** The first calls that can share a write. */
+  /** Removes and returns the calls at the front of the queue that can share one write. */
   #take(): UpdateCall[] {
     const calls: UpdateCall[] = [];
     let takenCount = 0;
@@ -82,7 +86,10 @@ export class UpdateQueue {
     return calls;
   }
 
-  /** Returns whether another writer was faster. The calls that stay in `round` and have not ended go again. */
+  /**
+   * Reads the key, runs the callbacks, and writes the result. Returns whether another writer changed the key first. The
+   * caller queues the calls again that remain in `round` and have not ended.
+   */
   async #round(first: UpdateCall, round: Set<UpdateCall>): Promise<boolean> {
     const { store, key } = first.options;
     const entry = await this.#request([...round], async (options) => {
@@ -91,7 +98,8 @@ export class UpdateQueue {
     });
     const { steps, bytes } = await this.#applyAll(round, entry?.value);
     const writers = [...steps].flatMap(([call, step]) => (step.kind === "changed" ? [call] : []));
-    if (writers.some((call) => call.isEnded)) return false; // (AU3)
+    // The change of a call that has ended meanwhile must not be sent, so the round starts again without it (AU3).
+    if (writers.some((call) => call.isEnded)) return false;
     if (bytes !== undefined) {
       const outcome = await this.#write(writers, swapOf(first, entry, bytes), first);
       if (outcome === "conflict") for (const call of steps.keys()) countConflict(call);
@@ -101,7 +109,10 @@ export class UpdateQueue {
     return false;
   }
 
-  /** `bytes` is the last change, if there is one. */
+  /**
+   * Runs the callbacks in order, each on the result of the one before. `bytes` is the final value, if any callback
+   * changed it.
+   */
   async #applyAll(round: Set<UpdateCall>, read: State): Promise<{ steps: Steps; bytes: State }> {
     const { retryClock: clock } = this.#environment;
     const endMs = clock.nowMs() + ROUND_CALLBACKS_MS;
@@ -123,7 +134,10 @@ export class UpdateQueue {
     return { steps, bytes };
   }
 
-  /** `undefined` if the call ends first, or if its callback is slow. A slow one returns to the queue with its step. */
+  /**
+   * Waits for an asynchronous callback. Returns `undefined` if the call ends first or the callback is slow. A slow call
+   * returns to the queue when its result is ready.
+   */
   async #awaitStep(call: UpdateCall, state: State, pending: Promise<Step>): Promise<Step | undefined> {
     const { promise, resolve } = Promise.withResolvers<undefined>();
     call.onEnd = () => resolve(undefined);
@@ -149,8 +163,10 @@ export class UpdateQueue {
     } catch (error) {
       const isAboutOneValue = writers.length > 1 && AspenError.isCode(error, "value_too_large");
       for (const call of writers) {
+        // A write that was too large had no effect, so each call tries again alone. Any other error may hide a write
+        // that took effect, so it ends the call (AU1).
         if (isAboutOneValue) call.isAlone = true;
-        else call.fail(error); // (AU1)
+        else call.fail(error);
       }
       return "failed";
     } finally {
@@ -158,7 +174,10 @@ export class UpdateQueue {
     }
   }
 
-  /** A request for several calls. It lasts as long as one of them waits. That of a single call runs in its context. */
+  /**
+   * Sends one request on behalf of several calls, and aborts it only when all of them have ended. The request of a
+   * single call runs in that caller's async context.
+   */
   #request<Result>(calls: readonly UpdateCall[], send: (options: CallOptions) => Promise<Result>): Promise<Result> {
     const wanted = new AbortController();
     let waitingCount = calls.length;
@@ -194,7 +213,8 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   const { key, lifetime } = options;
   const swap = { kind: "compareAndSwap", key, value, ...lifetime } as const;
   if (entry === undefined) return { ...swap, expected: { kind: "absent" } };
-  // Only where there is a lifetime to keep, because nodes of earlier releases do not know the field.
+  // `keepLifetime` is sent only if the key has a lifetime to keep, because nodes of earlier releases do not know the
+  // field.
   const isKept =
     entry.leaseId !== undefined &&
     (lifetime.ttlMs ?? lifetime.expiresAt ?? lifetime.leaseId ?? lifetime.keepLifetime) === undefined;
@@ -202,7 +222,10 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
   return { ...swap, expected, ...(isKept ? { keepLifetime: true } : {}) };
 }
 
-/** The step that a slow callback has made of this very state, if any. */
+/**
+ * Returns the result of a slow callback if it was computed from this same value. Otherwise that result counts as a
+ * conflict.
+ */
 function takeLateStep(call: UpdateCall, state: State): Step | undefined {
   const { late } = call;
   if (late === undefined) return undefined;

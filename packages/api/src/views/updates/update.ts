@@ -13,10 +13,16 @@ import { UpdateQueue } from "./update-queue.ts";
 
 export type ValueChange<Value> = (current: Value | undefined) => Value | undefined | PromiseLike<Value | undefined>;
 
-/** As for every call of a client. One call with more would make the store refuse the request that it shares. */
+/**
+ * The longest deadline, as for every client call. It is checked early, because one call with a longer deadline would
+ * make the store refuse the request that it shares with others.
+ */
 const DEADLINE_MS_MAX = 3_600_000;
 
-/** By the store beneath all views and by the key there. A queue exists only while it has calls. */
+/**
+ * The queues of updates, by underlying store and by full key, so that all views share them. A queue exists only while
+ * it has calls.
+ */
 const QUEUES = new WeakMap<KeyValueStore, Map<string, UpdateQueue>>();
 
 /** @throws AspenError `invalid_request`, `key_too_large` */
@@ -44,7 +50,7 @@ export function update<Value>(
     };
     const apply = (state: State): Step | Promise<Step> => {
       try {
-        // A copy, because a callback may change its argument and then throw.
+        // The bytes are copied, because a callback may change its argument and then throw.
         const next = change(state && coder.decode(key, new Uint8Array(state), { outcome: "not_applied" }));
         if (!isPromiseLike(next)) return stepOf(state, next);
         return Promise.resolve(next)
