@@ -1,10 +1,13 @@
 import * as platform from "#platform/process";
 import type { Random } from "./ports/random.ts";
 
-/** The sources that `createSystemRandom` has made. A run on any other may have to be repeatable. */
+/**
+ * The random sources that `createSystemRandom` has made. Any other source may be seeded, so its run must stay
+ * repeatable.
+ */
 export const SYSTEM_RANDOMS: WeakSet<Random> = /* @__PURE__ */ new WeakSet();
 
-/** The machine and the process, for people. A page knows neither. */
+/** Returns the host name and process ID, for display to people. In a browser, both are missing. */
 export function thisProcess(): { readonly host?: string; readonly pid?: number } {
   return platform.thisProcess();
 }

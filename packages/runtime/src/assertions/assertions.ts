@@ -1,4 +1,7 @@
-/** What the acceptance suites use of `node:assert/strict` and `node:util`. On Node.js these are the originals. */
+/**
+ * The functions of `node:assert/strict` and `node:util` that the acceptance suites use. On Node.js these are the
+ * originals; browsers get replacements.
+ */
 import * as platform from "#platform/assertions";
 
 export const ok: (value: unknown, message?: string) => asserts value = platform.ok;

@@ -1,6 +1,7 @@
 /**
- * Bytes and text without `Buffer`, with the same results on every platform. On Node.js a result may be a `Buffer` in a pool
- * of memory: copy it with `new Uint8Array(bytes)` before it goes to a user or stays for long, and never use its `slice`.
+ * Converts between bytes and text, with the same results on every platform. On Node.js a result may be a `Buffer` in a
+ * shared pool. Copy it with `new Uint8Array(bytes)` before it goes to a user or is kept for long, and never use its
+ * `slice`, which does not copy.
  */
 import * as platform from "#platform/bytes";
 
@@ -9,27 +10,30 @@ export function compareBytes(left: Uint8Array, right: Uint8Array): number {
   return platform.compareBytes(left, right);
 }
 
-/** Not for secrets: the time depends on the bytes. */
+/** Compares bytes for equality. Do not use it for secrets, because its running time depends on the bytes. */
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
   return left.byteLength === right.byteLength && platform.compareBytes(left, right) === 0;
 }
 
-/** Faster than `concatBytes` for short results, which may share their `buffer` with others. */
+/**
+ * Concatenates the pieces. It is faster than `concatBytes` for short results, but these may share their `buffer` with
+ * others.
+ */
 export function joinBytes(pieces: readonly Uint8Array[]): Uint8Array {
   return platform.joinBytes(pieces);
 }
 
-/** In lower case. */
+/** Encodes bytes as lower-case hex. */
 export function bytesToHex(bytes: Uint8Array): string {
   return platform.bytesToHex(bytes);
 }
 
-/** For text that was checked to be pairs of hexadecimal digits. */
+/** Decodes hex without validating it. The caller must have checked that the text consists of pairs of hex digits. */
 export function hexToBytes(hex: string): Uint8Array {
   return platform.hexToBytes(hex);
 }
 
-/** With the alphabet for URLs, and without padding. */
+/** Encodes bytes as base64 with the URL-safe alphabet and without padding. */
 export function bytesToBase64Url(bytes: Uint8Array): string {
   return platform.bytesToBase64Url(bytes);
 }
@@ -40,12 +44,12 @@ export function base64UrlToBytes(text: string): Uint8Array | undefined {
   return platform.bytesToBase64Url(bytes) === text ? bytes : undefined;
 }
 
-/** In UTF-8. A lone surrogate becomes U+FFFD. */
+/** Encodes text as UTF-8. A lone surrogate becomes U+FFFD. */
 export function textToBytes(text: string): Uint8Array {
   return platform.textToBytes(text);
 }
 
-/** From UTF-8. Malformed bytes become U+FFFD, and a byte order mark is kept. */
+/** Decodes UTF-8. Malformed bytes become U+FFFD, and a byte order mark is kept. */
 export function bytesToText(bytes: Uint8Array): string {
   return platform.bytesToText(bytes);
 }
@@ -55,7 +59,7 @@ export function textByteLength(text: string): number {
   return platform.textByteLength(text);
 }
 
-/** Text with one character for each byte, for sets and maps. It has the order of the bytes. */
+/** Returns a string with one character for each byte, for use as a key in sets and maps. It sorts as the bytes do. */
 export function bytesToLatin1(bytes: Uint8Array): string {
   return platform.bytesToLatin1(bytes);
 }

@@ -1,4 +1,7 @@
-/** By binary search, the first position at which the test holds, or the length. It must hold for all later items. */
+/**
+ * Returns the first position at which `holds` is true, or the length if there is none. This is a binary search, so
+ * `holds` must also be true for all later items.
+ */
 export function firstWhere<Item>(items: readonly Item[], holds: (item: Item, position: number) => boolean): number {
   let low = 0;
   let high = items.length;

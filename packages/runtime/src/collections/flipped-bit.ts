@@ -1,9 +1,9 @@
 const CRC32_POLYNOMIAL = 0xed_b8_83_20;
 
 /**
- * Flips the bit back that explains a wrong CRC-32. Other damage is taken for such a bit with a chance of one in 2^32 for each
- * bit of `bytes`.
- * @param bytes the end of what the CRC covers
+ * Repairs a single flipped bit in place, by finding the bit that explains a wrong CRC-32. Other damage is mistaken for
+ * such a bit with a chance of one in 2^32 for each bit of `bytes`.
+ * @param bytes the last part of the data that the CRC covers
  * @param difference the computed CRC xor the stored one
  * @returns whether the bytes match the stored CRC now
  */

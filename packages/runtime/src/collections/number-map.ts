@@ -4,8 +4,8 @@ const FREE = -1;
 const FIBONACCI_FACTOR = 0x9e37_79b9;
 
 /**
- * Fibonacci hashing. Deleting an entry reads all places up to the next free one, so consecutive numbers must not have
- * consecutive places: each answer would take time for every other request under way.
+ * Returns the home slot of a number, by Fibonacci hashing. Deleting an entry scans all slots up to the next free one,
+ * so consecutive numbers must not get consecutive slots. Otherwise each deletion would take time for every other entry.
  * @param capacity a power of two
  */
 export function placeOf(number: number, capacity: number): number {
@@ -13,14 +13,14 @@ export function placeOf(number: number, capacity: number): number {
 }
 
 /**
- * Values by whole numbers from zero on, for entries that stay for a moment, such as requests under way.
+ * A hash map with non-negative integer keys, for short-lived entries such as requests in flight.
  *
- * V8 links each table of a `Map` that has become too small or too full to the next one. Once a full garbage collection has
- * passed, that chain keeps alive what was ever in the map, until the next full collection. Each small collection then
- * copies all of it, which takes a hundred times as long. This map uses its memory again instead.
+ * A `Map` is slow for this. When V8 replaces a `Map`'s internal table, it links the old table to the new one. After a
+ * full garbage collection, that chain keeps alive everything that was ever in the map, until the next full collection.
+ * Each minor collection then copies all of it, which takes a hundred times as long. This map reuses its arrays instead.
  */
 export class NumberMap<Value> {
-  /** Twice as many places as entries, at least. An entry is at the place of its number, or after it. */
+  /** The keys, in a table with linear probing that is at most half full. A key is in its home slot or a later one. */
   #numbers = new Float64Array(CAPACITY_MIN).fill(FREE);
   #values = freeValues<Value>(CAPACITY_MIN);
   #size = 0;
@@ -49,7 +49,7 @@ export class NumberMap<Value> {
     let free = this.#find(number);
     if (this.#numbers[free] === FREE) return false;
     this.#size -= 1;
-    // Entries after it that are not at their own place move up, so that they are still found.
+    // Later entries that were displaced from their home slots move back into the gap, so that lookups still find them.
     const mask = this.#numbers.length - 1;
     for (let place = (free + 1) & mask; this.#numbers[place] !== FREE; place = (place + 1) & mask) {
       const own = placeOf(this.#numbers[place] as number, this.#numbers.length);
@@ -69,7 +69,7 @@ export class NumberMap<Value> {
     this.#size = 0;
   }
 
-  /** A copy, by ascending numbers: the map may change while it is read. */
+  /** Returns a copy of the entries in ascending key order, so the map may be changed while the result is iterated. */
   entries(): readonly (readonly [number, Value])[] {
     const entries: [number, Value][] = [];
     for (const [place, number] of this.#numbers.entries()) {
@@ -78,12 +78,12 @@ export class NumberMap<Value> {
     return entries.sort(([left], [right]) => left - right);
   }
 
-  /** A copy, by ascending numbers. */
+  /** Returns a copy of the values, in the ascending order of their keys. */
   values(): readonly Value[] {
     return this.entries().map(([, value]) => value);
   }
 
-  /** The place of the number, or the free place where it belongs. */
+  /** Returns the slot that holds the number, or the free slot where it would be inserted. */
   #find(number: number): number {
     const mask = this.#numbers.length - 1;
     let place = placeOf(number, this.#numbers.length);

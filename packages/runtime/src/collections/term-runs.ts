@@ -14,7 +14,10 @@ export class TermRuns {
   readonly #runs: TermRun[];
   #lastIndex: number;
 
-  /** Covers `purgedIndex + 1` to `lastIndex`. Without runs it is empty, and `purgedIndex + 1` comes next. */
+  /**
+   * The runs cover the indexes from `purgedIndex + 1` to `lastIndex`. Without runs, the next entry is `purgedIndex +
+   * 1`.
+   */
   constructor(purgedIndex: number, runs: readonly TermRun[] = [], lastIndex: number = purgedIndex) {
     assert(runs.length > 0 === lastIndex > purgedIndex, "runs cover the log from its purge point to its last entry");
     this.#runs = [...runs];
@@ -26,7 +29,7 @@ export class TermRuns {
   }
 
   push(term: number, index: number): void {
-    // Constant messages: this runs for every appended entry.
+    // The messages of these assertions are constants, because this runs for every appended entry.
     assert(index === this.#lastIndex + 1, "an entry follows the last one without a gap");
     const newest = this.#runs.at(-1);
     assert(newest === undefined || newest.term <= term, "the terms of a log never decrease");

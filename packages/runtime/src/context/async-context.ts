@@ -6,7 +6,10 @@
 import * as platform from "#platform/async-context";
 import type { Logger } from "../logging/logger.ts";
 
-/** Returns a function that runs `callback` in the context that is current now, whoever calls it. It does not pass `this` on. */
+/**
+ * Returns a function that runs `callback` in the context that is current now, no matter where it is called from. It
+ * does not pass `this` on.
+ */
 export const bindToContext: <Arguments extends unknown[], Result>(
   callback: (...values: Arguments) => Result,
 ) => (...values: Arguments) => Result = platform.bindToContext;

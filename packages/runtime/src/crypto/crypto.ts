@@ -1,4 +1,7 @@
-/** Cryptography with the same results on every platform. On Node.js, a hash is a `Buffer`: never use its `slice`. */
+/**
+ * Cryptography with the same results on every platform. On Node.js a hash is a `Buffer`, whose `slice` does not copy,
+ * so never use that.
+ */
 import * as platform from "#platform/crypto";
 import { assert } from "../errors/assert.ts";
 import type { KeyObject } from "./key-object.ts";
@@ -16,7 +19,7 @@ export function createSha256(): Sha256 {
   return platform.createSha256();
 }
 
-/** The result has memory of its own. */
+/** Returns `byteLength` bytes of SHAKE128. The result does not share its buffer with other arrays. */
 export function shake128(bytes: Uint8Array, byteLength: number): Uint8Array {
   return platform.shake128(bytes, byteLength);
 }
@@ -29,17 +32,20 @@ export function hmacSha256(key: KeyObject | Uint8Array, message: Uint8Array): Ui
   return platform.hmacSha256(key, message);
 }
 
-/** RFC 5869. */
+/** Derives a key with HKDF-SHA256 (RFC 5869). */
 export function hkdfSha256(secret: Uint8Array, salt: Uint8Array, info: Uint8Array, byteLength: number): Uint8Array {
   return platform.hkdfSha256(secret, salt, info, byteLength);
 }
 
-/** Takes a time that depends on the lengths alone. */
+/** Compares two secrets in constant time: the running time depends only on their lengths. */
 export function equalSecrets(left: Uint8Array, right: Uint8Array): boolean {
   return left.byteLength === right.byteLength && platform.equalSecrets(left, right);
 }
 
-/** For keys that must stay secret even in a test. Everything else takes its random numbers from the port `Random`. */
+/**
+ * Returns secure random bytes, for keys that must stay secret even in a test. All other code uses the injected
+ * `Random`.
+ */
 export function randomBytes(byteLength: number): Uint8Array {
   return platform.randomBytes(byteLength);
 }
@@ -50,18 +56,21 @@ export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
 }
 
 /**
- * Keep the result for several signatures: preparing a key is slow. All platforms accept exactly the same signatures,
- * because copies of a document that disagree about one would never become equal.
+ * Returns a function that checks signatures of this key. Reuse it, because preparing a key is slow. All platforms
+ * accept exactly the same signatures, because replicas of a document that disagree about one would never converge.
  */
 export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   assert(publicKey.byteLength === ED25519_KEY_BYTES, "a public Ed25519 key has 32 bytes");
-  // Node.js 22 accepts points of small order, and later versions refuse them.
+  // Points of small order are refused here for consistency, because Node.js 22 accepts them and later versions do not.
   if (startsWithSmallOrder(publicKey)) return () => false;
   const verify = platform.ed25519Verifier(publicKey);
   return (message, signature) => !startsWithSmallOrder(signature) && verify(message, signature);
 }
 
-/** Checks many signatures at once without blocking a page. `undefined` where `ed25519Verifier` is native code. */
+/**
+ * Creates a verifier that checks signatures without blocking a browser's main thread. It is `undefined` on platforms
+ * where `ed25519Verifier` is native code and fast enough.
+ */
 export const ed25519BackgroundVerifier: ((publicKey: Uint8Array) => Ed25519BackgroundVerifier) | undefined =
   platform.ed25519BackgroundVerifier === undefined ? undefined : backgroundVerifierOf;
 

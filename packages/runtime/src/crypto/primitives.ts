@@ -15,5 +15,8 @@ export interface Ed25519Signer {
 /** Checks a signature of one key. It returns `false` for a signature of any other length than 64 bytes. */
 export type Ed25519Verifier = (message: Uint8Array, signature: Uint8Array) => boolean;
 
-/** `true` if the signature is valid. After `false`, an `Ed25519Verifier` must decide. It never rejects. */
+/**
+ * Checks a signature asynchronously, and never rejects. `true` means valid. `false` is not conclusive, so an
+ * `Ed25519Verifier` must then decide.
+ */
 export type Ed25519BackgroundVerifier = (message: Uint8Array, signature: Uint8Array) => Promise<boolean>;

@@ -1,6 +1,6 @@
 import { hexToBytes } from "../collections/bytes.ts";
 
-/** Its top bit is the sign of x. */
+/** The index of the last byte of an encoded point. Its top bit is the sign of x, which the comparison ignores. */
 const SIGN_BYTE = 31;
 
 /** The y coordinates of the eight points whose order divides 8, and the two that can also be written as y + p. */
@@ -14,7 +14,7 @@ const COORDINATES: readonly Uint8Array[] = /* @__PURE__ */ [
   "eeffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f",
 ].map(hexToBytes);
 
-/** Whether the bytes start with a point of Ed25519 that has a small order. No key or signature that a signer makes does. */
+/** Whether the bytes start with an Ed25519 point of small order. No honestly generated key or signature does. */
 export function startsWithSmallOrder(bytes: Uint8Array): boolean {
   return COORDINATES.some((y) =>
     y.every((byte, index) => byte === ((bytes[index] ?? 0) & (index === SIGN_BYTE ? 0x7f : 0xff))),

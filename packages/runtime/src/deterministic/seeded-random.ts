@@ -60,7 +60,7 @@ export class SeededRandom implements Random {
     return Uint8Array.from({ length: byteLength }, () => this.below(256));
   }
 
-  /** Both ends included. */
+  /** Returns a random integer from `min` to `max`, both included. */
   between(min: number, max: number): number {
     return min + this.below(max - min + 1);
   }
@@ -83,7 +83,7 @@ export class SeededRandom implements Random {
     return order;
   }
 
-  /** The low half of the sum of both words; then the state moves on by rotations of 24, 16 and 37 bits. */
+  /** One step of xoroshiro128+: returns the low 32 bits of the sum of both words, and advances the state. */
   #next(): number {
     const high0 = this.#word0High;
     const low0 = this.#word0Low;

@@ -18,7 +18,7 @@ export interface VirtualClock extends Clock {
 /** The times at which a virtual clock starts. */
 export interface VirtualClockOptions {
   readonly startMs?: number;
-  /** Wall clock at the start. */
+  /** The wall-clock time at the start, in milliseconds since 1970. */
   readonly wallStartMs?: number;
 }
 

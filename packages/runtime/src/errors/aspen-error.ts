@@ -48,7 +48,10 @@ export class AspenError extends Error {
   }
 }
 
-/** Details keep what looks like a secret, because programs read hashes and keys from them. */
+/**
+ * Hides tickets in the details. Other text that looks like a secret stays, because programs read hashes and keys from
+ * details.
+ */
 function withoutTickets(details: ErrorDetails): ErrorDetails {
   let shown = details;
   for (const [name, value] of Object.entries(details)) {

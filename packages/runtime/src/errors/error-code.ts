@@ -1,4 +1,7 @@
-/** Stable across releases and languages. Sent as text. docs/reference/errors.md is generated from the comments. */
+/**
+ * All error codes. They are stable across releases and languages, and are sent as text. docs/reference/errors.md is
+ * generated from the comments below, in which "Write:" says whether a failed write took effect.
+ */
 export const ERROR_CODES = [
   /** An argument, option or setting is wrong. Write: not applied. Correct what the message names. */
   "invalid_request",

@@ -1,27 +1,37 @@
 /**
- * Keeps tickets and secrets out of errors and logs, which repeat an argument that was given in the wrong place.
+ * Keeps tickets and secrets out of errors and logs, which could otherwise repeat one that a user passed in the wrong
+ * place.
  *
- * A ticket is known by its start. A secret looks like a hash, and messages name hashes for good reasons. So such text is
- * hidden only where it is known to come from the user. No pattern recognizes a secret that is free text.
+ * A ticket is recognised by its start. A secret looks like a hash, and messages name hashes for good reasons. So such
+ * text is hidden only where it is known to come from the user. No pattern recognises a secret that is free text.
  */
 import { withoutToken } from "./without-token.ts";
 
-/** The kind of a ticket, and then a row in base32 or base64url. The row may be cut off. */
+/** Matches a ticket: its kind, followed by its content in base32 or base64url. The content may be truncated. */
 const TICKET = /(aspen(?:client|blob)?)[qrs][a-z2-7]{16,}|(aspendoc)[g-j]Q[\w-]{16,}/gi;
-/** At least 32 bytes in hex, base32 or base64. The end of a key and the name of a file with an extension do not count. */
+/**
+ * Matches what may be a secret: at least 32 bytes in hex, base32 or base64. It skips the last part of a key or path,
+ * and a file name with an extension.
+ */
 const SECRET = /(?<![\w/+])(?:[\da-f]{64,}|[a-z2-7]{52,}|[a-z\d+/]{43}=)(?!\w|\.\w)/gi;
-/** Enough to tell two hashes apart, and no help in guessing a secret. */
+/**
+ * How many leading characters of a hidden secret stay visible. They tell two hashes apart, but do not help to guess a
+ * secret.
+ */
 const SHOWN_CHARACTERS = 4;
-/** A message may repeat only the start of a secret. */
+/** A secret is searched for by its first 16 characters, because a message may repeat only its start. */
 const PART_CHARACTERS_MIN = 16;
 
-/** What may be a secret in texts of the user, such as the words of a command line. */
+/** Returns the words that may be secrets in text from the user, such as the arguments of a command line. */
 export function secretsIn(inputs: readonly string[]): string[] {
-  // Random text has both digits and letters.
+  // A random secret has both digits and letters, so words with only one of them are left alone.
   return inputs.flatMap((input) => input.match(SECRET) ?? []).filter((word) => /\d/.test(word) && /\D/.test(word));
 }
 
-/** Shortens each ticket to its kind, and each of the secrets to its first characters. By default these are the quoted ones. */
+/**
+ * Shortens each ticket in the text to its kind, and each of `secrets` to its first characters. By default, `secrets`
+ * are the quoted words that look like one.
+ */
 export function withoutSecrets(text: string, secrets: readonly string[] = quotedSecrets(text)): string {
   let shown = text.replaceAll(TICKET, "$1$2…");
   for (const secret of secrets) {
@@ -33,12 +43,18 @@ export function withoutSecrets(text: string, secrets: readonly string[] = quoted
   return shown;
 }
 
-/** For text of the user that a message is about to shorten, after which a secret could not be recognized. */
+/**
+ * Hides the secrets in a user's input. Call it before truncating the input, after which a secret could not be
+ * recognised.
+ */
 export function withoutOwnSecrets(input: string): string {
   return withoutSecrets(input, secretsIn([input]));
 }
 
-/** For text that is refused as an address. Long text without the punctuation of one may be a secret of any form. */
+/**
+ * Makes an invalid address safe to show in an error. Long text without dots or colons is cut, because it may be a
+ * secret.
+ */
 export function shownAddress(text: string): string {
   const shown = withoutSecrets(withoutToken(text), []);
   return /^[^/.:][^.:]{31,}$/.test(shown) ? `${shown.slice(0, SHOWN_CHARACTERS)}…` : shown;
@@ -48,7 +64,10 @@ export function holdsTicket(text: string): boolean {
   return text.search(TICKET) !== -1;
 }
 
-/** Errors of the system repeat their path in several fields. One with a secret is replaced by an error with its code. */
+/**
+ * Returns the error, or, if its message contains a secret, a new error with only the cleaned message and the code. It
+ * is replaced as a whole because system errors repeat their path in several fields.
+ */
 export function errorWithoutSecrets(error: unknown): unknown {
   if (!(error instanceof Error) || typeof error.message !== "string") return error;
   const message = withoutSecrets(error.message);
@@ -57,7 +76,10 @@ export function errorWithoutSecrets(error: unknown): unknown {
   return Object.assign(new Error(message), syscall === undefined ? { code } : { code, errno, syscall });
 }
 
-/** Messages quote what the caller has passed. Only a whole quoted word counts, or the last name of a quoted absolute path. */
+/**
+ * Finds possible secrets among the quoted parts of a message, which hold the caller's input. Only a whole quoted word
+ * counts, or the last part of a quoted absolute path.
+ */
 function quotedSecrets(text: string): string[] {
   const quoted = text.split(/["']/).slice(1, -1);
   const words = quoted.flatMap((part) => (part.startsWith("/") ? [part, part.slice(part.lastIndexOf("/") + 1)] : part));

@@ -2,7 +2,7 @@
 import { crc32 } from "node:zlib";
 import { AspenError } from "../errors/aspen-error.ts";
 
-/** Not covered, because earlier releases change them and keep the other fields. */
+/** The fields that the checksum does not cover, because earlier releases change them without updating it. */
 const UNCOVERED = new Set(["checksum", "version", "pending"]);
 
 /** The record with a `checksum` field that covers its other fields, except `version` and `pending`. */

@@ -1,5 +1,6 @@
 /**
- * Files that survive a crash or a power cut at any instant. Each is written under a staged name, synced and renamed.
+ * Files that survive a crash or a power cut at any instant. Each is written under a temporary ("staged") name, synced
+ * and renamed.
  *
  * AF1  A file has either its complete old content or its complete new content.
  * AF2  When a call has returned, its effect is durable: it syncs the content before the name, and the name before it
@@ -29,10 +30,15 @@ const RENAME_ATTEMPTS_MAX = 100;
 const RENAME_RETRY_MS = 20;
 /** Makes the staged names of this process unique. */
 let creationCount = 0;
-/** For each target, the first new directory while the names are not synced, such as for lack of a descriptor. */
+/**
+ * For each path, the first directory that `makeDirectory` created but has not synced yet. A retry after a failed sync
+ * needs this, because the directories exist by then.
+ */
 const unsynced = new Map<string, string>();
 
-/** Yarn replaces the file handles of Node.js with its own, which have no `fsync`. */
+/**
+ * Refuses to run under Yarn's Plug'n'Play, which replaces the file handles of Node.js with ones that have no `fsync`.
+ */
 export function assertFilesCanSync(): void {
   if (process.versions["pnp"] === undefined) return;
   const remedy = 'Run "yarn config set nodeLinker node-modules", and then "yarn install"';
@@ -79,8 +85,9 @@ export async function makeDirectory(path: string): Promise<void> {
 }
 
 /**
- * `mkdir` of Node.js with `recursive` never ends where a file system reports the new name as missing, as `/proc` does.
- * @returns the first directory that was created, if one was
+ * Creates a directory and its missing parents. This avoids `mkdir` with `recursive`, which never returns on a file
+ * system that reports the new name as missing, as `/proc` does.
+ * @returns the first directory that was created, if any
  */
 async function createDirectories(path: string): Promise<string | undefined> {
   if (await isDirectory(path)) return undefined;
@@ -99,7 +106,7 @@ async function isDirectory(path: string): Promise<boolean> {
   try {
     return (await stat(path)).isDirectory();
   } catch (error) {
-    // `mkdir` reports the errors that matter.
+    // A system error counts as "not a directory" here, because the following `mkdir` reports the errors that matter.
     if (systemErrorCode(error) !== "" && path !== dirname(path)) return false;
     throw error;
   }
@@ -116,7 +123,7 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
     if (modifiedSeconds !== undefined) await utimes(staged, modifiedSeconds + 1, modifiedSeconds);
     await renameOver(staged, path);
   } catch (error) {
-    // It may hold a secret, or fill the disk.
+    // The temporary file is removed, because it may hold a secret or fill the disk.
     await rm(staged, { force: true }).catch(() => {});
     throw error;
   }
@@ -124,8 +131,8 @@ export async function replaceFile(path: string, content: string | Uint8Array, mo
 }
 
 /**
- * Use this for every rename. Windows neither moves nor replaces a file while another process has it open, such as a reader
- * or a virus scanner. The new name is durable only after `syncDirectory`.
+ * Renames a file, and must be used for every rename. It retries on Windows, which neither moves nor replaces a file
+ * while another process, such as a virus scanner, has it open. The new name is durable only after `syncDirectory`.
  */
 export async function renameOver(staged: string, path: string): Promise<void> {
   for (let attempt = 1; ; attempt += 1) {
@@ -178,7 +185,7 @@ export async function giveName(staged: string, path: string): Promise<boolean> {
 async function stage(path: string, content: string | Uint8Array): Promise<void> {
   await makeDirectory(dirname(path));
   await withHandle(await open(path, "w", PRIVATE_FILE_MODE), async (handle) => {
-    // A file that a crash left behind keeps its mode when it is opened again.
+    // The mode is set explicitly, because a file that a crash left behind keeps its old mode when it is opened again.
     await handle.chmod(PRIVATE_FILE_MODE);
     await handle.writeFile(content);
     await handle.sync();

@@ -25,7 +25,8 @@ export function fileSource(path: string): RepeatableSource {
         const piece = Buffer.allocUnsafeSlow(isFile && restBytes > 0 ? Math.min(PIECE_BYTES, restBytes) : PIECE_BYTES);
         const at = isFile || start > 0 ? position : null;
         const { bytesRead } = await promisify(read)(descriptor, piece, 0, piece.byteLength, at);
-        // A write changes the times before the content, so a piece that passes has no byte of a later version.
+        // The file is checked after each read. A write updates the timestamps before the content, so a piece that
+        // passes the check has no byte of a later version.
         if (isFile) assertUnchanged(path, before, fstatSync(descriptor, { bigint: true }));
         if (bytesRead === 0) return;
         yield bytesRead === piece.byteLength ? piece : Buffer.from(piece.subarray(0, bytesRead));

@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { replaceFile } from "./durable-file.ts";
 import { isPresent } from "./file-access.ts";
 
-/** Writes a `.gitignore` for these names in the directory, and for itself. A file that exists is the user's. */
+/**
+ * Writes a `.gitignore` for these names in the directory, and for itself. An existing file belongs to the user and is
+ * left alone.
+ */
 export async function ignoreInGit(directory: string, names: readonly string[]): Promise<void> {
   const path = join(directory, ".gitignore");
   if (await isPresent(path)) return;

@@ -28,7 +28,8 @@ export async function listFiles(root: string, assertName: (name: string) => void
   const omitted: OmittedFile[] = [];
   const prefixes = [""];
   for (const prefix of prefixes) {
-    // As bytes: Node.js would replace those that are not UTF-8, and the name would lead to no file or to another one.
+    // Names are read as bytes, because Node.js would replace bytes that are not UTF-8, and the name would then lead to
+    // no file or a wrong one.
     for (const entry of await readdir(`${root}${sep}${prefix}`, { withFileTypes: true, encoding: "buffer" })) {
       const isText = isUtf8(entry.name);
       const name = prefix + (isText ? entry.name.toString() : escapeBytes(entry.name));

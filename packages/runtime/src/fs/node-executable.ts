@@ -1,4 +1,4 @@
-/** Finds the program that runs the scripts of Aspen's processes. */
+/** The runtime executable that runs the scripts of Aspen's child processes. */
 import { AspenError } from "../errors/aspen-error.ts";
 
 export interface NodeExecutable {
@@ -17,7 +17,7 @@ export function isSingleExecutable(): boolean {
   };
   if (Bun !== undefined) return Bun.isStandaloneExecutable === true;
   if (Deno !== undefined) return Deno.build.standalone === true;
-  // The tool `pkg` sets the property with its name.
+  // The bundler `pkg` sets `process.pkg` in the executables that it builds.
   return "pkg" in process || process.getBuiltinModule("node:sea").isSea();
 }
 

@@ -2,7 +2,7 @@ import { AspenError } from "../errors/aspen-error.ts";
 import { holdsTicket } from "../errors/without-secrets.ts";
 
 /**
- * A ticket in place of a path would become the name of a file, or appear in an error of the system.
+ * Refuses a ticket that was passed in place of a path, because it would become a file name or appear in a system error.
  * @throws AspenError `invalid_request`
  */
 export function assertNoTicket(path: string): void {

@@ -1,4 +1,7 @@
-/** Refuses at once what the flags of Node.js would make fail later, or what Aspen's threads would do in spite of them. */
+/**
+ * Checks the flags of Node.js up front. It refuses what they would make fail later, and what they forbid but cannot
+ * prevent in Aspen's threads.
+ */
 import { AspenError } from "../errors/aspen-error.ts";
 
 /** @throws AspenError `unsupported` if the driver of SQLite cannot compile the functions with which it builds rows */
@@ -18,8 +21,8 @@ export function mayUseDirectory(directory: string): boolean {
 }
 
 /**
- * A node runs in threads to which `--permission` does not apply, and its native code could not be held back anyway. So the
- * program must have the permissions for all that the node does.
+ * Checks that `--permission` allows everything that a node does. The node runs in threads and native code to which that
+ * flag does not apply, so it would otherwise bypass the restrictions.
  * @throws AspenError `forbidden`, with the flags that are missing
  */
 export function assertNodeIsPermitted(directory: string, usesSockets: boolean): void {

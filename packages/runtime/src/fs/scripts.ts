@@ -16,24 +16,28 @@ export type Script =
   | { readonly kind: "source"; readonly url: URL }
   | {
       readonly kind: "text";
-      /** A function that runs the script. Its argument is the file from which the script looks for native modules. */
+      /**
+       * The source text of a function that runs the script. Its argument is the file from which to resolve native
+       * modules.
+       */
       readonly code: string;
-      /** Makes an error, whose first frame is in the file that holds the text. */
+      /** Creates an error whose top stack frame reveals the file that contains this script's text. */
       readonly trace: () => Error;
     };
 
 const SOURCE_FLAG = "--conditions=@aspenjs/source";
 
 /**
- * Starts a script as a thread, without the flags of the program. With them it would run the program's preloaded modules, and
- * under `--watch` post messages that are no answers. The thread is also outside `--permission`, which forbids `fsync`, so the
- * caller must check that the program may use the paths that it gives to the thread.
+ * Starts a script as a thread, without the flags of the program. With them it would run the program's preloaded
+ * modules, and under `--watch` it would post unexpected messages. The thread is also outside `--permission`, which
+ * forbids `fsync`, so the caller must check that the program may use the paths that it gives to the thread.
  */
 export function startThread(script: Script, options: WorkerOptions): Worker {
   const { NODE_OPTIONS: _flags, WATCH_REPORT_DEPENDENCIES: _watch, ...env } = process.env;
-  // The cache of compiled code is in the user's home, which the permissions of the program need not cover.
+  // The compile cache is turned off, because it is in the user's home directory, which the program's permissions may
+  // not cover.
   if ("permission" in process) env["NODE_DISABLE_COMPILE_CACHE"] = "1";
-  // Every command loads this module, and few start a thread.
+  // The module is loaded only here, because every command imports this file and few of them start a thread.
   const threads = process.getBuiltinModule("node:worker_threads");
   return script.kind === "source"
     ? new threads.Worker(script.url, { ...options, env, execArgv: [SOURCE_FLAG] })
@@ -41,9 +45,11 @@ export function startThread(script: Script, options: WorkerOptions): Worker {
 }
 
 export interface ScriptProcess extends NodeExecutable {
-  /** The last arguments of Node.js, before those of the script. */
+  /**
+   * The arguments for Node.js that select the script. They go after other flags, and before the script's own arguments.
+   */
   readonly words: readonly string[];
-  /** What the process must get on its standard input, which must then end. */
+  /** The text to write to the standard input of the process, which must be closed afterwards. */
   readonly input: string;
 }
 
@@ -60,15 +66,15 @@ function programOf({ code, trace }: Extract<Script, { kind: "text" }>): string {
 }
 
 /**
- * The file that holds the text of a script: a file of Aspen, or the user's bundle. Native modules are installed where that file
- * finds them. The engine knows the file, whereas `import.meta.url` is missing in a CommonJS bundle, and webpack replaces it with
- * the path at the time of the build.
+ * Returns the file that contains the text of a script: a file of Aspen, or the user's bundle. Native modules are
+ * resolved from that file. It is taken from a stack trace, because `import.meta.url` is missing in a CommonJS bundle,
+ * and webpack replaces it with the path at build time.
  */
 function hostFile(trace: () => Error): string {
   if (isSingleExecutable()) return process.execPath;
   const name = firstFrameOf(trace) ?? "";
   const file = name.startsWith("file:") ? fileURLToPath(name) : name;
-  // Code that a development server has evaluated has no file. Its modules are then those of the main script.
+  // Code that a development server has evaluated has no file, so modules are then resolved from the main script.
   return isAbsolute(file) && mayExist(dirname(file)) ? file : (process.argv[1] ?? process.execPath);
 }
 
@@ -81,7 +87,10 @@ function mayExist(path: string): boolean {
   }
 }
 
-/** The program may have its own format of stacks, such as one with source maps, or may have switched them off. */
+/**
+ * Returns the file of the top frame of `trace()`. It overrides the stack settings meanwhile, because the program may
+ * have changed the format of stacks or turned them off.
+ */
 function firstFrameOf(trace: () => Error): string | undefined {
   const prepare: unknown = Reflect.get(Error, "prepareStackTrace");
   const limit = Error.stackTraceLimit;
@@ -93,7 +102,7 @@ function firstFrameOf(trace: () => Error): string | undefined {
     return "";
   });
   try {
-    // The engine formats a stack when it is first read.
+    // Reading `stack` makes the engine call `prepareStackTrace`, which sets `file`.
     return trace().stack === "" ? file : undefined;
   } finally {
     Reflect.set(Error, "prepareStackTrace", prepare);

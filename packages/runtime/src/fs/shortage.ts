@@ -1,11 +1,16 @@
-/** A lack of file descriptors, memory or threads. It says nothing about the disk or the data, and it passes. */
+/**
+ * A "shortage" is a temporary lack of file descriptors, memory or threads. It says nothing about the disk or the data.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { AspenError } from "../errors/aspen-error.ts";
 import type { Logger } from "../logging/logger.ts";
 import { systemErrorCode } from "./file-access.ts";
 
 const SHORTAGE_CODES = /^(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|ERR_WORKER_INIT_FAILED|SQLITE_(IOERR_)?NOMEM)$/;
-/** Whatever their code: the system may have dropped the data, and would call a second sync a success. */
+/**
+ * A failure of these calls is never retried, whatever its code, because the system may have dropped the data and would
+ * report a second sync as a success.
+ */
 const FINAL_CALLS = /^(fsync|fdatasync|write|close)$/;
 const PAUSE_MS = 250;
 const WARNING_PERIOD_MS = 60_000;
@@ -17,7 +22,7 @@ export function isShortage(error: unknown): boolean {
   return SHORTAGE_CODES.test(systemErrorCode(error)) && !FINAL_CALLS.test(syscall);
 }
 
-/** For work that its caller can repeat. */
+/** Wraps a lack of descriptors, memory or threads in a retryable error, for work that its caller can repeat. */
 export function shortageError(cause: unknown): AspenError {
   return new AspenError("resource_exhausted", `${messageOf(cause)}; ${ADVICE}`, { cause });
 }
@@ -32,7 +37,10 @@ export interface ShortageWait {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** For work whose failure would stop a store: repeats it until the shortage has passed. */
+/**
+ * Repeats `work` while it fails for lack of descriptors, memory or threads. It is for work whose failure would stop a
+ * store.
+ */
 export async function outlastShortage<Result>(
   work: () => Promise<Result>,
   { logger, signal }: ShortageWait = {},

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, join } from "node:path";
 
-/** The limit of eCryptfs. Most file systems allow 255 bytes. */
+/** The longest file name that eCryptfs allows. Most other file systems allow 255 bytes. */
 const NAME_BYTES_MAX = 143;
 const DIGEST_DIGITS = 8;
 

@@ -1,6 +1,6 @@
 /**
- * Names with bytes that are not UTF-8. Node.js puts U+FFFD in the place of such bytes, in arguments, variables and the path
- * of the working directory, and would then use files other than those the user has named.
+ * Detects names with bytes that are not UTF-8. Node.js replaces such bytes with U+FFFD in arguments, environment
+ * variables and the working directory, and would then use other files than those that the user has named.
  */
 import { isUtf8 } from "node:buffer";
 import { readFileSync, readlinkSync } from "node:fs";
@@ -9,8 +9,8 @@ import { isMissingFile, systemErrorCode } from "./file-access.ts";
 const REPLACEMENT = "\ufffd";
 
 /**
- * Returns the first argument that Node.js has changed. `commandLine` returns the arguments as they were given, or
- * `undefined` where the system does not report it.
+ * Returns the first argument in which Node.js has replaced bytes that are not UTF-8. `commandLine` returns the
+ * arguments as they were given, or `undefined` where the system does not report it.
  */
 export function findChangedArgument(
   words: readonly string[],
@@ -22,7 +22,7 @@ export function findChangedArgument(
   return bytes !== undefined && isUtf8(bytes) ? undefined : changed;
 }
 
-/** Returns the first of these variables whose value Node.js has changed. */
+/** Returns the first of these environment variables in whose value Node.js has replaced bytes that are not UTF-8. */
 export function findChangedVariable(
   names: readonly string[],
   variables: Readonly<Record<string, string | undefined>>,

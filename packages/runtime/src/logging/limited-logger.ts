@@ -4,14 +4,19 @@ import type { LogFields, Logger, LogLevel } from "./logger.ts";
 export interface LimitedLoggerOptions {
   readonly logger: Logger;
   readonly clock: Clock;
-  /** Limit for each kind of line. */
+  /** The most lines per second of each kind, as `kindOf` groups them. */
   readonly linesPerSecondMax: number;
-  /** Default: the message. Must not depend on input from unauthenticated peers. */
+  /**
+   * Groups lines into kinds for the limit. Default: by message. It must not depend on input from unauthenticated peers.
+   */
   readonly kindOf?: (message: string, fields: LogFields) => string;
 }
 
 const WINDOW_MS = 1_000;
-/** Kinds within one second. Lines of further kinds are dropped, which bounds the memory for any `kindOf`. */
+/**
+ * The most kinds of lines within one second. Lines of further kinds are dropped, which bounds the memory for any
+ * `kindOf`.
+ */
 const KINDS_MAX = 256;
 const PEER_WINDOW_MS = 60_000;
 /** Beyond this many peer ids, only the limit per second applies. */

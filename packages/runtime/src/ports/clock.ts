@@ -10,8 +10,14 @@ export interface Clock {
   setTimer(delayMs: number, callback: () => void): CancelTimer;
   /** Runs the callback once, after the other work of this turn of the event loop. */
   defer(callback: () => void): void;
-  /** Runs the callback once, after the current one and before other input. Without it, `defer` is used. */
+  /**
+   * Runs the callback right after the current one, before the event loop handles other input. Without this method,
+   * `defer` is used.
+   */
   soon?(callback: () => void): void;
-  /** The same time, with timers that do not keep the process alive: for upkeep that no caller waits for. @internal */
+  /**
+   * The same clock, but with timers that do not keep the process alive, for upkeep that no caller waits for.
+   * @internal
+   */
   readonly background?: Clock;
 }

@@ -1,4 +1,7 @@
-/** The union of the modules of Node.js, which is the result of the first overload. `never` without their types. */
+/**
+ * The union of all built-in modules, inferred from `process.getBuiltinModule`. It is `never` without the types of
+ * Node.js.
+ */
 type NodeModule = typeof globalThis extends {
   process: { getBuiltinModule: { (id: never): infer Module; (id: string): unknown } };
 }

@@ -1,10 +1,14 @@
 import type { Clock } from "../ports/clock.ts";
 
-/** After this many runs in a row with at most one item, waiting for more is not worth it. */
+/**
+ * After this many runs in a row with at most one item, the scheduler stops waiting for the end of the event loop's
+ * turn.
+ */
 const SPARSE_RUNS_MIN = 8;
 /**
- * At this interval, some runs wait anyway, to find out whether a turn brings several items again. The first of them may begin
- * with the last item of its turn; the second one sees a whole turn.
+ * Even while items come singly, two of every 32 runs wait for the end of the turn, to detect when batches are
+ * worthwhile again. It takes two, because the first may start with the last item of its turn, and only the second sees
+ * a whole turn.
  */
 const PROBE_INTERVAL_RUNS = 32;
 const PROBE_RUNS = 2;
@@ -25,7 +29,7 @@ export class BatchScheduler {
     this.#task = task;
   }
 
-  /** @param itemCount zero for work that does not become cheaper in a batch */
+  /** Schedules a run unless one is pending. @param itemCount zero for work that does not become cheaper in a batch */
   schedule(itemCount = 1): void {
     this.#itemCount += itemCount;
     if (this.#isScheduled) return;

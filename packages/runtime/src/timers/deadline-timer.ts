@@ -11,8 +11,8 @@ const LATE_MS = 50;
 const IDLE: TimerState = { kind: "idle" };
 
 /**
- * For the callback of a timer. Timers fire before the event loop reads its input, so after a long turn, messages that came in
- * time may be waiting there.
+ * Runs a timer's callback now, or after pending input if the timer fired late. Timers fire before the event loop reads
+ * its input, so after a long turn, messages that arrived in time may still be unread.
  */
 export function afterInputIfLate(clock: Pick<Clock, "nowMs" | "defer">, dueAtMs: number, callback: () => void): void {
   if (clock.nowMs() - dueAtMs < LATE_MS) callback();
@@ -34,13 +34,14 @@ export class DeadlineTimer {
     this.#expire = expire;
   }
 
-  /** The timer fires at this time or earlier. */
+  /** Makes sure that the timer fires at this time or earlier. */
   ensure(dueAtMs: number): void {
     const state = this.#state;
     if (state.kind === "stopped" || (state.kind === "armed" && state.dueAtMs <= dueAtMs)) return;
     if (state.kind === "armed") state.cancel();
     const delayMs = Math.max(0, dueAtMs - this.#clock.nowMs());
-    // The timer outlives the call that sets it, and under load it sets itself again for ever.
+    // The timer is set outside the caller's async context, because it outlives that call and under load renews itself
+    // indefinitely.
     const cancel = outsideContext(() => this.#clock.setTimer(delayMs, this.#onTimer));
     this.#state = { kind: "armed", dueAtMs, cancel };
   }

@@ -1,6 +1,9 @@
 import { abandonedError } from "../errors/aspen-error.ts";
 
-/** One listener for each signal: adding one takes time in proportion to their number, and Node.js warns of many. */
+/**
+ * The callbacks of each signal. They share one listener, because adding a listener takes time in proportion to their
+ * number, and Node.js warns about many.
+ */
 const CALLBACKS = /* @__PURE__ */ new WeakMap<
   AbortSignal,
   { readonly all: Set<() => void>; readonly listener: () => void }

@@ -1,6 +1,9 @@
 import type { CancelTimer, Clock } from "../ports/clock.ts";
 
-/** Each timer wakes the process. A further one begins when all have this many callbacks, so that turns stay short. */
+/**
+ * A new timer is started only when each existing one has this many callbacks. Few timers mean few wake-ups, and small
+ * groups keep each turn of the event loop short.
+ */
 const GROUP_SIZE = 64;
 const TIMERS_MAX = 16;
 
@@ -23,7 +26,7 @@ export class Ticker {
     this.#periodMs = periodMs;
   }
 
-  /** The first call comes within one period. */
+  /** Adds a callback, which first runs within one period. Returns a function that removes it. */
   add(callback: () => void): CancelTimer {
     const [smallest] = [...this.#groups].sort((left, right) => left.callbacks.size - right.callbacks.size);
     const isFull = smallest === undefined || (smallest.callbacks.size >= GROUP_SIZE && this.#groups.size < TIMERS_MAX);

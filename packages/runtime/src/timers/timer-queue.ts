@@ -6,7 +6,10 @@ export interface VirtualTimer {
   readonly callback: () => void;
 }
 
-/** Sorted by due time, then by the order in which the timers were set. The next timer comes last. */
+/**
+ * The pending timers of a virtual clock, which fire by due time and then in the order in which they were set. The array
+ * is sorted in reverse, so the next timer is last.
+ */
 export class TimerQueue {
   readonly #timers: VirtualTimer[] = [];
 

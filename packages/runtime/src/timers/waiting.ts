@@ -4,7 +4,7 @@ import { onAbort, throwIfAborted } from "./signals.ts";
 
 type Timers = Pick<Clock, "setTimer">;
 
-/** Timers of Node.js and browsers cannot wait longer, which is more than 24 days. */
+/** The longest delay that timers of Node.js and browsers support, which is more than 24 days. */
 export const TIMER_MS_MAX = 2_147_483_647;
 
 /** Resolves after this time, or as soon as the signal is aborted. */
@@ -37,7 +37,10 @@ export function waitAtMost<Value>(
   return promise;
 }
 
-/** As `waitAtMost`, for a caller that needs the result. @throws AspenError `timeout`: "WHAT within … ms" */
+/**
+ * Waits for the work like `waitAtMost`, but throws if there is no result.
+ * @throws AspenError `timeout`: "WHAT within … ms"
+ */
 export async function waitFor<Value>(
   work: Promise<Value>,
   clock: Timers,

@@ -25,7 +25,7 @@ export interface CheckedRange {
   readonly isDescending?: boolean;
 }
 
-/** As SQLite returns them. After damage, a column can have any type. */
+/** The columns of a row as SQLite returns them. They are `unknown`, because after damage a column can have any type. */
 type Cells = Readonly<Partial<Record<"key" | "link" | "sum" | "value", unknown>>>;
 
 interface Link {
@@ -38,7 +38,10 @@ const INSERT = "INSERT INTO checked_rows VALUES (?, ?, ?, ?)";
 const PAGE_ROWS = 1_024;
 const NO_BYTES = new Uint8Array(0);
 
-/** Every method throws an `AspenError` with the code `corrupt` for damage. Errors of SQLite pass through. */
+/**
+ * A sorted key-value table that verifies each read. Every method throws an `AspenError` with the code `corrupt` for
+ * damage. Errors of SQLite pass through.
+ */
 export class CheckedTable {
   readonly #database: SqlDatabase;
   readonly #statements: ReturnType<typeof prepareStatements>;
@@ -54,12 +57,15 @@ export class CheckedTable {
     database.prepare(INSERT).run(EDGE, linkChecksum(EDGE, EDGE), valueChecksum(EDGE, count), count);
   }
 
-  /** Whether the database has had synced commits. If it looks new nevertheless, it has lost them. */
+  /** Whether any commit to the database was ever synced. If so, a database that looks new has in fact lost its data. */
   static hasSyncedCommits(database: SqlDatabase): boolean {
     return new SyncedCount(database.name).read() > 0;
   }
 
-  /** The row in cells that were read from a damaged file. A flipped bit of its value is corrected, so verify the value too. */
+  /**
+   * Recovers a row from the raw columns of a damaged file, or returns `undefined`. It corrects one flipped bit in the
+   * value, which can be a wrong guess, so the caller should verify the value too.
+   */
   static salvagedRow([key, , sum, value]: readonly unknown[]): CheckedRow | undefined {
     if (!(key instanceof Uint8Array && value instanceof Uint8Array && typeof sum === "number")) return undefined;
     return undoFlippedBit(value, valueChecksum(key, value) ^ sum) ? { key, value } : undefined;
@@ -76,7 +82,7 @@ export class CheckedTable {
     try {
       database.exec("DELETE FROM checked_rows WHERE 0");
     } catch (error) {
-      // The stores have opened the file for writing before.
+      // The caller has opened the file for writing, so "read-only" can only come from a damaged header.
       throw systemErrorCode(error) === "SQLITE_READONLY" ? damaged("its header forbids writing") : error;
     }
     this.#statements = prepareStatements(database);
@@ -103,7 +109,7 @@ export class CheckedTable {
     const { ascending, descending } = this.#statements;
     const found = (isDescending ? descending : ascending).all(from, before, limit) as Cells[];
     if (isDescending) found.reverse();
-    // A full page says nothing about the rows beyond its last one.
+    // A result that reaches the limit makes no claim about later rows, so the link at that end is not checked.
     const isFull = found.length === limit;
     let previous = isFull && isDescending ? undefined : this.#previous(from);
     const rows = found.map((cells): CheckedRow => {
@@ -130,7 +136,7 @@ export class CheckedTable {
     }
   }
 
-  /** Only in a transaction. */
+  /** Inserts or replaces a row. Call it only inside `transaction`. */
   put(key: Uint8Array, value: Uint8Array): void {
     const { replace, insert } = this.#statements;
     this.#isChanged = true;
@@ -143,7 +149,7 @@ export class CheckedTable {
     insert.run(key, linkChecksum(key, next), sum, value);
   }
 
-  /** Only in a transaction. */
+  /** Removes a row, if it exists. Call it only inside `transaction`. */
   delete(key: Uint8Array): void {
     const previous = this.#previous(key);
     const next = this.#keyAfter(key);
@@ -156,7 +162,10 @@ export class CheckedTable {
     return this.#assertChanged(this.#statements.remove.run(key));
   }
 
-  /** One that changes no row writes nothing, so a file that is only read needs no checkpoint. */
+  /**
+   * Runs `run` in a transaction and counts the commit. A transaction that changes no row writes nothing, so a file that
+   * is only read needs no checkpoint.
+   */
   transaction<Result>(run: () => Result): Result {
     const { transact, replace } = this.#statements;
     if (this.#database.inTransaction) return transact(run) as Result;
@@ -171,12 +180,18 @@ export class CheckedTable {
     return result;
   }
 
-  /** Call it after a sync, with the `commitCount` from before that sync. @throws Error with the system's code */
+  /**
+   * Records that this many commits are durable. Call it after a sync, with the `commitCount` from before that sync.
+   * @throws Error with the system's code
+   */
   noteSynced(commitCount: number): void {
     this.#synced.write(commitCount);
   }
 
-  /** Call it after the database was closed. Without a WAL, the database is complete in one file. */
+  /**
+   * Call it after the database was closed. If no WAL remains, it removes the file with the count of synced commits,
+   * which only serves to detect losses in the WAL.
+   */
   close(): void {
     this.#synced.close();
     if (!existsSync(`${this.#database.name}-wal`)) this.#synced.remove();
@@ -227,7 +242,7 @@ function prepareStatements(database: SqlDatabase) {
     linkOf: database.prepare("SELECT link FROM checked_rows WHERE key = ?"),
     previous: database.prepare("SELECT key, link FROM checked_rows WHERE key < ? ORDER BY key DESC LIMIT 1"),
     keyFrom: database.prepare("SELECT key FROM checked_rows WHERE key >= ? ORDER BY key LIMIT 1"),
-    // With a bare parameter as the limit, SQLite compiles the statement again at every call.
+    // The `+` is needed because, with a bare parameter as the limit, SQLite compiles the statement again at every call.
     ascending: database.prepare(`${range} LIMIT +?`),
     descending: database.prepare(`${range} DESC LIMIT +?`),
     insert: database.prepare(INSERT),

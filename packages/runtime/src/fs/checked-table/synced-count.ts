@@ -22,7 +22,7 @@ export class SyncedCount {
     this.#path = `${databasePath}-synced`;
   }
 
-  /** @returns 0 if the file proves nothing */
+  /** @returns the recorded number of synced commits, or 0 if the file is missing or damaged */
   read(): number {
     try {
       const record = readFileSync(this.#path);
@@ -41,7 +41,8 @@ export class SyncedCount {
     try {
       this.#descriptor ??= openSync(this.#path, constants.O_WRONLY | constants.O_CREAT, PRIVATE_FILE_MODE);
     } catch (error) {
-      // The older count is still true, and the next sync records its own.
+      // The write is skipped during a shortage of descriptors or memory. The older count is still true, and the next
+      // sync records a new one.
       if (isShortage(error)) return;
       throw error;
     }

@@ -1,12 +1,16 @@
 /**
- * For images without the command `flock`, such as distroless ones. One child process holds POSIX locks for this thread, and
- * ends with it. What the program does with the files cannot release the locks of another process.
+ * The fallback for systems without the `flock` command, such as distroless images. One child process, the "keeper",
+ * holds POSIX locks for this thread and ends with it. A POSIX lock is lost when its process closes any handle to the
+ * file, but nothing that the program does with the files can release the locks of another process.
  */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { nodeExecutable } from "../node-executable.ts";
 
-/** A signal to the whole group must not end it while its parent still closes the stores. */
+/**
+ * The program of the child process. It ignores signals to the process group, so that it keeps the locks while its
+ * parent is still closing the stores.
+ */
 const SCRIPT = `
 const { DatabaseSync } = require("node:sqlite"), held = new Map();
 process.title = "aspen-locks";
@@ -24,10 +28,13 @@ type Answer = { readonly problem?: string };
 
 let keeper: Promise<ChildProcess> | undefined;
 let lastId = 0;
-/** The keeper answers in order. */
+/** The callbacks of the unanswered lock requests, oldest first. The child process answers in this order. */
 const waiting: ((answer: Answer) => void)[] = [];
 
-/** @returns a function that releases the lock; `undefined` when it is held */
+/**
+ * Locks a file in the child process.
+ * @returns a function that releases the lock; `undefined` if the file is already locked
+ */
 export async function lockInKeeper(path: string): Promise<(() => void) | undefined> {
   const child = await (keeper ??= startKeeper().catch((error: unknown) => {
     keeper = undefined;
@@ -35,7 +42,7 @@ export async function lockInKeeper(path: string): Promise<(() => void) | undefin
   }));
   const id = (lastId += 1);
   child.ref();
-  // The end of the process reports a broken channel.
+  // A failed send is ignored, because the child's `exit` event then fails all waiting requests.
   child.send({ id, path }, () => {});
   const { problem } = await new Promise<Answer>((resolve) => void waiting.push(resolve));
   if (waiting.length === 0) child.unref();

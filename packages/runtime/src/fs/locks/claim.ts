@@ -1,8 +1,10 @@
 /**
- * A lock that reaches into other containers, and stays when the program reads or copies its own files: `flock` on an empty
- * file. It belongs to the open file, so the command `flock` can take it on a descriptor of this process, and end.
+ * A "claim" is an `flock` on an empty file. Unlike the other locks here, it works across containers, and survives when
+ * the program reads or copies its own files. Node.js has no `flock`, but this lock belongs to the open file, so the
+ * `flock` command can take it on a descriptor of this process and then exit.
  *
- * Only the holder removes the file, before it unlocks. A lock counts if its file still has the name afterwards.
+ * Only the holder removes the file, and does so before it unlocks. So a new lock is valid only if the path still leads
+ * to the locked file afterwards.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -20,9 +22,13 @@ const OPEN_FLAGS = constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW |
 
 type Release = () => void;
 
-/** @returns a function that releases the lock once; `undefined` when it is held @throws Error with the system's code */
+/**
+ * Takes the lock.
+ * @returns a function that releases it; `undefined` if it is already held
+ * @throws Error with the system's code
+ */
 export async function takeClaim(name: string, isFileKept = false): Promise<Release | undefined> {
-  // On Windows, the other locks belong to their handles already.
+  // Windows needs no such lock, because its other file locks already belong to their handles.
   if (process.platform === "win32") return () => {};
   const path = resolve(name);
   let descriptor: number;
@@ -56,13 +62,17 @@ export async function takeClaim(name: string, isFileKept = false): Promise<Relea
     try {
       if (!isFileKept && hasName()) unlinkSync(path);
     } catch {
-      // A failed disk keeps the file, as a killed process does. Without its lock it means nothing.
+      // If the file cannot be removed, it stays, as after a killed process. That is harmless, because only the lock on
+      // it matters.
     }
     close();
   };
 }
 
-/** Adds a claim to a lock that earlier releases look for. Afterwards the caller has both, or neither. */
+/**
+ * Takes an `flock` on `path` in addition to the lock that `unlock` releases, which is the one that earlier releases
+ * look for. Afterwards the caller holds both locks or neither.
+ */
 export async function addClaim<Done>(
   path: string,
   unlock: (() => Done) | undefined,
@@ -79,14 +89,17 @@ export async function addClaim<Done>(
   };
 }
 
-/** A command of root that is killed must not leave a file that the service cannot open. */
+/**
+ * Gives a lock file that root created to the directory's owner, so that a killed root command leaves no file that the
+ * service cannot open.
+ */
 function giveToOwner(path: string, descriptor: number): void {
   const file = fstatSync(descriptor);
   const { uid, gid } = statSync(dirname(path));
   try {
     if (file.uid === 0 && uid !== 0 && file.nlink === 1 && file.size === 0) fchownSync(descriptor, uid, gid);
   } catch (error) {
-    // The root of a container may lack this right, or not know the owner.
+    // Root in a container may lack the right to change owners, or may not know the owner's id.
     if (!["EPERM", "EINVAL"].includes(systemErrorCode(error))) throw error;
   }
 }
@@ -100,20 +113,22 @@ async function lock(path: string, descriptor: number): Promise<Release | undefin
     });
   } catch (error) {
     if (isShortage(error)) throw error;
-    // Stores also run where no process may be started, or the file system has no such lock. Their other lock remains.
+    // This is only a warning, because stores must also run where no process may be started or the file system has no
+    // `flock`. Their other lock still holds.
     process.emitWarning(`Aspen cannot lock ${path} (${String(error)}): do not share it between containers`);
     return () => {};
   }
 }
 
 async function runFlock(descriptor: number): Promise<Release | undefined> {
-  // All processes of a machine must find the command, whatever their own path.
+  // The standard directories come first, so that every process on the machine finds `flock`, whatever its own `PATH`.
   const env = { PATH: `/usr/bin:/bin:${process.env["PATH"] || "/usr/local/bin"}` };
   const child = spawn("flock", ["-xn", "0"], { env, stdio: [descriptor, "ignore", "pipe"] });
   await once(child, "spawn");
   const [problem] = await Promise.all([child.stderr && text(child.stderr), once(child, "exit")]);
   if (child.exitCode === 0) return () => {};
-  // It says nothing when the lock is held. BusyBox has no exit code for that alone.
+  // `flock` fails without a message if the lock is held. The exit code cannot tell, because BusyBox has no distinct one
+  // for that.
   if (!problem) return undefined;
   throw new Error(problem.trim());
 }

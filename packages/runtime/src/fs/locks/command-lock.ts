@@ -49,7 +49,10 @@ async function lockNumbers(directory: string, command: string): Promise<readonly
   });
 }
 
-/** Returns `NaN` if the file is damaged, or was removed in the meantime: the lock is free then. */
+/**
+ * Reads the process ID in a lock file. Returns `NaN` if the file is damaged or was removed meanwhile, which counts as
+ * unlocked.
+ */
 async function readHolder(path: string): Promise<number> {
   return Number((await ifPresent(readAtMost(path, LOCK_BYTES_MAX)))?.toString());
 }
@@ -58,7 +61,10 @@ async function removeAll(paths: readonly string[]): Promise<void> {
   await Promise.all(paths.map((path) => rm(path, { force: true })));
 }
 
-/** After a restart of the machine, the process ID may belong to another program. Without `/proc`, it is trusted. */
+/**
+ * Whether this process is alive and runs the command, because after a reboot its ID may belong to another program.
+ * Without `/proc`, any live process counts.
+ */
 async function isRunning(pid: number, command: string): Promise<boolean> {
   if (!isProcessAlive(pid)) return false;
   try {

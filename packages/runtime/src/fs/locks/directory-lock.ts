@@ -1,4 +1,7 @@
-/** Locks a directory without native code: by the name of a socket and a claim on Linux, and by a flag of `open` elsewhere. */
+/**
+ * Locks a directory without native code. On Linux it binds an abstract socket name and takes an `flock` (see
+ * `claim.ts`). Other systems have a flag of `open` that locks a file.
+ */
 import { constants } from "node:fs";
 import { open, stat } from "node:fs/promises";
 import { createServer } from "node:net";
@@ -36,13 +39,16 @@ export function lockDirectory(directory: string, name: string, patienceMs: numbe
   });
 }
 
-/** A name of Linux' abstract sockets belongs to one process of a network namespace. Nothing ever connects to it. */
+/**
+ * Locks by binding a name among Linux's abstract sockets, which only one process in a network namespace can hold.
+ * Nothing ever connects to it.
+ */
 async function claimName(directory: string, name: string): Promise<Release> {
   const { dev, ino } = await stat(directory, { bigint: true });
   const server = createServer((socket) => void socket.destroy());
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    // A worker of `node:cluster` would otherwise share the name with its siblings.
+    // Without `exclusive`, a worker of `node:cluster` would share the socket name with its siblings.
     server.listen({ path: `\0${name}-${dev}-${ino}`, exclusive: true }, resolve);
   });
   server.unref();

@@ -1,7 +1,7 @@
 /**
  * A kernel lock on an empty file, for one writer or for any number of readers. SQLite takes one on any file, within a
  * process and between processes, without writing to it. Under POSIX, closing any handle to the file releases that lock,
- * so a writer also holds a claim.
+ * so a writer also holds an `flock` (see `claim.ts`).
  */
 import { access, constants } from "node:fs/promises";
 import { addClaim, takeClaim } from "./claim.ts";
@@ -31,7 +31,10 @@ export function lockFileForReading(path: string, open: OpenLockFile): (() => voi
   return take(open(path, true), "BEGIN; SELECT count(*) FROM sqlite_schema");
 }
 
-/** Whether a writer has the file, even one that has lost its POSIX lock. A directory that cannot be changed tells nothing. */
+/**
+ * Whether a writer holds the file's `flock`, even if it has lost its POSIX lock. Returns `false` if that lock's file is
+ * missing or not writable.
+ */
 export async function isFileClaimed(path: string): Promise<boolean> {
   if ((await access(`${path}-claim`, constants.W_OK).catch(systemErrorCode)) !== undefined) return false;
   const release = await takeClaim(`${path}-claim`, true);

@@ -1,6 +1,6 @@
 /**
- * Locks that end with their process, even after `kill -9`. Node.js has no file locks, so each kind borrows one. They
- * cannot replace each other: earlier releases hold the same locks on the same directories.
+ * Locks that end with their process, even after `kill -9`. Node.js has no file locks, so each kind uses another
+ * mechanism. One kind cannot replace another, because earlier releases take these same locks on the same directories.
  * @packageDocumentation
  */
 export { takeClaim } from "./claim.ts";

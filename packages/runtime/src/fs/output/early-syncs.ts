@@ -28,7 +28,10 @@ export class EarlySyncs {
       .finally(() => (this.#syncing = undefined));
   }
 
-  /** Call it before the last sync. Linux reports a failed write to only one sync, so the last one would succeed. */
+  /**
+   * Waits for the background sync and throws its error. Call it before the last sync, because Linux reports a failed
+   * write to only one sync, so the last one would succeed.
+   */
   async finish(): Promise<void> {
     await this.#syncing;
     if (this.#failure !== undefined) throw this.#failure.error;

@@ -12,15 +12,15 @@ export interface TreeFile {
   readonly isExecutable?: boolean;
 }
 
-/** The umask applies to it. */
+/** The mode of a new executable file, before the umask is applied. */
 const EXECUTABLE_MODE = 0o777;
 const CONCURRENT_CALLS = 16;
 /** With more files and directories than this, one sync of their file system is faster than a sync of each. */
 const SINGLE_SYNCS_MAX = 256;
 
 /**
- * Creates the files that are missing. No rule tells which names a file system takes for the same, so each directory is
- * listed afterwards.
+ * Creates the files that are missing. File systems differ in which names they treat as equal, so each directory is
+ * listed afterwards to check that every name exists.
  * @param shownRoot the root in messages
  * @returns the names of the directories, with "" for the root
  * @throws AspenError `invalid_request`
@@ -34,7 +34,8 @@ export async function createTree(root: string, files: readonly TreeFile[], shown
       await succeeds(file === undefined ? mkdir(path) : createEmpty(path, "wx", mode), ["EEXIST"]).catch(
         (error: unknown) => {
           const shown = join(shownRoot, directory, name);
-          // The directory was just created: Windows and exFAT report a name that they refuse as missing.
+          // The directory was just created, so "missing" means an invalid name: Windows and exFAT report those that
+          // way.
           throw isMissingFile(error) ? cannotWrite(shown, "EINVAL", error) : outputError(shown, error);
         },
       );
@@ -64,7 +65,10 @@ function groupByDirectory(files: readonly TreeFile[]): Map<string, Map<string, T
   return directories;
 }
 
-/** Compares decomposed names, because HFS+ lists each name in that form. @throws AspenError `invalid_request` */
+/**
+ * Checks that the directory lists every name. It compares names in Unicode NFD, because HFS+ lists them in that form.
+ * @throws AspenError `invalid_request`
+ */
 function assertAllListed(names: readonly string[], listed: readonly string[], directory: string): void {
   const counts = new Map<string, number>();
   for (const name of listed) counts.set(name.normalize("NFD"), (counts.get(name.normalize("NFD")) ?? 0) + 1);
@@ -80,7 +84,10 @@ function assertAllListed(names: readonly string[], listed: readonly string[], di
   }
 }
 
-/** Only for the message: what file systems commonly ignore in a name. */
+/**
+ * Removes the differences that file systems commonly ignore in a name. It serves only to name the colliding files in an
+ * error.
+ */
 function fold(name: string): string {
   return name
     .normalize("NFD")
@@ -99,8 +106,8 @@ export async function syncTree(
 }
 
 /**
- * Node.js has no call for `syncfs`, but the `sync` program of Linux does.
- * @returns false if the program is missing or fails. A sync of each file then reports the errors that concern it
+ * Syncs the whole file system with Linux's `sync` program, because Node.js has no call for `syncfs`.
+ * @returns false if the program is missing or fails. The caller then syncs each file, which reports that file's errors
  */
 async function syncFileSystem(path: string): Promise<boolean> {
   if (process.platform !== "linux") return false;

@@ -1,4 +1,4 @@
-/** Writes to a path that a user has named, whatever it leads to. */
+/** Options for writing to a path that a user has named, which may be a file, a pipe or a device. */
 import { constants, fchmod, open as openDescriptor, write } from "node:fs";
 import { open } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
@@ -10,7 +10,7 @@ import { findOutputTarget, outputError, succeeds } from "./output-target.ts";
 import { existsError, NOT_CHANGEABLE, stageOutputFile, type StagedFileOptions } from "./staged-file.ts";
 
 export interface OutputFileOptions extends Omit<StagedFileOptions, "resumeKey"> {
-  /** Ends the wait for the reader of a pipe. */
+  /** Aborts the wait for a pipe to get a reader. */
   readonly signal?: AbortSignal;
 }
 
@@ -95,7 +95,10 @@ async function openOutput(path: string, options: OutputFileOptions): Promise<Ope
   };
 }
 
-/** Opening the path again would lose the position of `>>`, and fails for sockets. The descriptor stays open. */
+/**
+ * Writes to an open descriptor, and leaves it open. Opening its path again would lose the position of a shell's `>>`,
+ * and fails for sockets.
+ */
 function descriptorOutput(path: string, descriptor: number, signal: AbortSignal | undefined): OpenOutput {
   return {
     write: async (content) => {
@@ -114,7 +117,10 @@ function descriptorOutput(path: string, descriptor: number, signal: AbortSignal 
   };
 }
 
-/** Never blocks a thread: the process could not end while the pipe has no reader, or one that does not read. */
+/**
+ * Opens a named pipe by polling until it has a reader. A blocking call would keep the process from exiting while there
+ * is no reader, or one that does not read.
+ */
 async function openPipe(path: string, signal: AbortSignal | undefined): Promise<OpenOutput> {
   for (;;) {
     try {
@@ -130,7 +136,7 @@ async function openPipe(path: string, signal: AbortSignal | undefined): Promise<
 async function pipeOutput(descriptor: number, signal: AbortSignal | undefined): Promise<OpenOutput> {
   const { Socket } = await import("node:net");
   const pipe = new Socket({ fd: descriptor, readable: false, writable: true, signal });
-  // Each write gets its own error.
+  // The event is ignored, because the callback of each write receives its own error.
   pipe.on("error", () => {});
   const closed = new Promise<void>((resolve) => pipe.once("close", () => resolve()));
   const end = (): Promise<void> => {

@@ -5,7 +5,10 @@ import { basename, dirname, isAbsolute, join, sep } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { ifPresent, systemErrorCode } from "../file-access.ts";
 
-/** `path` has no symbolic link in it. For `missing`, it is where a dangling link points. */
+/**
+ * The kind of thing at an output path. `path` has its symbolic links resolved; for `missing`, it is where the file will
+ * be created.
+ */
 export type OutputTarget =
   | { readonly kind: "missing"; readonly path: string }
   | { readonly kind: "file" | "directory"; readonly path: string; readonly stats: Stats }
@@ -14,7 +17,7 @@ export type OutputTarget =
   /** An open file of this process, such as `/dev/stdout` or `/dev/fd/3`. */
   | { readonly kind: "descriptor"; readonly descriptor: number; readonly stats: Stats };
 
-/** The limit of Linux. */
+/** The most symbolic links to follow in a row, which is the limit of Linux. */
 const LINKS_MAX = 40;
 const DESCRIPTOR_PATH = new RegExp(`^/(?:dev|proc/${process.pid}(?:/task/\\d+)?)/fd/(\\d+)$`);
 
@@ -36,7 +39,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 /** Follows symbolic links, also those that point to nothing yet. @throws AspenError `invalid_request` */
 export async function findOutputTarget(path: string): Promise<OutputTarget> {
   try {
-    // The system follows the links first, and refuses those that it distrusts, such as another user's in /tmp.
+    // `stat` comes first, so that the system can refuse links that it distrusts, such as another user's in /tmp.
     const stats = await ifPresent(stat(path));
     const real = await followLinks(path);
     const [, descriptor] = DESCRIPTOR_PATH.exec(real) ?? [];
@@ -59,12 +62,14 @@ async function followLinks(start: string): Promise<string> {
     path = join(directory, basename(path));
     if (DESCRIPTOR_PATH.test(path)) return path;
     const link = await readlink(path).catch((error: unknown) => {
-      // Systems differ in their code for "this is not a link". `stat` has reported the errors that matter.
+      // Any system error means "not a link" here, because systems use different codes for that. `stat` has reported the
+      // errors that matter.
       if (systemErrorCode(error) === "") throw error;
       return undefined;
     });
     if (link === undefined) return path;
-    // Not joined: `..` after a link is the parent of the link's target.
+    // This avoids `join`, which would remove `..` textually, although `..` after a link means the parent of the link's
+    // target.
     path = isAbsolute(link) ? link : `${directory}${sep}${link}`;
   }
   throw cannotWrite(start, "ELOOP");

@@ -2,7 +2,10 @@ import { AspenError } from "../../errors/aspen-error.ts";
 import { systemErrorCode } from "../file-access.ts";
 import { writeOutputFile, type OutputFile } from "./output-file.ts";
 
-/** Writes a file that only its owner can read. An earlier one stays until the new one is complete. @throws AspenError */
+/**
+ * Writes a file that only its owner can read. An existing file stays until the new one is complete.
+ * @throws AspenError
+ */
 export async function writePrivateOutput(
   path: string,
   pieces: AsyncIterable<Uint8Array>,

@@ -1,6 +1,7 @@
 /**
- * A directory that is written under a temporary name. A new one is staged next to its target and renamed. One that
- * exists may be a mount point or a shell's working directory, so it is staged inside, and its entries are moved up.
+ * Writes a directory under a temporary name. A new directory is written next to its target and then renamed. An
+ * existing one may be a mount point or a shell's working directory, so the temporary directory is created inside it,
+ * and its entries are moved up.
  */
 import { createReadStream } from "node:fs";
 import { lstat, mkdir, readdir, rm } from "node:fs/promises";
@@ -21,7 +22,7 @@ export interface StagedDirectoryOptions {
   readonly isMerged?: boolean;
 }
 
-/** A new ext4 volume has it, and counts as empty. */
+/** A new ext4 volume contains this directory, and still counts as empty. */
 const LOST_AND_FOUND = "lost+found";
 
 /**
@@ -102,7 +103,10 @@ async function moveDirectory(source: string, target: string): Promise<void> {
   await syncNames(target);
 }
 
-/** For a volume that is mounted below the target. A symbolic link is replaced, as `rename` would do. */
+/**
+ * Copies a file that cannot be renamed, because another volume is mounted below the target. A symbolic link is
+ * replaced, as `rename` would do.
+ */
 async function copyToOtherDisk(source: string, target: string): Promise<void> {
   await rm(target, { force: true });
   await writeOutputFile(target, async (file) => {

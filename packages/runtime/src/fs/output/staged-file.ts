@@ -35,7 +35,7 @@ export interface StagedFileOptions {
   readonly isNew?: boolean;
 }
 
-/** The umask applies to it. */
+/** The mode of a new file, before the umask is applied. */
 export const NEW_FILE_MODE = 0o666;
 /** Errors of `chown` and `chmod` for another user's file, and on file systems without owners and modes. */
 export const NOT_CHANGEABLE = ["EPERM", "EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP"];
@@ -95,14 +95,15 @@ export function partialSuffix(resumeKey: string | undefined): string {
 }
 
 export async function createEmpty(path: string, flags: string | number, mode: number): Promise<void> {
-  // Closing an empty file takes less than a trip to the thread pool.
+  // The file is closed synchronously, because closing an empty file is faster than a round trip to the thread pool.
   closeSync(await promisify(openDescriptor)(path, flags, mode));
 }
 
 async function assertWritable(path: string, { uid }: Stats, isPrivate: boolean): Promise<void> {
   await access(path, constants.W_OK);
   if (!isPrivate || uid === process.geteuid?.()) return;
-  // Any user can put a file into a directory like /tmp, and would stay its owner.
+  // This refuses a file that another user may have planted in a shared directory like /tmp, because that user would
+  // stay its owner.
   const directory = await stat(dirname(path));
   if ((directory.mode & STICKY_BIT) !== 0 && directory.uid !== uid) throw notPrivateError(path);
 }
@@ -141,7 +142,8 @@ async function takeAttributes(file: FileHandle, old: Stats, isPrivate: boolean):
   const { uid, gid, mode } = await file.stat();
   const hasOwner =
     (uid === old.uid && gid === old.gid) || (await succeeds(file.chown(old.uid, old.gid), NOT_CHANGEABLE));
-  // A secret must not go into a file that stays another user's.
+  // A private file always replaces the target, even if the owner differs, because a secret must not be copied into
+  // another user's file.
   if (isPrivate) return true;
   if (!hasOwner) return false;
   const kept = old.mode & PERMISSION_BITS;
@@ -153,7 +155,10 @@ interface OpenFile {
   readonly file: FileHandle;
 }
 
-/** Writes the part beyond the old end first, so that a full disk is noticed while the old content is whole. */
+/**
+ * Copies the source into the target in place. It first writes the part beyond the old end, so that a full disk is
+ * noticed while the old content is intact.
+ */
 async function overwrite(source: OpenFile, { path, file }: OpenFile): Promise<void> {
   const [{ size }, { size: oldSize }] = await Promise.all([source.file.stat(), file.stat()]);
   try {
@@ -194,7 +199,10 @@ async function withFile<Result>(
   }
 }
 
-/** A directory that this user may write but not read cannot be synced, and neither can those of some network disks. */
+/**
+ * Syncs a directory where that is possible. It is not for a directory that this user may write but not read, nor on
+ * some network disks.
+ */
 export async function syncNames(directory: string): Promise<void> {
   await succeeds(syncDirectory(directory), ["EACCES", "EINVAL", "ENOTSUP"]);
 }

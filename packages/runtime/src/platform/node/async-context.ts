@@ -11,8 +11,9 @@ const RESOURCE_TYPE = "Aspen";
 const STORE_SYMBOLS: ReadonlySet<string | undefined> = new Set(["kResourceStore", "context_frame"]);
 
 /**
- * Node.js has no call that leaves every `AsyncLocalStorage`. The context in which this module loads is not empty either if a
- * framework loads a route during its first request, so its stores are removed. A runtime that hides them keeps that context.
+ * Returns an async resource without any `AsyncLocalStorage` stores. Node.js has no call for that, and even the context
+ * in which this module loads may belong to a request. So the stores are removed by hand. On a runtime that hides them,
+ * the loading context remains.
  */
 function emptyResource(): AsyncResource {
   const resource = new AsyncResource(RESOURCE_TYPE);
@@ -24,7 +25,10 @@ function emptyResource(): AsyncResource {
 
 const EMPTY = emptyResource();
 
-/** Up to Node.js 22, `enterWith` changes the current resource. Each call gets its own, so that the next one does not see the change. */
+/**
+ * Runs a function in a fresh copy of the resource's context. Up to Node.js 22, `enterWith` changes the current
+ * resource, so without the copy a later call would see that change.
+ */
 function runInCopy<Result>(resource: AsyncResource, run: () => Result): Result {
   return resource.runInAsyncScope(() => new AsyncResource(RESOURCE_TYPE).runInAsyncScope(run));
 }

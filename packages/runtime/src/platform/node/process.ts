@@ -3,6 +3,7 @@ import { hostname } from "node:os";
 let host: string | undefined;
 
 export function thisProcess(): { readonly host?: string; readonly pid?: number } {
-  // An import of `node:process` would open standard input and output, which takes milliseconds of each start.
+  // This uses the global `process`, because importing `node:process` opens standard input and output, which adds
+  // milliseconds to each start.
   return { host: (host ??= hostname()), pid: process.pid };
 }

@@ -63,7 +63,10 @@ function hasEqualProperties(left: object, right: object): boolean {
   return keys.every((key) => isListed(right, key) && isDeepEqual(Reflect.get(left, key), Reflect.get(right, key)));
 }
 
-/** Compares what is not in properties. A kind of object that this does not know fails, so that it cannot pass unseen. */
+/**
+ * Compares the content that is not in enumerable properties, such as the items of a `Set`. It throws for an unknown
+ * kind of object, so that a difference cannot go unnoticed.
+ */
 function hasEqualContent(left: object, right: object): boolean {
   if (Array.isArray(left) && Array.isArray(right)) return left.length === right.length;
   if (left instanceof Set && right instanceof Set) return hasEqualItems([...left], [...right]);
@@ -75,7 +78,7 @@ function hasEqualContent(left: object, right: object): boolean {
   return kind === "[object Object]" || fail(`cannot compare values of the kind ${kind}`);
 }
 
-/** In any order. */
+/** Whether both lists have deeply equal items, in any order. It removes each match from `unmatched`. */
 function hasEqualItems(left: readonly unknown[], unmatched: unknown[]): boolean {
   for (const item of left) {
     const index = unmatched.findIndex((other) => isDeepEqual(item, other));

@@ -3,7 +3,7 @@ export { concatBytes as joinBytes } from "../../collections/concat-bytes.ts";
 
 /** Up to this length, a loop is faster than a call of the browser's encoder or decoder. */
 const SHORT_TEXT_MAX = 64;
-/** Engines limit the number of arguments. */
+/** The most bytes to pass to `String.fromCharCode` at once, because engines limit the number of arguments. */
 const ARGUMENTS_MAX = 8_192;
 const BASE64_URL = /^[\w-]*$/;
 
@@ -33,7 +33,7 @@ function digitOf(value: number): number {
   return value < 10 ? 0x30 + value : 0x61 - 10 + value;
 }
 
-/** Ends before the first pair that is not hexadecimal, as Node.js does. */
+/** Decodes hex, and stops before the first pair that is not hexadecimal, as Node.js does. */
 export function hexToBytes(hex: string): Uint8Array {
   const bytes = new Uint8Array(hex.length >> 1);
   for (let index = 0; index < bytes.length; index += 1) {
@@ -80,7 +80,10 @@ export function textByteLength(text: string): number {
   return byteLength;
 }
 
-/** The "latin1" of `TextDecoder` is windows-1252, which would change the order. */
+/**
+ * Returns one character for each byte. It avoids `TextDecoder`, whose "latin1" is windows-1252 and would change the
+ * sort order.
+ */
 export function bytesToLatin1(bytes: Uint8Array): string {
   if (bytes.length <= ARGUMENTS_MAX) return Reflect.apply(String.fromCharCode, undefined, bytes) as string;
   let text = "";

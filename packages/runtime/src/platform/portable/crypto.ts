@@ -64,7 +64,8 @@ export function randomBytes(byteLength: number): Uint8Array {
 
 export function randomBelow(bound: number): number {
   assert(Number.isInteger(bound) && bound >= 1 && bound <= WORD_VALUES, "a bound is an integer from 1 to 2^32");
-  // The words behind the last whole multiple of the bound would favor small results.
+  // Random words from the last whole multiple of the bound upwards are drawn again, because they would favor small
+  // results.
   const end = WORD_VALUES - (WORD_VALUES % bound);
   for (;;) {
     const [word = 0] = crypto.getRandomValues(new Uint32Array(1));

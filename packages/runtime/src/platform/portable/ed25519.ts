@@ -1,6 +1,7 @@
 /**
- * Ed25519 (RFC 8032). noble signs. Checks use its curve arithmetic with the rules of OpenSSL for what the RFC leaves open: both
- * modes of noble's own `verify` multiply by the cofactor, and so accept signatures that Node.js refuses.
+ * Ed25519 (RFC 8032) with the noble library. Signing uses noble directly. Verification uses only its curve arithmetic,
+ * with OpenSSL's rules for what the RFC leaves open, because both modes of noble's `verify` multiply by the cofactor
+ * and so accept signatures that Node.js refuses.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { bytesToNumberLE, equalBytes } from "@noble/curves/utils.js";
@@ -11,17 +12,20 @@ type Point = typeof ed25519.Point.BASE;
 
 const POINT_BYTES = 32;
 const SIGNATURE_BYTES = 64;
-/** A table of multiples of a key costs as much as several checks without it, and makes each further one much faster. */
+/**
+ * A key gets a table of precomputed multiples after this many valid signatures. Building it costs as much as several
+ * checks, and makes each further check much faster.
+ */
 export const CHECKS_BEFORE_TABLE = 16;
 const TABLE_WINDOW_BITS = 6;
-/** Each table takes about 300 kB. */
+/** The most keys that have a precomputed table at a time. Each table takes about 300 kB. */
 export const TABLES_MAX = 16;
 
-/** Drops the table of a key, the oldest first. */
+/** One function for each precomputed table, oldest first, that discards the table. */
 const tableDrops: (() => void)[] = [];
 
 export function ed25519Signer(seed: Uint8Array): Ed25519Signer {
-  // The caller may erase or reuse its bytes.
+  // The seed is copied, because the caller may erase or reuse its bytes.
   const secretKey = new Uint8Array(seed);
   return { publicKey: ed25519.getPublicKey(secretKey), sign: (message) => ed25519.sign(message, secretKey) };
 }
@@ -34,7 +38,8 @@ export function ed25519Verifier(publicKey: Uint8Array): Ed25519Verifier {
   let key = plainKey;
   let validCount = 0;
   const addTable = (): void => {
-    // noble keeps a table for as long as its point exists.
+    // The table goes on a copy of the point so that it can be dropped, because noble keeps a table as long as its point
+    // exists.
     key = ed25519.Point.fromAffine(plainKey.toAffine()).precompute(TABLE_WINDOW_BITS);
     if (tableDrops.length === TABLES_MAX) tableDrops.shift()?.();
     tableDrops.push(() => {

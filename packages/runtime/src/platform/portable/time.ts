@@ -1,15 +1,19 @@
 /** The parts of the system clock that differ between platforms, in a page or a worker. */
 import type { CancelTimer } from "../../ports/clock.ts";
 
-/** Smaller differences between the two clocks are their rounding, which browsers make coarse on purpose. */
+/**
+ * The smallest jump of the wall clock that counts as a sleep of the device. Smaller ones come from the coarse rounding
+ * of browsers.
+ */
 const SLEEP_MS_MIN = 250;
 
 let lastOriginMs = Number.POSITIVE_INFINITY;
 let sleptMs = 0;
 
 /**
- * `performance.now()` stands still while most devices sleep, but connections and deadlines end at the other side meanwhile.
- * So the time by which the wall clock jumps ahead counts too. If a user has only set that clock, they end early here.
+ * Returns monotonic time that includes sleep. `performance.now()` stands still while most devices sleep, but
+ * connections and deadlines expire on the server meanwhile. So forward jumps of the wall clock are added. If a user
+ * merely sets the clock ahead, deadlines end early.
  */
 export function nowMs(): number {
   const awakeMs = performance.now();
@@ -20,8 +24,9 @@ export function nowMs(): number {
 }
 
 /**
- * The callback runs in a task of its own. In a hidden tab, Chromium runs a chain of timers that set each other only once
- * a minute, which is too rare to keep a lease alive, and other timers once a second.
+ * Sets a timer whose callback runs in a separate task, so that timers that it sets do not count as chained. In a hidden
+ * tab, Chromium runs chained timers only once a minute, which is too rare to keep a lease alive, and other timers once
+ * a second.
  */
 export function setTimer(delayMs: number, callback: () => void): CancelTimer {
   let isCancelled = false;
@@ -38,7 +43,10 @@ export function setTimer(delayMs: number, callback: () => void): CancelTimer {
 const deferred: (() => void)[] = [];
 let channel: InstanceType<typeof MessageChannel> | undefined;
 
-/** Unlike a timer, a message has no minimum delay, and is not slowed down in a hidden tab. */
+/**
+ * Runs the callback in a later task by posting a message, which unlike a timer has no minimum delay and is not
+ * throttled in a hidden tab.
+ */
 export function defer(callback: () => void): void {
   if (channel === undefined) {
     channel = new MessageChannel();

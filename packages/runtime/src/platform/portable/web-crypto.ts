@@ -4,7 +4,10 @@ import { hexToBytes } from "./bytes.ts";
 
 const ALGORITHM = "Ed25519";
 
-/** It is valid only for an implementation that multiplies by the cofactor, which no standard forbids a browser. */
+/**
+ * A test signature that is valid only for an implementation that multiplies by the cofactor, as a browser may. Such a
+ * browser would accept signatures that Node.js refuses, so its Ed25519 is not used.
+ */
 const PROBE = {
   publicKey: "b1cde460f1f552d64f16f802112542489dda93009995b104db446de5ae97c4d7",
   message: "0001",
@@ -27,7 +30,10 @@ async function refusesProbe(): Promise<boolean> {
   return (await verify(hexToBytes(PROBE.message), hexToBytes(PROBE.commitment + PROBE.response))) === false;
 }
 
-/** The result is `undefined` in a page without TLS, in a browser without Ed25519, and for a key that it does not take. */
+/**
+ * Returns a function that verifies with WebCrypto. It resolves with `undefined` in a page without TLS, in a browser
+ * without Ed25519, and for a key that the browser refuses.
+ */
 function webVerifier(
   publicKey: Uint8Array,
 ): (message: Uint8Array, signature: Uint8Array) => Promise<boolean | undefined> {
