@@ -28,7 +28,7 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "document-entry-on-one-member",
     why: "an acknowledged entry is lost with the disk of the member that took it",
-    file: `${CLUSTER}/documents/member-copies.ts`,
+    file: `${CLUSTER}/documents/member-replicas.ts`,
     find: "if (others.length === 0) return;",
     replace: "return;",
   },

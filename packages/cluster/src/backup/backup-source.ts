@@ -203,7 +203,9 @@ function headOf(
 ): BackupHead {
   return {
     ...counts,
-    ...{ clusterId, release, createdMs: Math.max(0, Math.round(wallMs())) },
+    clusterId,
+    release,
+    createdMs: Math.max(0, Math.round(wallMs())),
     leaseCount: counts.leaseCount ?? leases.length,
     blobCount: blobs.length,
     blobBytes: totalBytes(blobs),

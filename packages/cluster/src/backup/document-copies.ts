@@ -10,7 +10,7 @@ import type { NodeDocuments } from "../documents/node-documents.ts";
 
 export type CopiedDocuments = Pick<
   NodeDocuments,
-  "gather" | "catalog" | "copies" | "keeper" | "createTemporaryDirectory" | "temporary"
+  "gather" | "catalog" | "replicas" | "keeper" | "createTemporaryDirectory" | "temporary"
 >;
 
 interface MissingKey {
@@ -105,7 +105,7 @@ export class DocumentCopies {
           values.add(name, document);
         };
         const outcome = await source.keeper.copyClosed(documentId, path);
-        if (outcome === undefined) await source.copies.use(row, copyOpen, { isBrief: true });
+        if (outcome === undefined) await source.replicas.use(row, copyOpen, { isBrief: true });
         documents.push({ documentId, byteLength: outcome === "empty" ? 0 : await files.sizeOf(path) });
       }
       return new DocumentCopies(files, directory, documents, values);

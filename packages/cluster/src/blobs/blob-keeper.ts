@@ -21,7 +21,7 @@ import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import { RepeatingTask } from "../repeating-task.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import type { BlobCopies } from "./blob-copies.ts";
+import type { BlobReplicas } from "./blob-replicas.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { fetchEach } from "./fetch-each.ts";
 import { awayMembersOf, isLostError, type LostValues } from "./lost-values.ts";
@@ -32,7 +32,7 @@ export interface BlobKeeperDeps {
   readonly state: Pick<ConsensusGateway, "freshen">;
   readonly references: ReferencedBlobs;
   readonly underWay: BlobsUnderWay;
-  readonly copies: BlobCopies;
+  readonly replicas: BlobReplicas;
   readonly lost: Pick<LostValues, "fetch">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -93,8 +93,8 @@ export class BlobKeeper {
 
   /** Schedules the repair of a blob in which verification has found damaged parts. Those parts now count as missing. */
   noteDamage(hash: string, damagedBytes: number): void {
-    const { references, logger, copies } = this.#deps;
-    copies.forget(hash);
+    const { references, logger, replicas } = this.#deps;
+    replicas.forget(hash);
     const blob = references.find(hash);
     const hasSequences = references.blobs.some(({ format }) => format === "sequence");
     // A blob that no key references will soon be garbage-collected and needs no repair, unless it may be the child of a
@@ -113,7 +113,7 @@ export class BlobKeeper {
    * has.
    */
   async fetchAll({ voters, signal, isOnline, onLeft }: ContentRequest): Promise<void> {
-    const { references, copies, lost, clock } = this.#deps;
+    const { references, replicas, lost, clock } = this.#deps;
     if (!references.isScanned) await references.scan();
     const { blobs } = references;
     let left = blobs.length;
@@ -121,7 +121,7 @@ export class BlobKeeper {
       throwIfAborted(signal);
       left -= 1;
       const isNamed = (): boolean => references.keysOf(blob.hash).length > 0;
-      if ((await copies.isHere(blob)) || !copies.isHome(blob.hash, voters) || !isNamed()) return;
+      if ((await replicas.isHere(blob)) || !replicas.isHome(blob.hash, voters) || !isNamed()) return;
       onLeft(left + 1);
       await lost.fetch(blob, { signal }).catch((error: unknown) => {
         if (isNamed() && !isLostError(error) && awayMembersOf(error)?.some(isOnline) !== false) throw error;
@@ -164,22 +164,22 @@ export class BlobKeeper {
   }
 
   async #findMissing(nowMs: number): Promise<void> {
-    const { references, copies, underWay, graceMs, faults } = this.#deps;
+    const { references, replicas, underWay, graceMs, faults } = this.#deps;
     if (!references.isScanned) {
       await references.scan();
       this.#reviewAtMs = nowMs;
     }
     // All blobs are checked again when the members change, because the others must take over the blobs of a lost
     // member.
-    const isReview = nowMs >= this.#reviewAtMs || copies.homesKey !== this.#homesKey;
+    const isReview = nowMs >= this.#reviewAtMs || replicas.homesKey !== this.#homesKey;
     if (isReview) {
       this.#reviewAtMs = nowMs + limits.blobReviewMs;
-      this.#homesKey = copies.homesKey;
+      this.#homesKey = replicas.homesKey;
     }
     const named = references.takeNew();
     for (const { hash } of named) underWay.noteNamed(hash, graceMs);
     for (const blob of isReview ? references.blobs : named) {
-      if (copies.isHome(blob.hash) && !(await copies.isHere(blob))) this.#missing.set(blob.hash, blob);
+      if (replicas.isHome(blob.hash) && !(await replicas.isHere(blob))) this.#missing.set(blob.hash, blob);
     }
     if (isReview) faults.clear(REVIEW);
   }

@@ -115,7 +115,10 @@ export class BlobScrub {
       await (isRequested ? this.#verifyRequested() : this.#verifyAll());
     } catch (error) {
       faults.note(TASK, error);
-      if (isRequested) [this.#requested.isRunning, this.#requestedFailure] = [false, asAspenError(error)];
+      if (isRequested) {
+        this.#requested.isRunning = false;
+        this.#requestedFailure = asAspenError(error);
+      }
       return false;
     }
     const isInterrupted = this.#requested.isRunning || this.#stopping.signal.aborted;

@@ -10,7 +10,7 @@ function gateBeside(listFeatures: () => Promise<readonly string[]>, spread = asy
   const members = [1, 2].map((nodeId) => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [] }));
   return new LargeValueGate({
     state: new LoneConsensus(createVirtualClock()).state,
-    copies: { spread },
+    replicas: { spread },
     directory: { members },
     roster: { has: () => false },
     localPeerId: "peer-1",

@@ -14,11 +14,11 @@ import {
   LARGE_VALUES,
 } from "@aspenjs/protocol/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
-import type { CopyRoster } from "../membership/copy-roster.ts";
+import type { InstanceRoster } from "../membership/instance-roster.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
-import type { BlobCopies } from "./blob-copies.ts";
+import type { BlobReplicas } from "./blob-replicas.ts";
 
 /** The parts of a client's ticket that decide which blobs the client may use. */
 export interface BlobClientTicket {
@@ -28,9 +28,9 @@ export interface BlobClientTicket {
 
 export interface LargeValueGateDeps {
   readonly state: ConsensusGateway;
-  readonly copies: Pick<BlobCopies, "spread">;
+  readonly replicas: Pick<BlobReplicas, "spread">;
   readonly directory: Pick<PeerDirectory, "members">;
-  readonly roster: Pick<CopyRoster, "has">;
+  readonly roster: Pick<InstanceRoster, "has">;
   readonly localPeerId: string;
   readonly peers: Pick<PeerClient, "listFeatures">;
   readonly mayRead: (hash: string, ticket: BlobClientTicket) => boolean;
@@ -80,7 +80,7 @@ export class LargeValueGate {
     }
     for (const { hash } of blobs) this.#admitted.set(hash, (this.#admitted.get(hash) ?? 0) + 1);
     try {
-      for (const blob of blobs) await this.#deps.copies.spread(blob);
+      for (const blob of blobs) await this.#deps.replicas.spread(blob);
       return await write();
     } finally {
       for (const { hash } of blobs) {

@@ -22,12 +22,12 @@ import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
-import type { CopyRoster } from "../membership/copy-roster.ts";
+import type { InstanceRoster } from "../membership/instance-roster.ts";
 import type { NodeConfig } from "../node-config.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
-import { BlobCopies } from "./blob-copies.ts";
+import { BlobReplicas } from "./blob-replicas.ts";
 import { BlobKeeper, type CollectedBlobs, type ContentRequest } from "./blob-keeper.ts";
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
@@ -55,7 +55,7 @@ export interface LargeValuesDeps {
   readonly protectDocuments: () => Promise<void>;
   readonly config: NodeConfig;
   readonly leader: () => NodeId | undefined;
-  readonly roster: Pick<CopyRoster, "has">;
+  readonly roster: Pick<InstanceRoster, "has">;
   readonly isLost: (nodeId: NodeId) => boolean;
   readonly availableBytes: () => Promise<number | undefined>;
   /** Whether a peer that is not a node may read this blob, because it shares a document that references the blob. */
@@ -76,7 +76,7 @@ export class LargeValues {
   readonly #scrub: BlobScrub;
   readonly #exchange: BlobExchange;
   readonly #underWay: BlobsUnderWay;
-  readonly #copies: BlobCopies;
+  readonly #replicas: BlobReplicas;
   readonly #gate: LargeValueGate;
   readonly #provided: ProvidedBlobs | undefined;
   #service: ValueService | undefined;
@@ -103,15 +103,15 @@ export class LargeValues {
     const provided = deps.content && new ProvidedBlobs({ ...deps, content: deps.content });
     this.#provided = provided;
     const findProviders = provided && ((hash: string) => provided.find(hash));
-    this.#copies = new BlobCopies({ ...shared, replicas: config.valueReplicas, findProviders });
+    this.#replicas = new BlobReplicas({ ...shared, replicaCount: config.valueReplicas, findProviders });
     this.#gate = new LargeValueGate({
       ...deps,
-      copies: this.#copies,
+      replicas: this.#replicas,
       localPeerId: transport.localPeerId,
       mayRead: (hash, ticket) => this.#mayRead(hash, ticket),
     });
-    this.lost = new LostValues({ ...shared, copies: this.#copies });
-    this.#keeper = new BlobKeeper({ ...shared, copies: this.#copies, lost: this.lost });
+    this.lost = new LostValues({ ...shared, replicas: this.#replicas });
+    this.#keeper = new BlobKeeper({ ...shared, replicas: this.#replicas, lost: this.lost });
   }
 
   get exchange(): BlobExchange {
@@ -134,7 +134,7 @@ export class LargeValues {
       ...this.#deps,
       transport,
       access,
-      copies: this.#copies,
+      replicas: this.#replicas,
       underWay: this.#underWay,
       gate: this.#gate,
       bytesMax: this.#deps.config.valueBytesMax,
@@ -219,7 +219,7 @@ export class LargeValues {
    */
   async keep(peerId: PeerId, blob: ValueBlob, ticketId: string | undefined): Promise<void> {
     this.#underWay.keep(blob, ticketId);
-    await this.#copies.fetchHere(blob, [peerId]);
+    await this.#replicas.fetchHere(blob, [peerId]);
     this.#underWay.keep(blob, ticketId);
   }
 
@@ -326,7 +326,7 @@ export class LargeValues {
     if (references.keysOf(hash).length > 0 || this.#gate.isBeingWritten(hash)) {
       throw new AspenError("conflict", `keys name blob ${hash}. Delete them first`);
     }
-    this.#copies.forget(hash);
+    this.#replicas.forget(hash);
     const deleted = await this.#onMembers((member) =>
       member === undefined ? this.deleteHere(hash) : peers.deleteBlob(member, hash).catch(ignoreAbsence),
     );

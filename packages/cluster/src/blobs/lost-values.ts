@@ -9,14 +9,14 @@ import { AspenError, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobExchange, BlobStore } from "@aspenjs/blobs";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import type { BlobCopies } from "./blob-copies.ts";
+import type { BlobReplicas } from "./blob-replicas.ts";
 import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface LostValuesDeps {
   readonly nodeId: NodeId;
   readonly store: Pick<BlobStore, "status" | "childrenOf">;
   readonly exchange: Pick<BlobExchange, "ask">;
-  readonly copies: Pick<BlobCopies, "fetchHere">;
+  readonly replicas: Pick<BlobReplicas, "fetchHere">;
   readonly references: ReferencedBlobs;
   readonly state: Pick<ConsensusGateway, "freshen">;
   readonly directory: Pick<PeerDirectory, "members">;
@@ -70,12 +70,12 @@ export class LostValues {
 
   /**
    * Fetches a blob from other members to this node.
-   * @throws AspenError `corrupt` if it is lost; as `BlobCopies.fetchHere`
+   * @throws AspenError `corrupt` if it is lost; as `BlobReplicas.fetchHere`
    */
   async fetch(blob: ValueBlob, { keyPrefixes, signal }: FetchOptions = {}): Promise<void> {
-    const { copies, references, state } = this.#deps;
+    const { replicas, references, state } = this.#deps;
     try {
-      await copies.fetchHere(blob, [], signal);
+      await replicas.fetchHere(blob, [], signal);
       this.#lost.delete(blob.hash);
     } catch (error) {
       if (!AspenError.isCode(error, "unavailable")) throw error;

@@ -33,7 +33,7 @@ import { freeBytes } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
-import type { BlobCopies } from "./blob-copies.ts";
+import type { BlobReplicas } from "./blob-replicas.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { sequenceError, type BlobClientTicket, type LargeValueGate } from "./large-value-gate.ts";
 import type { LostValues } from "./lost-values.ts";
@@ -43,7 +43,7 @@ export interface ValueServiceDeps {
   readonly transport: Pick<Transport, "handle">;
   readonly store: BlobStore;
   readonly space?: SpaceGuard;
-  readonly copies: BlobCopies;
+  readonly replicas: BlobReplicas;
   readonly underWay: BlobsUnderWay;
   readonly gate: LargeValueGate;
   readonly clock: Clock;
@@ -178,11 +178,11 @@ export class ValueService {
     ticket: BlobClientTicket,
     working: WorkingSigns,
   ): Promise<void> {
-    const { copies, underWay, gate } = this.#deps;
+    const { replicas, underWay, gate } = this.#deps;
     if (byteLength !== undefined) this.#assertSize(byteLength);
     if (isDirectory && ticket.keyPrefixes.length > 0) throw sequenceError();
     await gate.assertUnderstood();
-    await copies.assertRoom(byteLength ?? 0);
+    await replicas.assertRoom(byteLength ?? 0);
     await this.#deps.space?.content.assertRoomForValue(byteLength ?? 0);
     const upload = this.#uploads.open(`${ticket.id} ${Buffer.from(uploadId).toString("hex")}`, isDirectory);
     let isStored = false;
@@ -191,7 +191,7 @@ export class ValueService {
         stream.write(encodeBlobStreamEvent({ kind: "received", byteLength: receivedBytes })),
       );
       underWay.keep(blob, ticket.id);
-      await copies.spread(blob, ticket.id);
+      await replicas.spread(blob, ticket.id);
       await working.pause();
       await stream.write(encodeBlobStreamEvent({ kind: "stored", blob }));
       isStored = true;
@@ -204,7 +204,7 @@ export class ValueService {
   async #onReceived(receivedBytes: number, addedBytes: number): Promise<void> {
     this.#assertSize(receivedBytes);
     const checks = Math.floor(receivedBytes / CHECKED_BYTES) - Math.floor((receivedBytes - addedBytes) / CHECKED_BYTES);
-    if (checks > 0) await this.#deps.copies.assertRoom(0);
+    if (checks > 0) await this.#deps.replicas.assertRoom(0);
   }
 
   #assertSize(byteLength: number): void {

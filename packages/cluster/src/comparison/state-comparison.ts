@@ -34,7 +34,7 @@ export interface StateComparisonDeps {
   readonly comparisonPoint: ComparisonPoint;
   readonly directory: Pick<PeerDirectory, "membership">;
   readonly peers: Pick<PeerClient, "compare">;
-  readonly polls?: Pick<Clock, "setTimer">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -76,7 +76,7 @@ export class StateComparison {
    * ask for.
    */
   start(): void {
-    this.#cancelTimer = (this.#deps.polls ?? this.#deps.clock).setTimer(comparisonTiming.pollMs, () => {
+    this.#cancelTimer = (this.#deps.pollScheduler ?? this.#deps.clock).setTimer(comparisonTiming.pollMs, () => {
       this.start();
       this.#run("no comparison of the state could be started", () => this.#requestIfDue(), "debug");
     });

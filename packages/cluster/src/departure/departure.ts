@@ -21,7 +21,7 @@ import { leftoversText } from "./leftovers.ts";
 import type { MemberStandings } from "./member-standings.ts";
 
 export interface DepartureDeps extends Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger"> {
-  readonly formation: Pick<ClusterFormation, "isCopy" | "isNew" | "state" | "announce" | "stop">;
+  readonly formation: Pick<ClusterFormation, "isInstance" | "isNew" | "state" | "announce" | "stop">;
   readonly content: MemberContent;
   readonly standings: MemberStandings;
   readonly onWaiting: (reason: string) => void;
@@ -47,7 +47,7 @@ export class Departure {
     this.#startMs = deps.clock.nowMs();
     // A node that is not a managed instance does not ask for the leader's consent, because an operator looks after its
     // vote.
-    if (!deps.formation.isCopy) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
+    if (!deps.formation.isInstance) this.#leader = { answer: { kind: "agreed" }, sinceMs: 0 };
   }
 
   async run(): Promise<void> {
@@ -55,10 +55,10 @@ export class Departure {
     formation.stop();
     // An instance that never reached its cluster has nothing to hand over, and must not delay the error of `open`.
     const isOutside =
-      formation.isCopy &&
+      formation.isInstance &&
       formation.state?.kind !== "ready" &&
       (raft.view.leader === undefined || formation.state?.kind === "refused");
-    if (formation.isCopy || this.#hasContent) await standings.exchange();
+    if (formation.isInstance || this.#hasContent) await standings.exchange();
     await transferLeadershipBeforeStop(this.#deps);
     if (isOutside) return;
     const { term } = raft.view.hardState;
@@ -119,7 +119,7 @@ export class Departure {
 
   async #askLeader(): Promise<void> {
     const { formation, clock } = this.#deps;
-    if (!formation.isCopy) return;
+    if (!formation.isInstance) return;
     const timeoutMs = Math.min(limits.departureContactMs, limits.departureMs - timing.censusMs - this.#view.elapsedMs);
     const answer: LeaderAnswer = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
       kind: "failed",
@@ -162,7 +162,7 @@ export class Departure {
     const view = this.#view;
     const staying = membersThatAre(view, "staying");
     const census = this.#hasContent ? await content.census(staying, timing.censusMs).catch(asAspenError) : undefined;
-    const stays = leftoversText(formation.isCopy && isVoteNeeded(view), census);
+    const stays = leftoversText(formation.isInstance && isVoteNeeded(view), census);
     if (stays === undefined) {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });
     }

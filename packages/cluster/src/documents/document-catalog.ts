@@ -237,10 +237,12 @@ export class DocumentCatalog {
    */
   async #replace(name: string, next: () => CatalogedDocument | undefined): Promise<boolean> {
     this.refresh();
-    const [before, after] = [this.find(name), next()];
+    const before = this.find(name);
+    const after = next();
     const documentId = (after ?? before)?.documentId;
     assert(documentId !== undefined, "a change concerns a document");
-    const [rowKey, idKey] = [DOCUMENT_ROW_PREFIX + name, DOCUMENT_ID_PREFIX + documentId];
+    const rowKey = DOCUMENT_ROW_PREFIX + name;
+    const idKey = DOCUMENT_ID_PREFIX + documentId;
     const hasRows = usesRows(this.#state);
     const values = new Map<string, Uint8Array | undefined>([
       [rowKey, undefined],

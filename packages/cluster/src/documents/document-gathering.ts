@@ -10,15 +10,15 @@ import { sleep } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
-import type { MemberDifferences } from "./copies/member-differences.ts";
-import type { MemberCopies } from "./member-copies.ts";
+import type { MemberDifferences } from "./replicas/member-differences.ts";
+import type { MemberReplicas } from "./member-replicas.ts";
 
 export interface DocumentGatheringDeps {
   readonly transport: Pick<Transport, "connect" | "connectedPeers" | "localPeerId">;
   readonly directory: Pick<PeerDirectory, "members">;
   readonly clock: Clock;
   readonly differences: MemberDifferences;
-  readonly members: MemberCopies;
+  readonly members: MemberReplicas;
 }
 
 /** Fetches the changes of documents from all reachable members. @throws AspenError `unavailable` */

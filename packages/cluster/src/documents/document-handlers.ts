@@ -50,7 +50,7 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     assertInTransferScope(ticket, request, row);
     return row;
   };
-  const onCopy =
+  const onReplica =
     <Request extends NamedRequest, Answer>(
       work: (open: OpenDocument, request: Request, context: RequestContext) => Answer | Promise<Answer>,
     ) =>
@@ -81,24 +81,24 @@ export function documentHandlers(available: DocumentAccessDeps | undefined): Han
     },
     shareDocument: async (request, context) =>
       shareDocument(deps(), await find(request, context), request, context.ticket),
-    revokeDocumentTicket: onCopy(async ({ document }, { ticket }): Promise<undefined> => {
+    revokeDocumentTicket: onReplica(async ({ document }, { ticket }): Promise<undefined> => {
       await document.revokeTicket(ticket);
       await deps().documents.spread(document);
     }),
-    readDocument: onCopy(({ document }, { key }) => readValue(document, key)),
-    scanDocument: onCopy(({ document }, request) => scan(document, request)),
-    writeDocument: onCopy(async ({ document }, { changes }): Promise<undefined> => {
+    readDocument: onReplica(({ document }, { key }) => readValue(document, key)),
+    scanDocument: onReplica(({ document }, request) => scan(document, request)),
+    writeDocument: onReplica(async ({ document }, { changes }): Promise<undefined> => {
       await document.write(changes);
       const keys = changes.flatMap(({ kind, key }) => (kind === "put" ? key : []));
       await deps().documents.members.handOn(document, keys);
     }),
-    followDocument: onCopy(async ({ document }, request, context) => {
+    followDocument: onReplica(async ({ document }, request, context) => {
       const news = await follow(deps(), document, request, context.incoming.signal);
       // Check the ticket again, because the document may have begun to export keys while the request waited.
       if (context.ticket.keyPrefixes.length > 0) await find(request, context);
       return news;
     }),
-    synchronizeDocument: onCopy((open) => synchronize(deps(), open)),
+    synchronizeDocument: onReplica((open) => synchronize(deps(), open)),
     keyOrigin: ({ key }) => originOf(deps(), key),
   };
 }
@@ -164,7 +164,8 @@ async function synchronize(
 
 async function originOf({ documents, state }: DocumentAccessDeps, key: string): Promise<KeyOrigin | undefined> {
   const machine = await state.freshen("linearizable");
-  const [entry, origin] = [machine.get(key), machine.get(keyOriginKey(key))];
+  const entry = machine.get(key);
+  const origin = machine.get(keyOriginKey(key));
   if (entry === undefined || origin === undefined) return undefined;
   const documentId = documentOfOrigin(origin);
   const document = documents.catalog.findById(documentId)?.name;

@@ -7,7 +7,7 @@ import { protocolLimits, type AnswerOfKind } from "@aspenjs/protocol";
 import type { CatalogedDocument } from "@aspenjs/protocol/internal";
 import { limits } from "../limits.ts";
 import type { ShownTicket } from "../tickets/ticket-checker.ts";
-import { summarize, type CopySummary } from "./copies/copy-index.ts";
+import { summarize, type ReplicaSummary } from "./replicas/replica-index.ts";
 import type { DocumentCatalog } from "./document-catalog.ts";
 import { heldBackOf } from "./held-back.ts";
 import type { NodeDocuments } from "./node-documents.ts";
@@ -20,7 +20,7 @@ interface PageRequest {
 }
 
 /** The cached summary of an empty document, which is the same for all documents. */
-let emptySummary: CopySummary | undefined;
+let emptySummary: ReplicaSummary | undefined;
 
 /**
  * Returns one page of the list of documents.
@@ -77,19 +77,19 @@ function reachedBy(
  * is cut at its limit.
  */
 export async function listHeldBack(
-  { catalog, copies, sync }: NodeDocuments,
+  { catalog, replicas, sync }: NodeDocuments,
   ticket: ShownTicket,
 ): Promise<AnswerOfKind<"listHeldBack">> {
   if (!catalog.isUsed) return [];
-  const index = await copies.index();
+  const index = await replicas.index();
   const mayNameKeys = ticket.keyPrefixes.length === 0;
-  const found = copies.all
+  const found = replicas.all
     .filter(({ row }) => isVisible(row.name, ticket))
     .map(({ row, document }) => ({ name: row.name, reasons: heldBackOf(sync, document, mayNameKeys) }))
     .filter(({ reasons }) => reasons.length > 0);
   for (const [documentId, reasons] of index.rows("heldBack")) {
     if (found.length >= protocolLimits.documentsMax) break;
-    const name = copies.get(documentId) ? undefined : catalog.findById(documentId)?.name;
+    const name = replicas.get(documentId) ? undefined : catalog.findById(documentId)?.name;
     if (name === undefined || !isVisible(name, ticket)) continue;
     found.push({ name, reasons: mayNameKeys ? reasons : ["this copy lacks entries, or the content of large values"] });
   }
@@ -101,21 +101,27 @@ export async function listHeldBack(
  * @throws AspenError why the replica cannot be used
  */
 export async function statusOf(
-  { copies, peers, transfers }: NodeDocuments,
+  { replicas, peers, transfers }: NodeDocuments,
   row: CatalogedDocument,
 ): Promise<DocumentStatus> {
   const { name, documentId, keys, exportedPrefixes, imported } = row;
-  const index = await copies.index();
-  const isClosed = copies.get(documentId) === undefined && !copies.unread.has(documentId);
+  const index = await replicas.index();
+  const isClosed = replicas.get(documentId) === undefined && !replicas.unread.has(documentId);
   const { entryCount, fingerprint } = isClosed
     ? (index.get("summary", documentId) ?? (emptySummary ??= summarize(createMemoryDocument({ keys }))))
-    : await copies.use(row, (document) => ({ entryCount: document.entryCount, fingerprint: document.fingerprint }), {
+    : await replicas.use(row, (document) => ({ entryCount: document.entryCount, fingerprint: document.fingerprint }), {
         isBrief: true,
       });
   return {
-    ...{ name, documentId, isOwned: hasOwnerKey(keys), entryCount, fingerprint },
+    name,
+    documentId,
+    isOwned: hasOwnerKey(keys),
+    entryCount,
+    fingerprint,
     peerCount: isClosed ? 0 : peers.outsidersOf(documentId).length,
-    ...{ exportedPrefixes, imported, transfer: transfers.statusOf(row) },
+    exportedPrefixes,
+    imported,
+    transfer: transfers.statusOf(row),
   };
 }
 

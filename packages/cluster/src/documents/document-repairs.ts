@@ -112,7 +112,11 @@ export class DocumentRepairs {
     const { files, clock, logger } = this.#deps;
     const startMs = clock.nowMs();
     try {
-      await files.repair?.(documentId, { keys, wallMs: () => clock.wallMs(), fetch: (copy) => this.#fetch(copy) });
+      await files.repair?.(documentId, {
+        keys,
+        wallMs: () => clock.wallMs(),
+        fetch: (replica) => this.#fetch(replica),
+      });
       this.#failed.delete(documentId);
       logger.log("info", "a damaged document was repaired", { name });
     } catch (cause) {
@@ -132,22 +136,22 @@ export class DocumentRepairs {
     }
   }
 
-  async #fetch(copy: SharedDocument): Promise<void> {
+  async #fetch(replica: SharedDocument): Promise<void> {
     const { sync, peers, directory, transport, logger } = this.#deps;
     if (this.#isStopped) return;
-    sync.add(copy);
+    sync.add(replica);
     try {
       for (const member of directory.members) {
         if (this.#isStopped || !transport.connectedPeers.includes(member.peerId)) continue;
         try {
-          if (await peers.knowsDocuments(sync, member)) await sync.synchronize(copy, member.peerId);
+          if (await peers.knowsDocuments(sync, member)) await sync.synchronize(replica, member.peerId);
         } catch (error) {
           if (!(error instanceof AspenError)) throw error;
           logger.log("debug", "a member did not send a document", { nodeId: member.nodeId, reason: error.message });
         }
       }
     } finally {
-      sync.remove(copy);
+      sync.remove(replica);
     }
   }
 }

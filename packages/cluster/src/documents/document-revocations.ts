@@ -5,8 +5,8 @@ import { documentIssuersKey } from "@aspenjs/protocol/internal";
 import { asAspenError } from "../background-faults.ts";
 import { fetchEach } from "../blobs/fetch-each.ts";
 import { systemEntries } from "../replication/system-entries.ts";
-import { ID_DIGITS } from "./copies/copy-index.ts";
-import type { OpenCopies } from "./copies/open-copies.ts";
+import { ID_DIGITS } from "./replicas/replica-index.ts";
+import type { OpenReplicas } from "./replicas/open-replicas.ts";
 import type { DocumentCatalog } from "./document-catalog.ts";
 import type { DocumentTickets, DocumentTicketsDeps } from "./document-tickets.ts";
 
@@ -18,7 +18,7 @@ import type { DocumentTickets, DocumentTicketsDeps } from "./document-tickets.ts
 export interface DocumentRevocationsDeps extends Pick<DocumentTicketsDeps, "state" | "revoked"> {
   readonly isLeading: () => boolean;
   readonly catalog: DocumentCatalog;
-  readonly copies: OpenCopies;
+  readonly replicas: OpenReplicas;
   readonly tickets: DocumentTickets;
   /** Sends the replica's changes to the other members. @returns whether every member now has them */
   readonly spread: (document: SharedDocument) => Promise<boolean>;
@@ -49,13 +49,13 @@ export class DocumentRevocations {
   }
 
   async #apply(): Promise<void> {
-    const { revoked, isLeading, copies, clock } = this.#deps;
+    const { revoked, isLeading, replicas, clock } = this.#deps;
     const { list } = revoked;
     if (list.length === 0 || !isLeading()) return;
     if (this.#searched !== list) await this.#search();
     this.#searched = list;
     // Open documents come first, because their connected peers keep receiving changes until they are revoked.
-    const open = copies.all.map(({ document }) => document.id).filter((documentId) => this.#due.has(documentId));
+    const open = replicas.all.map(({ document }) => document.id).filter((documentId) => this.#due.has(documentId));
     let failure: AspenError | undefined;
     await fetchEach([...new Set([...open, ...this.#due])], clock, async (documentId) => {
       if (!isLeading()) return;
@@ -82,10 +82,11 @@ export class DocumentRevocations {
   }
 
   async #revokeIn(documentId: string): Promise<void> {
-    const { catalog, copies, tickets, spread } = this.#deps;
-    const [row, ended] = [catalog.findById(documentId), tickets.endedOf(documentId)];
+    const { catalog, replicas, tickets, spread } = this.#deps;
+    const row = catalog.findById(documentId);
+    const ended = tickets.endedOf(documentId);
     if (row === undefined || ended.length === 0 || !hasOwnerKey(row.keys)) return;
-    const isEverywhere = await copies.use(row, async (document) => {
+    const isEverywhere = await replicas.use(row, async (document) => {
       const due = ended.filter(({ author }) => !document.replica.set.isRevoked(author));
       await Promise.all(due.map(({ author }) => document.revoke(author)));
       return spread(document);

@@ -26,10 +26,10 @@ import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { settled } from "../service.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
-import type { DocumentBytes } from "./copies/copy-index.ts";
-import { CopyKeeper } from "./copies/copy-keeper.ts";
-import { MemberDifferences } from "./copies/member-differences.ts";
-import { OpenCopies } from "./copies/open-copies.ts";
+import type { DocumentBytes } from "./replicas/replica-index.ts";
+import { ReplicaKeeper } from "./replicas/replica-keeper.ts";
+import { MemberDifferences } from "./replicas/member-differences.ts";
+import { OpenReplicas } from "./replicas/open-replicas.ts";
 import { DocumentCatalog, documentMissing, usesRows } from "./document-catalog.ts";
 import type { DocumentFiles, TemporaryFiles } from "./document-files.ts";
 import { gatherDocuments } from "./document-gathering.ts";
@@ -38,7 +38,7 @@ import { DocumentRepairs } from "./document-repairs.ts";
 import { DocumentRevocations, type DocumentRevocationsDeps } from "./document-revocations.ts";
 import { DocumentTickets } from "./document-tickets.ts";
 import { DocumentValues } from "./document-values.ts";
-import { MemberCopies } from "./member-copies.ts";
+import { MemberReplicas } from "./member-replicas.ts";
 import { hasContent, provenExchange, type ContentQuestion } from "./proven-content.ts";
 import type { TransferredDocument as OpenDocument } from "./transfers/key-comparison.ts";
 import { KeyTransfers } from "./transfers/key-transfers.ts";
@@ -58,7 +58,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly transport: Transport;
   readonly directory: PeerDirectory;
   readonly peers: Pick<PeerClient, "listFeatures" | "hasDocumentContent" | "request">;
-  readonly polls?: Pick<Clock, "setTimer">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -74,12 +74,12 @@ const UNUSABLE: ReadonlySet<string> = new Set(["corrupt", "internal", "unsupport
 
 export class NodeDocuments {
   readonly catalog: DocumentCatalog;
-  readonly copies: OpenCopies;
-  readonly keeper: CopyKeeper;
+  readonly replicas: OpenReplicas;
+  readonly keeper: ReplicaKeeper;
   readonly differences: MemberDifferences;
   readonly sync: DocumentSync;
   readonly peers: DocumentPeers;
-  readonly members: MemberCopies;
+  readonly members: MemberReplicas;
   readonly tickets: DocumentTickets;
   readonly transfers: KeyTransfers;
   readonly temporary: TemporaryFiles | undefined;
@@ -109,10 +109,10 @@ export class NodeDocuments {
     this.transfers = new KeyTransfers({ ...deps, documents: this });
     const sync = (this.sync = this.#createSync());
     const knowsDocuments = (member: NodeRecord) => peers.knowsDocuments(sync, member);
-    const members = (this.members = new MemberCopies({ ...deps, sync, knowsDocuments }));
+    const members = (this.members = new MemberReplicas({ ...deps, sync, knowsDocuments }));
     const repairs = (this.#repairs = new DocumentRepairs({ ...deps, peers, sync }));
     const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
-    const copies = (this.copies = new OpenCopies({
+    const replicas = (this.replicas = new OpenReplicas({
       ...deps,
       repairs,
       isIndexStale: mayHaveForeignChanges(state),
@@ -128,14 +128,14 @@ export class NodeDocuments {
         if (isChanged) this.differences.compareSoon();
       },
     }));
-    const keeper = (this.keeper = new CopyKeeper({ ...deps, catalog, copies, repairs, peers }));
-    this.differences = new MemberDifferences({ ...deps, catalog, copies, keeper, members, knowsDocuments });
+    const keeper = (this.keeper = new ReplicaKeeper({ ...deps, catalog, replicas, repairs, peers }));
+    this.differences = new MemberDifferences({ ...deps, catalog, replicas, keeper, members, knowsDocuments });
     const isLeading = () => !this.#rounds.isStopped && deps.isLeading();
     this.#revocations = new DocumentRevocations({
       ...deps,
       isLeading,
       catalog,
-      copies,
+      replicas,
       tickets,
       spread: (document) => this.spread(document),
     });
@@ -144,20 +144,20 @@ export class NodeDocuments {
   /** The exported, imported or joined documents that this node has open, in the order of their names. */
   get open(): readonly OpenDocument[] {
     return this.catalog.linked.flatMap((row) => {
-      const document = this.copies.get(row.documentId);
+      const document = this.replicas.get(row.documentId);
       return document === undefined ? [] : [{ row, document }];
     });
   }
 
   get isImportDamaged(): boolean {
     return this.catalog.linked.some(
-      ({ documentId, imported }) => imported?.isEnabled === true && this.copies.get(documentId) === undefined,
+      ({ documentId, imported }) => imported?.isEnabled === true && this.replicas.get(documentId) === undefined,
     );
   }
 
   /** Why the cluster's own ticket for a document has ended. `undefined` while it is valid. */
   endOf(documentId: string): string | undefined {
-    const document = this.copies.get(documentId);
+    const document = this.replicas.get(documentId);
     return document && this.tickets.endOf(document);
   }
 
@@ -168,7 +168,7 @@ export class NodeDocuments {
   async hasContent(question: ContentQuestion): Promise<boolean> {
     const row = this.catalog.findById(question.documentId);
     if (row === undefined || this.#isUnusable(row)) return false;
-    return this.copies.use(row, (document) => hasContent(document, question));
+    return this.replicas.use(row, (document) => hasContent(document, question));
   }
 
   /**
@@ -207,7 +207,7 @@ export class NodeDocuments {
       if (this.catalog.isUsed) await this.keeper.checkFiles();
     });
     const check = () => this.#deps.faults.run(CHECK, () => this.#reviewAll());
-    this.#rounds.start(this.#deps.polls ?? this.#deps.clock, limits.documentReviewMs, check);
+    this.#rounds.start(this.#deps.pollScheduler ?? this.#deps.clock, limits.documentReviewMs, check);
   }
 
   async stop(): Promise<void> {
@@ -215,7 +215,7 @@ export class NodeDocuments {
     this.peers.close();
     this.differences.close();
     this.sync.close();
-    await settled([this.copies.stop(), this.#repairs.stop(), this.#reviews.settled]);
+    await settled([this.replicas.stop(), this.#repairs.stop(), this.#reviews.settled]);
   }
 
   /**
@@ -234,8 +234,8 @@ export class NodeDocuments {
    * @throws AspenError
    */
   use<Result>(row: CatalogedDocument, work: (document: SharedDocument) => Result | Promise<Result>): Promise<Result> {
-    const mayLag = this.copies.get(row.documentId) === undefined && this.differences.isCatchingUp;
-    return this.copies.use(row, (document) => {
+    const mayLag = this.replicas.get(row.documentId) === undefined && this.differences.isCatchingUp;
+    return this.replicas.use(row, (document) => {
       if (mayLag) this.sync.compareTracked(document);
       return work(document);
     });
@@ -255,7 +255,7 @@ export class NodeDocuments {
   async measure(): Promise<DocumentBytes | undefined> {
     await this.#deps.faults.run("the measurement of documents", async () => {
       this.catalog.refresh();
-      if (this.catalog.isUsed) this.#bytes = (await this.copies.currentIndex()).total;
+      if (this.catalog.isUsed) this.#bytes = (await this.replicas.currentIndex()).total;
     });
     return this.#bytes;
   }
@@ -265,7 +265,7 @@ export class NodeDocuments {
     using _hold = this.keeper.hold();
     await this.gather();
     for (const row of this.catalog.page()) {
-      await this.copies.use(row, (document) => document.copyTo(`${directory}/${row.documentId}.sqlite`), {
+      await this.replicas.use(row, (document) => document.copyTo(`${directory}/${row.documentId}.sqlite`), {
         isBrief: true,
       });
     }
@@ -296,20 +296,20 @@ export class NodeDocuments {
    * @throws AspenError if the content of some document may be unprotected
    */
   async protectContent(): Promise<void> {
-    const { copies, catalog } = this;
+    const { replicas, catalog } = this;
     await this.review();
     if (this.#rounds.isStopped) throw new AspenError("shutting_down", "the node stops");
     if (!catalog.isUsed || this.#values === undefined) return;
     await this.keeper.readAll();
-    const index = await copies.currentIndex();
-    const unread = [...copies.unread].filter((documentId) => catalog.findById(documentId) !== undefined);
+    const index = await replicas.currentIndex();
+    const unread = [...replicas.unread].filter((documentId) => catalog.findById(documentId) !== undefined);
     function* references() {
       for (const [documentId, hashes] of index.rows("blobs")) {
-        if (copies.get(documentId) === undefined) yield* hashes.map((hash) => ({ hash, format: "raw" as const }));
+        if (replicas.get(documentId) === undefined) yield* hashes.map((hash) => ({ hash, format: "raw" as const }));
       }
     }
     try {
-      this.#values.renew([...copies.all.map(({ document }) => document), { references }], unread.length === 0);
+      this.#values.renew([...replicas.all.map(({ document }) => document), { references }], unread.length === 0);
       if (unread.some((documentId) => !this.#covered.has(documentId))) this.#values.protectAll();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
@@ -332,11 +332,14 @@ export class NodeDocuments {
   #createSync(): DocumentSync {
     const deps = this.#deps;
     const { transport, clock, random, logger, space, directory } = deps;
-    const find = (documentId: string) => this.copies.get(documentId);
+    const find = (documentId: string) => this.replicas.get(documentId);
     const proven = deps.exchange && provenExchange({ ...deps, exchange: deps.exchange, find });
     const exchange = space && proven ? exchangeWithinRoom(space.content, proven) : proven;
     return new DocumentSync({
-      ...{ transport, clock, random, logger },
+      transport,
+      clock,
+      random,
+      logger,
       ...(exchange === undefined ? {} : { exchange }),
       mayAsk: (peerId, documentId) => this.peers.mayAsk(peerId, documentId),
       mayShare: (peerId, documentId) => directory.isNode(peerId) || this.endOf(documentId) === undefined,
@@ -357,7 +360,7 @@ export class NodeDocuments {
     proof: PeerProof,
     answer: () => Promise<Uint8Array>,
   ): Promise<Uint8Array> {
-    const { catalog, copies } = this;
+    const { catalog, replicas } = this;
     const { directory, transport, clock } = this.#deps;
     let row = catalog.findById(documentId);
     if (row === undefined && !catalog.isRemoved(documentId)) {
@@ -369,7 +372,7 @@ export class NodeDocuments {
     const isNode = directory.isNode(peerId);
     if (row === undefined || (isNode && this.#isUnusable(row))) throw documentNotFound();
     const isEnding = !isNode && this.tickets.isEnding(documentId, proof);
-    if (isEnding || (!isNode && copies.get(documentId) === undefined)) {
+    if (isEnding || (!isNode && replicas.get(documentId) === undefined)) {
       // Check the peer's proof in memory first (the call throws), so that only a valid ticket makes this node open a
       // file.
       readablePrefixes(
@@ -381,7 +384,7 @@ export class NodeDocuments {
       );
     }
     if (isEnding) throw new AspenError("forbidden", "the document has revoked this author");
-    return copies.use(row, answer);
+    return replicas.use(row, answer);
   }
 
   #isUnusable({ documentId }: CatalogedDocument): boolean {
@@ -399,13 +402,13 @@ export class NodeDocuments {
     this.#reviewTickets();
     this.peers.review(
       this.sync,
-      this.copies.all.map(({ row, document }) => [row, document] as const),
+      this.replicas.all.map(({ row, document }) => [row, document] as const),
     );
     if (!this.catalog.isUsed) return;
     this.differences.review();
     this.#begin(REVOCATION, () => this.#revocations.apply());
     this.#begin("the index of documents", () => this.keeper.checkFiles().then(() => this.keeper.readAll()));
-    this.#begin("the closing of idle documents", () => this.copies.closeIdle());
+    this.#begin("the closing of idle documents", () => this.replicas.closeIdle());
     this.#repairs.assertIntact();
   }
 

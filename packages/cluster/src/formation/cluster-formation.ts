@@ -6,7 +6,7 @@ import type { LocalController } from "../membership/local-controller.ts";
 import type { MemberContent } from "../membership/member-content.ts";
 import type { Needs } from "../node/feature.ts";
 import { ContentFetch, type ContentState } from "./content-fetch.ts";
-import { copyStateOf, type CopyState } from "./copy-state.ts";
+import { instanceStateOf, type InstanceState } from "./instance-state.ts";
 import {
   foundingPeers,
   memberCount,
@@ -31,13 +31,13 @@ export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "conf
   readonly otherClusters: Pick<OtherClusters, "askStrangers" | "watch">;
 }
 
-const TWO_COPIES =
+const TWO_VOTERS =
   "this cluster has two voters and survives no failure: it stops when either of them does. Run three copies";
 
-/** Takes this node through the states of `CopyState`, and keeps it a member for as long as it runs. */
+/** Takes this node through the states of `InstanceState`, and keeps it a member for as long as it runs. */
 export class ClusterFormation {
   /** The current state. It is `undefined` until `run` has taken its first step. */
-  state: CopyState | undefined;
+  state: InstanceState | undefined;
   /**
    * What the user should know about the cluster, such as that it has only two voters. It is set when the node becomes
    * ready.
@@ -59,7 +59,7 @@ export class ClusterFormation {
    * Whether this node is an instance whose membership the leader manages: it runs `formCluster` with a list of members
    * or with discovery.
    */
-  get isCopy(): boolean {
+  get isInstance(): boolean {
     return this.#ready !== undefined && this.#deps.view().reports.length > 0;
   }
 
@@ -131,29 +131,31 @@ export class ClusterFormation {
       const isAskingAll = state.kind === "founding" || state.kind === "joining";
       // A lone node waits only for its own election, which ends with an applied entry. A node with peers only polls,
       // because it would otherwise ask the leader again after every entry.
-      const applied = this.isCopy ? undefined : nextApply.wait();
+      const applied = this.isInstance ? undefined : nextApply.wait();
       await waitAtMost(clock, isAskingAll ? limits.formationPeriodMs : limits.pollMs, applied, signal);
     }
     throw new AspenError("shutting_down", "the node has stopped");
   }
 
-  async #step(): Promise<CopyState> {
+  async #step(): Promise<InstanceState> {
     const { otherClusters } = this.#deps;
-    if (this.isCopy) await otherClusters.askStrangers();
+    if (this.isInstance) await otherClusters.askStrangers();
     const view = this.#deps.view();
     const plan = planFormation(view);
     // Read the state of the content before asking the leader, because its answer holds for what was announced. Content
     // that completes meanwhile must not make the instance ready while a voter is missing (MF5).
-    const content: ContentState = this.isCopy ? this.#fetch.state : { kind: "complete" };
+    const content: ContentState = this.isInstance ? this.#fetch.state : { kind: "complete" };
     const answer = await this.#carryOut(plan, view);
-    return plan.kind === "found" && answer.kind === "agreed" ? this.#step() : copyStateOf(view, plan, content, answer);
+    return plan.kind === "found" && answer.kind === "agreed"
+      ? this.#step()
+      : instanceStateOf(view, plan, content, answer);
   }
 
   async #carryOut(plan: FormationPlan, { membership }: FormationView): Promise<LeaderAnswer> {
     if (plan.kind === "found") return this.#found(plan.members);
     // The leader is not asked if it does not manage this node, if the node is refused anyway, or if the node is still
     // looking for a cluster.
-    if (!this.isCopy || plan.kind === "refuse" || (plan.kind === "wait" && membership === undefined)) return AGREED;
+    if (!this.isInstance || plan.kind === "refuse" || (plan.kind === "wait" && membership === undefined)) return AGREED;
     if (plan.kind === "ready") this.#fetch.start({ mayFail: !this.isNew });
     return this.announce();
   }
@@ -166,7 +168,7 @@ export class ClusterFormation {
       return AGREED;
     } catch (error) {
       // A node without a list of members fails at once, because no other node could make a retry succeed.
-      if (!(error instanceof AspenError) || !this.isCopy) throw error;
+      if (!(error instanceof AspenError) || !this.isInstance) throw error;
       return { kind: "failed", error };
     }
   }
@@ -177,11 +179,11 @@ export class ClusterFormation {
     const warnings = [...(own?.sourceFailures ?? [])];
     this.isNew = false;
     if (membership?.voters.length === 2 && Math.min(voters, memberCount(reports)) <= 2) {
-      warnings.push(TWO_COPIES);
-      logger.log("warn", TWO_COPIES);
+      warnings.push(TWO_VOTERS);
+      logger.log("warn", TWO_VOTERS);
     }
     if (warnings.length > 0) this.warning = warnings.join("; ");
-    if (!this.isCopy) return;
+    if (!this.isInstance) return;
     void this.#keepAnnouncing();
     void otherClusters.watch(this.#stopping.signal);
   }

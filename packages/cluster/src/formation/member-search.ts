@@ -17,11 +17,11 @@ import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
-import type { CopySearch } from "../peers/known-peers.ts";
+import type { InstanceSearch } from "../peers/known-peers.ts";
 import { rootMessageOf, type AddressReport } from "./member-survey.ts";
 import { timing } from "./timing.ts";
 
-export interface SearchView extends CopySearch {
+export interface SearchView extends InstanceSearch {
   /**
    * Whether the search counts as complete: no new instance was found for a while, and each discovered peer has answered
    * or timed out (MF10).
@@ -32,7 +32,7 @@ export interface SearchView extends CopySearch {
 }
 
 export interface MemberSearchDeps extends Needs<"transport" | "directory" | "peers" | "clock"> {
-  readonly settings: CopySearch;
+  readonly settings: InstanceSearch;
   readonly hints: () => readonly PeerAddress[];
   /** Whether this instance is not ready yet, so that peers are asked more often. */
   readonly isUrgent: () => boolean;
@@ -139,26 +139,26 @@ export class MemberSearch {
   async #ask(candidate: Candidate): Promise<void> {
     const { directory, clock, isUrgent } = this.#deps;
     const { peer, report: last } = candidate;
-    const wasCopy = last.kind === "node";
-    if (wasCopy && directory.isAdmitted(peer.peerId) && !isUrgent()) {
+    const wasInstance = last.kind === "node";
+    if (wasInstance && directory.isAdmitted(peer.peerId) && !isUrgent()) {
       candidate.heardMs = clock.nowMs();
       return;
     }
     candidate.askedMs = Infinity;
-    candidate.report = await this.#reportOf(peer, wasCopy);
+    candidate.report = await this.#reportOf(peer, wasInstance);
     candidate.askedMs = clock.nowMs();
     if (candidate.report.kind !== "node") return;
     candidate.heardMs = clock.nowMs();
-    if (!wasCopy) this.#lastFindMs = clock.nowMs();
+    if (!wasInstance) this.#lastFindMs = clock.nowMs();
   }
 
-  async #reportOf(peer: PeerAddress, wasCopy: boolean): Promise<AddressReport> {
+  async #reportOf(peer: PeerAddress, wasInstance: boolean): Promise<AddressReport> {
     const { transport, directory, peers } = this.#deps;
     const { peerId } = peer;
     const address = nameOf(peer);
     try {
       const addresses = transport.connectedPeers.includes(peerId) ? [] : [await this.#addressOf(peer)];
-      const node = await (wasCopy && directory.isAdmitted(peerId)
+      const node = await (wasInstance && directory.isAdmitted(peerId)
         ? peers.request(peerId, { kind: "describe" })
         : peers.describe({ peerId, addresses }));
       directory.noteDescribed(node);

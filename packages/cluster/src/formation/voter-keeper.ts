@@ -77,15 +77,15 @@ export class VoterKeeper {
 
   #verdictOn({ node: { nodeId }, phase }: Announcement, askingMs: number): Verdict {
     const members = this.#members();
-    const copy = members.find((member) => member.nodeId === nodeId);
-    assert(copy !== undefined, "the leader knows each member");
+    const instance = members.find((member) => member.nodeId === nodeId);
+    assert(instance !== undefined, "the leader knows each member");
     const isInvolved =
       this.#change?.promoted?.includes(nodeId) === true ||
-      (phase === "leaving" && copy.isVoter && this.#change !== undefined);
+      (phase === "leaving" && instance.isVoter && this.#change !== undefined);
     if (isInvolved || !this.#isCommitted) return wait("the members are being changed");
-    const isRecorded = copy.isCopy && !this.#deps.roster.isInvited(nodeId);
+    const isRecorded = instance.isInstance && !this.#deps.roster.isInvited(nodeId);
     if (phase !== "leaving" && !isRecorded) return wait("the leader records this copy");
-    const verdict = verdictOn(copy, members, askingMs);
+    const verdict = verdictOn(instance, members, askingMs);
     return verdict.kind === "wait" && this.#failure !== undefined
       ? wait(`${verdict.reason}: ${this.#failure.message}`)
       : verdict;
@@ -137,7 +137,8 @@ export class VoterKeeper {
       logger.log(level, "the members cannot be changed yet", { ...this.#change, reason: error.message });
       this.#failure = { ...this.#change, message: error.message, atMs: clock.nowMs() };
     } finally {
-      [this.#isBusy, this.#change] = [false, undefined];
+      this.#isBusy = false;
+      this.#change = undefined;
     }
   }
 
@@ -204,7 +205,7 @@ export class VoterKeeper {
       return {
         nodeId,
         isVoter: membership.membership.voters.includes(nodeId),
-        isCopy: roster.has(nodeId),
+        isInstance: roster.has(nodeId),
         presence: isPresent ? "present" : silenceMs < awayMs ? "silent" : "away",
         silenceMs,
         isFollowing: nodeId === leader || flow === "replicate",

@@ -4,7 +4,7 @@ import { planChange, verdictOn } from "./voter-plan.ts";
 function member(nodeId, fields = {}) {
   const usual = {
     isVoter: true,
-    isCopy: true,
+    isInstance: true,
     presence: "present",
     isFollowing: true,
     silenceMs: 0,

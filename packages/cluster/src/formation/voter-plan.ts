@@ -22,7 +22,7 @@ export type Announcement = Extract<ClusterMessage, { readonly kind: "announceCop
 export interface Member {
   readonly nodeId: NodeId;
   readonly isVoter: boolean;
-  readonly isCopy: boolean;
+  readonly isInstance: boolean;
   /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
   readonly presence: "present" | "silent" | "away";
   readonly silenceMs: number;
@@ -114,11 +114,13 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
  * roster; they are recognized by having lost their vote to another, and by missing from a list of members.
  */
 function isGone(
-  { nodeId, isVoter, isCopy, presence, silenceMs, substitute }: Member,
+  { nodeId, isVoter, isInstance, presence, silenceMs, substitute }: Member,
   members: readonly Member[],
 ): boolean {
   if (isVoter || presence !== "away" || silenceMs < limits.copyGoneMs) return false;
-  return isCopy || (substitute !== undefined && members.some(({ announced }) => announced?.unlisted.includes(nodeId)));
+  return (
+    isInstance || (substitute !== undefined && members.some(({ announced }) => announced?.unlisted.includes(nodeId)))
+  );
 }
 
 /**
@@ -126,13 +128,13 @@ function isGone(
  * @param askingMs for how long it has been asking. A voter that has not answered in that time may have just been
  * stopped.
  */
-export function verdictOn(copy: Member, members: readonly Member[], askingMs: number): Verdict {
-  if (isLeaving(copy)) return copy.isVoter ? verdictOnLeavingVoter(copy, members, askingMs) : AGREED;
-  if (copy.isVoter || copy.announced?.phase !== "complete") return AGREED;
+export function verdictOn(instance: Member, members: readonly Member[], askingMs: number): Verdict {
+  if (isLeaving(instance)) return instance.isVoter ? verdictOnLeavingVoter(instance, members, askingMs) : AGREED;
+  if (instance.isVoter || instance.announced?.phase !== "complete") return AGREED;
   const voters = members.filter(({ isVoter }) => isVoter);
   const isNeeded =
     voters.length < wantedVoters(members) ||
-    voters.some((voter) => isLeaving(voter) || voter.nodeId === copy.substitute);
+    voters.some((voter) => isLeaving(voter) || voter.nodeId === instance.substitute);
   if (isNeeded) return wait("this copy is about to become a voter");
   // An instance without a vote is not ready while a voter is missing, because a deploy would then stop the next one
   // (MF5).
@@ -145,7 +147,7 @@ export function verdictOn(copy: Member, members: readonly Member[], askingMs: nu
  * A voter may leave with its vote only if no other instance can take it, and a majority of the voters serves without it
  * (MF8).
  */
-function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingMs: number): Verdict {
+function verdictOnLeavingVoter(instance: Member, members: readonly Member[], askingMs: number): Verdict {
   // Wait even for a spare instance that is silent for a moment, because it may be all that is left after a scale-down.
   if (members.some((member) => isSpare(member) && member.presence !== "away")) {
     return wait("another copy takes over the vote");
@@ -153,7 +155,7 @@ function verdictOnLeavingVoter(copy: Member, members: readonly Member[], askingM
   const voters = members.filter(({ isVoter }) => isVoter);
   const serving = voters.filter(
     (voter) =>
-      voter !== copy &&
+      voter !== instance &&
       !voter.isReleased &&
       voter.presence === "present" &&
       voter.isFollowing &&
@@ -181,7 +183,7 @@ function wantedVoters(members: readonly Member[]): number {
 }
 
 function isSpare(member: Member): boolean {
-  return !member.isVoter && member.isCopy && !isLeaving(member);
+  return !member.isVoter && member.isInstance && !isLeaving(member);
 }
 
 function isLeaving({ announced }: Member): boolean {

@@ -83,7 +83,7 @@ describe("keep-alives", () => {
 
   test("on a node with many clients wait for others, for a hundredth of the shortest remaining time", async () => {
     const { state, logClock } = consensus;
-    keeper = new LeaseKeeper({ state, logClock, clock, isCrowded: () => true, logger: SILENT_LOGGER });
+    keeper = new LeaseKeeper({ state, logClock, clock, hasManyClients: () => true, logger: SILENT_LOGGER });
     await grant(1, 60_000);
     await grant(2, 1_050);
     terms.setLeading(true);

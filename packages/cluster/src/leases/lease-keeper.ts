@@ -64,7 +64,7 @@ export interface LeaseKeeperDeps {
    */
   readonly isExact?: boolean;
   /** Whether so many peers are connected that their keep-alives are a load. */
-  readonly isCrowded?: () => boolean;
+  readonly hasManyClients?: () => boolean;
   /** Returns the time without a leader before this term, or `undefined` if log time does not count downtime. */
   readonly outage?: () => Outage | undefined;
   readonly logger: Logger;
@@ -178,12 +178,12 @@ export class LeaseKeeper {
 
   /** How long a keep-alive waits for others that can share its log entry. */
   #batchMsOf(leaseId: LeaseId): number {
-    const { isExact, isCrowded, state } = this.#deps;
+    const { isExact, hasManyClients, state } = this.#deps;
     if (isExact === true) return 0;
-    const lease = isCrowded?.() === true ? state.machine.lease(leaseId) : undefined;
+    const lease = hasManyClients?.() === true ? state.machine.lease(leaseId) : undefined;
     // Wait at most a hundredth of the remaining time, so that the lease does not end while its keep-alive waits.
-    const crowdedMs = Math.min(limits.crowdedKeepAliveBatchMs, lease ? this.statusOf(lease).remainingMs / 100 : 0);
-    return Math.max(crowdedMs, this.#renewingCount < RENEWING_BATCHES_MAX ? 0 : limits.keepAliveBatchMs);
+    const busyMs = Math.min(limits.crowdedKeepAliveBatchMs, lease ? this.statusOf(lease).remainingMs / 100 : 0);
+    return Math.max(busyMs, this.#renewingCount < RENEWING_BATCHES_MAX ? 0 : limits.keepAliveBatchMs);
   }
 
   /**
@@ -253,7 +253,8 @@ export class LeaseKeeper {
    * late answers are remembered, and old records are dropped in rare passes.
    */
   #keep({ leaseId, ttlMs, deadlineMs }: StoredLease): void {
-    const [kept, nowMs] = [this.#keptUntilMs, this.#nowMs()];
+    const kept = this.#keptUntilMs;
+    const nowMs = this.#nowMs();
     if (nowMs + ttlMs <= deadlineMs + limits.leaseGraceMs) return void kept.delete(leaseId);
     if (kept.set(leaseId, nowMs + ttlMs).size <= this.#keptCountMax) return;
     for (const [keptId, untilMs] of kept) if (untilMs <= nowMs) kept.delete(keptId);

@@ -3,14 +3,14 @@ import type { LeaderDuty } from "../replication/leader-terms.ts";
 import { LeaseKeeper, type LeaseKeeperDeps } from "./lease-keeper.ts";
 
 export function leasesFeature(
-  node: Needs<"state" | "logClock" | "testClock" | "crowd" | "clock" | "logger">,
+  node: Needs<"state" | "logClock" | "testClock" | "clientLoad" | "clock" | "logger">,
   { outage }: Required<Pick<LeaseKeeperDeps, "outage">>,
 ) {
   const leases = new LeaseKeeper({
     ...node,
     outage,
     isExact: node.testClock !== undefined,
-    isCrowded: () => node.crowd.isLarge,
+    hasManyClients: () => node.clientLoad.isHigh,
     logger: node.logger.child({ part: "leases" }),
   });
   const leaderDuty: LeaderDuty = (term) => leases.beginTerm(term);

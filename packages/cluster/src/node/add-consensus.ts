@@ -4,9 +4,9 @@ import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
 import { BackgroundFaults } from "../background-faults.ts";
 import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
-import { Crowd } from "../clients/crowd.ts";
+import { ClientLoad } from "../clients/client-load.ts";
 import { ComparisonPoint } from "../comparison/comparison-point.ts";
-import { CopyRoster } from "../membership/copy-roster.ts";
+import { InstanceRoster } from "../membership/instance-roster.ts";
 import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
 import { KnownPeers } from "../peers/known-peers.ts";
 import { ConsensusGateway } from "../replication/consensus-gateway.ts";
@@ -67,7 +67,7 @@ export async function createAspenNode(
     },
     onFailed: (failure) => reportTo.node?.noteFailure(failure),
   };
-  const crowd = new Crowd(transport);
+  const clientLoad = new ClientLoad(transport);
   const traced = new WriteTrace(parts.traceStep);
   const created = await createRaftNode<CommandResult>(
     {
@@ -80,7 +80,7 @@ export async function createAspenNode(
       logger: logger.child({ part: "raft" }),
       listener,
       room: space,
-      electionGraceMs: () => crowd.electionGraceMs,
+      electionGraceMs: () => clientLoad.electionGraceMs,
     },
     raftOptions(nodeId, config),
   );
@@ -89,8 +89,19 @@ export async function createAspenNode(
   const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
   const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
-  const foundation = { space, crowd, config, raft, logClock, state, blobs, comparisonPoint, knownPeers, dialMembers };
-  const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new CopyRoster(state) };
+  const foundation = {
+    space,
+    clientLoad,
+    config,
+    raft,
+    logClock,
+    state,
+    blobs,
+    comparisonPoint,
+    knownPeers,
+    dialMembers,
+  };
+  const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
   const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
   reportTo.node = node;
   return { kind: "created", node };

@@ -17,7 +17,7 @@ import { observationFeature } from "../observation/observation-feature.ts";
 import { servePeers } from "../peers/peer-service.ts";
 import { registryFeature } from "../registry/registry-feature.ts";
 import { LeaderTerms } from "../replication/leader-terms.ts";
-import { Polls } from "../replication/polls.ts";
+import { PollScheduler } from "../replication/poll-scheduler.ts";
 import { writeLevelFeature } from "../replication/write-level-feature.ts";
 import { secretsFeature } from "../secrets/secrets-feature.ts";
 import { serviceOf, settled } from "../service.ts";
@@ -36,8 +36,8 @@ export function addFeatures(foundation: NodeFoundation) {
   // A node with documents never counts as alone, because documents have peers outside of the cluster, and change
   // without log entries.
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
-  const polls = new Polls(foundation.clock, isAlone);
-  const node = { ...foundation, polls, ...createAuthentication(foundation) };
+  const pollScheduler = new PollScheduler(foundation.clock, isAlone);
+  const node = { ...foundation, pollScheduler, ...createAuthentication(foundation) };
   const { raft, transport, state, clock, logger } = node;
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
@@ -73,7 +73,7 @@ export function addFeatures(foundation: NodeFoundation) {
     registration,
     spaceFeature(node, { documents }),
     serviceOf("consensus", raft),
-    { name: "polls", onApplied: () => polls.noteApplied() },
+    { name: "polls", onApplied: () => pollScheduler.noteApplied() },
     timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,
@@ -97,7 +97,7 @@ export function addFeatures(foundation: NodeFoundation) {
 
   const features: readonly Feature[] = list;
   const duties = features.flatMap(({ leaderDuty }) => leaderDuty ?? []);
-  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, polls, logger, duties });
+  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, pollScheduler, logger, duties });
   const onApplied = features.flatMap((feature) => feature.onApplied ?? []);
   const listFeatures = () => features.flatMap(({ offers = [] }) => offers);
   clients.serve(merge(list, "handlers"));

@@ -236,7 +236,8 @@ export class PeerClient {
    */
   async #timeLeftAfter(exchange: Promise<unknown>, deadlineMs: number): Promise<number> {
     const { clock } = this.#deps;
-    const [startMs, ended] = [clock.nowMs(), new AbortController()];
+    const startMs = clock.nowMs();
+    const ended = new AbortController();
     await Promise.race([Promise.allSettled([exchange]), sleep(clock, deadlineMs, ended.signal)]);
     ended.abort();
     return Math.max(1, Math.ceil(deadlineMs - (clock.nowMs() - startMs)));

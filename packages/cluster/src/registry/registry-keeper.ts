@@ -69,7 +69,7 @@ export interface RegistryKeeperDeps {
   readonly state: ConsensusGateway;
   readonly directory: Pick<PeerDirectory, "membership" | "peerIdOf" | "noteAddresses">;
   readonly transport: Pick<Transport, "addresses" | "localPeerId" | "request">;
-  readonly polls?: Pick<Clock, "setTimer">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Called when the addresses of a member have changed. */
@@ -116,7 +116,9 @@ export class RegistryKeeper {
     const { software } = this.#deps;
     if (software === undefined) return;
     this.#refreshIfReadable();
-    this.#rounds.start(this.#deps.polls ?? this.#deps.clock, limits.registryPeriodMs, () => this.#update(software));
+    this.#rounds.start(this.#deps.pollScheduler ?? this.#deps.clock, limits.registryPeriodMs, () =>
+      this.#update(software),
+    );
   }
 
   stop(): void {
@@ -202,7 +204,10 @@ export class RegistryKeeper {
       this.#registry.refresh();
       const led = this.#ledTerm();
       const hasLeader = this.#deps.consensus().leader !== undefined;
-      if (hasLeader) [this.#isRemoved, this.#leaderlessUpdates] = [false, 0];
+      if (hasLeader) {
+        this.#isRemoved = false;
+        this.#leaderlessUpdates = 0;
+      }
       if (led !== undefined) await this.#write(led, software);
       else if (hasLeader) await this.#report(this.#ownReport(software), limits.clusterCallMs);
       else await this.#checkRemoval(this.#ownReport(software));

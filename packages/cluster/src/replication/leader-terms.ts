@@ -13,12 +13,12 @@ import type { ConsensusGateway } from "./consensus-gateway.ts";
 /** One uninterrupted period in which this node is the leader. Its timers are cancelled when it ends. */
 export class LeaderTerm {
   readonly #clock: Pick<Clock, "setTimer">;
-  readonly #polls: Pick<Clock, "setTimer">;
+  readonly #pollScheduler: Pick<Clock, "setTimer">;
   readonly #timers = new Set<CancelTimer>();
   #isOver = false;
 
-  constructor(clock: Pick<Clock, "setTimer">, polls = clock) {
-    this.#polls = polls;
+  constructor(clock: Pick<Clock, "setTimer">, pollScheduler = clock) {
+    this.#pollScheduler = pollScheduler;
     this.#clock = clock;
   }
 
@@ -33,7 +33,7 @@ export class LeaderTerm {
 
   /** Like `setTimer`, but the callback may come later while the node is alone and idle (see `PollScheduler`). */
   setPoll(delayMs: number, callback: () => void): void {
-    this.#set(this.#polls, delayMs, callback);
+    this.#set(this.#pollScheduler, delayMs, callback);
   }
 
   #set(timers: Pick<Clock, "setTimer">, delayMs: number, callback: () => void): void {
@@ -61,7 +61,7 @@ export type LeaderDuty = (term: LeaderTerm) => Promise<void> | void;
 export interface LeaderTermsDeps {
   readonly state: Pick<ConsensusGateway, "freshen">;
   readonly clock: Clock;
-  readonly polls?: Pick<Clock, "setTimer">;
+  readonly pollScheduler?: Pick<Clock, "setTimer">;
   readonly logger: Logger;
   readonly duties: readonly LeaderDuty[];
 }
@@ -77,7 +77,7 @@ export class LeaderTerms {
   setLeading(isLeading: boolean): void {
     if (isLeading === (this.#term !== undefined)) return;
     this.#term?.end();
-    this.#term = isLeading ? new LeaderTerm(this.#deps.clock, this.#deps.polls) : undefined;
+    this.#term = isLeading ? new LeaderTerm(this.#deps.clock, this.#deps.pollScheduler) : undefined;
     if (this.#term === undefined) return;
     for (const duty of this.#deps.duties) {
       const retries = new RetryLog(this.#deps.logger, "a leader task cannot start yet, and will be retried");

@@ -69,8 +69,8 @@ export class ContentSpace {
   }
 
   /** Claims space for a replica of a large value that another member has. @throws AspenError `resource_exhausted` */
-  claimCopy({ hash, byteLength }: ValueBlob): Promise<SpaceClaim> {
-    return this.#claimMissing(hash, byteLength, (bytes) => this.#refusalOfCopy(bytes));
+  claimReplica({ hash, byteLength }: ValueBlob): Promise<SpaceClaim> {
+    return this.#claimMissing(hash, byteLength, (bytes) => this.#refusalOfReplica(bytes));
   }
 
   /**
@@ -84,20 +84,20 @@ export class ContentSpace {
 
   /**
    * Charges the space for entries of a document, or refuses them.
-   * @param isCopy whether a member has accepted the entries already
+   * @param mayUseReserve set for entries that a member has accepted already
    * @throws AspenError `resource_exhausted`
    */
-  admitDocumentEntries(byteLength: number, isCopy: boolean): void {
+  admitDocumentEntries(byteLength: number, mayUseReserve: boolean): void {
     const cost = { diskBytes: byteLength * DOCUMENT_AMPLIFICATION, dataBytes: byteLength };
-    const refusal = isCopy ? this.#refusalOfCopy(cost.diskBytes) : this.#deps.refusalOf(cost, cost);
+    const refusal = mayUseReserve ? this.#refusalOfReplica(cost.diskBytes) : this.#deps.refusalOf(cost, cost);
     if (refusal !== undefined) throw refusal;
     this.#charge(cost.diskBytes);
   }
 
   /** Like `admitDocumentEntries`, but waits while the node reclaims space. */
-  async admitDocumentWrite(byteLength: number, isCopy: boolean): Promise<void> {
+  async admitDocumentWrite(byteLength: number, mayUseReserve: boolean): Promise<void> {
     const cost = { diskBytes: byteLength * DOCUMENT_AMPLIFICATION, dataBytes: byteLength };
-    const refusalOf = () => (isCopy ? this.#refusalOfCopy(cost.diskBytes) : this.#deps.refusalOf(cost, cost));
+    const refusalOf = () => (mayUseReserve ? this.#refusalOfReplica(cost.diskBytes) : this.#deps.refusalOf(cost, cost));
     await this.#whenFitting(refusalOf, () => this.#charge(cost.diskBytes));
   }
 
@@ -109,7 +109,7 @@ export class ContentSpace {
     await this.#deps.refresh();
     const byteLength = this.#deps.reading()?.disk.documentBytes ?? 0;
     await this.#whenFitting(
-      () => this.#refusalOfCopy(byteLength, 3 / 4),
+      () => this.#refusalOfReplica(byteLength, 3 / 4),
       () => this.#charge(byteLength),
     );
   }
@@ -124,7 +124,7 @@ export class ContentSpace {
     return sumOf(costOfFile(byteLength), sumOf(margin, margin));
   }
 
-  #refusalOfCopy(byteLength: number, baseShare = 1 / 4): AspenError | undefined {
+  #refusalOfReplica(byteLength: number, baseShare = 1 / 4): AspenError | undefined {
     const { nodeId, ledger } = this.#deps;
     const reading = this.#deps.reading();
     if (reading === undefined) return undefined;

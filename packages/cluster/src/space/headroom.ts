@@ -42,11 +42,13 @@ export class Headroom {
     // measured growth is far beyond the limit.
     const isMisjudged = measuredBytes > 2 * bytesMax + (state?.historyBytes ?? 0) + (state?.pendingBytes ?? 0);
     if (dataBytes > slackBytes || isMisjudged) return "refuse";
-    const [kind, bytes] = [dataBytes === 0 ? "upkeep" : "data", upkeepBytes + dataBytes] as const;
+    const kind = dataBytes === 0 ? "upkeep" : "data";
+    const bytes = upkeepBytes + dataBytes;
     if (this.#takenBytes[kind] + bytes > bytesMax) {
       if (measuredBytes + bytes > bytesMax) return "refuse";
       if (nowMs < this.#correctedMs + SETTLING_MS) return "retry";
-      [this.#takenBytes[kind], this.#correctedMs] = [measuredBytes, nowMs];
+      this.#takenBytes[kind] = measuredBytes;
+      this.#correctedMs = nowMs;
     }
     this.#takenBytes[kind] = Math.max(0, this.#takenBytes[kind] + bytes);
     return "fits";

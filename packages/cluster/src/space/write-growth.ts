@@ -87,7 +87,8 @@ export function growthOf(write: Write, keys: StoredKeys, isStep = false): Growth
     }
     case "transaction": {
       // Assume the branch that grows more, because only the state machine knows which one runs.
-      const [success, failure] = [totalOf(write.success, keys), totalOf(write.failure, keys)];
+      const success = totalOf(write.success, keys);
+      const failure = totalOf(write.failure, keys);
       const larger = failure.dataBytes > Math.max(0, success.dataBytes) ? failure : success;
       return { ...larger, upkeepBytes: Math.max(success.upkeepBytes, failure.upkeepBytes) };
     }

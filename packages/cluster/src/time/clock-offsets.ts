@@ -45,7 +45,8 @@ export function measureGap(record: ClockRecord | undefined, voters: readonly Nod
   const trustedMs =
     record.trustedOffsetMs ?? upperMedian(voters.flatMap((nodeId) => record.offsetsMs.get(nodeId) ?? []));
   const measured = voters.map((nodeId) => {
-    const [reading, recordedMs = Infinity] = [readings.get(nodeId), record.offsetsMs.get(nodeId)];
+    const reading = readings.get(nodeId);
+    const recordedMs = record.offsetsMs.get(nodeId) ?? Infinity;
     if (reading === undefined) return undefined;
     // A clock that was behind and has made up half of the difference may have been corrected. It then measures from the
     // trusted offset, so that the correction does not count as time (KTI5).

@@ -35,7 +35,8 @@ export class TermGate implements Proposer {
 
   noteRole(isLeading: boolean, term: Term): void {
     if (term !== this.#term) this.#asking = undefined;
-    [this.#isLeading, this.#term] = [isLeading, term];
+    this.#isLeading = isLeading;
+    this.#term = term;
     this.#release();
   }
 

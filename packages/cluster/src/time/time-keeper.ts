@@ -128,7 +128,8 @@ export class TimeKeeper {
   wallMs(): number {
     const { clock, logClock } = this.#deps;
     const offsetsMs = this.#membership.voters.flatMap((nodeId) => this.#record?.offsetsMs.get(nodeId) ?? []);
-    const [ownMs, agreedMs] = [Math.floor(clock.wallMs()), logClock.nowMs() + ofMajority(offsetsMs)];
+    const ownMs = Math.floor(clock.wallMs());
+    const agreedMs = logClock.nowMs() + ofMajority(offsetsMs);
     return offsetsMs.length < 2 || Math.abs(agreedMs - ownMs) < OWN_CLOCK_MS ? ownMs : agreedMs;
   }
 
@@ -178,7 +179,8 @@ export class TimeKeeper {
 
   #readOwn(): Map<NodeId, Reading> {
     const { nodeId, clock, logClock } = this.#deps;
-    const [beforeMs, wallMs] = [logClock.nowMs(), Math.floor(clock.wallMs())];
+    const beforeMs = logClock.nowMs();
+    const wallMs = Math.floor(clock.wallMs());
     return new Map([[nodeId, { lowMs: wallMs - logClock.nowMs(), highMs: wallMs - beforeMs }]]);
   }
 

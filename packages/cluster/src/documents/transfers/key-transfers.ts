@@ -54,7 +54,7 @@ export class KeyTransfers {
   readonly #deps: KeyTransfersDeps;
   #settings = "";
   /** The open replicas that the comparisons read. A reopened replica is a new object, and needs new comparisons. */
-  #copies: readonly TransferredDocument[] = [];
+  #replicas: readonly TransferredDocument[] = [];
   #directions: readonly Direction[] = [];
   #revision: Revision = 0;
   readonly #positions = new Map<string, number>();
@@ -90,8 +90,10 @@ export class KeyTransfers {
     const unreachable = isApart
       ? (documents.peers.problemOf(documentId) ?? "no peer of the document is connected")
       : undefined;
-    const copy = imported && direction?.comparison.documents.find(({ row }) => row.documentId === documentId)?.document;
-    const apart = documents.endOf(documentId) ?? unreachable ?? (copy && heldBackEntries(documents.sync, copy)[0]);
+    const replica =
+      imported && direction?.comparison.documents.find(({ row }) => row.documentId === documentId)?.document;
+    const apart =
+      documents.endOf(documentId) ?? unreachable ?? (replica && heldBackEntries(documents.sync, replica)[0]);
     const skipped = direction?.comparison.skippedOf(documentId) ?? { localKeys: 0, outrankedKeys: 0, unfitKeys: 0 };
     return {
       ...skipped,
@@ -171,9 +173,9 @@ export class KeyTransfers {
     );
     const text = JSON.stringify(open.map(({ row: { keys: _keys, peers: _peers, ...row } }) => row));
     const settings = open.length === 0 ? "none" : hash("sha256", text, "hex");
-    const isSameCopies = open.every(({ document }, order) => document === this.#copies[order]?.document);
-    if (settings === this.#settings && isSameCopies) return;
-    this.#copies = open;
+    const isSameReplicas = open.every(({ document }, order) => document === this.#replicas[order]?.document);
+    if (settings === this.#settings && isSameReplicas) return;
+    this.#replicas = open;
     const isFirst = this.#settings === "";
     this.#settings = settings;
     const exports = open.filter(({ row }) => row.exportedPrefixes.length > 0);

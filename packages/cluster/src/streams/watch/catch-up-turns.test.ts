@@ -67,10 +67,10 @@ test("a damaged page ends only the streams that need it", async () => {
 });
 
 test.each([
-  { isCrowded: true, turnMs: 10, pauseMs: 40 },
-  { isCrowded: true, turnMs: 1_000, pauseMs: 500 },
-  { isCrowded: false, turnMs: 10, pauseMs: 0 },
-])("a turn of $turnMs ms is followed by a pause of $pauseMs ms, if crowded is $isCrowded", (run) => {
+  { hasManyClients: true, turnMs: 10, pauseMs: 40 },
+  { hasManyClients: true, turnMs: 1_000, pauseMs: 500 },
+  { hasManyClients: false, turnMs: 10, pauseMs: 0 },
+])("a turn of $turnMs ms is followed by a pause of $pauseMs ms, if hasManyClients is $hasManyClients", (run) => {
   const planned = [];
   let nowMs = 0;
   const clock = {
@@ -79,7 +79,7 @@ test.each([
     setTimer: (delayMs, turn) => void planned.push({ delayMs, turn }),
   };
   const hub = { offered: 0, catchUp: () => void (nowMs += run.turnMs) };
-  new CatchUpTurns(hub, clock, () => run.isCrowded).add({ behind: new Set(), onRead: () => {} });
+  new CatchUpTurns(hub, clock, () => run.hasManyClients).add({ behind: new Set(), onRead: () => {} });
   planned[0].turn();
-  expect(planned.map(({ delayMs }) => delayMs)).toEqual([run.isCrowded ? 25 : 0, run.pauseMs]);
+  expect(planned.map(({ delayMs }) => delayMs)).toEqual([run.hasManyClients ? 25 : 0, run.pauseMs]);
 });

@@ -23,18 +23,18 @@ export interface HistoryReader {
 export class CatchUpTurns {
   readonly #hub: Pick<WatchHub, "catchUp" | "offered">;
   readonly #clock: Pick<Clock, "nowMs" | "defer" | "setTimer">;
-  readonly #isCrowded: () => boolean;
+  readonly #hasManyClients: () => boolean;
   readonly #waiting: HistoryReader[] = [];
   #isRunning = false;
 
   constructor(
     hub: Pick<WatchHub, "catchUp" | "offered">,
     clock: Pick<Clock, "nowMs" | "defer" | "setTimer">,
-    isCrowded: () => boolean,
+    hasManyClients: () => boolean,
   ) {
     this.#hub = hub;
     this.#clock = clock;
-    this.#isCrowded = isCrowded;
+    this.#hasManyClients = hasManyClients;
   }
 
   /**
@@ -48,8 +48,8 @@ export class CatchUpTurns {
     this.#planTurn(limits.watchCatchUpBatchMs);
   }
 
-  #planTurn(crowdedDelayMs: number): void {
-    if (this.#isCrowded()) this.#clock.setTimer(crowdedDelayMs, this.#turn);
+  #planTurn(busyDelayMs: number): void {
+    if (this.#hasManyClients()) this.#clock.setTimer(busyDelayMs, this.#turn);
     else this.#clock.defer(this.#turn);
   }
 

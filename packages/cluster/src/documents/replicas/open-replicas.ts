@@ -12,9 +12,9 @@ import { limits } from "../../limits.ts";
 import { settled } from "../../service.ts";
 import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentRepairs } from "../document-repairs.ts";
-import { CopyIndex, summarize, type CopySummary } from "./copy-index.ts";
+import { ReplicaIndex, summarize, type ReplicaSummary } from "./replica-index.ts";
 
-export interface OpenCopiesDeps {
+export interface OpenReplicasDeps {
   readonly files: DocumentFiles;
   readonly repairs: DocumentRepairs;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface OpenCopiesDeps {
   readonly onClosing: (document: SharedDocument, isChanged: boolean) => void;
 }
 
-interface Copy {
+interface OpenReplica {
   readonly row: CatalogedDocument;
   readonly document: SharedDocument;
   readonly openedVersion: string;
@@ -43,25 +43,25 @@ interface Copy {
   usedMs: number;
 }
 
-export class OpenCopies {
+export class OpenReplicas {
   /** The ids of closed replicas that the index may describe wrongly. */
   readonly unread = new Set<string>();
-  readonly #deps: OpenCopiesDeps;
+  readonly #deps: OpenReplicasDeps;
   /** The open replicas. This map and the next two are keyed by the id of the document. */
-  readonly #open = new Map<string, Copy>();
+  readonly #open = new Map<string, OpenReplica>();
   readonly #userCounts = new Map<string, number>();
   readonly #turns = new Map<string, Promise<unknown>>();
-  #index: CopyIndex | undefined;
-  #indexing: Promise<CopyIndex> | undefined;
+  #index: ReplicaIndex | undefined;
+  #indexing: Promise<ReplicaIndex> | undefined;
   #isIndexStale: boolean;
   #isStopped = false;
 
-  constructor(deps: OpenCopiesDeps) {
+  constructor(deps: OpenReplicasDeps) {
     this.#deps = deps;
     this.#isIndexStale = deps.isIndexStale;
   }
 
-  get all(): readonly Pick<Copy, "row" | "document">[] {
+  get all(): readonly Pick<OpenReplica, "row" | "document">[] {
     return [...this.#open.values()];
   }
 
@@ -73,24 +73,24 @@ export class OpenCopies {
    * Returns the index, and opens it if needed. Its summaries of open replicas may be out of date.
    * @throws AspenError
    */
-  async index(): Promise<CopyIndex> {
+  async index(): Promise<ReplicaIndex> {
     this.#assertRunning();
     if (this.#index?.hasFailed === false) return this.#index;
     return (this.#indexing ??= this.#openIndex().finally(() => (this.#indexing = undefined)));
   }
 
   /** Returns the index after recording the current summaries of all open replicas in it. @throws AspenError */
-  async currentIndex(): Promise<CopyIndex> {
+  async currentIndex(): Promise<ReplicaIndex> {
     await this.index();
-    for (const copy of [...this.#open.values()]) {
-      const { document } = copy;
-      if (copy.recordedVersion === versionOf(document)) continue;
+    for (const opened of [...this.#open.values()]) {
+      const { document } = opened;
+      if (opened.recordedVersion === versionOf(document)) continue;
       await this.inTurn(document.id, async () => {
         if (this.get(document.id) !== document) return;
         const version = versionOf(document);
         const summary = await durableSummary(document, await this.#deps.files.closed?.sizeOf(document.id));
         if (summary !== undefined) (await this.index()).record(document.id, summary);
-        copy.recordedVersion = version;
+        opened.recordedVersion = version;
       });
     }
     await this.turnsEnded();
@@ -114,14 +114,14 @@ export class OpenCopies {
   ): Promise<Result> {
     const { documentId } = row;
     this.#countUsers(documentId, 1);
-    let copy = this.#open.get(documentId);
+    let opened = this.#open.get(documentId);
     try {
-      if (copy === undefined && this.#open.size > limits.idleDocumentsMax) await this.closeIdle(2);
-      copy ??= await this.inTurn(documentId, () => this.#openCopy(row));
-      return await work(copy.document);
+      if (opened === undefined && this.#open.size > limits.idleDocumentsMax) await this.closeIdle(2);
+      opened ??= await this.inTurn(documentId, () => this.#openReplica(row));
+      return await work(opened.document);
     } finally {
       this.#countUsers(documentId, -1);
-      if (copy !== undefined && !isBrief) copy.usedMs = this.#deps.clock.nowMs();
+      if (opened !== undefined && !isBrief) opened.usedMs = this.#deps.clock.nowMs();
     }
   }
 
@@ -138,9 +138,9 @@ export class OpenCopies {
   async closeIdle(countMax = Infinity): Promise<void> {
     const { clock, neededIds } = this.#deps;
     const needed = neededIds();
-    const isIdle = ({ document: { id, replica } }: Copy) =>
+    const isIdle = ({ document: { id, replica } }: OpenReplica) =>
       !needed.has(id) && !this.#userCounts.has(id) && replica.damage === undefined;
-    const idle = [...this.#open.values()].filter((copy) => isIdle(copy) && !this.#turns.has(copy.document.id));
+    const idle = [...this.#open.values()].filter((opened) => isIdle(opened) && !this.#turns.has(opened.document.id));
     const due = idle
       .sort((left, right) => left.usedMs - right.usedMs)
       .filter(({ usedMs, document }, position) => {
@@ -150,16 +150,16 @@ export class OpenCopies {
         return clock.nowMs() - usedMs >= limits.documentIdleMs && document.replica.incoming.waitingCount === 0;
       })
       .slice(0, countMax)
-      .map((copy) => ({ copy, usedMs: copy.usedMs }));
-    for (const { copy, usedMs } of due) {
-      await this.inTurn(copy.document.id, async () => {
-        if (isIdle(copy) && copy.usedMs === usedMs) await this.#close(copy.document);
+      .map((opened) => ({ opened, usedMs: opened.usedMs }));
+    for (const { opened, usedMs } of due) {
+      await this.inTurn(opened.document.id, async () => {
+        if (isIdle(opened) && opened.usedMs === usedMs) await this.#close(opened.document);
       });
     }
   }
 
   /** Closes a replica even if it is in use, and adds it to `unread`, so that it is opened again later. */
-  reopen({ row, document }: Pick<Copy, "row" | "document">, damage?: AspenError): Promise<void> {
+  reopen({ row, document }: Pick<OpenReplica, "row" | "document">, damage?: AspenError): Promise<void> {
     return this.inTurn(document.id, async () => {
       if (this.get(document.id) !== document) return;
       await this.#close(document);
@@ -198,22 +198,22 @@ export class OpenCopies {
     else this.#userCounts.set(documentId, count);
   }
 
-  async #openIndex(): Promise<CopyIndex> {
+  async #openIndex(): Promise<ReplicaIndex> {
     const { files, logger } = this.#deps;
     const failed = this.#index;
     if (failed) logger.log("warn", "the index of documents has failed", { isDamaged: failed.isDamaged });
     this.#index = undefined;
     this.#isIndexStale ||= failed?.isDamaged === true;
     await failed?.close();
-    const { index, markedIds } = await CopyIndex.open(files.closed, this.#isIndexStale, logger);
+    const { index, markedIds } = await ReplicaIndex.open(files.closed, this.#isIndexStale, logger);
     if (markedIds.length > 0) logger.log("info", "reading documents for their index", { count: markedIds.length });
     this.#isIndexStale = false;
     for (const documentId of markedIds) if (!this.#open.has(documentId)) this.unread.add(documentId);
-    for (const copy of this.#open.values()) copy.recordedVersion = undefined;
+    for (const opened of this.#open.values()) opened.recordedVersion = undefined;
     return (this.#index = index);
   }
 
-  async #openCopy(row: CatalogedDocument): Promise<Copy> {
+  async #openReplica(row: CatalogedDocument): Promise<OpenReplica> {
     const { documentId, keys } = row;
     const { files, repairs, options, clock, onOpened } = this.#deps;
     const known = this.#open.get(documentId);
@@ -234,8 +234,8 @@ export class OpenCopies {
       throw repairs.noteProblem(row, asAspenError(error));
     });
     const usedMs = clock.nowMs() - limits.documentIdleMs;
-    const copy = { row, document, openedVersion: versionOf(document), recordedVersion: undefined, usedMs };
-    this.#open.set(documentId, copy);
+    const opened = { row, document, openedVersion: versionOf(document), recordedVersion: undefined, usedMs };
+    this.#open.set(documentId, opened);
     this.unread.delete(documentId);
     repairs.problems.delete(documentId);
     this.#assertRunning();
@@ -243,7 +243,7 @@ export class OpenCopies {
     // If the index was rebuilt meanwhile, mark the replica there too, because the rebuild may have listed the files
     // before this one existed.
     if (index !== this.#index) await (await this.index()).mark([documentId]);
-    return copy;
+    return opened;
   }
 
   /**
@@ -252,12 +252,12 @@ export class OpenCopies {
    */
   async #close(document: SharedDocument): Promise<void> {
     const { id } = document;
-    const copy = this.#open.get(id);
-    if (copy?.document !== document) return;
+    const opened = this.#open.get(id);
+    if (opened?.document !== document) return;
     const version = versionOf(document);
     this.#open.delete(id);
     this.unread.add(id);
-    this.#deps.onClosing(document, version !== copy.openedVersion);
+    this.#deps.onClosing(document, version !== opened.openedVersion);
     const details = await unlessFailing(() => ({
       blobHashes: Array.from(document.references(), ({ hash }) => hash),
       heldBack: document.heldBack,
@@ -283,7 +283,7 @@ function versionOf({ replica: { set } }: SharedDocument): string {
  * Summarizes a replica and flushes it to the disk. Returns `undefined` if the replica has failed; the next review
  * reopens or repairs it.
  */
-function durableSummary(document: SharedDocument, fileBytes?: number): Promise<CopySummary | undefined> {
+function durableSummary(document: SharedDocument, fileBytes?: number): Promise<ReplicaSummary | undefined> {
   return unlessFailing(async () => {
     const summary = summarize(document, fileBytes);
     await document.replica.flush();

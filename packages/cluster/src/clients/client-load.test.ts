@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
 import { limits } from "../limits.ts";
 import { WriteTurns } from "../streams/watch/write-turns.ts";
-import { Crowd } from "./crowd.ts";
+import { ClientLoad } from "./client-load.ts";
 
 const SET = { kind: "set", key: "k", value: new Uint8Array(1) } as const;
 const STALL = { how: "stall", direction: "both" } as const;
@@ -33,10 +33,10 @@ const termOf = async (nodeId: number) => (await cluster.node(nodeId).controller.
 
 test("KCL4: the grace for elections grows with the peers, up to a limit, and shrinks again", () => {
   let emit;
-  const crowd = new Crowd({ connectedPeers: ["a"], onPeerEvent: (listener) => (emit = listener) });
+  const clientLoad = new ClientLoad({ connectedPeers: ["a"], onPeerEvent: (listener) => (emit = listener) });
   const graceAfter = (count: number, kind: string) => {
     for (let done = 0; done < count; done += 1) emit({ kind, peerId: "b" });
-    return crowd.electionGraceMs;
+    return clientLoad.electionGraceMs;
   };
   const graces = [graceAfter(255, "connected"), graceAfter(5_000, "connected"), graceAfter(5_000, "connected")];
   expect([...graces, graceAfter(10_000, "disconnected")]).toEqual([0, 2_000, 3_000, 0]);
@@ -47,7 +47,7 @@ test.each([
   { graceMs: 2_000, silenceMs: 2_400, isReplaced: false },
   { graceMs: 2_000, silenceMs: 5_000, isReplaced: true },
 ])("KCL4: with a grace of $graceMs ms, a leader is silent for $silenceMs ms", async (run) => {
-  vi.spyOn(Crowd.prototype, "electionGraceMs", "get").mockReturnValue(run.graceMs);
+  vi.spyOn(ClientLoad.prototype, "electionGraceMs", "get").mockReturnValue(run.graceMs);
   const [leader, ...followers] = await form();
   const term = await termOf(leader);
   for (const follower of followers) cluster.network.partition(peerOf(leader), peerOf(follower), STALL);
@@ -58,14 +58,14 @@ test.each([
 });
 
 test("KCL4: a follower without clients cannot replace a silent leader that the other one still waits for", async () => {
-  const grace = vi.spyOn(Crowd.prototype, "electionGraceMs", "get").mockReturnValue(2_000);
+  const grace = vi.spyOn(ClientLoad.prototype, "electionGraceMs", "get").mockReturnValue(2_000);
   const [leader, restarted, other] = await form();
   // A node reads its grace at its first tick.
   await cluster.pass(200);
-  const crowds = new Set(grace.mock.contexts);
-  expect(crowds.size).toBe(3);
+  const clientLoads = new Set(grace.mock.contexts);
+  expect(clientLoads.size).toBe(3);
   grace.mockImplementation(function () {
-    return crowds.has(this) ? 2_000 : 0;
+    return clientLoads.has(this) ? 2_000 : 0;
   });
   await cluster.restartNode(restarted);
   await cluster.pass(3_000);
@@ -90,7 +90,7 @@ test("CC4: one of many clients watches at the node that it reached first, not at
 });
 
 /** A client that knows that it is one of many, and a spy on its requests. */
-async function joinCrowd() {
+async function joinManyClients() {
   const [leader] = await form();
   await fill(leader);
   const { client, transport } = await cluster.connectWithTransport(cluster.ticket());
@@ -100,7 +100,7 @@ async function joinCrowd() {
 }
 
 test("CC5: one of many clients sends no request again that the leader takes two seconds to answer", async () => {
-  const { leader, client, transport, request } = await joinCrowd();
+  const { leader, client, transport, request } = await joinManyClients();
   cluster.network.partition(transport.localPeerId, peerOf(leader), STALL);
   const written = client.store.write(SET);
   await cluster.pass(2_000);
@@ -110,7 +110,7 @@ test("CC5: one of many clients sends no request again that the leader takes two 
 });
 
 test("CC5: after a lost connection, one of many clients waits for the answer with all the time that is left", async () => {
-  const { client, request } = await joinCrowd();
+  const { client, request } = await joinManyClients();
   request.mockRejectedValueOnce(new AspenError("unavailable", "the connection was lost"));
   await client.store.write(SET, { deadlineMs: 7_000 });
   const patiencesMs = request.mock.calls.map(([, , , { deadlineMs }]) => deadlineMs);

@@ -15,7 +15,7 @@ import { limits } from "../limits.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import { hasContent } from "./proven-content.ts";
 
-export interface MemberCopiesDeps {
+export interface MemberReplicasDeps {
   readonly transport: Pick<Transport, "connectedPeers">;
   readonly directory: Pick<PeerDirectory, "membership">;
   readonly peers: Pick<PeerClient, "hasDocumentContent">;
@@ -27,10 +27,10 @@ export interface MemberCopiesDeps {
 
 const CONTENT_POLL_MS = 5;
 
-export class MemberCopies {
-  readonly #deps: MemberCopiesDeps;
+export class MemberReplicas {
+  readonly #deps: MemberReplicasDeps;
 
-  constructor(deps: MemberCopiesDeps) {
+  constructor(deps: MemberReplicasDeps) {
     this.#deps = deps;
   }
 

@@ -1,19 +1,19 @@
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { Polls } from "./polls.ts";
+import { PollScheduler } from "./poll-scheduler.ts";
 
 async function afterOneSecond(isAlone: boolean) {
   const clock = createVirtualClock();
-  const polls = new Polls(clock, () => isAlone);
+  const pollScheduler = new PollScheduler(clock, () => isAlone);
   const poll = { count: 0, cancel: () => {} };
   const repeat = (): void => {
     poll.count += 1;
-    poll.cancel = polls.setTimer(100, repeat);
+    poll.cancel = pollScheduler.setTimer(100, repeat);
   };
   repeat();
   await clock.advance(1_000);
   poll.count = 0;
-  return { clock, polls, poll };
+  return { clock, pollScheduler, poll };
 }
 
 test.each([
@@ -26,15 +26,15 @@ test.each([
 });
 
 test("an entry wakes a resting poll at once", async () => {
-  const { clock, polls, poll } = await afterOneSecond(true);
-  polls.noteApplied();
+  const { clock, pollScheduler, poll } = await afterOneSecond(true);
+  pollScheduler.noteApplied();
   await clock.advance(1);
   expect(poll.count).toBe(1);
 });
 
 test.each([false, true])("a resting poll can be cancelled (woken: %s)", async (isWoken) => {
-  const { clock, polls, poll } = await afterOneSecond(true);
-  if (isWoken) polls.noteApplied();
+  const { clock, pollScheduler, poll } = await afterOneSecond(true);
+  if (isWoken) pollScheduler.noteApplied();
   poll.cancel();
   await clock.advance(10_000);
   expect(poll.count).toBe(0);

@@ -8,7 +8,7 @@ import { isKnownMemberConnected, missingMajority, type FormationPlan, type Forma
 import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 
-export type CopyState =
+export type InstanceState =
   /** The log of the instance is empty, and it has found neither a member nor all founders. */
   | Waiting<"searching">
   /** The instance asks the other founders to agree, and writes the first log entry. */
@@ -32,12 +32,12 @@ interface Waiting<Kind extends string> {
 const UNHEARD = "this node waits to hear from the leader";
 
 /** The state of an instance that has made this plan, and has got this answer from the leader. */
-export function copyStateOf(
+export function instanceStateOf(
   view: FormationView,
   plan: FormationPlan,
   content: ContentState,
   answer: LeaderAnswer,
-): CopyState {
+): InstanceState {
   if (answer.kind === "denied") return afterDenial(view, answer);
   const failure = answer.kind === "failed" ? answer.error.message : undefined;
   switch (plan.kind) {
@@ -75,7 +75,10 @@ function reasonOfOthers(view: FormationView, answer: LeaderAnswer): string | und
  * Returns the state after a leader has said that this instance is not a member. Either it was removed, or that leader
  * belongs to another cluster. Only a denial from its own cluster proves the removal.
  */
-function afterDenial(view: FormationView, { isOwnCluster, by }: Extract<LeaderAnswer, { kind: "denied" }>): CopyState {
+function afterDenial(
+  view: FormationView,
+  { isOwnCluster, by }: Extract<LeaderAnswer, { kind: "denied" }>,
+): InstanceState {
   if (isOwnCluster) return { kind: "refused", error: removedError() };
   const error = unknownToClusterError(by);
   const mayFindLeader = view.isStarting === true || isKnownMemberConnected(view);

@@ -8,7 +8,7 @@ import { SystemValue } from "../replication/system-value.ts";
  * The replicated list of the instances whose membership the leader manages. It lets a new leader know the absent ones
  * too.
  */
-export class CopyRoster {
+export class InstanceRoster {
   readonly #stored: SystemValue<Roster>;
 
   constructor(state: ConsensusGateway) {

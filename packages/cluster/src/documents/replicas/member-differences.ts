@@ -22,16 +22,16 @@ import { fetchEach } from "../../blobs/fetch-each.ts";
 import { limits } from "../../limits.ts";
 import type { PeerClient } from "../../peers/peer-client.ts";
 import type { DocumentCatalog } from "../document-catalog.ts";
-import type { MemberCopies } from "../member-copies.ts";
-import { ID_DIGITS } from "./copy-index.ts";
-import type { CopyKeeper } from "./copy-keeper.ts";
-import type { OpenCopies } from "./open-copies.ts";
+import type { MemberReplicas } from "../member-replicas.ts";
+import { ID_DIGITS } from "./replica-index.ts";
+import type { ReplicaKeeper } from "./replica-keeper.ts";
+import type { OpenReplicas } from "./open-replicas.ts";
 
 export interface MemberDifferencesDeps {
   readonly catalog: DocumentCatalog;
-  readonly copies: OpenCopies;
-  readonly keeper: CopyKeeper;
-  readonly members: Pick<MemberCopies, "equalize">;
+  readonly replicas: OpenReplicas;
+  readonly keeper: ReplicaKeeper;
+  readonly members: Pick<MemberReplicas, "equalize">;
   readonly knowsDocuments: (member: NodeRecord) => Promise<boolean>;
   readonly peers: Pick<PeerClient, "request">;
   readonly directory: Pick<PeerDirectory, "members">;
@@ -106,9 +106,9 @@ export class MemberDifferences {
    * @throws AspenError
    */
   async digestsBelow(prefix: string): Promise<ReadonlyMap<string, string>> {
-    const { keeper, copies } = this.#deps;
+    const { keeper, replicas } = this.#deps;
     if (prefix === "") await keeper.readAll();
-    return (await copies.currentIndex()).digestsBelow(prefix);
+    return (await replicas.currentIndex()).digestsBelow(prefix);
   }
 
   /**
@@ -120,7 +120,7 @@ export class MemberDifferences {
     work: (document: SharedDocument) => Promise<void>,
     signal?: AbortSignal,
   ): Promise<Comparison> {
-    const { catalog, copies, keeper, clock } = this.#deps;
+    const { catalog, replicas, keeper, clock } = this.#deps;
     const comparison: Comparison = { failures: new Map(), isAhead: false };
     let isSilent = false;
     const visit = async (prefix: string): Promise<void> => {
@@ -138,7 +138,7 @@ export class MemberDifferences {
         if (!(await keeper.deleteIfRemoved(prefix))) comparison.isAhead = true;
         return;
       }
-      await copies.use(row, work, { isBrief: true }).catch((cause: unknown) => {
+      await replicas.use(row, work, { isBrief: true }).catch((cause: unknown) => {
         const error = asAspenError(cause);
         isSilent ||= error.code === "timeout";
         if (isSilent || !catalog.isRemoved(prefix)) comparison.failures.set(row.name, error);

@@ -12,44 +12,44 @@ import type { DocumentFiles } from "../document-files.ts";
 import type { DocumentPeers } from "../document-peers.ts";
 import type { DocumentRepairs } from "../document-repairs.ts";
 import { firstOf } from "../first-of.ts";
-import type { OpenCopies } from "./open-copies.ts";
+import type { OpenReplicas } from "./open-replicas.ts";
 
-export interface CopyKeeperDeps {
+export interface ReplicaKeeperDeps {
   readonly catalog: DocumentCatalog;
-  readonly copies: OpenCopies;
+  readonly replicas: OpenReplicas;
   readonly repairs: DocumentRepairs;
   readonly files: DocumentFiles;
   readonly peers: Pick<DocumentPeers, "forgetFailures">;
   readonly clock: Clock;
 }
 
-export class CopyKeeper {
-  readonly #deps: CopyKeeperDeps;
+export class ReplicaKeeper {
+  readonly #deps: ReplicaKeeperDeps;
   /** The ids of recently removed documents whose replicas this node has deleted already. */
   #removed = new Set<string>();
   #holdCount = 0;
   #checked = { documentId: "", nextMs: -Infinity };
   #reading: Promise<void> | undefined;
 
-  constructor(deps: CopyKeeperDeps) {
+  constructor(deps: ReplicaKeeperDeps) {
     this.#deps = deps;
   }
 
   /** Opens and deletes replicas as the catalog demands, and reopens replicas that have failed. @throws AspenError */
   async review(): Promise<void> {
-    const { catalog, copies, repairs, peers } = this.#deps;
-    await copies.index();
+    const { catalog, replicas, repairs, peers } = this.#deps;
+    await replicas.index();
     const linked = new Map(catalog.linked.map((row) => [row.documentId, row]));
-    for (const copy of copies.all) {
-      const { documentId, keys } = copy.row;
-      const damage = repairs.isDue(documentId) ? copy.document.replica.damage : undefined;
+    for (const opened of replicas.all) {
+      const { documentId, keys } = opened.row;
+      const damage = repairs.isDue(documentId) ? opened.document.replica.damage : undefined;
       const hasNewTicket = Buffer.compare(keys, linked.get(documentId)?.keys ?? keys) !== 0;
       if (hasNewTicket) peers.forgetFailures(documentId);
-      if (damage !== undefined || hasNewTicket || !isUsable(copy.document)) await copies.reopen(copy, damage);
+      if (damage !== undefined || hasNewTicket || !isUsable(opened.document)) await replicas.reopen(opened, damage);
     }
     const removed = new Set<string>();
     for (const documentId of catalog.removedIds) {
-      const isGone = this.#removed.has(documentId) && copies.get(documentId) === undefined;
+      const isGone = this.#removed.has(documentId) && replicas.get(documentId) === undefined;
       if (isGone || (await this.deleteIfRemoved(documentId))) removed.add(documentId);
     }
     this.#removed = removed;
@@ -67,12 +67,12 @@ export class CopyKeeper {
    * @returns whether nothing is left of the replica
    */
   deleteIfRemoved(documentId: string): Promise<boolean> {
-    const { catalog, copies, repairs } = this.#deps;
-    return copies.inTurn(documentId, async () => {
-      const index = await copies.index();
+    const { catalog, replicas, repairs } = this.#deps;
+    return replicas.inTurn(documentId, async () => {
+      const index = await replicas.index();
       if (this.#holdCount > 0 || repairs.isRunning(documentId) || !catalog.isRemoved(documentId)) return false;
       if ((index.get("summary", documentId) ?? index.get("mark", documentId)) !== undefined) {
-        await copies.remove(documentId);
+        await replicas.remove(documentId);
       }
       return true;
     });
@@ -94,9 +94,9 @@ export class CopyKeeper {
    * document is used.
    */
   async checkFiles(): Promise<void> {
-    const { copies, files, clock } = this.#deps;
+    const { replicas, files, clock } = this.#deps;
     if (files.closed === undefined || clock.nowMs() < this.#checked.nextMs) return;
-    const index = await copies.index();
+    const index = await replicas.index();
     const rows = firstOf(limits.checkedDocumentsMax, index.rows("summary", "", this.#checked.documentId));
     this.#checked = {
       documentId: rows[limits.checkedDocumentsMax - 1]?.[0] ?? "",
@@ -105,7 +105,7 @@ export class CopyKeeper {
     for (const [documentId, { fileBytes }] of rows) {
       if (await this.deleteIfRemoved(documentId)) continue;
       const isSame = (await files.closed.sizeOf(documentId)) === fileBytes;
-      if (!isSame && copies.get(documentId) === undefined) copies.unread.add(documentId);
+      if (!isSame && replicas.get(documentId) === undefined) replicas.unread.add(documentId);
     }
   }
 
@@ -114,11 +114,11 @@ export class CopyKeeper {
    * @returns `undefined` if the replica has to be opened instead
    */
   copyClosed(documentId: string, path: string): Promise<"copied" | "empty" | undefined> {
-    const { copies, files, clock } = this.#deps;
-    return copies.inTurn(documentId, async () => {
+    const { replicas, files, clock } = this.#deps;
+    return replicas.inTurn(documentId, async () => {
       // Yield to the event loop, because empty documents need no I/O, so that many in a row would block other work.
       await new Promise<void>((resolve) => clock.defer(resolve));
-      const index = await copies.index();
+      const index = await replicas.index();
       if (
         files.closed === undefined ||
         (index.get("mark", documentId) ?? index.get("blobs", documentId)) !== undefined
@@ -127,7 +127,7 @@ export class CopyKeeper {
       }
       const fileBytes = await files.closed.sizeOf(documentId);
       if (fileBytes !== index.get("summary", documentId)?.fileBytes) {
-        copies.unread.add(documentId);
+        replicas.unread.add(documentId);
         const message = `documents/${documentId}.sqlite was lost or replaced, and this node reads it again; make the backup again`;
         throw new AspenError("unavailable", message);
       }
@@ -137,15 +137,15 @@ export class CopyKeeper {
   }
 
   async #read(): Promise<void> {
-    const { catalog, copies, files, clock } = this.#deps;
-    const index = await copies.index();
+    const { catalog, replicas, files, clock } = this.#deps;
+    const index = await replicas.index();
     for (const { documentId } of files.closed === undefined ? catalog.page() : []) {
-      if ((copies.get(documentId) ?? index.get("summary", documentId)) === undefined) copies.unread.add(documentId);
+      if ((replicas.get(documentId) ?? index.get("summary", documentId)) === undefined) replicas.unread.add(documentId);
     }
-    await fetchEach([...copies.unread], clock, async (documentId) => {
+    await fetchEach([...replicas.unread], clock, async (documentId) => {
       // The check waits for other operations on the replica, because a replica also counts as unread while it is being
       // closed.
-      if (!(await copies.inTurn(documentId, async () => copies.unread.has(documentId)))) return;
+      if (!(await replicas.inTurn(documentId, async () => replicas.unread.has(documentId)))) return;
       const row = catalog.findById(documentId);
       await (row === undefined ? this.deleteIfRemoved(documentId) : this.#open(row));
     });
@@ -156,9 +156,9 @@ export class CopyKeeper {
    * not keep the node from serving the others.
    */
   async #open(row: CatalogedDocument): Promise<void> {
-    const { copies, repairs } = this.#deps;
+    const { replicas, repairs } = this.#deps;
     try {
-      await copies.use(row, () => {}, { isBrief: true });
+      await replicas.use(row, () => {}, { isBrief: true });
     } catch (error) {
       if (!(error instanceof AspenError) || !repairs.problems.has(row.documentId)) throw error;
     }

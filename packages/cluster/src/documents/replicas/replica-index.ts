@@ -20,7 +20,7 @@ export interface DocumentBytes {
   readonly usedBytes: number;
 }
 
-export interface CopySummary extends DocumentBytes {
+export interface ReplicaSummary extends DocumentBytes {
   readonly fingerprint: string;
   readonly entryCount: number;
   /** A hash that is equal for replicas that have the same entries and lack the same large values. */
@@ -28,7 +28,7 @@ export interface CopySummary extends DocumentBytes {
 }
 
 /** The details that the index records about a replica only when the replica is closed. */
-export interface CopyDetails {
+export interface ReplicaDetails {
   readonly blobHashes: readonly string[];
   readonly heldBack: readonly string[];
 }
@@ -37,7 +37,7 @@ interface Rows {
   readonly format: number;
   readonly total: DocumentBytes;
   readonly mark: true;
-  readonly summary: CopySummary;
+  readonly summary: ReplicaSummary;
   readonly blobs: readonly string[];
   readonly heldBack: readonly string[];
   /**
@@ -56,7 +56,7 @@ export const ID_DIGITS = 64;
 const NO_DIGEST = "0".repeat(64);
 const NO_BYTES: DocumentBytes = { fileBytes: 0, usedBytes: 0 };
 
-export class CopyIndex {
+export class ReplicaIndex {
   readonly #store: SortedStore;
   #hasFailed = false;
 
@@ -73,10 +73,10 @@ export class CopyIndex {
     files: ClosedFiles | undefined,
     isReset: boolean,
     logger: Logger,
-  ): Promise<{ index: CopyIndex; markedIds: string[] }> {
-    let index: CopyIndex | undefined;
+  ): Promise<{ index: ReplicaIndex; markedIds: string[] }> {
+    let index: ReplicaIndex | undefined;
     try {
-      index = new CopyIndex((await files?.openIndex(isReset)) ?? new MemoryStore());
+      index = new ReplicaIndex((await files?.openIndex(isReset)) ?? new MemoryStore());
       if (isReset) await index.mark((await files?.list()) ?? []);
       if (index.get("format", "") === FORMAT) return { index, markedIds: Array.from(index.rows("mark"), ([id]) => id) };
     } catch (error) {
@@ -89,7 +89,7 @@ export class CopyIndex {
       logger.log("warn", "the index of documents is damaged, and is computed again");
     }
     await index?.close();
-    return CopyIndex.open(files, true, logger);
+    return ReplicaIndex.open(files, true, logger);
   }
 
   /** Whether the index has failed and has to be opened again. */
@@ -154,12 +154,13 @@ export class CopyIndex {
    * @param summary `undefined` for a removed replica
    * @param closed given when the replica is closed, and removes its mark
    */
-  record(documentId: string, summary: CopySummary | undefined, closed?: CopyDetails): void {
+  record(documentId: string, summary: ReplicaSummary | undefined, closed?: ReplicaDetails): void {
     this.#store.transaction(() => {
       const before = this.get("summary", documentId);
       const change = xor(before?.digest, summary?.digest);
       if (change !== NO_DIGEST) {
-        const [coarse, narrow] = [documentId.slice(0, COARSE_DIGITS), documentId.slice(0, NARROW_DIGITS)];
+        const coarse = documentId.slice(0, COARSE_DIGITS);
+        const narrow = documentId.slice(0, NARROW_DIGITS);
         this.#set("coarse", coarse, xor(this.get("coarse", coarse), change));
         this.#set("narrow", narrow, xor(this.get("narrow", narrow), change));
       }
@@ -190,7 +191,7 @@ export class CopyIndex {
 }
 
 /** Computes the summary of a replica for the index. @throws AspenError if the replica cannot be read */
-export function summarize(document: SharedDocument, fileBytes = 0): CopySummary {
+export function summarize(document: SharedDocument, fileBytes = 0): ReplicaSummary {
   document.replica.assertUsable();
   const { id, fingerprint, entryCount, usedBytes = fileBytes } = document;
   const { set } = document.replica;

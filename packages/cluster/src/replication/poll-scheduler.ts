@@ -8,7 +8,7 @@ const REST_MS = 5_000;
  * alone and applies nothing, the polls are postponed until its next entry, or for `REST_MS`. That saves CPU time,
  * because each wake-up of an idle thread takes about 0.2 ms.
  */
-export class Polls implements Pick<Clock, "setTimer"> {
+export class PollScheduler implements Pick<Clock, "setTimer"> {
   readonly #clock: Clock;
   readonly #isAlone: () => boolean;
   readonly #resting = new Set<() => void>();

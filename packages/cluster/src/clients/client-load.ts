@@ -10,7 +10,7 @@ import { limits } from "../limits.ts";
  * Tells whether this node has many clients. It counts connection events, because listing thousands of connected peers
  * takes long.
  */
-export class Crowd {
+export class ClientLoad {
   #peerCount: number;
 
   constructor(transport: Pick<Transport, "connectedPeers" | "onPeerEvent">) {
@@ -20,7 +20,7 @@ export class Crowd {
     });
   }
 
-  get isLarge(): boolean {
+  get isHigh(): boolean {
     return this.#peerCount > limits.fewClientsMax;
   }
 

@@ -25,20 +25,20 @@ import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
 import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
-import type { CopyRoster } from "../membership/copy-roster.ts";
+import type { InstanceRoster } from "../membership/instance-roster.ts";
 import type { PeerClient } from "../peers/peer-client.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { isLackOfSpace } from "../space/space-refusal.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 
-export interface BlobCopiesDeps {
+export interface BlobReplicasDeps {
   readonly nodeId: NodeId;
   readonly store: BlobStore;
   readonly space?: SpaceGuard;
   readonly exchange: BlobExchange;
   readonly underWay: BlobsUnderWay;
   readonly directory: Pick<PeerDirectory, "membership" | "members">;
-  readonly roster: Pick<CopyRoster, "has">;
+  readonly roster: Pick<InstanceRoster, "has">;
   readonly transport: Pick<Transport, "connectedPeers">;
   readonly peers: Pick<PeerClient, "keepBlob">;
   readonly clock: Clock;
@@ -49,7 +49,7 @@ export interface BlobCopiesDeps {
    * How many members must store each blob. `undefined` means the reachable voters, at most three, and at least a
    * majority of that number (KZ1).
    */
-  readonly replicas: number | undefined;
+  readonly replicaCount: number | undefined;
   /** Whether a member has been away for so long that other members take over its blobs. */
   readonly isLost: (nodeId: NodeId) => boolean;
   /** Finds further peers that may have a blob. It is left out if the node has no DHT to ask. */
@@ -66,12 +66,12 @@ interface Confirmed {
   readonly members: string;
 }
 
-export class BlobCopies {
-  readonly #deps: BlobCopiesDeps;
+export class BlobReplicas {
+  readonly #deps: BlobReplicasDeps;
   /** The blobs that were recently confirmed to be on enough members, by hash. They need not be replicated again. */
   readonly #confirmed = new Map<string, Confirmed>();
 
-  constructor(deps: BlobCopiesDeps) {
+  constructor(deps: BlobReplicasDeps) {
     this.#deps = deps;
   }
 
@@ -80,10 +80,10 @@ export class BlobCopies {
    * without a vote. If there are no more voters than replicas, every member stores every blob (KZ2).
    */
   isHome(hash: string, voters = this.#deps.directory.membership.voters): boolean {
-    const { nodeId, directory, roster, replicas = REPLICAS_DEFAULT } = this.#deps;
-    if (voters.length <= replicas) return isMember(directory.membership, nodeId);
+    const { nodeId, directory, roster, replicaCount = REPLICAS_DEFAULT } = this.#deps;
+    if (voters.length <= replicaCount) return isMember(directory.membership, nodeId);
     if (!voters.includes(nodeId)) return roster.has(nodeId);
-    return this.#ranked(hash, voters).slice(0, replicas).includes(nodeId);
+    return this.#ranked(hash, voters).slice(0, replicaCount).includes(nodeId);
   }
 
   /** A string that changes whenever the assignment of blobs to members may have changed. */
@@ -98,19 +98,19 @@ export class BlobCopies {
    * @throws AspenError `disk_full`, `unavailable`
    */
   async spread(blob: ValueBlob, ticketId?: string, signal?: AbortSignal): Promise<void> {
-    const { nodeId, clock, underWay, directory, replicas } = this.#deps;
+    const { nodeId, clock, underWay, directory, replicaCount } = this.#deps;
     underWay.keep(blob, ticketId);
     const { voters } = directory.membership;
     const members = JSON.stringify(voters);
     const before = this.#confirmed.get(blob.hash);
     if (before?.members === members && clock.nowMs() - before.atMs < this.#confirmedMs) return;
     const ranked = this.#ranked(blob.hash, voters);
-    const wanted = Math.min(replicas ?? REPLICAS_DEFAULT, voters.length);
-    const needed = replicas === undefined ? Math.floor(wanted / 2) + 1 : wanted;
+    const wanted = Math.min(replicaCount ?? REPLICAS_DEFAULT, voters.length);
+    const needed = replicaCount === undefined ? Math.floor(wanted / 2) + 1 : wanted;
     // This node fetches the blob first if it lacks it, so that the other members can all fetch it from here.
     await this.fetchHere(blob, [], signal);
     const others = ranked.filter((other) => other !== nodeId);
-    const asked = new CopyCount(ranked.includes(nodeId) ? 1 : 0, { wanted, needed, clock });
+    const asked = new ReplicaCount(ranked.includes(nodeId) ? 1 : 0, { wanted, needed, clock });
     const askNext = async (): Promise<void> => {
       for (let next = others.shift(); next !== undefined && !asked.isEnough; next = others.shift()) {
         const failure = await this.#keepOn(next, blob, ticketId);
@@ -172,7 +172,7 @@ export class BlobCopies {
     const { hash, format = "raw" } = blob;
     const room = new AbortController();
     const signals = signal === undefined ? [room.signal] : [room.signal, signal];
-    using claim = await this.#deps.space?.content.claimCopy(blob);
+    using claim = await this.#deps.space?.content.claimReplica(blob);
     let checkedBytes = 0;
     const onProgress = ({ presentBytes }: FetchProgress): void => {
       claim?.advance(presentBytes).catch((error: unknown) => room.abort(error));
@@ -244,21 +244,21 @@ function rankOf(nodeId: NodeId, hash: string): string {
   return createHash("sha256").update(`${nodeId} ${hash}`).digest("hex");
 }
 
-interface CopyCountOptions {
+interface ReplicaCountOptions {
   readonly wanted: number;
   readonly needed: number;
   readonly clock: Clock;
 }
 
 /** Counts the members that have a blob, until there are enough. */
-class CopyCount {
+class ReplicaCount {
   count: number;
-  readonly #options: CopyCountOptions;
+  readonly #options: ReplicaCountOptions;
   readonly #startMs: number;
   readonly #reached = Promise.withResolvers<void>();
   #failure: AspenError | undefined;
 
-  constructor(count: number, options: CopyCountOptions) {
+  constructor(count: number, options: ReplicaCountOptions) {
     this.count = count;
     this.#options = options;
     this.#startMs = options.clock.nowMs();
