@@ -183,7 +183,7 @@ const bounds = {
   streamRetryMs: 50,
   /** Transfers of large values between a node and one client at a time. */
   valueStreamsPerClientMax: 16,
-  /** The same for all clients of a node together. */
+  /** Transfers of large values between a node and all clients at a time. */
   valueStreamsMax: 256,
   /** An upload is aborted if its client sends nothing for this long. */
   valueSilenceMs: 300_000,

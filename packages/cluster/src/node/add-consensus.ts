@@ -89,19 +89,9 @@ export async function createAspenNode(
   const gate = new TermGate({ raft, proposer: traced.proposer(raft) });
   const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
-  const foundation = {
-    space,
-    clientLoad,
-    config,
-    raft,
-    logClock,
-    state,
-    blobs,
-    comparisonPoint,
-    knownPeers,
-    dialMembers,
-  };
-  const shared = { nodeId, identity, gate, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
+  const consensus = { raft, gate, state, logClock, comparisonPoint };
+  const foundation = { ...consensus, space, clientLoad, config, blobs, knownPeers, dialMembers };
+  const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
   const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
   reportTo.node = node;
   return { kind: "created", node };

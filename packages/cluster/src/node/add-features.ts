@@ -33,8 +33,7 @@ export type NodeWithFeatures = ReturnType<typeof addFeatures>;
 
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function addFeatures(foundation: NodeFoundation) {
-  // A node with documents never counts as alone, because documents have peers outside of the cluster, and change
-  // without log entries.
+  // A node with documents never counts as alone, because they have outside peers and change without log entries.
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const pollScheduler = new PollScheduler(foundation.clock, isAlone);
   const node = { ...foundation, pollScheduler, ...createAuthentication(foundation) };
@@ -44,8 +43,7 @@ export function addFeatures(foundation: NodeFoundation) {
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
   const { time, ...timing } = timeFeature(node);
   const { leases, ...leasing } = leasesFeature(node, time);
-  // Documents are passed lazily, because they and the large values need each other: documents keep their content in the
-  // blob store.
+  // Documents are passed lazily, because they store their content as large values, so each needs the other.
   const findDocuments = (): NodeDocuments | undefined => documents;
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, documents: findDocuments });
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
@@ -88,8 +86,7 @@ export function addFeatures(foundation: NodeFoundation) {
     backupFeature(node, { clients, largeValues, documents }),
     secretsFeature(node),
     forming,
-    // Departure stops before formation, which must still notice a successor that appears at a listed address during the
-    // hand-over.
+    // Departure stops before formation, which must still notice a successor that appears during the hand-over.
     leaving,
     { name: "local client", stop: () => clients.local.stop() },
     comparing,
