@@ -18,15 +18,18 @@ import type { BlobClient } from "./blobs/blob-client.ts";
 import type { IssueTicketOptions, RotateSecretOptions } from "./calls/request-validation.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 
-/** A cluster, as far as the client's ticket allows. `get`, `put` and the other short forms have text values. */
+/**
+ * A client of a cluster, with the access that its ticket allows. `get`, `put` and the other short forms have text
+ * values.
+ */
 export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
-  /** The same keys with request objects and bytes: transactions, ranges, streams. */
+  /** The key-value store in full, with request objects and values as bytes: transactions, ranges and streams. */
   readonly store: LargeValueStore;
-  /** Content under its hash, which large values consist of. */
+  /** Stores content of any size under its hash. Large values are kept as such blobs. */
   readonly blobs: BlobClient;
-  /** Documents that are changed offline too, and shared with others that are not members. */
+  /** Replicated documents, which can be changed offline and shared with peers that are not members of the cluster. */
   readonly documents: DocumentClient;
-  /** SQL queries over the same keys and their leases. */
+  /** Runs SQL queries over the keys of the store and their leases. */
   readonly sql: SqlStore;
   /** The committed entries of the replicated log, for tools and exporters. */
   readonly log: ReplicatedLog;
@@ -34,7 +37,10 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
   readonly clusterId: string;
   /** The keys that start with `name/`, as a store of their own with its own primitives. @throws AspenError `invalid_request` */
   namespace(name: string): ClientNamespace;
-  /** All entries of a scan. Each page is read when the program needs it, and has the deadline to itself. */
+  /**
+   * Yields all entries of a scan. Each page is read when the program needs it, and the deadline applies to each page
+   * separately.
+   */
   scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void>;
   /** A lease that renews itself until it is revoked or lost, or the client is closed. */
   lease(options?: LeaseOptions): Promise<Lease>;
@@ -49,7 +55,7 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
   revokeTicket(ticket: string, options?: CallOptions): Promise<number>;
   /** A ticket that makes a node a member. It contains the cluster secret. Needs a ticket with access `admin`. */
   joinTicket(options?: CallOptions): Promise<string>;
-  /** The answering node's observation of the other members, of their clocks and of its own disk. */
+  /** Returns what the answering node has observed of the other members, of their clocks and of its own disk. */
   observe(options?: CallOptions): Promise<NodeObservation>;
   /**
    * All current and former members: their addresses, release and status, and when they were last seen. Any node
@@ -63,8 +69,8 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
    */
   activity(options?: CallOptions): Promise<NodeActivity>;
   /**
-   * Whether the answering node has found its copy of the replicated state damaged. With `withDetails` the answer also
-   * has the results of its comparisons with other members and the lost large values, unless its release has none.
+   * Whether the answering node has found its replica of the state damaged. With `withDetails` the answer also has the
+   * results of its comparisons with other members and the lost large values, unless its release has none.
    * @throws AspenError `invalid_request` if the node has an older release
    */
   checkState(options?: CallOptions & { readonly withDetails?: boolean }): Promise<StateCheck>;

@@ -5,8 +5,8 @@ export type ClientTransport = Pick<
   Transport,
   "connect" | "connectedPeers" | "disconnect" | "onPeerEvent" | "openStream" | "request" | "stop"
 > & {
-  /** Why the transport can never dial an address, as that of a page cannot dial TCP. @internal */
+  /** Returns an error if the transport can never dial this address, as a browser cannot dial TCP. @internal */
   readonly refusalOf?: (address: string) => AspenError | undefined;
-  /** Its node runs on this machine, so a request costs little. @internal */
+  /** Whether the transport leads to a node on this machine, so that a request costs little. @internal */
   readonly isLocal?: boolean;
 };

@@ -3,12 +3,12 @@ import { withDurations } from "@aspenjs/api/internal";
 import type { CallDriver } from "./calls/call-driver.ts";
 import type { PendingCall } from "./calls/pending-call.ts";
 
-/** How long an answer is used. */
+/** How long a reading of the cluster's time is reused before the client asks again. */
 const READING_AGE_MS_MAX = 1_000;
-/** The local clock has no delay, so it tells the date if it is this close to that of the cluster. */
+/** The local wall clock is used if it is within this distance of the cluster's, because it is free of network delay. */
 const OWN_CLOCK_MS = 250;
 
-/** The date by the clocks of the cluster. Calls that need it at about the same time share one question. */
+/** Tells the wall-clock time of the cluster. Calls that need it at about the same time share one request. */
 export class ClusterClock {
   readonly #driver: CallDriver;
   readonly #clock: Clock;
@@ -24,7 +24,8 @@ export class ClusterClock {
     const oldestMs = clock.nowMs() - READING_AGE_MS_MAX;
     while (this.#reading.atMs < oldestMs) {
       call.assertPending();
-      // If the question of another call fails, for example at its deadline, this one asks.
+      // Another call's request is awaited. If it fails, for example at that call's deadline, the loop lets this call
+      // ask.
       if (this.#asking !== undefined) await this.#asking;
       else {
         const asked = this.#ask(call);
@@ -39,7 +40,7 @@ export class ClusterClock {
     return Math.floor(Math.abs(ownMs - clusterMs) < OWN_CLOCK_MS ? ownMs : clusterMs);
   }
 
-  /** The command with durations in place of its dates. */
+  /** Returns the command with its expiry dates converted to durations, by the cluster's time. */
   async convert(call: PendingCall, command: WriteCommand): Promise<WriteCommand> {
     return withDurations(command, (await this.read(call)) ?? this.#clock.wallMs());
   }
@@ -49,7 +50,7 @@ export class ClusterClock {
     const wallMs = await this.#driver
       .request(call, request.kind, () => request)
       .catch((error: unknown) => {
-        // Nodes of earlier releases do not know the question.
+        // A node of an earlier release does not know `getTime`, and the time then stays unknown.
         if (!AspenError.isCode(error, "invalid_request")) throw error;
         return undefined;
       });

@@ -4,43 +4,67 @@ const WATCH_REQUESTS_PER_CHUNK = 64;
 
 /** All bounds and waits of one client. */
 export const limits = {
-  /** Calls that run at the same time, including those that wait between two attempts. */
+  /** How many calls run at the same time, including those that wait between two attempts. */
   callsInFlightMax: 1_000,
-  /** Calls that wait for a slot. Beyond this a call fails with `resource_exhausted`. */
+  /** How many calls may wait for a running one to end. Beyond this a call fails with `resource_exhausted`. */
   callsQueuedMax: 10_000,
   /** The deadline of a call that has none of its own, with all its retries. */
   deadlineMsDefault: 10_000,
   /** The longest deadline of a call. */
   deadlineMsMax: protocolLimits.deadlineMsMax,
-  /** For dialing one address. The attempt that started the dial tries another endpoint after `dialPatienceMs`. */
+  /**
+   * The timeout for dialing one address. The call that started the dial tries another endpoint after `dialPatienceMs`.
+   */
   dialTimeoutMs: 5_000,
   dialPatienceMs: 1_000,
-  /** How long another node answers at an address, and no member anywhere, before the cluster counts as replaced. */
+  /**
+   * How long a foreign node must answer at a member's address, with no member reachable, before the cluster counts as
+   * replaced.
+   */
   strangerPatienceMs: 10_000,
   helloTimeoutMs: 2_000,
-  /** How long a hello waits for the function that renews the ticket: after the old one has expired, and before. */
+  /**
+   * How long the client waits for the function that renews the ticket: `ticketFetchMs` if the old ticket has expired,
+   * and `ticketPatienceMs` if it is still valid.
+   */
   ticketFetchMs: 5_000,
   ticketPatienceMs: 500,
-  /** For this long after an answer of that function, hellos do not call it again. */
+  /** For this long after the ticket function has answered, the client does not call it again. */
   ticketReuseMs: 1_000,
-  /** For telling each other what client and node understand, which nothing waits for but large values. */
+  /**
+   * The timeout for exchanging lists of supported features with a node. Ordinary calls do not wait for that exchange.
+   */
   featuresTimeoutMs: 10_000,
   /** How long one attempt waits for an answer. Doubles with every attempt of the call that times out. */
   attemptTimeoutMs: 800,
-  /** How long a node waits for a change of a document, less than one attempt; and for how long nodes may be away. */
+  /**
+   * How long a node holds a poll for changes of a document, which is less than an attempt's timeout.
+   * `documentPatienceMs` is how long the polling goes on while no node answers.
+   */
   documentWaitMs: 500,
   documentPatienceMs: 30_000,
   /** Requests up to this size share the link with larger ones, and do not wait until those have been sent. */
   smallRequestBytesMax: 64 * 1_024,
-  /** Requests above that size take turns, so that those under way have no more than this together. */
+  /** The maximum total size of the requests above `smallRequestBytesMax` that are in flight. Further ones wait. */
   largeRequestsBytesMax: 8 * 1_048_576,
-  /** A write that has arrived before an earlier one this often waits for the answer to that one. */
+  /**
+   * After a write has been refused this often for overtaking an earlier write, it waits for the answer to that write.
+   */
   earlyArrivalsMax: 4,
-  /** So do all writes for this long, after a cluster with a node of an earlier release could not order them. */
+  /**
+   * After a cluster with an older node could not order writes, each write waits for the answers to earlier writes to
+   * its keys for this long.
+   */
   unorderedClusterMs: 10_000,
-  /** The slowest link on which the largest write needs one attempt. Large requests wait longer for their answer by this. */
+  /**
+   * The slowest link speed that the client allows for. The timeout of a large request grows by its transfer time at
+   * this speed.
+   */
   linkBytesPerSecondMin: 1_048_576,
-  /** How fast a node handles large requests, at least. Small calls wait for it, and back-offs of large ones grow by it. */
+  /**
+   * The lowest speed at which a node is assumed to handle large requests. It extends the timeouts of small requests
+   * behind them, and the back-offs of large ones.
+   */
   nodeBytesPerSecondMin: 16 * 1_048_576,
   /**
    * How long an unresponsive node is skipped. Followers still name a stopped leader until their election timeout has
@@ -50,62 +74,93 @@ export const limits = {
   /** A back-off takes between its base and twice the base. The base doubles from the minimum to the maximum. */
   backOffBaseMsMin: 10,
   backOffBaseMsMax: 250,
-  /** Hints about the leader that are followed in a row without a wait. */
+  /** How many hints about the leader a call follows in a row without a back-off. */
   leaderHintsMax: 4,
   /** How long other nodes are preferred to one that could not be reached. Doubles with every failure. */
   coolDownMsMin: 100,
   coolDownMsMax: 2_000,
-  /** For asking a node for the members, when another one named a leader that the client does not know. */
+  /** The timeout for asking a node for the members, as when a node has named a leader that the client does not know. */
   refreshTimeoutMs: 1_000,
   /** How often a client that makes calls asks for the members. */
   membersPeriodMs: 2_000,
-  /** The durations of reads with and without witnesses are compared in groups of this size. */
+  /**
+   * How many reads form a group. The client compares the median latency of groups with and without witnesses (voters
+   * that it asks to confirm the leader).
+   */
   witnessGroupReads: 32,
-  /** After this many groups with witnesses, one group of ordinary reads is measured again. */
+  /** After this many groups of reads with witnesses, the client measures one group of ordinary reads again. */
   witnessGroupsMax: 256,
-  /** Groups of ordinary reads before witnesses are tried again. Doubles up to this with every failure in a row. */
+  /**
+   * The most groups of ordinary reads before reads with witnesses are tried again. The pause doubles with every failed
+   * trial.
+   */
   witnessPauseGroupsMax: 1_024,
   /** A read waits for its witnesses this many times as long as an ordinary read takes, and at least the minimum. */
   witnessPatienceShare: 4,
   witnessPatienceMsMin: 20,
-  /** One of many clients connects to a further member after the minimum and a random part of the spread. */
+  /**
+   * If the cluster has many clients, a client connects to each further member after this delay plus a random part of
+   * the spread.
+   */
   standbyDelayMsMin: 1_000,
   standbySpreadMs: 5_000,
-  /** The same after a connection has ended or failed. A failover goes first, and the node may be down for long. */
+  /**
+   * The delay before such a spare connection after one has ended or failed. It is long, because a failover has
+   * priority, and the node may stay down.
+   */
   standbyRetryMsMin: 20_000,
   standbyRetrySpreadMs: 40_000,
-  /** A client in use that is not one of many asks again after this time, since more clients may have come. */
+  /** How often an active client asks a node whether it has many clients, until a node says so. */
   crowdCheckMs: 30_000,
-  /** One of many clients waits up to this long for an answer, and up to this much longer between attempts. */
+  /**
+   * If the cluster has many clients, an attempt waits up to this long for its answer, and a back-off is up to
+   * `crowdBackOffMsMax` longer.
+   */
   crowdAttemptMs: 8_000,
   crowdBackOffMsMax: 1_000,
-  /** It waits this long for a stream to open, and for its next event. A node with many streams sends half as many. */
+  /**
+   * If the cluster has many clients, a client waits this long for a stream to open, and for its next event. A node with
+   * many streams sends events half as often.
+   */
   crowdStreamMs: 8_000,
-  /** The same before it moves a stream whose node has failed, so that the election and the renewals of leases go first. */
+  /**
+   * If the cluster has many clients, a client waits this long plus a random part of the spread before it moves a stream
+   * off a failed node, so that the election and lease renewals go first.
+   */
   streamMoveDelayMsMin: 250,
   streamMoveSpreadMs: 2_000,
-  /** After a full leader has refused the client, calls ask only that node for this long, and so fail at once. */
+  /**
+   * After a leader at its limit of clients has refused this client, calls ask only that node for this long, and so fail
+   * at once.
+   */
   fullLeaderMs: 1_000,
-  /** A stream without watches ends at this many progress notices. Until then the next watch needs no new one. */
+  /**
+   * The watch stream is closed after this many progress notices without any watch. Until then a new watch can reuse it.
+   */
   idleStreamNoticesMax: 3,
-  /** For opening a stream of watches or of the log on a node. */
+  /** The timeout for opening a stream of watches or of the log on a node. */
   streamOpenMs: 2_000,
-  /** A node that has served a stream for this long has a leader. Nodes without one end streams sooner. */
+  /**
+   * A node that has served a stream for this long is assumed to have a leader, because nodes without one end streams
+   * sooner.
+   */
   streamProvenMs: 10_000,
   /** A node sends an event on each stream about once a second. After this time without one it is unresponsive. */
   streamSilenceMs: 4_000,
-  /** Changes that wait for the reader of one watch. */
+  /** The most bytes of changes that are buffered for the reader of one watch. */
   watchQueueBytesMax: 4 * 1_048_576,
   watchRequestsPerChunk: WATCH_REQUESTS_PER_CHUNK,
   /** Former name of `watchRequestsPerChunk`, still valid. */
   watchAsksPerChunk: WATCH_REQUESTS_PER_CHUNK,
-  /** Entries that wait for the reader of one log subscription, not counting the latest batch. */
+  /**
+   * The most bytes of entries that are buffered for the reader of one log subscription, not counting the latest batch.
+   */
   logQueueBytesMax: 4 * 1_048_576,
-  /** Copies of what a stream has last sent, in case that a node needs it again: 16 MiB. */
+  /** An upload keeps its last 16 MiB in blocks of this size, so that it can send them again after a lost connection. */
   replayBlockBytes: 1_048_576,
   replayBlocksMax: 16,
-  /** Attempts to continue an upload where it was, before another node gets all of it. */
+  /** How often an upload tries to resume at the same node before it starts over at another one. */
   resumeAttemptsMax: 3,
-  /** For closing the session in `close`. A session that stays open expires by itself. */
+  /** The timeout for closing the write session in `close`. A session that stays open expires by itself. */
   closeSessionTimeoutMs: 500,
 } as const;

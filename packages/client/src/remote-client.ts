@@ -67,7 +67,7 @@ export interface RemoteClientParts {
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
   readonly writeFile: WriteFile | undefined;
-  /** `close` stops the transport too. */
+  /** Whether `close` also stops the transport. */
   readonly ownsTransport: boolean;
 }
 
@@ -149,7 +149,7 @@ class RemoteClient extends TextCalls {
   async observe(options?: CallOptions): Promise<NodeObservation> {
     CLIENT_SIGNATURES.observe(options);
     return this.#driver.call({ kind: "observeLinks" }, options).catch((error: unknown) => {
-      // The node has an earlier release.
+      // A node of an earlier release does not know `observeLinks`, so the client falls back to `observe`.
       if (!AspenError.isCode(error, "invalid_request")) throw error;
       return this.#driver.call({ kind: "observe" }, options);
     });
@@ -174,7 +174,7 @@ class RemoteClient extends TextCalls {
       const { nodeId, ...details } = await this.#driver.call(request, options);
       if (nodeId === check.nodeId) return { ...check, details };
     } catch (error) {
-      // The node has an earlier release.
+      // A node of an earlier release does not know this request, so the result has no details.
       if (AspenError.isCode(error, "invalid_request")) return check;
       throw error;
     }
@@ -185,7 +185,8 @@ class RemoteClient extends TextCalls {
   backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void>;
   backup(first?: string | BackupOptions, options?: BackupOptions): Promise<void> | AsyncGenerator<Uint8Array, void> {
     if (typeof first === "string") return this.#writeBackup(first, options);
-    // A caller that expects a file never reads the bytes, and would get no error either.
+    // These arguments suggest that the caller expects a file. It would never iterate the generator, and so would
+    // silently get no backup.
     if (options !== undefined || namesFile(first)) {
       throw new AspenError(
         "invalid_request",

@@ -9,7 +9,7 @@ export class RemoteSqlStore implements SqlStore {
     this.#driver = driver;
   }
 
-  /** A slow query is not sent to a second node: that node would do the same expensive work again. */
+  /** Runs a query. A slow query is not sent to a second node, because that node would repeat the expensive work. */
   async query(request: SqlQueryRequest, options: CallOptions = {}): Promise<SqlQueryResult> {
     const deadlineMs = options.deadlineMs ?? limits.sqlDeadlineMsDefault;
     return this.#driver.call(sqlQueryRequest(request, deadlineMs), { ...options, deadlineMs });

@@ -1,4 +1,7 @@
-/** The build puts this file in the place of `libp2p-node.ts` of the transport, which gets the dials that TLS cannot make. */
+/**
+ * The build of this package substitutes this file for the transport's `libp2p-node.ts`, which handles the addresses
+ * that plain TLS cannot dial. Here every such dial fails, with advice to use the full package.
+ */
 import { AspenError } from "@aspenjs/api";
 import type { SessionBackend } from "@aspenjs/transport";
 import { withoutToken } from "@aspenjs/runtime/internal";
@@ -19,7 +22,8 @@ export function createLibp2pNode(): { readonly backend: typeof backend; attach()
 function refusalOf(address: string): AspenError {
   const details = { address: withoutToken(address) };
   if (!PLAIN_TCP.test(address)) return new AspenError("unsupported", `${address} needs libp2p, ${ADVICE}`, { details });
-  // A node that stops or is overloaded ends a handshake in the same way, so the client has to try again.
+  // The error is retryable, because a current node that is stopping or overloaded fails a handshake as a node of
+  // release 0.1.0 does.
   const message = `the TLS handshake with ${address} failed. A node of release 0.1.0 needs libp2p, ${ADVICE}`;
   return new AspenError("unavailable", message, { details });
 }

@@ -9,9 +9,9 @@ import {
 } from "@aspenjs/protocol/internal";
 import type { Transfer, ValueStreams } from "../blobs/value-streams.ts";
 
-/** How to follow a backup, and what to do about content that no member has. */
+/** Options of a backup: callbacks for its progress, and what to do about content that no member has. */
 export interface BackupOptions extends TransferOptions {
-  /** Called when the backup begins: what it is of, and how much it will hold. */
+  /** Called when the backup begins, with its header: which cluster state it captures, and how much it will hold. */
   readonly onBegun?: (head: BackupHead) => void;
   /**
    * Leaves out the content of large values that no member has, and keeps their keys. By default such a value fails the
@@ -23,7 +23,7 @@ export interface BackupOptions extends TransferOptions {
    * This is not an error: a peer that is offline may have the content.
    */
   readonly onOmitted?: (omissions: BackupOmissions) => void;
-  /** Gets the SHA-256 of the complete backup, which checking it has computed anyway. @internal */
+  /** Receives the SHA-256 of the complete backup, which the client computes anyway to check the backup. @internal */
   readonly onDigest?: (digest: string) => void;
 }
 
@@ -81,7 +81,7 @@ async function* checkedBytes(
     transfer.noteMoved(bytes.byteLength);
     yield bytes;
   }
-  // Throws if the end is missing.
+  // Reading `digest` throws if the end of the backup has not arrived.
   const { digest } = parts;
   onDigest?.(digest);
   if (omissions !== undefined) onOmitted?.(omissions);

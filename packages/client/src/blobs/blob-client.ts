@@ -9,11 +9,11 @@ import type {
   ValueSource,
 } from "@aspenjs/api";
 
-/** How an uploaded blob is kept, and what its source is. */
+/** Options of `blobs.add`: how the uploaded blob is kept, and what kind of source it comes from. */
 export interface AddBlobOptions extends TransferOptions {
   /** Names the blob, which then stays until the tag is deleted. */
   readonly tag?: string;
-  /** If it is known: a node without room for this much refuses the call at once. */
+  /** The size of the source, if it is known. A node without room for this many bytes refuses the call at once. */
   readonly byteLength?: number;
   /**
    * The source is a directory: the line of `encodeDirectoryIndex` of `@aspenjs/blobs`, then the content of its files. They
@@ -22,7 +22,7 @@ export interface AddBlobOptions extends TransferOptions {
   readonly isDirectory?: boolean;
 }
 
-/** Bytes from `start` up to, and without, `end`. Default: all. */
+/** A range of bytes, from `start` (inclusive) to `end` (exclusive). The default is the whole blob. */
 export interface BlobRange {
   readonly start?: number;
   readonly end?: number;
@@ -41,16 +41,16 @@ export interface BlobTag extends ValueBlob {
 
 /** Asks for one page of blobs or tags. */
 export interface BlobListRequest {
-  /** The last item of the page before. */
+  /** Continues the list after this name or hash, which is that of the last item of the previous page. */
   readonly after?: string;
-  /** At most and by default 1,000. */
+  /** The size of the page. The default and the maximum are 1,000. */
   readonly limit?: number;
 }
 
 /** One page of blobs or tags. */
 export interface BlobList<Item> {
   readonly items: readonly Item[];
-  /** More items follow. */
+  /** Whether more items follow this page. */
   readonly isTruncated: boolean;
 }
 
@@ -59,9 +59,9 @@ export interface BlobTags {
   /** Creates or moves a tag. @throws AspenError `not_found` if no member has the blob */
   set(name: string, hash: string, options?: CallOptions): Promise<BlobTag>;
   get(name: string, options?: CallOptions): Promise<BlobTag | undefined>;
-  /** In the order of their names. */
+  /** Lists one page of tags, in the order of their names. */
   list(request?: BlobListRequest & { readonly prefix?: string }, options?: CallOptions): Promise<BlobList<BlobTag>>;
-  /** @returns whether there was such a tag */
+  /** Deletes a tag. @returns whether there was such a tag */
   delete(name: string, options?: CallOptions): Promise<boolean>;
 }
 
@@ -71,12 +71,13 @@ export interface BlobTags {
  */
 export interface BlobClient {
   readonly tags: BlobTags;
-  /** Resolves when the content is durable on enough members. */
+  /** Uploads a blob, and resolves when its content is durable on enough members. */
   add(source: ValueSource, options?: AddBlobOptions): Promise<ValueBlob>;
-  /** Every piece is compared with the hash. @throws AspenError `not_found` */
+  /** Reads a blob or a range of it. Every piece is verified against the hash. @throws AspenError `not_found` */
   get(hash: string, range?: BlobRange, options?: TransferOptions): Promise<BlobContent>;
   /**
-   * Reads a directory as the stream that `add` took, from `start` on. `undefined`: the blob is none.
+   * Reads a directory blob from byte `start` on, in the stream format that `add` takes. Returns `undefined` if the blob
+   * is not a directory.
    * @throws AspenError `not_found`
    */
   getDirectory(
@@ -86,7 +87,7 @@ export interface BlobClient {
   ): Promise<BlobContent | undefined>;
   /** The blobs that the answering node knows, in the order of their hashes. */
   list(request?: BlobListRequest, options?: CallOptions): Promise<BlobList<StoredBlob>>;
-  /** Which members have a blob. `undefined`: none has it, and no key names it. */
+  /** Returns which members have a blob, or `undefined` if no member has it and no key refers to it. */
   status(hash: string, options?: CallOptions): Promise<StoredBlobStatus | undefined>;
   /**
    * Removes a blob from all members. Needs a ticket with access `admin`.
@@ -99,11 +100,11 @@ export interface BlobClient {
    */
   collect(request?: { readonly isDryRun?: boolean }, options?: CallOptions): Promise<readonly BlobCollection[]>;
   /**
-   * Has every member compare all its blobs with their hashes now, which they do once a week by themselves. What is damaged is
-   * fetched from other members. Resolves when they have begun. Needs a ticket with access `admin`.
+   * Makes every member verify all its blobs against their hashes now, which members otherwise do once a week. Damaged
+   * content is fetched from other members. Resolves when the members have begun. Needs a ticket with access `admin`.
    */
   startVerification(options?: CallOptions): Promise<readonly MemberBlobVerification[]>;
-  /** How far the members are. Needs a ticket with access `admin`. */
+  /** Returns the progress of each member in verifying its blobs. Needs a ticket with access `admin`. */
   verification(options?: CallOptions): Promise<readonly MemberBlobVerification[]>;
   /**
    * A client ticket that can read this blob and nothing else, with `client.blobs.get`. The blob stays as long as the ticket is

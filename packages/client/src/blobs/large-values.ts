@@ -36,13 +36,16 @@ interface KeyUse {
 type ValueUses = Map<Uint8Array, KeyUse>;
 
 export interface LargeValueCalls {
-  /** Stores the content of a value. */
+  /** Stores a large value as a blob. */
   readonly store: (value: Uint8Array) => Promise<ValueBlob>;
-  /** The entry of a key as the nodes know it. */
+  /** Reads the entry of a key as the nodes store it, without fetching the content of a large value. */
   readonly find: (key: string) => Promise<KeyValueEntry | undefined>;
 }
 
-/** All hashes have this length, so a reference with it is as long as the real one. */
+/**
+ * A placeholder hash. All hashes have this length, so a command can be checked for its size before its blobs are
+ * stored.
+ */
 const SOME_HASH = "0".repeat(64);
 
 function isLarge(value: Uint8Array, inlineBytesMax: number): boolean {
@@ -50,8 +53,9 @@ function isLarge(value: Uint8Array, inlineBytesMax: number): boolean {
 }
 
 /**
- * The command with references in place of its large values; `undefined` if it has none. Nothing is stored for a command that
- * is invalid otherwise.
+ * Stores the large values of a command as blobs, and resolves with the command with references in their place. Returns
+ * `undefined` if the command has no large value. The command is validated first, so that nothing is stored for an
+ * invalid one.
  * @throws AspenError
  */
 export function withoutLargeValues(
@@ -88,14 +92,19 @@ async function replaceValues(
   return replaced;
 }
 
-/** (CZ3) A value of up to 1 MiB may have been stored in either form, by other settings or an earlier release. */
+/**
+ * Whether the key's current value is stored inline, not as a blob. A comparison must use the same form as the stored
+ * value (CZ3), and other settings or an earlier release may have stored a value of up to 1 MiB in either form.
+ */
 async function isInline(value: Uint8Array, key: string, find: LargeValueCalls["find"]): Promise<boolean> {
   if (value.byteLength > limits.valueBytesMax || decodeValueBlob(value) !== undefined) return false;
   const entry = await find(key);
   return entry !== undefined && entry.blob === undefined;
 }
 
-/** The nodes know nothing of a large value but its hash. */
+/**
+ * Refuses comparisons of a large value by order, such as `<`, because the state machine knows only the value's hash.
+ */
 function assertNoOrder(command: WriteCommand, values: ReadonlyMap<Uint8Array, unknown>): void {
   if (command.kind !== "transaction") return;
   for (const step of [...command.success, ...command.failure]) {
@@ -113,7 +122,7 @@ function blobOf(value: Uint8Array): ValueBlob {
   return { hash: bytesToHex(hasher.finish().hash), byteLength: value.byteLength };
 }
 
-/** The same list if no entry has a large value. */
+/** Decodes the blob references in the entries. Returns the given list itself if no entry has a large value. */
 export function withValueBlobs(entries: readonly KeyValueEntry[]): readonly KeyValueEntry[] {
   return entries.some(({ value }) => decodeValueBlob(value) !== undefined) ? entries.map(withValueBlob) : entries;
 }

@@ -41,7 +41,10 @@ export async function* readBlob(
   }
 }
 
-/** @throws AspenError `invalid_request` */
+/**
+ * Applies the defaults to a range of bytes, and checks that it lies within the blob.
+ * @throws AspenError `invalid_request`
+ */
 export function resolveRange({ start = 0, end }: BlobRange, byteLength: number): { start: number; end: number } {
   const last = end ?? byteLength;
   const isValid = Number.isSafeInteger(start) && Number.isSafeInteger(last) && start >= 0 && start <= last;
@@ -72,7 +75,7 @@ async function* verifiedGroups(
     }
     const [first] = verified.groups;
     if (first === undefined) continue;
-    // The reader gets one long piece without the pairs, in memory of its own, which it can free.
+    // Copies the verified content, without the hashes between its groups, into one new buffer that the reader may free.
     const bytes = concatBytes(verified.groups.map((group) => group.bytes));
     freeBytes(chunk);
     yield { offset: first.group * GROUP_BYTES, bytes };

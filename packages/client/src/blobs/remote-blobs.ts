@@ -14,7 +14,7 @@ import {
 } from "@aspenjs/api";
 import { assertUserKey, BLOB_SHARE_PREFIX, encodeContinuation } from "@aspenjs/api/internal";
 import type { BlobReads } from "@aspenjs/blobs";
-// Through the main entry, every command of the command line would load the blob store.
+// This import avoids the package's main entry, which would make every command of the command line load the blob store.
 import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import { bindCallbacks, bytesToHex } from "@aspenjs/runtime/internal";
@@ -35,13 +35,18 @@ import type { ValueReferences } from "./value-references.ts";
 import type { ValueStreams } from "./value-streams.ts";
 import { writeBlob } from "./write-blob.ts";
 
-/** Prefixes of the keys of tags, and of blobs that a ticket shares. */
+/** A tag is stored as a key with this prefix. */
 const TAG_PREFIX = "blob-tags/";
 const SHARE_ID_BYTES = 16;
-/** The tickets of release 0.2.0 for one blob have a common key, which ends with the hash. */
+/**
+ * Matches a key that keeps a blob alive for one ticket alone. In release 0.2.0 all tickets for a blob share one key,
+ * which ends with the hash and does not match.
+ */
 const OWN_SHARE_KEY = new RegExp(`^${BLOB_SHARE_PREFIX}[0-9a-f]{64}/[0-9a-f]{${2 * SHARE_ID_BYTES}}$`);
 
-/** The key by which this ticket alone keeps a blob. `undefined` for any other text. */
+/**
+ * Returns the key that keeps a blob alive for this ticket alone, or `undefined` if the text is not such a blob ticket.
+ */
 export function shareKeyOf(ticket: string): string | undefined {
   const outcome = decodeClientTicket(ticket.trim());
   const [key = "", ...others] = outcome.kind === "accepted" ? outcome.ticket.keyPrefixes : [];
@@ -52,7 +57,7 @@ export interface RemoteBlobsParts {
   readonly driver: CallDriver;
   readonly streams: ValueStreams;
   readonly references: ValueReferences;
-  /** For tags, which are keys. */
+  /** The store that holds the tags, which are ordinary keys. */
   readonly store: KeyValueStore;
   readonly random: Random;
 }
@@ -91,7 +96,7 @@ export class RemoteBlobs implements BlobClient {
     { start }: Pick<BlobRange, "start"> = {},
     options: TransferOptions = {},
   ): Promise<BlobContent | undefined> {
-    // The progress of single blobs says nothing of the whole.
+    // `onProgress` is dropped, because the progress of each file's blob says nothing about the whole directory.
     const { onProgress: _each, ...call } = options;
     const reads: BlobReads = {
       sizeOf: async (child) => (await this.status(child, call))?.byteLength,
@@ -118,7 +123,7 @@ export class RemoteBlobs implements BlobClient {
     const request = { kind: "deleteBlob", hash: parseBlobHash(hash) } as const;
     const isDeleted = await this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
       const count = await this.#driver.request(call, request.kind, () => request);
-      // An attempt whose answer came too late leaves nothing for the next one to delete.
+      // An earlier attempt whose answer was lost may have deleted the blob, so a count of zero is then a success too.
       return count > 0 || call.policy.mayHaveTakenEffect;
     });
     if (isDeleted) return;
@@ -142,20 +147,25 @@ export class RemoteBlobs implements BlobClient {
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
     const blob = await this.#nameable(hash, options);
-    // Each ticket has a key of its own, which ends with it. Its length is fixed, so no other key begins with it.
+    // Each ticket gets its own key, which keeps the blob alive and expires with the ticket. The ticket allows the key
+    // as a prefix, and the key's fixed length ensures that the key of no other ticket begins with it.
     const key = `${BLOB_SHARE_PREFIX}${blob.hash}/${bytesToHex(this.#random.bytes(SHARE_ID_BYTES))}`;
     const request = issueTicketRequest({
       access: "read",
       keyPrefixes: [key],
       ...(ttlMs === undefined ? {} : { ttlMs }),
     });
-    // In this order, a ticket that is refused leaves no key, and the key does not end before the ticket.
+    // The ticket is issued before the key is set, so that a refused ticket leaves no key, and the key does not expire
+    // first.
     const ticket = await this.#driver.call(request, options);
     await this.#references.set({ key, ...(ttlMs === undefined ? {} : { ttlMs }) }, blob, options);
     return ticket;
   }
 
-  /** A key that names a directory keeps its files, too. */
+  /**
+   * Returns the reference to store in a key. A directory is marked as a sequence, so that the key keeps its files alive
+   * too.
+   */
   async #nameable(hash: string, options: CallOptions | undefined): Promise<ValueBlob> {
     const blob = await this.#existing(hash, options);
     return (await this.getDirectory(hash, {}, options)) === undefined ? blob : { ...blob, format: "sequence" };
@@ -168,7 +178,7 @@ export class RemoteBlobs implements BlobClient {
   }
 }
 
-/** @throws AspenError `not_found` */
+/** Looks up a blob by its hash. @throws AspenError `not_found` */
 type FindBlob = (hash: string, options: CallOptions | undefined) => Promise<ValueBlob>;
 
 class RemoteBlobTags implements BlobTags {
@@ -213,7 +223,9 @@ class RemoteBlobTags implements BlobTags {
   }
 }
 
-/** A tag names nothing once another program has set its key to a small value. */
+/**
+ * Returns the tag that an entry stands for, or `undefined` if a program has overwritten the key with an inline value.
+ */
 function tagOf({ key, blob }: KeyValueEntry): BlobTag | undefined {
   return blob && { name: key.slice(TAG_PREFIX.length), ...blob };
 }

@@ -11,7 +11,7 @@ interface PlacedPiece {
 
 type Pieces = AsyncIterator<Uint8Array> | Iterator<Uint8Array>;
 
-/** The content of an upload, which a node may need again from some byte on. */
+/** Reads the content of an upload by offset, so that the upload can resume from an earlier byte after a failure. */
 export class UploadSource {
   readonly #source: ValueSource;
   readonly #recent = new RecentBytes();
@@ -25,23 +25,27 @@ export class UploadSource {
     this.#source = source;
   }
 
-  /** What the source has thrown. It is not asked again then: a generator would end, as if this were all. */
+  /**
+   * The error that the source has thrown. The source is not read again after that, because a generator that has thrown
+   * would report its end, and the upload would look complete.
+   */
   get failure(): { readonly error: unknown } | undefined {
     return this.#failure;
   }
 
-  /** Whether it can always begin again. */
+  /** Whether the source can be read again from any offset. */
   get #isRepeatable(): boolean {
     return this.#source instanceof Uint8Array || isRepeatable(this.#source);
   }
 
-  /** Whether the bytes from here on can be read. */
+  /** Whether the bytes from this offset on can still be read. */
   has(offset: number): boolean {
     return this.#isRepeatable || offset >= this.#last.offset || this.#recent.has(offset);
   }
 
   /**
-   * The next piece from this byte on; `undefined` at the end. It may be called again before it has resolved.
+   * Returns the piece that begins at this offset, or `undefined` at the end of the source. It may be called again while
+   * an earlier call is pending.
    * @throws what the source throws
    */
   async read(offset: number): Promise<Uint8Array | undefined> {
@@ -65,7 +69,7 @@ export class UploadSource {
     return pieceAt(this.#last, offset) ?? this.#recent.read(offset);
   }
 
-  /** Waits for nothing: the source may never yield again. */
+  /** Closes the source without waiting for it, because a source that is blocked may never respond. */
   abandon(): void {
     this.#close().catch(() => {});
   }
@@ -76,7 +80,7 @@ export class UploadSource {
 
   async #pull(): Promise<void> {
     this.#pieces ??= iteratorOf(this.#source as AsyncIterable<Uint8Array> | Iterable<Uint8Array>);
-    // The source may use the memory again.
+    // The last piece is copied before the next one is pulled, because the source may reuse its buffer.
     if (!this.#isRepeatable) this.#recent.add(this.#last);
     this.#last = { offset: this.#end, bytes: NO_BYTES };
     const next = await this.#pieces.next();
@@ -108,10 +112,10 @@ function pieceAt({ offset, bytes }: PlacedPiece, start: number): Uint8Array | un
   return bytes.subarray(start - offset, start - offset + PIECE_BYTES);
 }
 
-/** Copies of the last bytes of a stream, in blocks that are used again. */
+/** A ring buffer with copies of the most recent bytes of a stream. */
 class RecentBytes {
   readonly #blocks: Uint8Array[] = [];
-  /** The number of the first block. */
+  /** The position of `#blocks[0]` in the stream, counted in blocks. */
   #first = 0;
   #end = 0;
 

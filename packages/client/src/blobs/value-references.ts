@@ -4,7 +4,7 @@ import type { CallDriver } from "../calls/call-driver.ts";
 import { getKeyRequest } from "../calls/request-validation.ts";
 import type { WriteSession } from "../writes/write-session.ts";
 
-/** Keys as the nodes know them: with references in place of large values. */
+/** Reads and writes keys as the nodes store them, with blob references in place of large values. */
 export class ValueReferences {
   readonly #driver: CallDriver;
   readonly #session: WriteSession;
@@ -14,7 +14,7 @@ export class ValueReferences {
     this.#session = session;
   }
 
-  /** Sets a key to a blob once the cluster has it. Later writes to the key wait for that. */
+  /** Sets a key to a blob when the blob's upload has finished. This client's later writes to the key wait for that. */
   async set(
     { key, leaseId, ttlMs, expiresAt, keepLifetime = false }: LeaseBinding & { readonly key: string },
     blob: ValueBlob | Promise<ValueBlob>,

@@ -1,13 +1,14 @@
 /**
- * Opens streams of content on one node after another, and ends those on which nothing moves any more.
+ * Runs transfers, which are uploads and downloads of large values and backups. A transfer uses a stream to one node at
+ * a time, moves to another node after a failure, and ends when it makes no more progress.
  *
- * CV1  A transfer ends when no node has sent or taken anything for its deadline. The time in which the program itself is
- *      busy does not count.
+ * CV1  A transfer ends when no node has sent or taken anything for its deadline. The time in which the program itself
+ *      is busy does not count.
  * CV2  A node that is silent for `streamSilenceMs` is given up earlier, and another one continues.
- * CV3  When attempts have failed one after the other for the deadline, the last failure is that of the call. Content that is
- *      read is never read again, so it ends such a series.
- * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first continues at the node that has
- *      a part of it.
+ * CV3  When attempts have failed one after the other for the deadline, the last failure is that of the call. Progress
+ *      of a download ends such a series, because that content need not be read again.
+ * CV4  Each node is tried once before one is tried again, and then after a wait. An upload first continues at the node
+ *      that has a part of it.
  * CV5  A transfer that has ended holds no timer, even if the program never reads on.
  */
 import { AspenError, type ErrorCode, type TransferOptions, type TransportStream } from "@aspenjs/api";
@@ -31,10 +32,10 @@ export interface ValueStreamsOptions extends StreamOptions {
   readonly deadlineMsDefault: number;
 }
 
-/** Content of a large value, or a backup of the cluster. */
+/** A request to upload or download a large value, or to download a backup of the cluster. */
 type TransferRequest = BlobStreamRequest | { readonly kind: "backup"; readonly skipLostValues: boolean };
 
-/** Every node would answer the same. */
+/** These errors end a transfer, because every other node would answer the same. */
 const FINAL: ReadonlySet<ErrorCode> = new Set(["invalid_request", "value_too_large", "unauthorized", "forbidden"]);
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
@@ -62,7 +63,7 @@ export class ValueStreams {
     return transfer;
   }
 
-  /** Names an upload to the node, which knows it again after a lost connection. */
+  /** Returns a random id by which a node recognises an upload when the client resumes it after a lost connection. */
   newUploadId(): Uint8Array {
     return this.options.random.bytes(protocolLimits.uploadIdBytes);
   }
@@ -77,7 +78,7 @@ export class ValueStreams {
   }
 }
 
-/** The streams of one call, one after the other. */
+/** One upload or download. It has one stream at a time, and opens another after a failure. */
 export class Transfer {
   readonly #options: ValueStreamsOptions;
   readonly #deadlineMs: number;
@@ -85,19 +86,21 @@ export class Transfer {
   readonly #onProgress: ((movedBytes: number) => void) | undefined;
   readonly #onClosed: () => void;
   readonly #onAbort: () => void;
-  /** Reject the steps that wait for something else than the stream. */
+  /** The reject functions of the steps in `orInterrupted`, which aborting the stream would not end. */
   readonly #interrupts = new Set<(error: unknown) => void>();
   readonly #tried = new Set<string>();
   #endError: AspenError | undefined;
   #stream: TransportStream | undefined;
   #chunks: AsyncIterator<Uint8Array> | undefined;
-  /** Steps that wait for a node, and when one last did something. */
+  /** How many steps wait for a node at the moment. `#heardMs` is when a node last sent or accepted something. */
   #waiting = 0;
   #heardMs: number;
   #cancelTimer: () => void = () => {};
   #cancelBackOff: () => void = () => {};
   #movedBytes = 0;
-  /** Since when attempts fail (CV3). */
+  /**
+   * When the current series of failed attempts began. A series that lasts for the deadline fails the transfer (CV3).
+   */
   #failingSinceMs: number | undefined;
   #isReading = false;
   /** The endpoint of the last stream. The next stream uses it too if the transfer stays on that node. */
@@ -125,7 +128,7 @@ export class Transfer {
     this.#watch();
   }
 
-  /** Opens the stream on the best node that was not tried. @throws AspenError */
+  /** Opens a stream to the best node that this transfer has not tried yet. @throws AspenError */
   async open(request: TransferRequest): Promise<void> {
     const { endpoints, clock, gate } = this.#options;
     if (gate?.isOpen === false && this.#endError === undefined) {
@@ -144,11 +147,12 @@ export class Transfer {
     const stream = await this.#waitFor(this.orInterrupted(this.#openOn(endpoint, request)));
     this.#stream = stream;
     this.#chunks = stream[Symbol.asyncIterator]();
-    // A reader sends nothing. A stream counts until both directions have ended.
+    // A download sends nothing, so its writing side is closed now: a stream is released only when both directions have
+    // ended.
     if (this.#isReading) await this.endWriting();
   }
 
-  /** The next chunk of the node; `undefined` at the end. */
+  /** Returns the next chunk from the node, or `undefined` at the end of the stream. */
   async next(): Promise<Uint8Array | undefined> {
     const next = await this.#waitFor(this.#chunks?.next() ?? Promise.reject(this.#lostError()));
     return next.done === true ? undefined : next.value;
@@ -162,7 +166,10 @@ export class Transfer {
     return this.#waitFor(this.#stream?.end() ?? Promise.reject(this.#lostError()));
   }
 
-  /** The result of a step that the stream does not end, such as one of the program. @throws what `interrupt` is given */
+  /**
+   * Makes a step interruptible that aborting the stream would not end, such as a read from the program's source.
+   * @throws the error that `interrupt` is given
+   */
   orInterrupted<Value>(step: Promise<Value>): Promise<Value> {
     return new Promise((resolve, reject) => {
       this.#interrupts.add(reject);
@@ -181,14 +188,17 @@ export class Transfer {
     this.#onProgress?.(this.#movedBytes);
   }
 
-  /** The node has the content up to this byte. */
+  /** Notes that an upload resumes at this offset, because the node already has the bytes before it. */
   restart(start: number): void {
     if (start > this.#restartedAt) this.#failingSinceMs = undefined;
     this.#restartedAt = start;
     this.#movedBytes = start;
   }
 
-  /** Resolves when another node may be tried. @throws the error, if that would not help */
+  /**
+   * Handles a failed attempt, and resolves when the next one may begin.
+   * @throws the error, if retrying would not help
+   */
   async afterFailure(error: unknown, staysOnNode = false): Promise<void> {
     this.#drop(error instanceof AspenError ? error : new AspenError("shutting_down", "the client has failed"));
     if (this.#endError !== undefined) throw this.#endError;
@@ -211,7 +221,7 @@ export class Transfer {
     await this.#waitFor(this.orInterrupted(waited.promise), false);
   }
 
-  /** Ends all steps with this error. */
+  /** Fails the transfer: all its pending and later steps reject with this error. */
   end(error: AspenError): void {
     this.#endError ??= error;
     this.interrupt(error);
@@ -219,14 +229,17 @@ export class Transfer {
     this.#release();
   }
 
-  /** Call it in the end, however the transfer ended. A stream that has not ended is aborted. */
+  /**
+   * Releases the transfer, and aborts its stream if that is still open. The caller must call this however the transfer
+   * ended.
+   */
   close(): void {
-    // An error captures its stack, which is a noticeable part of a short transfer.
+    // The error is created only if it is needed, because capturing its stack is a noticeable part of a short transfer.
     if (this.#stream !== undefined) this.#drop(new AspenError("shutting_down", "the client needs no more"));
     this.#release();
   }
 
-  /** Call it when the node has sent or taken everything. */
+  /** Marks the stream as complete, so that `close` does not abort it. Call it when all content has been transferred. */
   finish(): void {
     this.#stream = undefined;
   }
@@ -235,7 +248,10 @@ export class Transfer {
     return this.#endError ?? new AspenError("unavailable", "the stream to the node was lost");
   }
 
-  /** (CV5) */
+  /**
+   * Cancels the timers and the abort listener, so that an ended transfer holds nothing even if the program stops
+   * reading (CV5).
+   */
   #release(): void {
     this.#cancelTimer();
     this.#cancelBackOff();

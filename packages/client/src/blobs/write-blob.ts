@@ -8,13 +8,14 @@ import type { Transfer, ValueStreams } from "./value-streams.ts";
 
 export interface WriteBlobOptions extends TransferOptions {
   readonly byteLength?: number;
-  /** The source is a directory as one stream. */
+  /** Whether the source is a directory, encoded as one stream of its index and its files. */
   readonly isDirectory?: boolean;
 }
 
 /**
- * Sends content to a node, which stores it on enough members. After a lost connection it continues where the node has the
- * content. Another node gets all of it again, as far as the source can be read again.
+ * Uploads content to a node, which stores it on enough members. After a lost connection, the upload resumes at the
+ * offset that the node has reached. If it has to move to another node, it starts over, provided that the source can be
+ * read again.
  */
 export async function writeBlob(
   streams: ValueStreams,
@@ -50,7 +51,7 @@ class Upload {
   readonly #hasher: BlobHasher | DirectoryHasher;
   #hashedBytes = 0;
   #hash: string | undefined;
-  /** A node has a part of the content. */
+  /** Whether any content has been sent to a node. */
   #isBegun = false;
   #attempts = 0;
 
@@ -72,8 +73,8 @@ class Upload {
     this.#attempts = 0;
     transfer.restart(position);
     const stored = storedBlob(transfer);
-    // A refusal of the node ends the sending at once, even while the source has nothing.
-    // Later, it would end the wait for the next attempt.
+    // A refusal by the node interrupts the sending at once, even while the source is blocked. After the sending has
+    // ended, the refusal must not interrupt any more, because it would then cut short the wait for the next attempt.
     let isSending = true;
     stored.catch((error: unknown) => isSending && transfer.interrupt(error));
     try {
@@ -95,7 +96,11 @@ class Upload {
     throw new AspenError("corrupt", "the node stored different content than was sent, or the source has changed");
   }
 
-  /** @returns whether the same node is to be tried again. @throws the error, if no attempt could succeed */
+  /**
+   * Decides how the upload continues after an error.
+   * @returns whether to resume at the same node
+   * @throws the error, if no attempt could succeed
+   */
   assertContinues(error: unknown): boolean {
     const { failure } = this.source;
     if (failure !== undefined) throw failure.error;
@@ -111,7 +116,7 @@ class Upload {
     return this.#transfer.orInterrupted(this.source.read(position));
   }
 
-  /** Bytes that are sent again were hashed before. */
+  /** Adds the piece to the hash, except for bytes that were hashed when an earlier attempt sent them. */
   #update(position: number, piece: Uint8Array): void {
     const added = piece.subarray(Math.max(0, this.#hashedBytes - position));
     this.#hasher.update(added);

@@ -59,11 +59,17 @@ export interface CallDriverOptions {
 
 export interface RunOptions extends CallOptions {
   readonly repeatability: Repeatability;
-  /** Calls of the client itself take no slot, because other calls wait for them. */
+  /**
+   * Whether the call bypasses the limit on concurrent calls. The client's own calls do, because other calls wait for
+   * them.
+   */
   readonly isInternal?: boolean;
-  /** The call is the last step of the start. It does not wait at the gate, and does not keep the process alive. */
+  /**
+   * Whether the call is the last step of a lazy client's start. Such a call does not wait for the start to end, and
+   * does not keep the process alive.
+   */
   readonly isStart?: boolean;
-  /** Default: `responsive`. */
+  /** Which nodes the call may try. The default, `responsive`, skips nodes that have recently stopped answering. */
   readonly candidates?: Candidates;
 }
 
@@ -76,7 +82,7 @@ export interface Route {
 interface EncodedRequest<Kind extends RequestKind> {
   readonly request: { readonly kind: Kind; readonly command?: WriteCommand };
   readonly body: Uint8Array;
-  /** It does not wait for the end of the turn of the event loop. */
+  /** Whether the transport sends the request at once, instead of at the end of the current turn of the event loop. */
   readonly isUrgent?: boolean;
 }
 
@@ -84,7 +90,7 @@ type SentOutcome<Answer> = { readonly kind: "answer"; readonly answer: Answer } 
 
 type AttemptOutcome<Answer> =
   | SentOutcome<Answer>
-  /** Nothing was sent, because it is not the turn of this large request. */
+  /** Nothing was sent, because the request is large and has to wait until other large requests have ended. */
   | { readonly kind: "mustWait"; readonly requestBytes: number };
 
 type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
@@ -105,9 +111,12 @@ export class CallDriver {
   readonly #deadlines: DeadlineTimer;
   readonly #largeRequests = new LargeRequests<PendingCall>(limits.largeRequestsBytesMax);
   readonly #members: MemberRefresh;
-  /** The requests that each peer has not answered. */
+  /** The total size of the unanswered requests to each peer. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
-  /** When the first request was sent that has ended without an answer since the node last gave one. */
+  /**
+   * Since when each node has been silent: the send time of the first request that timed out after the node's last
+   * answer.
+   */
   readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
   #isClosed = false;
   #failure: AspenError | undefined;
@@ -118,7 +127,7 @@ export class CallDriver {
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
   }
 
-  /** As in `ClientTransport`. */
+  /** Whether the node runs on this machine, so that a request costs little. */
   get isLocal(): boolean {
     return this.#options.transport.isLocal === true;
   }
@@ -132,7 +141,7 @@ export class CallDriver {
     return this.#hasLastBegunAlone && this.#calls.size === 0;
   }
 
-  /** Sends one request and resolves with its answer: all that most calls consist of. */
+  /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
   call<Request extends ClientRequest>(request: Request, options: CallOptions | undefined): Promise<AnswerOf<Request>> {
     const repeatability = operationOf(request.kind).retry;
     return this.run({ ...options, repeatability }, (call) => this.request(call, request.kind, () => request));
@@ -151,8 +160,9 @@ export class CallDriver {
   }
 
   /**
-   * Makes a call, and starts it when it has a slot. It calls either `resolve` or `reject`, once, and never throws.
-   * @param start must see to it that the call gets its answer or fails
+   * Creates a call, and starts it when the limit on concurrent calls allows. This method never throws, and the call
+   * ends with exactly one of `resolve` and `reject`.
+   * @param start must ensure that the call is eventually answered or fails
    */
   begin<Answer>(
     options: RunOptions,
@@ -164,7 +174,7 @@ export class CallDriver {
     try {
       if (this.#isClosed) throw this.#failure ?? new AspenError("shutting_down", "the client is closed");
       const { repeatability, candidates = "responsive" } = options;
-      // Programs without a compiler pass `null` too.
+      // A JavaScript caller may pass `null` for no signal.
       const signal = options.signal ?? undefined;
       const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
       if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
@@ -189,7 +199,8 @@ export class CallDriver {
       this.#deadlines.ensure(call.expiresAtMs);
       if (options.isInternal === true) startAfter(gate, call, start);
       else slot = this.#slots.take(() => startAfter(gate, call, start));
-      // A call that ended in `start` could not release its slot yet.
+      // If the call ended synchronously in `start`, `release` ran before `slot` was assigned, so the slot is released
+      // here.
       if (slot !== undefined && call.isEnded) this.#slots.release(slot);
     } catch (error) {
       if (made === undefined) reject(error);
@@ -217,7 +228,7 @@ export class CallDriver {
       for (let wait = call.order?.wait(); wait !== undefined; wait = call.order?.wait()) {
         await wait;
         call.assertPending();
-        // The earlier write has looked for the leader meanwhile.
+        // The endpoint is chosen again, because the earlier write that this call waited for may have found the leader.
         call.policy.beginRound();
         endpoint = this.#chooseFirst(call, routing);
       }
@@ -230,7 +241,7 @@ export class CallDriver {
       if (outcome.kind === "mustWait") {
         call.blockedBy = sharedCallOf(this.#largeRequests.running);
         await this.#largeRequests.wait(call, outcome.requestBytes);
-        // There may be another leader by now.
+        // The endpoint is chosen again, because the leader may have changed during the wait.
         endpoint = this.#chooseFirst(call, routing);
       } else {
         endpoint = await this.#nextEndpoint(call, endpoint, outcome);
@@ -248,7 +259,8 @@ export class CallDriver {
       if (outcome.kind === "open") return;
       if (outcome.kind === "ticketRefused") refusal ??= outcome.error;
       endpoint = await this.#nextEndpoint(call, endpoint, outcome);
-      // After a round without any node that accepts it, the ticket is probably older than a recovery of the cluster.
+      // Every node has been tried, and none accepted the ticket. Retrying would not help: the ticket was probably
+      // issued before a recovery of the cluster.
       if (refusal !== undefined && call.policy.tried.size === 0) throw refusal;
     }
   }
@@ -263,7 +275,8 @@ export class CallDriver {
 
   /** Ends all pending calls with this failure, or else with `shutting_down`. */
   failAll(failure?: AspenError): void {
-    // The latest calls first: the slots that they release must not start calls that are still waiting.
+    // The newest calls are failed first, so that a slot that a running call releases does not start a call that still
+    // waits.
     for (const call of this.#calls.values().toReversed()) {
       call.fail(failure ?? new AspenError("shutting_down", "the client was closed"));
     }
@@ -294,7 +307,9 @@ export class CallDriver {
     return nextMs;
   }
 
-  /** Not `async`, because each further promise shows in the time of a call. */
+  /**
+   * Makes one attempt at this endpoint. The method is not `async`, because each extra promise measurably slows a call.
+   */
   #attempt<Request extends ClientRequest>(
     call: PendingCall,
     endpoint: Endpoint,
@@ -307,7 +322,7 @@ export class CallDriver {
         connections.forget(connection);
         return { kind: "unreachable", error: new AspenError("unavailable", "the connection was lost") };
       }
-      // CD1: throws for a call that ended while the client connected.
+      // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
       const deadlineMs = call.remainingMs();
       const request = build();
       const body = encodeClientCall({ deadlineMs, request });
@@ -320,7 +335,7 @@ export class CallDriver {
     return open === undefined ? this.#connection(call, endpoint).then(sendOver) : sendOver(open);
   }
 
-  /** Where the first attempt of a write would go. `undefined` if the client has to connect first. */
+  /** Returns the connection for the first attempt of a write, or `undefined` if the client has to connect first. */
   routeOfWrite(call: PendingCall): Route | undefined {
     const endpoint = this.#choose(call);
     const connection = this.#options.connections.find(endpoint);
@@ -332,7 +347,9 @@ export class CallDriver {
     return requestBytes <= limits.smallRequestBytesMax || this.#largeRequests.take(call, requestBytes);
   }
 
-  /** Makes one attempt, which waits as long as the call allows, and notes what it shows about the node. */
+  /**
+   * Sends the request once, with a timeout from the retry policy, and records whether the node responded and who leads.
+   */
   async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
@@ -398,12 +415,16 @@ export class CallDriver {
     const earlierMs = this.#silentSinceMs.get(connection) ?? sentMs;
     const sinceMs = connections.hasAnsweredSince(connection, earlierMs) ? sentMs : Math.min(earlierMs, sentMs);
     this.#silentSinceMs.set(connection, sinceMs);
-    // A caller may abort before any node could have answered.
+    // An early abort by the caller does not show that the node is unresponsive, because no node could have answered so
+    // soon.
     if (call.signal?.aborted === true && clock.nowMs() - sinceMs < ABORTED_SILENCE_MS_MIN) return;
     endpoints.markUnresponsive(endpoint, clock.nowMs());
   }
 
-  /** Updates connections and the leader for all calls. */
+  /**
+   * Learns from a failed attempt for the benefit of all calls: forgets a broken connection, and follows a hint about
+   * the leader.
+   */
   async #learnFrom(call: PendingCall, connection: NodeConnection, error: AspenError): Promise<void> {
     const { endpoints, connections } = this.#options;
     if (error.code === "unauthorized") connections.forget(connection);
@@ -483,7 +504,7 @@ function startAfter<Answer>(
   });
 }
 
-/** What a call that waits for others reports about them at its deadline. */
+/** Exposes the errors of the given calls, so that a call that times out while waiting for them can say why. */
 function sharedCallOf(calls: readonly PendingCall[]): SharedCall {
   return {
     lastError: () => calls.find(({ policy }) => policy.lastError !== undefined)?.policy.lastError,

@@ -15,7 +15,10 @@ export interface Slot {
 export class CallSlots {
   readonly #inFlightMax: number;
   readonly #queuedMax: number;
-  /** Slots in order. Those that were released while they waited stay until their turn, or until too many accumulate. */
+  /**
+   * The waiting slots in order. A slot that is released while it waits stays here until it reaches the head, or until
+   * `#compact`.
+   */
   #queue: Slot[] = [];
   #head = 0;
   #running = 0;
@@ -67,7 +70,10 @@ export class CallSlots {
     if (!this.#isStarting) this.#compact();
   }
 
-  /** A call that ends while it starts releases its slot in `start`. The loop continues, so the stack does not grow. */
+  /**
+   * Starts waiting calls while there is room. A call that ends synchronously re-enters this method through `release`.
+   * The nested invocation returns at once and the outer loop continues, so that the stack does not grow.
+   */
   #startNext(): void {
     if (this.#isStarting) return;
     this.#isStarting = true;
@@ -83,7 +89,10 @@ export class CallSlots {
     this.#isStarting = false;
   }
 
-  /** Takes constant time per slot on average, because it removes at least half of the queue. */
+  /**
+   * Drops used and released slots from the queue. The amortised cost is constant, because at least half of the queue is
+   * removed.
+   */
   #compact(): void {
     if (this.#queue.length <= 2 * (this.#waiting + this.#inFlightMax)) return;
     this.#queue = this.#queue.slice(this.#head).filter((slot) => slot.state === "waiting");

@@ -1,4 +1,7 @@
-/** Checks the types of the arguments of every call besides those of keys, for programs without a compiler. */
+/**
+ * Checks at run time the argument types of all calls except those of the key-value store, for callers without
+ * TypeScript.
+ */
 import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/api";
 import { argumentChecks, limitArguments } from "@aspenjs/api/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
@@ -10,17 +13,17 @@ const { is, signature, request, requestSignature, callOptions, source, topics, R
 const { CONDITION, HISTORY, NO_LIFETIME, PAGING, SELECTION } = topics;
 
 type Signature = ((...given: unknown[]) => void) & { readonly parameterCount?: number };
-/** A signature for each method, so that a new method does not compile without one. */
+/** Maps each method to the check of its arguments, so that a new method does not compile without a check. */
 type Signatures<Target> = Readonly<Record<keyof Target, Signature>>;
 type AsyncMethod = (...given: unknown[]) => Promise<unknown>;
 
-/** The methods of the target, which reject when their arguments are wrong. */
+/** Wraps the methods of the target, so that each rejects when its arguments are wrong. */
 function checked<Target extends object>(target: Target, signatures: Signatures<Target>): Target {
   const methods = Object.entries<Signature>(signatures).map(([name, assertArguments]): [string, AsyncMethod] => [
     name,
     async (...given) => {
       assertArguments(...given);
-      // Options that are `null` get their defaults.
+      // `null` is passed on as `undefined`, so that default parameters apply.
       return (target as Record<string, AsyncMethod>)[name]?.(...given.map((argument) => argument ?? undefined));
     },
   ]);
@@ -45,7 +48,10 @@ const page = is.optional(request({ prefix: text, after: text, limit: amount }, S
 
 const onlyOptions = (method: string): Signature => signature(`${method}({ deadlineMs: 5_000 })`, { options });
 
-/** An ignored restriction would give a ticket more rights than its issuer meant. */
+/**
+ * Unknown options with these names are refused, because ignoring them would give a ticket more rights than its issuer
+ * meant.
+ */
 const RIGHTS = {
   names: /^(?:access|readonly|role|permissions?|grants?|scopes?)$/,
   reason: "it would not limit the ticket",

@@ -2,7 +2,10 @@ import { AspenError, type WriteCommand } from "@aspenjs/api";
 import { writeLevelOf, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import type { NodeConnection } from "../connections/node-connections.ts";
 
-/** A node of an earlier release takes a newer write for a malformed request. This says what to do instead. */
+/**
+ * Explains an `invalid_request` from a node that is too old for the write. Such a node reports a newer kind of write as
+ * malformed, so this returns an error that says to upgrade it. Any other error is returned unchanged.
+ */
 export async function explainRefusal(
   error: AspenError,
   command: WriteCommand | undefined,

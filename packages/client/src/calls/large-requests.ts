@@ -1,6 +1,6 @@
 /**
- * Lets calls with large requests take turns. Sending them at the same time would not be faster, and a node would have to
- * hold all of them in memory. Keeps the invariants CG1 and CG2 of SPEC.md.
+ * Limits the total size of the large requests in flight (CG1 in SPEC.md), and lets the others wait in the order of
+ * their calls (CG2). Sending all at once would not be faster, and the node would have to hold all of them in memory.
  */
 interface WaitingCall {
   readonly bytes: number;
@@ -21,7 +21,7 @@ export class LargeRequests<Call> {
     return [...this.#running.keys()];
   }
 
-  /** Whether the call has its turn now. If not, `wait` resolves when it has. */
+  /** Admits the call if there is room, and returns whether it may send now. If not, the caller uses `wait`. */
   take(call: Call, bytes: number): boolean {
     if (this.#running.has(call)) return true;
     if (this.#waiting.size > 0 || !this.#hasRoom(bytes)) return false;
@@ -29,14 +29,14 @@ export class LargeRequests<Call> {
     return true;
   }
 
-  /** Never resolves when the call ends before. */
+  /** Resolves when the call may send its request. The promise never settles if the call ends first. */
   wait(call: Call, bytes: number): Promise<void> {
     return new Promise((resolve) => this.#waiting.set(call, { bytes, start: resolve }));
   }
 
-  /** The call has ended, with or without a turn. */
+  /** Forgets a call that has ended, whether it was running or waiting, and admits the next calls that fit. */
   release(call: Call): void {
-    // Calls wait only while others run, and most calls are small.
+    // This is the fast path for small calls: if no large request runs, none waits either.
     if (this.#running.size === 0) return;
     this.#waiting.delete(call);
     this.#runningBytes -= this.#running.get(call) ?? 0;

@@ -15,7 +15,7 @@ import type { CallDriver } from "./call-driver.ts";
 /** The reads of a store that take the option `fallback`. */
 export type ReadRequest = RequestByKind["get" | "getMulti" | "scan" | "getLease" | "listLeases"];
 
-/** How a read ends when no leader could serve it. */
+/** The error codes with which a read ends when no leader could serve it. */
 const WITHOUT_LEADER: ReadonlySet<ErrorCode> = new Set(["unavailable", "timeout", "not_leader"]);
 
 export function readWithFallback<Request extends ReadRequest>(
@@ -32,7 +32,7 @@ export function readWithFallback<Request extends ReadRequest>(
         driver.request(part, request.kind, () => request),
       );
     } catch (error) {
-      // An abort of the caller and the end of the client end both halves.
+      // There is no fallback if the whole call has ended, because the caller aborted it or the client was closed.
       call.assertPending();
       if (!(error instanceof AspenError) || !WITHOUT_LEADER.has(error.code)) throw error;
     }

@@ -25,17 +25,21 @@ export class MemberRefresh {
     this.#learn = learn;
   }
 
-  /** A deploy may replace all other members before the node that this client uses, and then that one. */
+  /**
+   * Refreshes the list of members periodically while the client makes calls. Otherwise a deploy could replace all other
+   * members and then the node in use, and the client would know no live address.
+   */
   follow(connection: NodeConnection, nowMs: number): void {
     if (nowMs < (this.#dueMs ??= nowMs + limits.membersPeriodMs)) return;
     const { endpoints, connections } = this.#parts;
     this.#dueMs = nowMs + limits.membersPeriodMs;
-    // A client inside a node always has that one, and one of many stays connected to all.
+    // No refresh is needed by a client that is tied to one node, or by one that stays connected to all members because
+    // the cluster has many clients.
     if (endpoints.isPinned || endpoints.hasNearest || connections.isOneOfMany) return;
     void this.refresh(connection);
   }
 
-  /** All calls share one request per node. */
+  /** Asks a node for the members. Concurrent callers share one request per node. */
   refresh(connection: NodeConnection): Promise<void> {
     const pending = this.#pending.get(connection.nodeId);
     if (pending !== undefined) return pending;

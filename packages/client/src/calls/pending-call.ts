@@ -15,15 +15,15 @@ const LEADERLESS: ReadonlySet<ErrorCode> = new Set(["unavailable", "not_leader",
 
 /** Work that several calls wait for, such as opening a session. */
 export interface SharedCall {
-  /** The error of its latest attempt, if one has failed. */
+  /** Returns the error of the shared work's latest attempt, if an attempt has failed. */
   lastError(): AspenError | undefined;
-  /** Why a node last refused it. */
+  /** Returns the error with which a node last refused the shared work. */
   lastRefusal(): AspenError | undefined;
 }
 
 /** Keeps the attempts of a write behind those of earlier writes. */
 export interface AttemptOrder {
-  /** `undefined` if the next attempt may start. Otherwise ask again when the promise has resolved. */
+  /** Returns `undefined` if the next attempt may start now. Otherwise the caller awaits the promise and asks again. */
   wait(): Promise<void> | undefined;
   onSent?(requestBytes: number): void;
 }
@@ -34,23 +34,26 @@ export interface PendingCallOptions<Answer> {
   readonly signal: AbortSignal | undefined;
   readonly repeatability: Repeatability;
   readonly candidates: Candidates;
-  /** Why no node can answer, if that is known. */
+  /**
+   * Returns why no node can answer at the moment, if that is known. The reason is added to the call's timeout error.
+   */
   readonly obstacle: (() => AspenError | undefined) | undefined;
   readonly resolve: (answer: Answer) => void;
   readonly reject: (error: unknown) => void;
 }
 
-/** @throws AspenError `invalid_request` */
+/** Returns the validated deadline of a call, or the default. @throws AspenError `invalid_request` */
 export function deadlineOf(options: CallOptions | undefined, deadlineMsDefault: number): number {
   const deadlineMs = options?.deadlineMs ?? deadlineMsDefault;
   if (deadlineMs > 0 && deadlineMs <= limits.deadlineMsMax) return Math.ceil(deadlineMs);
   throw new AspenError("invalid_request", `a deadline is more than 0 and at most ${limits.deadlineMsMax} ms`, {
-    // Without a compiler, a caller can pass any text, such as a secret.
+    // The value is converted to a number, because a JavaScript caller could pass any text, and a secret must not reach
+    // the error.
     details: { deadlineMs: Number(deadlineMs), max: limits.deadlineMsMax },
   });
 }
 
-/** For the message of an error at a deadline: how the last attempt ended, and why a node refused an earlier one. */
+/** Returns the end of a timeout's message: how the last attempt ended, and why a node refused an earlier attempt. */
 export function reasonText(lastError: AspenError | undefined, lastRefusal: AspenError | undefined): string {
   if (namesMissingVoters(lastRefusal) && lastError?.code === "unavailable") return `; ${lastRefusal?.message}`;
   const last = lastError === undefined ? "" : `; the last attempt ended with ${lastError.code}: ${lastError.message}`;
@@ -67,7 +70,7 @@ export class PendingCall<Answer = never> {
   /** Runs when the call ends, before its promise settles. */
   onEnd: (() => void) | undefined;
   order: AttemptOrder | undefined;
-  /** The values of a scan may be views of its answer. */
+  /** Whether the values that a scan returns may be views into the response buffer, instead of copies. */
   sharesBytes = false;
   readonly expiresAtMs: number;
   readonly #options: PendingCallOptions<Answer>;
@@ -101,7 +104,10 @@ export class PendingCall<Answer = never> {
     return Math.max(1, Math.ceil(remainingMs));
   }
 
-  /** Stops the work for a call that has ended. The error goes nowhere: the promise of the call has settled. */
+  /**
+   * Throws if the call has ended, to stop further work on it. The program never sees this error, because the call's
+   * promise has already settled.
+   */
   assertPending(): void {
     if (this.#end === undefined) return;
     throw this.#end === "answered" ? new AspenError("internal", "the call has been answered") : this.#end;
@@ -112,13 +118,13 @@ export class PendingCall<Answer = never> {
     if (this.#finish("answered")) this.#options.resolve(answer);
   }
 
-  /** An error that is no AspenError is a bug. The caller gets it as it is. */
+  /** Ends the call with an error. An error that is not an `AspenError` is a bug, and reaches the caller unchanged. */
   fail(error: unknown): void {
     const end = error instanceof AspenError ? error : new AspenError("internal", "the client failed", { cause: error });
     if (this.#finish(end)) this.#options.reject(error);
   }
 
-  /** The deadline has passed. */
+  /** Fails the call because its deadline has passed, unless it has already ended. */
   expire(): void {
     if (!this.isEnded) this.fail(this.#timeoutError());
   }

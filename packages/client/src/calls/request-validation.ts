@@ -59,16 +59,19 @@ const SECRET_NAME = /^[0-9a-f]{32}$/;
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {
   readonly access: TicketAccess;
-  /** The bearer reaches only keys that start with one of these. Every key when empty or left out. */
+  /**
+   * The ticket gives access only to keys that start with one of these prefixes. If there are none, it gives access to
+   * all keys.
+   */
   readonly keyPrefixes?: readonly string[];
-  /** The ticket does not expire if this is left out. */
+  /** The lifetime of the ticket. Without it, the ticket does not expire. */
   readonly ttlMs?: number;
 }
 
 /** Which step of replacing the cluster secret to take. */
 export interface RotateSecretOptions {
   readonly step: RotationStep;
-  /** The secret to replace: `current` in the last answer. Left out for `look`. */
+  /** The name of the secret to replace, which is `current` in the previous answer. The step `look` takes no name. */
   readonly secretName?: string;
 }
 

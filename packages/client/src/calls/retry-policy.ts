@@ -1,6 +1,7 @@
 /**
- * Decides what a call does after a failed attempt: give up, or send the request again, where and after which wait. The
- * decision depends only on the earlier attempts of the call.
+ * Decides what a call does after a failed attempt: give up, or send the request again, and if so where and after which
+ * wait. The decision depends only on the earlier attempts of the call. Attempts come in rounds: a round tries each
+ * endpoint once, and the call backs off before the next round.
  *
  * CR1  A request is repeated only when that is harmless, or when the failure proves that the request had no effect.
  * CR2  The client follows hints about the leader at once, but only `leaderHintsMax` in a row. Nodes that name each other
@@ -29,7 +30,7 @@ export type AttemptFailure =
   | {
       readonly kind: "failed";
       readonly error: AspenError;
-      /** The request failed because of a fault of this node alone, such as a damaged row. */
+      /** Whether the failure is specific to this node, such as a damaged row, so that another node may succeed. */
       readonly mayAskAnother?: boolean;
     };
 
@@ -39,7 +40,7 @@ export type RetryDecision =
   | { readonly kind: "followHint"; readonly leader: NodeId }
   /** Send the request to another endpoint at once. */
   | { readonly kind: "tryNext" }
-  /** Send a hello and the request to the same endpoint at once. */
+  /** Present the ticket again in a `hello` request, then repeat the request at the same endpoint without waiting. */
   | { readonly kind: "repeatHello" }
   /** Wait for `nextBackOffMs` before the next attempt. */
   | { readonly kind: "backOff" };
@@ -55,17 +56,17 @@ export interface EndpointStatus {
 const TRY_NEXT: RetryDecision = { kind: "tryNext" };
 const BACK_OFF: RetryDecision = { kind: "backOff" };
 
-/** Codes that say nothing about how far the request got. */
+/** After an error with one of these codes, the request may or may not have taken effect. */
 const EFFECT_UNKNOWN: ReadonlySet<ErrorCode> = new Set(["internal", "corrupt", "disk_full"]);
 
-/** Codes that say that no node could be asked, and not why one refused. */
+/** These codes mean that no node could handle the request at the moment, not that a node refused it for a reason. */
 const NO_REFUSAL: ReadonlySet<ErrorCode> = new Set(["unavailable", "timeout", "not_leader", "shutting_down"]);
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
 export class RetryPolicy {
   readonly repeatability: Repeatability;
-  /** Most calls need one attempt, and no set of their own. */
+  /** The endpoints tried in this round. The set is created lazily, because most calls need only one attempt. */
   #tried: Set<string> | undefined;
   #hintsFollowed = 0;
   #backOffs = 0;
@@ -74,7 +75,10 @@ export class RetryPolicy {
   #isInFlight = false;
   #isInDoubt = false;
   #hasRepeatedHello = false;
-  /** Whether a node of the cluster failed in this round. Others may still wait to join. */
+  /**
+   * Whether a failure in this round came from a member of the cluster. If so, a `not_initialized` from another node is
+   * not final, because that node may still be waiting to join.
+   */
   #hasMember = false;
   /** Whether each failure of this round came from a node that does not belong to the cluster. */
   #areAllOutside = true;
@@ -102,7 +106,10 @@ export class RetryPolicy {
     return this.#lastRefusal;
   }
 
-  /** Whether attempts have failed, but none by silence: a node that was silent may be named as the leader again. */
+  /**
+   * Whether attempts have failed, but none by a timeout. Such a call has been sent on to another node. After a timeout,
+   * by contrast, other nodes may name the silent node as the leader again.
+   */
   get isRedirected(): boolean {
     return this.#lastError !== undefined && this.#timeouts === 0;
   }
@@ -116,7 +123,7 @@ export class RetryPolicy {
     this.#requestBytes = requestBytes;
   }
 
-  /** If the call sends another request, the node that has answered is a candidate again. */
+  /** Notes an answer, and begins a new round, so that a further request of this call may go to the same node. */
   onAnswered(): void {
     this.#isInFlight = false;
     this.beginRound();
@@ -136,7 +143,10 @@ export class RetryPolicy {
     return Math.min(remainingMs, patienceMs * 2 ** this.#timeouts);
   }
 
-  /** Longer for large requests, because each attempt sends the whole request. */
+  /**
+   * Returns the wait before the next attempt. It is longer for large requests, because each attempt sends the whole
+   * request.
+   */
   nextBackOffMs(random: Random): number {
     const largeBytes = Math.max(0, this.#requestBytes - limits.smallRequestBytesMax);
     const delayMs = backOffMs(this.#backOffs, random) + Math.ceil((largeBytes * 1_000) / limits.nodeBytesPerSecondMin);
@@ -145,7 +155,10 @@ export class RetryPolicy {
     return delayMs;
   }
 
-  /** @param nodeId the node at the endpoint, if it is known */
+  /**
+   * Records a failed attempt, and decides what the call does next.
+   * @param nodeId the node at the endpoint, if it is known
+   */
   decide(
     endpoint: Endpoint,
     nodeId: NodeId | undefined,
@@ -178,7 +191,10 @@ export class RetryPolicy {
     }
   }
 
-  /** CR4 */
+  /**
+   * Marks the error's outcome as unknown if an earlier attempt may have taken effect, although the last one did not
+   * (CR4).
+   */
   #withOutcome(error: AspenError): AspenError {
     if (!this.#isInDoubt || !provesNoEffect(error)) return error;
     const { code, message, retryable, details } = error;
@@ -220,7 +236,7 @@ export class RetryPolicy {
     return this.#tryNext(endpoint, error, status);
   }
 
-  /** CR5 */
+  /** After a fault that is specific to one node, tries every other node before the call fails (CR5). */
   #askAnother(endpoint: Endpoint, error: AspenError, status: EndpointStatus): RetryDecision {
     this.#isInFlight = false;
     if (!provesNoEffect(error)) this.#isInDoubt = true;
@@ -246,7 +262,10 @@ export class RetryPolicy {
     return BACK_OFF;
   }
 
-  /** CR3, CR6, CR7. After the last endpoint of a round, the call waits and begins another round. */
+  /**
+   * Tries the next endpoint of the round without waiting (CR3). After the last one, the call gives up if no node
+   * belonged to the cluster (CR6) or accepted the ticket (CR7). Otherwise it backs off and begins another round.
+   */
   #tryNext(endpoint: Endpoint, error: AspenError, status: EndpointStatus): RetryDecision {
     this.#noteTried(endpoint);
     if (status.hasUntried(this.tried)) return TRY_NEXT;
@@ -271,7 +290,10 @@ export function isOutsideCluster(error: AspenError): boolean {
   return deniesMembership(error) || isOfOtherCluster(error);
 }
 
-/** Such an answer explains the failed attempts at the other nodes. */
+/**
+ * Whether the error lists the voters that a node cannot reach. Such an error also explains why attempts at other nodes
+ * failed.
+ */
 export function namesMissingVoters(error: AspenError | undefined): boolean {
   return error?.details["missingVoters"] !== undefined;
 }
@@ -287,7 +309,10 @@ export function backOffMs(waitsBefore: number, random: Random): number {
   return baseMs + random.below(baseMs + 1);
 }
 
-/** SPEC.md of the protocol, section 2: after these errors nothing was proposed. */
+/**
+ * Whether the error proves that the request was not proposed to Raft, and so had no effect (the protocol's SPEC.md,
+ * section 2).
+ */
 function provesNoEffect({ code, details }: AspenError): boolean {
   if (details["outcome"] === "not_applied") return true;
   if (code === "not_leader" || code === "not_initialized") return true;

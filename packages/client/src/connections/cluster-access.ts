@@ -19,7 +19,9 @@ interface ReadTicket {
   readonly bytes: Uint8Array;
 }
 
-/** What a client takes from its ticket. A client that starts at its first use gets the ticket only then. */
+/**
+ * Holds a client's ticket, and the endpoints that come from it. A lazy client supplies the ticket only when it starts.
+ */
 export class ClusterAccess {
   readonly endpoints: EndpointSelector;
   readonly #options: ClusterAccessOptions;
@@ -39,7 +41,10 @@ export class ClusterAccess {
     return this.#current().ticket;
   }
 
-  /** @throws AspenError if the text is not a client ticket, or has no address that the transport can dial */
+  /**
+   * Adopts a ticket and its addresses.
+   * @throws AspenError if the text is not a client ticket, or has no address that the transport can dial
+   */
   use(text: TicketText, nearest: string | undefined): void {
     const { transport, endpoint } = this.#options;
     const read = readTicket(typeof text === "string" ? text : text());
@@ -55,7 +60,10 @@ export class ClusterAccess {
     return typeof text === "string" ? bytes : readTicket(text()).bytes;
   }
 
-  /** A renewed ticket may name the nodes that have replaced all known ones. */
+  /**
+   * Takes the addresses from the current ticket, because a renewed ticket may name nodes that have replaced all known
+   * ones.
+   */
   learnAddresses(): void {
     const { text, ticket } = this.#current();
     if (typeof text === "string" || this.endpoints.isPinned || this.endpoints.hasNearest) return;
@@ -69,18 +77,21 @@ export class ClusterAccess {
   }
 }
 
-/** Reports show an address without the token of its relay, which the ticket has. */
+/**
+ * Adds the relay's access token from the ticket to an endpoint. Users copy endpoints from reports, which omit the
+ * token.
+ */
 function withTokenOf(known: readonly string[], endpoint: string): string {
   const relay = irohRelaysOf(known).find((each) => endpoint.startsWith(`${withoutToken(each)}/p2p/`));
   return relay === undefined ? endpoint : endpoint.replace(withoutToken(relay), relay);
 }
 
-/** @throws AspenError if no address is left */
+/** Returns the addresses that the transport can dial. @throws AspenError if there is none */
 function dialableAmong(addresses: readonly string[], transport: ClientTransport): readonly string[] {
   const refusals = addresses.map((address) => transport.refusalOf?.(address));
   const dialable = addresses.filter((_, position) => refusals[position] === undefined);
   if (dialable.length > 0) return dialable;
-  // A WebSocket that lacks only TLS is nearer to the remedy than an address of another kind.
+  // The refusal of a WebSocket address that only lacks TLS is preferred, because it is the easiest for the user to fix.
   const refusal = refusals.find((error) => error?.details["url"] !== undefined) ?? refusals[0];
   throw refusal ?? new AspenError("invalid_request", "the ticket names no address");
 }

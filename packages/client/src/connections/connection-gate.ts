@@ -1,15 +1,16 @@
 import type { SharedCall } from "../calls/pending-call.ts";
 
 /**
- * What calls and streams need to know in a client that starts at its first use. Other clients have no gate. As a `SharedCall`, it
- * tells why the start takes long.
+ * Makes the calls and streams of a lazy client wait until the client has started. Other clients have no gate. Its
+ * `SharedCall` methods say why the start takes long.
  */
 export interface ConnectionGate extends SharedCall {
   /** Whether the client has its ticket and its transport. */
   readonly isOpen: boolean;
   /**
-   * Starts the client unless that is under way. Calls back, in the order of these calls, when the start has ended in any way.
-   * If it has failed, all calls and streams have ended with its error by then.
+   * Starts the client unless a start is under way, and calls `resume` when the start has succeeded or failed. Callbacks
+   * run in the order in which they were added. After a failure, all calls and streams have already ended with its
+   * error.
    * @returns a function that removes the callback
    */
   wait(resume: () => void): () => void;
@@ -18,7 +19,7 @@ export interface ConnectionGate extends SharedCall {
   endWork(): void;
 }
 
-/** Resolves when the start has ended in any way. */
+/** Starts a lazy client if necessary, and resolves when the start has succeeded or failed. */
 export function startEnded(gate: ConnectionGate): Promise<void> {
   return new Promise((resolve) => void gate.wait(resolve));
 }

@@ -1,14 +1,23 @@
 /**
- * CC5  One of many clients waits longer for an answer, and longer between two attempts. After a failover thousands of them
- *      wait for the same node, and each repeated request would make the queue longer. A call with little time left waits less.
+ * Slows the retries of a client whose cluster has many clients.
+ *
+ * CC5  Such a client waits longer for an answer, and longer between two attempts. After a failover thousands of clients
+ *      wait for the same node, and each repeated request would make its queue longer. A call with little time left
+ *      waits less.
  */
 import type { Random } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 
-/** A call has time for this many attempts or waits of a crowd. */
+/**
+ * One attempt or back-off may use the call's remaining time divided by this number, so that time is left for another.
+ */
 const SHARES = 2;
 
-/** @param isRedirected the call has followed a change of leader. It keeps no time for another, since the queue is longest now */
+/**
+ * Returns how long an attempt waits for its answer when the cluster has many clients.
+ * @param isRedirected whether the call has followed a change of leader. It then uses all its remaining time, because
+ * the new leader's queue is longest now
+ */
 export function crowdPatienceMs(remainingMs: number, isRedirected: boolean): number {
   return Math.ceil(Math.min(limits.crowdAttemptMs, isRedirected ? remainingMs : remainingMs / SHARES));
 }

@@ -1,18 +1,19 @@
 /**
- * Chooses the endpoint for the next attempt of a call, from the addresses in the ticket, the members that nodes named, and
- * the results of earlier attempts. It does no I/O: time and random numbers are parameters.
+ * Chooses the endpoint for the next attempt of a call, from the addresses in the ticket, the members that nodes named,
+ * and the results of earlier attempts. It does no I/O: time and random numbers are parameters.
  *
  * CE1  A call is offered every endpoint once before it is offered one again.
- * CE2  The order is: the leader, nodes with an open connection, other nodes in random order, and last the endpoints that
- *      could not be reached a moment ago.
- * CE3  An unresponsive node is skipped for a while, as long as there is another one. Reads that any node can answer alone
- *      may still be sent to it, because it may have been waiting for the leader when it did not respond.
+ * CE2  The order is: the leader, nodes with an open connection, other nodes in random order, and last the endpoints
+ *      that could not be reached a moment ago.
+ * CE3  An unresponsive node is skipped for a while, as long as there is another one. Reads that any node can answer
+ *      alone may still be sent to it, because it may have been waiting for the leader when it did not respond.
  * CE4  With a pinned address there is one endpoint; members that nodes name are ignored.
- * CE5  What any node can answer goes to the node at the nearest address first, if there is one and it responds.
- * CE6  Copies of documents become equal only soon after a change. Requests about entries therefore go to the node that
- *      answered the last one, as long as it responds: a client reads what it has written.
- * CE7  Only the leader can serve writes. When it has no room for this client, it is the only endpoint for a while, so that a
- *      call ends with its refusal, and does not follow the hints of other nodes until the deadline.
+ * CE5  A request that any node can answer goes to the node at the nearest address first, if there is one and it
+ *      responds.
+ * CE6  The replicas of a document converge only shortly after a change. Requests about entries therefore go to the node
+ *      that answered the last one, as long as it responds: a client reads what it has written.
+ * CE7  Only the leader can serve writes. When it has no room for this client, it is the only endpoint for a while, so
+ *      that a call ends with its refusal, and does not follow the hints of other nodes until the deadline.
  * CE8  An endpoint has only addresses that the transport can dial. A member without one can still answer at an address
  *      from the ticket.
  */
@@ -38,11 +39,13 @@ export type Candidates = "responsive" | "all";
 
 export interface EndpointSelectorOptions {
   readonly addresses: readonly string[];
-  /** One of `addresses` (CE5). */
+  /** One of `addresses`. Its node is asked first for requests that any node can answer (CE5). */
   readonly nearest?: string | undefined;
   readonly isPinned: boolean;
   readonly random: Random;
-  /** Asked about the addresses of members (CE8). By default, all can be dialed. */
+  /**
+   * Filters the addresses of members, so that endpoints have only dialable ones (CE8). By default, all can be dialed.
+   */
   readonly canDial?: (address: string) => boolean;
 }
 
@@ -54,7 +57,7 @@ export class EndpointSelector {
   #addresses: readonly string[] = [];
   #seeds: readonly Endpoint[] = [];
   #nearestSeed: Endpoint | undefined;
-  /** The node that answered last at the address of a seed. */
+  /** For each seed (an address from the ticket), the node that last answered there. */
   readonly #seedNodes = new Map<string, NodeId>();
   readonly #coolDowns = new Map<string, CoolDown>();
   /** Until when a node that is connected but does not respond is skipped. */
@@ -72,12 +75,15 @@ export class EndpointSelector {
     this.learnSeeds(addresses, nearest);
   }
 
-  /** Replaces the addresses from the ticket. @param nearest one of them (CE5) */
+  /**
+   * Replaces the seeds, which are the addresses from the ticket.
+   * @param nearest the address that is asked first for requests that any node can answer (CE5)
+   */
   learnSeeds(addresses: readonly string[], nearest?: string): void {
     if (addresses.length === 0) return;
     this.#addresses = addresses;
     const seeds = [...new Set(addresses)].map((address) => ({ key: address, node: undefined, addresses: [address] }));
-    // On Node.js, WebSockets and QUIC need libp2p, which is slow to load.
+    // WebSocket and QUIC addresses are tried last, because on Node.js they need libp2p, which is slow to load.
     const rank = ({ key }: Endpoint): number => Number(isWebSocketAddress(key) || key.includes("/quic-v1"));
     this.#seeds = shuffled(seeds, this.#random).toSorted((left, right) => rank(left) - rank(right));
     this.#nearestSeed = seeds.find(({ key }) => key === nearest);
@@ -95,7 +101,7 @@ export class EndpointSelector {
     return [...this.#nodes.values()];
   }
 
-  /** @param members all members, as a node named them. An empty list is ignored. */
+  /** Replaces the known members. @param members all members, as a node named them. An empty list is ignored. */
   learnNodes(members: readonly NodeRecord[]): void {
     if (this.isPinned || members.length === 0) return;
     const records = members.map((member) => ({ ...member, addresses: member.addresses.filter(this.#canDial) }));
@@ -115,12 +121,12 @@ export class EndpointSelector {
     this.#leader = leader;
   }
 
-  /** The node is not the leader, or cannot be reached. */
+  /** Stops treating this node as the leader, because it has denied leading or cannot be reached. */
   forgetLeader(nodeId: NodeId | undefined): void {
     if (this.#leader === nodeId) this.#leader = undefined;
   }
 
-  /** A connection to the endpoint is open, and this node answered. */
+  /** Records that a connection to the endpoint is open, and which node answered there. */
   markConnected(endpoint: Endpoint, nodeId: NodeId): void {
     this.#coolDowns.delete(endpoint.key);
     this.#coolDowns.delete(keyOfNode(nodeId));
@@ -137,7 +143,10 @@ export class EndpointSelector {
     this.forgetLeader(nodeId);
   }
 
-  /** No node answered at the endpoint, or not the expected one. */
+  /**
+   * Records that the expected node did not answer at the endpoint. Other endpoints are preferred for an exponentially
+   * growing time.
+   */
   markUnreachable(endpoint: Endpoint, nowMs: number): void {
     const failureCount = (this.#coolDowns.get(endpoint.key)?.failureCount ?? 0) + 1;
     const delayMs = Math.min(limits.coolDownMsMax, limits.coolDownMsMin * 2 ** Math.min(failureCount - 1, 16));
@@ -145,13 +154,18 @@ export class EndpointSelector {
     if (endpoint.node !== undefined) this.forgetLeader(endpoint.node.nodeId);
   }
 
-  /** The node has reached its limit of clients (CE7). */
+  /**
+   * Records that the node has reached its limit of clients. If it is the leader, it becomes the only endpoint for a
+   * while, so that calls fail with its refusal instead of following hints back to it (CE7).
+   */
   markFull(endpoint: Endpoint, nowMs: number): void {
     if (this.#leader === undefined || this.nodeIdOf(endpoint) !== this.#leader) return;
     this.#fullLeader = { endpoint, untilMs: nowMs + limits.fullLeaderMs };
   }
 
-  /** The node is connected but does not respond. Other nodes may still name it as the leader. */
+  /**
+   * Skips a node for a while that is connected but does not respond, even if other nodes still name it as the leader.
+   */
   markUnresponsive(endpoint: Endpoint, nowMs: number): void {
     const nodeId = this.nodeIdOf(endpoint);
     const key = nodeId === undefined ? endpoint.key : keyOfNode(nodeId);
@@ -164,12 +178,18 @@ export class EndpointSelector {
     return endpoint.node?.nodeId ?? this.#seedNodes.get(endpoint.key);
   }
 
-  /** A node has answered a request about the entries of a document (CE6). */
+  /**
+   * Remembers the node that answered a document request. Later ones go there too, so that the client reads its own
+   * writes (CE6).
+   */
   noteDocumentNode(nodeId: NodeId): void {
     this.#documentNode = nodeId;
   }
 
-  /** The node for requests about the entries of documents, unless it was tried or cools down (CE5, CE6). */
+  /**
+   * Returns the preferred node for document requests: the nearest node (CE5), or else the one that answered the last
+   * such request (CE6). Returns `undefined` if that node was tried or has failed recently.
+   */
   documentNode(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
     const nearest = this.nearest(tried, nowMs);
     const last = this.#documentNode === undefined ? undefined : this.#nodes.get(this.#documentNode);
@@ -177,7 +197,10 @@ export class EndpointSelector {
     return tried.has(last.key) || this.isCoolingDown(last, nowMs) ? undefined : last;
   }
 
-  /** What to dial together. Behind a router, a node's other addresses may lead nowhere, and each would take its timeout. */
+  /**
+   * Returns the addresses to dial in parallel with this one. All addresses of a node that has an iroh address are
+   * dialed together, because behind a NAT its direct addresses may lead nowhere, and each would cost a timeout.
+   */
   rivalsOf(endpoint: Endpoint, address: string): readonly string[] {
     const peer = address.slice(address.lastIndexOf("/"));
     const all = endpoint.node ? endpoint.addresses : this.#addresses.filter((other) => other.endsWith(peer));
@@ -195,7 +218,10 @@ export class EndpointSelector {
     return coolDown !== undefined && nowMs < coolDown.untilMs;
   }
 
-  /** The node at the nearest address, unless it was tried or cools down (CE5). */
+  /**
+   * Returns the node at the `nearest` address, which is preferred for reads (CE5), unless it was tried or has failed
+   * recently.
+   */
   nearest(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
     const seed = this.#nearestSeed;
     if (seed === undefined) return undefined;
@@ -204,7 +230,7 @@ export class EndpointSelector {
     return tried.has(endpoint.key) || this.isCoolingDown(endpoint, nowMs) ? undefined : endpoint;
   }
 
-  /** The best endpoint that was not tried. `undefined` when all were. */
+  /** Returns the best endpoint that is not in `tried`, or `undefined` if all were tried. */
   choose(tried: ReadonlySet<string>, nowMs: number, candidates: Candidates = "responsive"): Endpoint | undefined {
     const leader = this.#leader === undefined ? undefined : this.#nodes.get(this.#leader);
     if (leader !== undefined && !tried.has(leader.key) && !this.isCoolingDown(leader, nowMs)) return leader;
@@ -225,7 +251,10 @@ export class EndpointSelector {
     return false;
   }
 
-  /** CE3. An attempt at an unresponsive node costs its whole timeout. */
+  /**
+   * Returns the endpoints that a call may use. Unresponsive nodes are left out while there are others, because an
+   * attempt there costs a whole timeout (CE3).
+   */
   #candidates(nowMs: number, candidates: Candidates): readonly Endpoint[] {
     if (this.#fullLeader !== undefined && nowMs < this.#fullLeader.untilMs) return [this.#fullLeader.endpoint];
     const seeds = this.#seeds.filter((seed) => !this.#leadsToMember(seed));
@@ -241,18 +270,24 @@ export class EndpointSelector {
     return untilMs !== undefined && nowMs < untilMs;
   }
 
-  /** Whether a member answered at this address, or has it among its own. */
+  /**
+   * Whether this address from the ticket belongs to a known member: the member answered there, or lists it as its own.
+   */
   #leadsToMember(seed: Endpoint): boolean {
     const nodeId = this.#seedNodes.get(seed.key);
     const member = nodeId === undefined ? undefined : this.#nodes.get(nodeId);
-    // A member without addresses can be dialed only at the seed. While it is connected, it must not be asked twice (CE1).
+    // A member without addresses can be dialed only at the ticket's address, so that address stays a candidate. It is
+    // dropped while the member is connected, because a call must not be offered the same node twice (CE1).
     if (member?.node !== undefined && (member.addresses.length > 0 || this.#connected.has(member.node.nodeId))) {
       return true;
     }
     return [...this.#nodes.values()].some((node) => node.addresses.includes(seed.key));
   }
 
-  /** Lower is better. Among endpoints that cool down, the one whose cool-down ends first is best. */
+  /**
+   * Ranks an endpoint; lower is better. Connected nodes come first, and recently failed ones last, by the end of their
+   * cool-down.
+   */
   #rank(endpoint: Endpoint, nowMs: number): number {
     if (this.isCoolingDown(endpoint, nowMs)) return 2 + (this.#coolDowns.get(endpoint.key)?.untilMs ?? 0);
     const nodeId = this.nodeIdOf(endpoint);

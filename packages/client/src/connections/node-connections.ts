@@ -33,7 +33,10 @@ export interface NodeConnection {
   readonly kind: "open";
   readonly peerId: PeerId;
   readonly nodeId: NodeId;
-  /** What the node understands besides the requests of release 0.1.0. @throws AspenError if it does not say so in time */
+  /**
+   * Resolves with the protocol features that the node supports beyond release 0.1.0.
+   * @throws AspenError if the node does not answer in time
+   */
   readonly features: () => Promise<readonly string[]>;
   /** Whether the node has said that it takes several writes in one request. */
   hasBatches?: boolean;
@@ -50,7 +53,7 @@ export interface NodeConnectionsOptions {
   readonly endpoints: EndpointSelector;
   /** The ticket for a new connection. */
   readonly ticket: () => Uint8Array;
-  /** An unknown node has answered while no member is connected. */
+  /** Called when a node that is not a known member answers at an address, while no member is connected. */
   readonly onStranger?: () => void;
   readonly clusterId: () => string;
 }
@@ -68,10 +71,15 @@ export class NodeConnections {
   readonly #standby: StandbyConnections;
   readonly #strangers = new Strangers();
   #isOneOfMany = false;
-  /** Infinite if the node would not know the request. */
+  /**
+   * When the client last asked a node for its features. It is infinite before that, and after a node has refused the
+   * request.
+   */
   #askedFeaturesMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
-  /** Larger values are stored as blobs. */
+  /**
+   * The size up to which a value is sent inside its command, as reported by a node. Larger values are stored as blobs.
+   */
   inlineValueBytesMax: number = apiLimits.valueBytesMax;
 
   constructor(options: NodeConnectionsOptions) {
@@ -79,7 +87,7 @@ export class NodeConnections {
     this.#standby = new StandbyConnections({
       ...options,
       missing: () => options.endpoints.members.filter((member) => this.find(member) === undefined),
-      // A call would get the same error, for example from the function that gives the ticket.
+      // The error is only logged, because the next call meets it too, for example if the ticket function throws.
       dial: (endpoint) =>
         this.dial(endpoint).catch((error: unknown) => options.logger.log("warn", "connecting failed", { error })),
     });
@@ -88,7 +96,9 @@ export class NodeConnections {
     });
   }
 
-  /** Whether a node has said that it has many clients, which would all do the same at the same time. */
+  /**
+   * Whether a node has reported that it has many clients. This client then spreads out its retries and reconnections.
+   */
   get isOneOfMany(): boolean {
     return this.#isOneOfMany;
   }
@@ -99,8 +109,8 @@ export class NodeConnections {
   }
 
   /**
-   * The member for a stream of one of many clients: the one with the oldest connection. That is a random one, so the nodes share
-   * the streams, and only a part of them has to move when one fails.
+   * Chooses the member for a stream if the cluster has many clients: the one with the oldest connection. That member is
+   * random, so the streams of all clients spread over the nodes, and only some of them move when a node fails.
    */
   homeEndpoint(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
     if (!this.#isOneOfMany) return undefined;
@@ -116,7 +126,10 @@ export class NodeConnections {
     this.checkCrowd(connection, nowMs);
   }
 
-  /** (CC4) Call it while the connection is in use. The first clients of a node learn in this way that many have followed. */
+  /**
+   * Periodically asks a node in use whether it has many clients, because a client that connected early would not learn
+   * that otherwise. It then connects to all members in advance (CC4).
+   */
   checkCrowd({ peerId }: NodeConnection, nowMs: number): void {
     if (this.#isOneOfMany || nowMs < this.#askedFeaturesMs + limits.crowdCheckMs) return;
     this.#exchangeFeatures(peerId).catch((error: unknown) => {
@@ -124,21 +137,25 @@ export class NodeConnections {
     });
   }
 
-  /** A node that has answered another request meanwhile is slow, not unresponsive. */
+  /**
+   * Whether the node has answered any request since this time. If so, a timeout means that it is slow, not
+   * unresponsive.
+   */
   hasAnsweredSince({ nodeId }: NodeConnection, sinceMs: number): boolean {
     return (this.#answeredMs.get(nodeId) ?? Number.NEGATIVE_INFINITY) >= sinceMs;
   }
 
-  /** The next request cannot arrive when this is `false`, and may still get lost when it is `true`. */
+  /** Whether the transport still has the connection. If not, a request cannot arrive. If so, it may still get lost. */
   isConnected(connection: NodeConnection): boolean {
     return this.#options.transport.connectedPeers.includes(connection.peerId);
   }
 
-  /** All callers share one dial per endpoint. */
+  /** Connects to the endpoint, and presents the ticket. Concurrent callers share one dial per endpoint. */
   dial(endpoint: Endpoint): Promise<DialOutcome> {
     const pending = this.#dials.get(endpoint.key);
     if (pending !== undefined) return pending;
-    // A socket keeps the context in which it was opened, and this one serves all later calls.
+    // The dial runs outside the caller's AsyncLocalStorage context, because the socket would keep that context for all
+    // later calls.
     const dial = outsideContext(() =>
       this.#dial(endpoint).finally(() => {
         this.#dials.delete(endpoint.key);
@@ -149,7 +166,7 @@ export class NodeConnections {
     return dial;
   }
 
-  /** The next request to this node sends a hello first. */
+  /** Forgets that this node has accepted the ticket, so that the next request to it is preceded by a new `hello`. */
   forget(connection: NodeConnection): void {
     if (this.#byPeer.get(connection.peerId) === connection) this.#byPeer.delete(connection.peerId);
     if (this.#byNode.get(connection.nodeId) === connection) this.#byNode.delete(connection.nodeId);
@@ -181,7 +198,8 @@ export class NodeConnections {
         code: outcome.error.code,
         error: outcome.error,
       });
-      // The node may answer later at an address that can be dialed, so the call must not give up (CR6).
+      // An earlier failure is kept over an "undialable address" error. That error would make the call give up (CR6),
+      // although the node may answer later at its dialable address.
       if (failure === undefined || !isUndialable(outcome.error)) failure = outcome;
       if (outcome.kind === "ticketRefused") break;
     }
@@ -193,7 +211,10 @@ export class NodeConnections {
     return failure ?? unreachable("the node has no address that this client can dial; a page needs one with /ws");
   }
 
-  /** While a member is connected, or where members have swapped addresses, the cluster still exists. */
+  /**
+   * Whether the failed dial reached a node of another cluster. That is not assumed while a member is connected, or if
+   * another known member answered, because members may have swapped addresses.
+   */
   #isStranger(error: AspenError): boolean {
     if (this.#byNode.size > 0) return false;
     const { answeredBy } = error.details;
@@ -226,7 +247,10 @@ export class NodeConnections {
     }
   }
 
-  /** A relay serves only clients that have shown their ticket. If that fails, the dial through it reports the outcome. */
+  /**
+   * Presents the ticket to a relay node, which relays only for authenticated clients. Failures other than
+   * `unauthorized` are only logged, because the dial through the relay then reports them.
+   */
   async #greetRelay(relay: string): Promise<void> {
     await this.#connect(relay)
       .then(async (peerId) => this.#byPeer.get(peerId) ?? this.#sendHello(peerId))
@@ -265,7 +289,10 @@ export class NodeConnections {
     return connection;
   }
 
-  /** Asks at once, since the node has to know the client's features before its next requests, and again if that fails. */
+  /**
+   * Starts the exchange of features at once, because the node must know the client's features before its next requests.
+   * The returned function gives the result, and repeats the exchange if it has failed.
+   */
   #learnFeatures(peerId: PeerId): NodeConnection["features"] {
     let asked = this.#exchangeFeatures(peerId);
     asked.catch(() => {});
@@ -275,7 +302,10 @@ export class NodeConnections {
     };
   }
 
-  /** A node of release 0.1.0 refuses the request, and understands nothing more than its own. */
+  /**
+   * Tells the node the client's features, and returns the node's. A node of release 0.1.0 refuses the request, and has
+   * none.
+   */
   async #exchangeFeatures(peerId: PeerId): Promise<readonly string[]> {
     this.#askedFeaturesMs = this.#options.clock.nowMs();
     const deadlineMs = limits.featuresTimeoutMs;
@@ -313,7 +343,10 @@ export class NodeConnections {
     this.#planStandby();
   }
 
-  /** Without any connection, the timer must not keep the process alive. */
+  /**
+   * Schedules connections to further members. This stops while no node is connected, so that the timer does not keep
+   * the process alive.
+   */
   #planStandby(): void {
     if (this.#isOneOfMany && !this.#isClosed && this.#byNode.size > 0) this.#standby.plan();
     else this.#standby.cancel();
@@ -334,7 +367,7 @@ function unreachable(message: string, details: ErrorDetails = {}): DialOutcome {
   return { kind: "unreachable", error: new AspenError("unavailable", message, { details }) };
 }
 
-/** The node refused the ticket or has no room, or the connection failed. A call retries only in the second case. */
+/** Classifies a failed dial: either the node refused the ticket or has no room, or the connection itself failed. */
 function dialFailureOf(error: unknown): DialOutcome {
   if (!(error instanceof AspenError)) throw error;
   const isRefused = error.code === "unauthorized" || error.code === "forbidden" || isNodeFull(error);

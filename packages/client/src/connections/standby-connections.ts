@@ -1,12 +1,14 @@
 /**
- * CC4  A client that a node has called one of many connects to all members in advance, at random times. When the leader fails,
- *      the next one then needs no handshakes, of which thousands would take longer than a lease lives.
+ * Opens spare connections for a client whose cluster has many clients.
+ *
+ * CC4  When a node reports many clients, the client connects to all members in advance, at random times. When the
+ *      leader fails, the next one then needs no handshakes, of which thousands would take longer than a lease lives.
  */
 import type { CancelTimer, Clock, Random } from "@aspenjs/api";
 import { limits } from "../limits.ts";
 import type { Endpoint } from "./endpoint-selector.ts";
 
-/** The feature that a node with many clients names to those that ask. */
+/** A node that has many clients adds this name to its list of features. */
 export const MANY_CLIENTS = "manyClients";
 
 export interface StandbyOptions {

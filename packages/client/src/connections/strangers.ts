@@ -3,11 +3,12 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 /**
- * Tells a cluster that was replaced from one that is down: no member answers, and another node does at the address of one.
- * One such address is enough, because a restored cluster begins with one node.
+ * Tells a cluster that was replaced from one that is only down. A cluster counts as replaced if no member answers, and
+ * a foreign node keeps answering at a member's address. One such address is enough, because a restored cluster begins
+ * with one node.
  */
 export class Strangers {
-  /** Since when a stranger has answered every dial of each address. */
+  /** For each address, the time since which a foreign node has answered every dial there. */
   readonly #sinceMs = new Map<string, number>();
 
   noteMember(): void {
@@ -19,7 +20,9 @@ export class Strangers {
     else this.#sinceMs.delete(address);
   }
 
-  /** `undefined` while the members may only be restarting. */
+  /**
+   * Returns the error that says that the cluster was replaced, or `undefined` while its members may only be restarting.
+   */
   verdict(nowMs: number): AspenError | undefined {
     const [[address, sinceMs] = ["", nowMs]] = this.#sinceMs;
     if (nowMs - sinceMs < limits.strangerPatienceMs) return undefined;

@@ -15,7 +15,10 @@ interface WaitingWrite {
 export class DocumentWrites {
   readonly #driver: CallDriver;
   readonly #order = new WriteOrder<never>();
-  /** By the turn of the latest call that each stands for. */
+  /**
+   * The writes whose value a later write may replace, indexed by the place in the write order of each call that shares
+   * them.
+   */
   readonly #replaceable = new WeakMap<Turn<never>, WaitingWrite>();
 
   constructor(driver: CallDriver) {

@@ -207,7 +207,7 @@ class RemoteDocument implements ClusterDocument {
 /** Whether the node does not know the request, because it runs an earlier release. */
 function isUnknownRequest(error: unknown): boolean {
   if (!AspenError.isCode(error, "invalid_request")) return false;
-  // Nodes up to 0.4.0 send no reason, so their text is the only sign.
+  // Nodes up to release 0.4.0 send no `reason`, so the message is the only way to recognise their refusal.
   return error.details["reason"] === "unknownRequest" || error.message.includes("not a request of this protocol");
 }
 
@@ -219,7 +219,7 @@ async function heldBackByName(
     const documents = await driver.call({ kind: "listHeldBack" }, options);
     return new Map(documents.map(({ name, reasons }) => [name, { heldBack: reasons }]));
   } catch (error) {
-    // The node has an earlier release.
+    // A node of an earlier release does not know this request, so nothing is reported as held back.
     if (AspenError.isCode(error, "invalid_request")) return new Map();
     throw error;
   }

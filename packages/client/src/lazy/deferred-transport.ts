@@ -3,7 +3,7 @@ import type { ClientTransport } from "../client-transport.ts";
 
 type Method<Name extends "connect" | "openStream" | "request"> = ClientTransport[Name];
 
-/** Stands for the transport of whichever start is the current one. Between two starts, no peer is connected. */
+/** Forwards to the transport of a lazy client's current start. While the client is stopped, no peer is connected. */
 export class DeferredTransport implements ClientTransport {
   readonly isLocal: boolean;
   readonly stop: () => Promise<void>;
@@ -23,7 +23,10 @@ export class DeferredTransport implements ClientTransport {
     this.#current = { transport, stopListening: transport.onPeerEvent((event) => this.#emit(event)) };
   }
 
-  /** The owner of the transport stops it. */
+  /**
+   * Lets go of the current transport, and reports its peers as disconnected. Stopping that transport is up to its
+   * owner.
+   */
   detach(): void {
     const peerIds = this.connectedPeers;
     this.#current?.stopListening();

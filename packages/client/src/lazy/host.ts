@@ -2,7 +2,7 @@ import type { AspenError, Clock } from "@aspenjs/api";
 
 /** The process or the page in which a lazy client runs. */
 export interface Host {
-  /** Its timers do not keep the process alive. */
+  /** A clock whose timers do not keep the process alive. */
   readonly backgroundClock: Clock;
   /** Calls back each time that the process is about to exit because it has nothing left to do. */
   attach(onOutOfWork: () => void): HostAttachment;

@@ -17,7 +17,7 @@ import { Lifecycle, type Connection } from "./lifecycle.ts";
 
 /** A client that starts at its first call, and keeps the process alive only while it has work. */
 export interface LazyClient extends AspenClient {
-  /** @throws AspenError `unavailable` until the client has started */
+  /** The id of the cluster. @throws AspenError `unavailable` until the client has started */
   readonly clusterId: string;
   /**
    * Starts the client without another call, and resolves when the cluster has answered a read. Unless it has a `deadlineMs`, it
@@ -27,17 +27,22 @@ export interface LazyClient extends AspenClient {
   ready(options?: CallOptions): Promise<void>;
 }
 
-/** How one start reaches the cluster. */
+/** The ticket and the transport with which one start of a lazy client reaches the cluster. */
 type Route = Pick<ConnectClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "wrapReads">;
 
 export interface StartContext {
   /** Aborts when the start is not needed any more. */
   readonly signal: AbortSignal;
-  /** Its timers do not keep the process alive. Nothing else that the start creates may do so either. */
+  /**
+   * A clock whose timers do not keep the process alive. Nothing else that the start creates may keep it alive either.
+   */
   readonly clock: Clock;
-  /** Says what the start waits for, which explains the deadlines that pass meanwhile. */
+  /** Reports what the start is waiting for. Calls that time out meanwhile give this as the reason. */
   readonly onWaiting: (reason: string) => void;
-  /** Says that a part of the connection keeps the process alive nevertheless. */
+  /**
+   * Reports that a part of the connection keeps the process alive after all, so that the client must stop when it is
+   * idle.
+   */
   readonly onKeptAlive: () => void;
   /** The last step of a start. It resolves when a node has accepted the ticket. The caller stops the transport. */
   readonly connect: (route: Route, signal: AbortSignal) => Promise<void>;
@@ -49,16 +54,23 @@ export interface LazyOptions extends Pick<
 > {
   /** Whether the node runs on this machine. */
   readonly isLocal?: boolean;
-  /** Rejects only when it has released everything. */
+  /** Starts the connection. If it fails, it releases all its resources before it rejects. */
   readonly start: (context: StartContext) => Promise<{ readonly failure?: AbortSignal; stop(): Promise<void> }>;
 }
 
-/** @param readOptions what it throws is the error of each call: a build loads the program without its environment variables */
+/**
+ * Creates a client that starts at its first call.
+ * @param readOptions runs at once, but an error that it throws is deferred to each call, because a build tool may load
+ * the program without its environment variables
+ */
 export function createLazyClient(host: Host, readOptions: () => LazyOptions): LazyClient {
   return new LazyConnection(host, optionsOrRefusal(readOptions)).client;
 }
 
-/** Defines a property that only a start can tell. It is not enumerable, so that the client can be printed and copied. */
+/**
+ * Defines a property whose value is known only after the client has started, and that throws before. It is not
+ * enumerable, so that the client can be printed and copied.
+ */
 export function defineStartedProperty(client: object, name: string, read: () => unknown): void {
   const get = (): unknown => {
     const value = read();
@@ -86,9 +98,12 @@ class LazyConnection {
   readonly #transport: DeferredTransport;
   readonly #access: ClusterAccess;
   readonly #parts: RemoteClientParts;
-  /** It is defined from the last step of a start until that connection stops. */
+  /** The current way to the cluster. It is set from the last step of a start until that connection stops. */
   #route: (Route & { readonly reads: KeyReads | undefined }) | undefined;
-  /** What the start under way waits for, or its attempts to connect. */
+  /**
+   * The state of a start in progress, for timeout errors: what it waits for, or the retry policy of its attempts to
+   * connect.
+   */
   #progress: AspenError | RetryPolicy | undefined;
   /** The cluster of the first successful start. */
   #clusterId: string | undefined;
@@ -196,7 +211,8 @@ class LazyConnection {
     try {
       this.#access.use(route.ticket, route.nearest ?? this.#options.nearest);
       const { clusterId } = this.#access.ticket;
-      // The client's session and leases would name those of other clients there.
+      // A restart must reach the same cluster, because in another one this client's session and lease ids would belong
+      // to other clients.
       if (clusterId !== (this.#clusterId ?? clusterId)) {
         throw new AspenError(
           "conflict",

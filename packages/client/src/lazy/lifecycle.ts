@@ -15,25 +15,29 @@ import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
 import { onAbort, outsideContext } from "@aspenjs/runtime/internal";
 import type { Host, HostAttachment } from "./host.ts";
 
-/** How long a connection that keeps the process alive stays without work. Less than the time between two renewals of a lease. */
+/**
+ * How long an idle client keeps a connection that holds the process alive. It is less than the time between two
+ * renewals of a lease.
+ */
 export const LINGER_MS = 1_000;
 /**
- * A program may make calls from a timer that does not keep the process alive. Each orderly stop would give that timer the time to
- * start the client again, for ever. After this many stops that a call has interrupted, the process exits without one.
+ * Prevents a process from never exiting. A program may make calls from a timer that does not keep the process alive.
+ * Each orderly stop would give that timer the time to start the client again. After calls have interrupted this many
+ * stops, the process exits without an orderly stop.
  */
 export const INTERRUPTED_STOPS_MAX = 2;
 
-/** What a successful start yields. */
+/** The running connection that a successful start of a lazy client returns. */
 export interface Connection {
   /** Aborts, with an `AspenError`, when the connection has failed for good. */
   readonly failure?: AbortSignal;
-  /** @param reason `idle` if the client has no work, and the connection is still usable */
+  /** Stops the connection. @param reason `idle` if the client has no work, and the connection is still usable */
   stop(reason: "idle" | "other"): Promise<void>;
 }
 
 export interface LifecycleOptions {
   readonly host: Host;
-  /** Rejects only when it has released everything, also after the signal has aborted. */
+  /** Starts the connection. If it fails or is aborted, it releases all its resources before it rejects. */
   readonly start: (signal: AbortSignal) => Promise<Connection>;
   /** Ends all calls and streams. */
   readonly failAll: (error: AspenError) => void;
@@ -51,10 +55,15 @@ export class Lifecycle {
   #state: State = { kind: "stopped" };
   #attachment: HostAttachment | undefined;
   #workCount = 0;
-  /** The background timers that came due. It is defined from a stop for lack of work until there is work again. */
+  /**
+   * The background timers that came due while the client was stopped for lack of work. It is `undefined` at all other
+   * times.
+   */
   #postponed: Set<() => void> | undefined;
   #interruptedStops = 0;
-  /** It is defined if the connection keeps the process alive by itself. */
+  /**
+   * Cancels the timer that stops an idle client. It is set only if the connection keeps the process alive by itself.
+   */
   #cancelLinger: CancelTimer | undefined;
 
   constructor(options: LifecycleOptions) {
@@ -65,7 +74,9 @@ export class Lifecycle {
     return this.#state.kind === "ready" && this.#waiting.size === 0;
   }
 
-  /** As in `ConnectionGate`. The callback gets the error of a start that has failed. */
+  /**
+   * Starts the client if it is stopped, and calls `resume` when the start has ended, with the error if it has failed.
+   */
   wait(resume: (failure?: AspenError) => void): () => void {
     this.#waiting.add(resume);
     if (this.#state.kind === "stopped") this.#start();
@@ -90,14 +101,17 @@ export class Lifecycle {
     if (this.#cancelLinger !== undefined) this.#linger();
   }
 
-  /** The current connection keeps the process alive by itself, so the client has to stop soon after its last work. */
+  /** Notes that the connection keeps the process alive by itself, so that the client stops soon after its last work. */
   noteKeptAlive(): void {
     if (this.#state.kind !== "starting" && this.#state.kind !== "ready") return;
     this.#cancelLinger ??= () => {};
     if (this.#workCount === 0) this.#linger();
   }
 
-  /** The timers of this clock count as work. Those of its `background` do not (CY4). */
+  /**
+   * Wraps a clock so that its pending timers count as work and keep the process alive. The timers of the result's
+   * `background` clock do not, and never start a client that has stopped for lack of work (CY4).
+   */
   workClock(clock: Clock): Clock {
     const setTimer: Clock["setTimer"] = (delayMs, callback) => {
       let isPending = true;
@@ -119,7 +133,7 @@ export class Lifecycle {
     return { ...clock, setTimer, background };
   }
 
-  /** Resolves when nothing of a start is left. Call it once, after all calls have ended. @throws as `Connection.stop` */
+  /** Stops the client for good. Call it once, after all calls have ended. @throws as `Connection.stop` */
   async close(): Promise<void> {
     const state = this.#state;
     this.#state = { kind: "closed" };
@@ -150,7 +164,8 @@ export class Lifecycle {
       this.#attachment ??= this.#options.host.attach(() => this.#onOutOfWork());
       this.#attachment.keepAlive(this.#workCount > 0);
       const abort = new AbortController();
-      // The start may call back the program, which must find this state.
+      // The start is deferred by a microtask, because it may call the program's callbacks, which must see the state
+      // `starting`.
       const started = Promise.resolve().then(() => this.#options.start(abort.signal));
       const starting = { kind: "starting", abort, started } as const;
       this.#state = starting;
@@ -183,7 +198,7 @@ export class Lifecycle {
     this.#resume(error);
   }
 
-  /** (CY2) */
+  /** Resumes the waiting callers in the order in which they began to wait (CY2). */
   #resume(failure?: AspenError): void {
     for (const resume of this.#waiting) {
       this.#waiting.delete(resume);
@@ -193,7 +208,7 @@ export class Lifecycle {
 
   #onOutOfWork(): void {
     if (this.#interruptedStops >= INTERRUPTED_STOPS_MAX) return;
-    // The program may have a last call to make at this event.
+    // The stop is deferred, because the program may make a last call in its own `beforeExit` listener.
     outsideContext(() => this.#options.host.backgroundClock.defer(() => this.#stopIfIdle("exit")));
   }
 
@@ -213,7 +228,7 @@ export class Lifecycle {
     if (this.#workCount > 0 || (kind !== "starting" && kind !== "ready")) return;
     this.#postponed = new Set();
     this.#stop("idle", occasion === "exit");
-    // Only streams that nobody wants any more are left.
+    // The client has no work, so the only waiters left are streams whose watches were closed. Resuming lets them end.
     this.#resume();
   }
 
@@ -246,7 +261,7 @@ async function stopOf(state: State, reason: "idle" | "other"): Promise<void> {
   else if (state.kind === "stopping") await state.stopped;
   else if (state.kind === "starting") {
     state.abort.abort(closedError());
-    // No caller waits for this start any more, so its error concerns nobody.
+    // The error of the aborted start is ignored, because no caller waits for that start any more.
     const connection = await state.started.catch(() => undefined);
     await connection?.stop("other");
   }
@@ -256,7 +271,7 @@ function closedError(): AspenError {
   return new AspenError("shutting_down", "the client was closed");
 }
 
-/** The program's own functions, such as the one that gives the ticket, may throw anything. */
+/** Wraps the error of a start, because the program's own functions, such as the ticket function, may throw anything. */
 function asAspenError(cause: unknown): AspenError {
   if (cause instanceof AspenError) return cause;
   return new AspenError("unavailable", `the client could not start: ${String(cause)}`, { cause });

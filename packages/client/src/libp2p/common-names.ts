@@ -1,7 +1,7 @@
 // The public names that the entry for Node.js and the entry for browsers share.
 export { AspenError, compareKeys, ERROR_CODES, isRetryable, limits } from "@aspenjs/api";
 export { bytes, json, listNamespaces, namespacePrefix, scanAll, scanPages, text, withCodec } from "@aspenjs/api/views";
-// With `export *`, the build makes an object of all names, and a page could drop none of them.
+// The name is listed, because with `export *` the build creates an object of all exports, which defeats tree shaking.
 export { coordinate } from "@aspenjs/coordination";
 export type * from "@aspenjs/coordination";
 

@@ -6,7 +6,7 @@ import type { TicketSource } from "./renewed-ticket.ts";
 
 /** Which nodes a client uses, and how long it waits for them. */
 export interface ConnectOptions {
-  /** For connecting, and for every call that has no deadline of its own. Default 10,000. */
+  /** The deadline for connecting, and for every call that has no deadline of its own. Default 10,000. */
   readonly deadlineMs?: number;
   /** Aborts connecting. Later calls have their own signals. */
   readonly signal?: AbortSignal;
@@ -28,18 +28,26 @@ export type ConnectParameters = [
 ];
 
 const { anything: any } = argumentChecks.is;
-/** The values are checked where they are used, for both forms of the call. */
+/**
+ * The known option names. Any value passes here, because values are checked where they are used, for both forms of the
+ * call.
+ */
 const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, signal: any, logger: any };
 const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
-/** The options of either form of the call, with their addresses as multiaddrs. */
+/**
+ * Normalises `connect(options)` and `connect(ticket, options)` into one object, with addresses converted to multiaddrs.
+ */
 export function readOptions(parameters: readonly unknown[], name = "connect"): OptionsWithTicket {
   assertNoSurplus<(...given: ConnectParameters) => unknown>(name, 2, parameters);
   const options = optionsOf(parameters);
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }
 
-/** @param remedy what to do without a ticket on this platform */
+/**
+ * Validates a ticket, or wraps a ticket function to validate its results.
+ * @param remedy the advice in the error for a missing ticket
+ */
 export function givenTicket(given: unknown, remedy: string): string | TicketSource {
   if (typeof given !== "function") return ticketText(given, remedy);
   return async () => ticketText(await (given as TicketSource)(), "the function has returned none");

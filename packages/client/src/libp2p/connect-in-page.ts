@@ -47,13 +47,13 @@ export function connectLazily(
   options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
 ): LazyClient;
 /**
- * The same for the cluster of this ticket.
+ * Returns at once a client that connects to the cluster of this ticket at its first call.
  * @example
  * export const aspen = connectLazily(async () => (await fetch("/ticket")).text());
  */
 export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
-  // A page stays open whatever the client does.
+  // These hooks do nothing, because a page stays open whether or not the client has work.
   const attach = () => ({ keepAlive: () => {}, detach: () => {} });
   return connectLazilyWith(parameters, { host: { backgroundClock: createSystemClock(), attach, warn }, withTicket });
 }

@@ -6,11 +6,13 @@ import { readOptions, type OptionsWithTicket } from "./connect-arguments.ts";
 import { startTransport } from "./connect-with.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 
-/** What differs between Node.js and a page. */
+/** The parts of `connectLazily` that differ between Node.js and a browser. */
 interface Platform {
   readonly host: Host;
   readonly writeFile?: WriteFile;
-  /** Finds the ticket, and adds to the errors of `use` what the user needs to know about it. */
+  /**
+   * Finds the ticket and passes it to `use`. Errors of `use` get a hint about the ticket, such as where it came from.
+   */
   readonly withTicket: <Result>(
     options: OptionsWithTicket,
     use: (ticket: string | TicketSource) => Promise<Result>,

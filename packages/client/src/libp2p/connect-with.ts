@@ -8,10 +8,12 @@ import { connectClient, type ConnectClientOptions } from "../connect-client.ts";
 import type { ConnectOptions } from "./connect-arguments.ts";
 import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
 
-/** The client listens nowhere, so only nodes that it has dialed can reach it. */
+/**
+ * Allows every peer. That is safe because the client listens nowhere, so only nodes that it has dialed can reach it.
+ */
 const GATE = { mayConnect: () => true, mayUse: () => true };
 
-/** A client with a transport of its own. */
+/** Starts a transport, and connects a client that owns it. */
 export async function connectWith(
   ticket: string | TicketSource,
   options: ConnectOptions & { readonly writeFile?: WriteFile },
@@ -22,7 +24,10 @@ export async function connectWith(
   return connectClient({ ...options, ...access, clock, random: createSystemRandom(), ownsTransport: true });
 }
 
-/** The export condition `browser` selects the transport over WebSockets. */
+/**
+ * Fetches the ticket if it is a function, and starts the transport: over WebSockets under the export condition
+ * `browser`.
+ */
 export async function startTransport(
   ticket: string | TicketSource,
   options: ConnectOptions,

@@ -31,7 +31,7 @@ export function connect(
 ): Promise<AspenClient>;
 /**
  * Connects to the cluster of a client ticket.
- * @param ticket may come from a variable that is not set. That is refused, because another ticket may lead to another
+ * @param ticket `undefined`, as from an unset variable, is refused, because the default ticket may lead to another
  * cluster. A function is asked for a new ticket whenever the client needs one.
  * @throws AspenError as `connectClient` does
  */
@@ -50,7 +50,10 @@ export async function connect(...parameters: ConnectParameters): Promise<AspenCl
 export function connectLazily(
   options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
 ): LazyClient;
-/** The same for the cluster of this ticket. A ticket that is missing or wrong is the error of the first call. */
+/**
+ * Returns at once a client that connects to the cluster of this ticket at its first call. If the ticket is missing or
+ * wrong, that call fails.
+ */
 export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
   return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket });

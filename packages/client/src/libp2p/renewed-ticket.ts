@@ -1,6 +1,7 @@
 /**
- * A ticket that the program renews. It is fetched when a hello needs it, and not by a timer: after a sleep, the timer would
- * come later than the hello with the expired ticket.
+ * Keeps a ticket fresh by calling the program's ticket function. The function is called just before the ticket is
+ * presented to a node, not by a timer: after the device has slept, a timer would fire only after the expired ticket had
+ * been sent.
  */
 import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } from "@aspenjs/api";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
@@ -13,7 +14,10 @@ import { limits } from "../limits.ts";
 export type TicketSource = () => string | Promise<string>;
 
 const CLOCK_MARGIN_MS_MAX = 60_000;
-/** A short-lived ticket still serves for most of its life while the source fails. */
+/**
+ * The margin before a ticket's expiry is at most this share of its lifetime, so that a short-lived ticket stays usable
+ * for most of its life while the ticket function fails.
+ */
 const CLOCK_MARGIN_SHARE = 1 / 4;
 
 export class RenewedTicket {
@@ -21,7 +25,10 @@ export class RenewedTicket {
   readonly #clock: Clock;
   readonly #logger: Logger;
   #text = "";
-  /** A little before the expiry in the ticket: the clock of this device may be behind those of the nodes. */
+  /**
+   * When the client treats the ticket as expired. That is a little early, because this device's clock may be behind the
+   * nodes'.
+   */
   #expiresAtMs = Number.POSITIVE_INFINITY;
   #askedAtMs = 0;
   /** Why the latest renewal has failed. */
@@ -34,7 +41,7 @@ export class RenewedTicket {
     this.#logger = logger;
   }
 
-  /** Rejects with the error of the source. */
+  /** Fetches the first ticket from the program's function, and rejects with that function's error. */
   static async fetch(
     source: TicketSource,
     clock: Clock,
@@ -49,12 +56,16 @@ export class RenewedTicket {
     return this.#text;
   }
 
-  /** A client calls `connect` before each hello, also on an open connection. While no node answers, nothing is fetched. */
+  /**
+   * Wraps a transport so that `connect` renews the ticket. The client calls `connect` each time before it presents the
+   * ticket, even on an open connection. While no node answers, no ticket is fetched.
+   */
   renewingOn(transport: ClientTransport): ClientTransport {
     return {
       connect: async (address, options) => {
         const peerId = await transport.connect(address, options).catch(async (error: unknown) => {
-          // A deploy may have replaced all nodes that the ticket names.
+          // An unexpected node answered. A deploy may have replaced all nodes that the ticket names, and a new ticket
+          // has the new ones.
           if (error instanceof AspenError && "answeredBy" in error.details) await this.#renew();
           throw error;
         });
@@ -73,13 +84,17 @@ export class RenewedTicket {
     };
   }
 
-  /** While the source fails, the old ticket serves until it expires. Then calls and watches wait as for a node that is down. */
+  /**
+   * Fetches a new ticket, unless one was fetched a moment ago. If fetching fails, the old ticket is used until it
+   * expires. After that, calls and watches keep retrying as if the node were down.
+   */
   async #renew(): Promise<void> {
     if (Math.abs(this.#clock.wallMs() - this.#askedAtMs) >= limits.ticketReuseMs) {
       this.#renewal ??= this.#tryToFetch().finally(() => (this.#renewal = undefined));
     }
     if (this.#renewal !== undefined && !this.#isExpired) {
-      // A slow source must not delay a failover. The short wait is for a device whose clock is behind.
+      // The old ticket is still valid, so a slow ticket function must not delay a failover. The client still waits
+      // briefly, because on a device whose clock is behind the old ticket may in fact have expired.
       await waitAtMost(this.#clock, limits.ticketPatienceMs, this.#renewal);
     }
     if (this.#isExpired) await this.#renewal;

@@ -1,6 +1,7 @@
 /**
- * A new client is connected to one node, which is often not the leader. Every node answers linearizable reads, and a second
- * TLS handshake costs as much as dozens of them. So a program that only reads a few keys keeps to its one connection.
+ * Sends the first few gets of a new client to the node that it is connected to, even if that is not the leader. Every
+ * node answers linearizable reads, and a second TLS handshake costs as much as dozens of them. So a program that reads
+ * only a few keys needs only one connection.
  *
  * CT4  If the node fails, or does not answer soon, the get is repeated as an ordinary one, and all later ones are ordinary.
  */
@@ -12,11 +13,11 @@ import { readAnswer } from "../calls/read-answer.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import type { NodeConnection } from "../connections/node-connections.ts";
 
-/** A program that makes more will probably go on, and the leader answers sooner. */
+/** How many gets may go to a follower. A program that makes more will probably go on, and the leader answers faster. */
 const GETS_MAX = 4;
-/** A follower answers only when it has caught up with the leader. */
+/** How long a get waits for a follower, which answers only when it has caught up with the leader. */
 const PATIENCE_MS = 200;
-/** Every node would answer the same. */
+/** These errors are not retried at the leader, because every node would answer the same. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set(["forbidden", "invalid_request"]);
 
 type FirstGetsParts = Pick<CallDriverOptions, "transport" | "clock" | "endpoints" | "connections">;
@@ -29,7 +30,10 @@ export class FirstGets {
     this.#parts = parts;
   }
 
-  /** The connection for the next get, unless that is an ordinary one. */
+  /**
+   * Returns the connection to a follower for the next get, or `undefined` if the get takes the ordinary way to the
+   * leader.
+   */
   follower(): NodeConnection | undefined {
     if (this.#getsLeft === 0) return undefined;
     this.#getsLeft -= 1;
@@ -40,7 +44,10 @@ export class FirstGets {
     return other === undefined ? undefined : connections.find(other);
   }
 
-  /** @returns `undefined` if the get must be repeated (CT4) */
+  /**
+   * Sends a get to the follower.
+   * @returns `undefined` if the follower failed or was slow, so that the get must be repeated in the ordinary way (CT4)
+   */
   async get(
     call: PendingCall,
     request: GetKeyRequest,
@@ -55,7 +62,7 @@ export class FirstGets {
       this.#getsLeft = 0;
       const { endpoints, clock } = this.#parts;
       const endpoint = endpoints.nodeEndpoint(nodeId);
-      // The call goes to the other nodes first.
+      // Marking the follower as unresponsive makes the repeated get try the other nodes first.
       if (endpoint !== undefined) endpoints.markUnresponsive(endpoint, clock.nowMs());
       return undefined;
     }

@@ -1,13 +1,14 @@
 import { limits } from "../limits.ts";
 
 /**
- * Decides whether reads with witnesses pay. They do not when a witness is farther from the client than the leader and its
- * quorum are. So the median duration of each group of such reads is compared with that of the last ordinary ones.
+ * Decides whether reads with witnesses (voters that the client itself asks to confirm the leader) are faster than
+ * ordinary reads. They are not if a witness is farther from the client than the leader and its quorum are. So the
+ * median duration of each group of such reads is compared with that of the last group of ordinary reads.
  */
 export class WitnessTrial {
   readonly #durationsMs = new Float64Array(limits.witnessGroupReads);
   #count = 0;
-  /** Groups of ordinary reads before the next trial. */
+  /** How many groups of ordinary reads pass before reads with witnesses are tried again. */
   #pauseGroups = 1;
   #groupsLeft = 1;
   #ordinaryMs = 0;
@@ -17,7 +18,10 @@ export class WitnessTrial {
     return Math.ceil(Math.max(limits.witnessPatienceMsMin, limits.witnessPatienceShare * this.#ordinaryMs));
   }
 
-  /** @returns whether a trial is due. The caller then calls `begin` or `fail` */
+  /**
+   * Records the duration of an ordinary read.
+   * @returns whether it is time to try witnesses. The caller then calls `begin` or `fail`
+   */
   noteOrdinary(durationMs: number): boolean {
     const medianMs = this.#add(durationMs);
     if (medianMs === undefined) return false;
@@ -30,7 +34,11 @@ export class WitnessTrial {
     this.#restart(limits.witnessGroupsMax);
   }
 
-  /** @returns `slower`: the caller calls `fail`. `ended`: ordinary reads follow, to measure them again */
+  /**
+   * Records the duration of a read with witnesses.
+   * @returns `slower` if the caller must call `fail`, and `ended` if ordinary reads follow so that they can be measured
+   * again
+   */
   noteWitnessed(durationMs: number): "continues" | "ended" | "slower" {
     const medianMs = this.#add(durationMs);
     if (medianMs === undefined) return "continues";
@@ -42,7 +50,9 @@ export class WitnessTrial {
     return "ended";
   }
 
-  /** Each failure in a row doubles the number of ordinary reads before the next trial. */
+  /**
+   * Gives up on witnesses for now. Each failure in a row doubles the number of ordinary reads before the next trial.
+   */
   fail(): void {
     this.#pauseGroups = Math.min(2 * this.#pauseGroups, limits.witnessPauseGroupsMax);
     this.#restart(this.#pauseGroups);
@@ -53,7 +63,7 @@ export class WitnessTrial {
     this.#groupsLeft = groups;
   }
 
-  /** @returns the median of a group that is complete now */
+  /** Adds a duration to the current group. @returns the group's median if the group is complete now */
   #add(durationMs: number): number | undefined {
     this.#durationsMs[this.#count] = durationMs;
     this.#count = (this.#count + 1) % this.#durationsMs.length;

@@ -9,19 +9,19 @@ import { abandonedError } from "@aspenjs/runtime/internal";
 import { reasonText } from "../calls/pending-call.ts";
 
 export interface BatchQueueOptions<Batch> {
-  /** For messages, such as "the watch". */
+  /** What error messages call the queue's owner, such as "the watch". */
   readonly name: string;
   readonly clock: Clock;
-  /** Why opening has not succeeded so far. */
+  /** Returns why opening has not succeeded so far, for the timeout error. */
   readonly lastError: () => AspenError | undefined;
-  /** For opening. */
+  /** The deadline for opening. An open queue has no deadline. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
   readonly progressEveryMs: number | undefined;
-  /** A batch without content, which says how far the program has received everything. */
+  /** Creates an empty batch that tells the program up to which position it has received everything. */
   readonly progress: () => Batch;
   readonly bytesOf: (batch: Batch) => number;
-  /** The program has read all batches. */
+  /** Called when the program has read all queued batches. */
   readonly onDrained: () => void;
   readonly onEnded: () => void;
 }
@@ -43,7 +43,7 @@ const CLOSED: QueuePhase = { kind: "closed" };
 const DONE: IteratorResult<never, undefined> = { done: true, value: undefined };
 
 export class BatchQueue<Batch> {
-  /** Rejects with the error that ended the queue before it was open. */
+  /** Resolves when the queue is open, and rejects with the error that ended it before that. */
   readonly opened: Promise<void>;
   readonly #options: BatchQueueOptions<Batch>;
   readonly #onAbort: (() => void) | undefined;
@@ -144,7 +144,7 @@ export class BatchQueue<Batch> {
     this.#cancelProgress();
     if (progressEveryMs === undefined || this.isEnded) return;
     this.#cancelProgress = clock.setTimer(progressEveryMs, () => {
-      // While batches wait, another one that only reports progress is useless.
+      // No progress batch is added while the reader still has batches to read.
       if (this.#batches.length === 0) this.push(progress());
       else this.#armProgress();
     });

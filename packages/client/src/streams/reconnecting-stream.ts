@@ -29,19 +29,21 @@ export interface StreamOptions {
   readonly logger: Logger;
   readonly endpoints: EndpointSelector;
   readonly connections: NodeConnections;
-  /** Why no node can answer, if that is known. */
+  /** Returns why no node can answer at the moment, if that is known. */
   readonly obstacle?: (() => AspenError | undefined) | undefined;
   readonly gate?: ConnectionGate | undefined;
 }
 
 export interface FollowingOptions extends StreamOptions {
-  /** A linearizable read of any key that the ticket allows. */
+  /** Reads the cluster's current revision and log index, by a linearizable read of some key that the ticket allows. */
   readonly readPosition: () => Promise<GetResult>;
 }
 
 /**
- * For a node that is behind what the client has seen. It may only lag, or the cluster's data was replaced by an earlier copy.
- * @param prepare notes what the client has seen before the read, and returns what compares it with the cluster's position
+ * Returns a function to call when a node is behind what the client has already seen. The node may only lag, or the
+ * cluster's data may have been replaced by an older version. A linearizable read tells which.
+ * @param prepare runs before the read to note what the client has seen, and returns the function that compares this
+ * with the result
  */
 export function historyCheck(
   { readPosition, logger }: FollowingOptions,
@@ -61,27 +63,30 @@ export function wentBack(what: string, seen: number, current: number): AspenErro
   return new AspenError("conflict", message, { details: { seen, current }, retryable: false });
 }
 
-/** What uses the stream: the watches of a client, or one subscription to the log. */
+/** The consumer of a `ReconnectingStream`: all watches of a client, or one subscription to the log. */
 export interface StreamUser {
-  /** For log lines, such as "watches". */
+  /** What log lines call the consumer, such as "watches". */
   readonly name: string;
   readonly protocol: ProtocolId | ((connection: NodeConnection) => ProtocolId);
   readonly frameBytesMax: number;
-  /** The stream opens only when the node knows the client's features. */
+  /** Whether the stream may open only after the client and the node have exchanged their lists of features. */
   readonly needsFeatures?: boolean;
   /** Whether the stream is still needed. */
   readonly isWanted: () => boolean;
   readonly header: () => Uint8Array;
   readonly onOpened: () => void;
-  /** @throws AspenError to continue on another node */
+  /** Handles one frame of the stream. @throws AspenError to make the stream continue on another node */
   readonly onFrame: (frame: Uint8Array) => void;
-  /** Resolves when the user can take another chunk of the stream. Default: at once. */
+  /** Resolves when the consumer can take another chunk of the stream. Without it, there is no backpressure. */
   readonly waitForRoom?: () => Promise<void>;
-  /** The stream has ended. Another one may follow. */
+  /** Called when a stream has ended. Another stream may follow. */
   readonly onLost: () => void;
-  /** No node has served the stream, and one had no room for this client. The attempts go on while it is wanted. */
+  /**
+   * Called when all nodes have failed, and one refused because of its limit of clients. Attempts go on while `isWanted`
+   * is true.
+   */
   readonly onFull?: (error: AspenError) => void;
-  /** No other stream will follow. */
+  /** Called when the stream has failed for good, so that no other stream will follow. */
   readonly onFailed: (error: AspenError) => void;
 }
 
@@ -99,7 +104,7 @@ export class ReconnectingStream {
   #heardMs = 0;
   #openedMs = 0;
   #failures = 0;
-  /** An error that another node would probably repeat. */
+  /** A non-retryable error of a node. It ends the stream unless one of the remaining nodes serves it. */
   #refusal: AspenError | undefined;
   /** Whether each failure of this round came from a node that does not belong to the cluster. */
   #areAllOutside = true;
@@ -127,8 +132,9 @@ export class ReconnectingStream {
   }
 
   /**
-   * The node serves the stream, so earlier failures no longer count. The nodes that had them are still tried last for a while:
-   * one without a leader opens streams too, and ends them after a few seconds.
+   * Notes that the node serves the stream, so that earlier failures no longer count. Nodes that failed are still tried
+   * last until the stream has lasted a while, because a node without a leader also opens streams, and ends them after a
+   * few seconds.
    */
   noteServed(): void {
     if (this.#options.clock.nowMs() - this.#openedMs >= limits.streamProvenMs) this.#tried.clear();
@@ -149,7 +155,7 @@ export class ReconnectingStream {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    // What an earlier stream met does not concern the next user.
+    // The state is reset, because the failures of an earlier run must not affect this one.
     this.#isServed = false;
     this.#hasRepeatedHello = false;
     this.#refusal = undefined;
@@ -191,14 +197,16 @@ export class ReconnectingStream {
     } catch (error) {
       if (error instanceof AspenError && error.code === "unauthorized") {
         connections.forget(connection);
-        // The ticket of this connection has ended. The next hello shows the current one, which may be new.
+        // The ticket of this connection has expired or was revoked. The same node is tried once more with the current
+        // ticket, which may be new.
         if (!this.#hasRepeatedHello) {
           this.#hasRepeatedHello = true;
           this.#tried.delete(endpoint.key);
           return;
         }
       }
-      // `noteServed` may have removed it. Other endpoints come first now.
+      // The endpoint is marked as tried again, because `noteServed` may have cleared the set, and other endpoints must
+      // come first.
       this.#tried.add(endpoint.key);
       throw error;
     }
@@ -225,7 +233,7 @@ export class ReconnectingStream {
     } catch (error) {
       const failure = error instanceof DecodeError ? unreadable(error) : error;
       if (failure instanceof Error) stream.abort(failure);
-      // After `stop`, the error is expected.
+      // If `stop` has aborted the stream, the error is expected, and is dropped.
       if (this.#stream === stream) throw failure;
     } finally {
       timer.cancel();
@@ -263,7 +271,7 @@ export class ReconnectingStream {
     }
     if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
     this.#tried.clear();
-    // Only an operator can make these nodes members again.
+    // The stream also fails for good if no node belongs to the cluster, because only an operator can change that.
     const refusal = this.#refusal ?? (this.#areAllOutside ? error : undefined);
     this.#areAllOutside = true;
     if (refusal !== undefined) return this.#fail(refusal);
@@ -273,7 +281,7 @@ export class ReconnectingStream {
     await this.#pause(backOffMs(this.#failures - 1, random));
   }
 
-  /** `stop` ends it early. */
+  /** Waits for the delay, or until `stop` is called. */
   async #pause(delayMs: number): Promise<void> {
     if (!this.#user.isWanted()) return;
     const waited = Promise.withResolvers<void>();
@@ -298,7 +306,8 @@ export class ReconnectingStream {
     const { clock, endpoints, connections } = this.#options;
     const dueMs = clock.nowMs() + limits.streamSilenceMs / 2;
     return clock.setTimer(limits.streamSilenceMs / 2, () => {
-      // A process that was blocked, or whose user has no room, has not read what the node sent.
+      // Silence is not the node's fault if this process was blocked (the timer is late) or the consumer has no room,
+      // because the client has then not read what the node sent.
       const wasBlocked = !isAfterBlock && clock.nowMs() - dueMs > limits.streamSilenceMs / 8;
       const isSilent =
         clock.nowMs() - this.#heardMs >= (connections.isOneOfMany ? limits.crowdStreamMs : limits.streamSilenceMs);

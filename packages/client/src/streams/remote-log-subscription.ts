@@ -34,7 +34,7 @@ export interface RemoteLogSubscriptionOptions {
 
 interface SizedBatch {
   readonly batch: LogBatch;
-  /** The length of its records on the wire. */
+  /** The size of the batch's records on the wire. */
   readonly bytes: number;
 }
 
@@ -49,13 +49,16 @@ export class RemoteLogSubscription implements LogSubscription {
   readonly #stream: ReconnectingStream;
   readonly #checkHistory: () => void;
   #fromIndex: LogIndex;
-  /** The index after the last progress. `undefined` until a node has opened the subscription. */
+  /**
+   * The index at which the next stream continues: the one after the last reported progress. It is `undefined` until it
+   * is known.
+   */
   #nextIndex: LogIndex | undefined;
   #committedIndex: LogIndex = 0;
-  /** Records since the last progress of the current stream. */
+  /** The records received since the node last reported progress. They are delivered with the next report. */
   #records: LogRecord[] = [];
   #recordBytes = 0;
-  /** The earliest entry in the logs of the nodes that no longer have the next one. */
+  /** The lowest first log index among the nodes that have already discarded the entry that the subscription needs. */
   #firstIndex: LogIndex | undefined;
   #onRoom: () => void = () => {};
 
@@ -181,7 +184,10 @@ export class RemoteLogSubscription implements LogSubscription {
     this.#queue.push({ batch, bytes });
   }
 
-  /** @throws AspenError if the node sends records or progress before `opened` */
+  /**
+   * Returns the index of the next entry that the node must send.
+   * @throws AspenError if the node sends records or progress before `opened`
+   */
   #expectedIndex(): LogIndex {
     if (this.#nextIndex !== undefined && this.#queue.phase !== "opening") return this.#nextIndex;
     throw new AspenError("internal", "the node sent records before it opened the subscription");
@@ -191,7 +197,10 @@ export class RemoteLogSubscription implements LogSubscription {
     return { records, throughIndex: (this.#nextIndex ?? 1) - 1, committedIndex: this.#committedIndex };
   }
 
-  /** Not after `opened`: the entry may no longer be in the log when the node reads it. */
+  /**
+   * Counts the node as working. This happens at its first progress, not at `opened`, because the node may still find
+   * that the entry is no longer in its log.
+   */
   #noteServed(): void {
     this.#firstIndex = undefined;
     this.#stream.noteServed();
@@ -209,7 +218,10 @@ export class RemoteLogSubscription implements LogSubscription {
     });
   }
 
-  /** CL3. The error for the program, after no node could serve the subscription. */
+  /**
+   * Returns the error for the program after every node has failed. Only then is an entry reported as unavailable,
+   * because nodes keep different parts of the log (CL3).
+   */
   #finalError(error: AspenError): AspenError {
     if (error.code !== "index_not_available" && error.code !== "lagged") return error;
     if (this.#queue.phase === "opening") {

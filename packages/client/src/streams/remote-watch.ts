@@ -29,10 +29,10 @@ export interface RemoteWatchOptions {
   readonly clock: Clock;
   readonly deadlineMs: number;
   readonly signal: AbortSignal | undefined;
-  /** Why there is no stream, if that is known. */
+  /** Returns why the client has no watch stream at the moment, if that is known. */
   readonly streamError: () => AspenError | undefined;
   readonly onEnded: (watch: RemoteWatch) => void;
-  /** The reader has read everything after `onChanges` returned `false`. */
+  /** Called when the watch was paused because its queue was full, and the reader has now emptied the queue. */
   readonly onDrained: (watch: RemoteWatch) => void;
 }
 
@@ -50,12 +50,14 @@ export class RemoteWatch implements Watch {
   readonly #options: RemoteWatchOptions;
   readonly #queue: BatchQueue<WatchBatch>;
   #fromRevision: Revision;
-  /** The revision after the last complete one. `undefined` until a node has opened the watch. */
+  /**
+   * The revision after the last one that was delivered completely. It is `undefined` until the watch's start is known.
+   */
   #nextRevision: Revision | undefined;
-  /** Parts of an incomplete revision. */
+  /** The changes received so far of a revision that arrives in several parts. */
   #parts: KeyChange[] = [];
   #isPaused = false;
-  /** On the current stream. */
+  /** Whether the node has opened this watch on the current stream. */
   #isOpen = false;
 
   constructor(options: RemoteWatchOptions) {
@@ -83,7 +85,7 @@ export class RemoteWatch implements Watch {
     return this.#fromRevision;
   }
 
-  /** Where the next node continues. `undefined` if no node has opened the watch yet. */
+  /** The revision from which the watch continues on another stream, or `undefined` if its start is not known yet. */
   get nextRevision(): Revision | undefined {
     return this.#nextRevision;
   }
@@ -106,7 +108,10 @@ export class RemoteWatch implements Watch {
     this.#queue.open();
   }
 
-  /** @returns whether the queue has room for more */
+  /**
+   * Takes one part of a revision's changes, and queues the revision when it is complete.
+   * @returns whether the queue has room for more
+   */
   onChanges(revision: Revision, changes: readonly KeyChange[], isLastPart: boolean): boolean {
     if (this.#queue.phase !== "open" || revision < (this.#nextRevision ?? 0)) return true;
     this.seenRevision = Math.max(this.seenRevision, revision);
@@ -127,13 +132,15 @@ export class RemoteWatch implements Watch {
     if (wantsImmediateProgress(this.request)) this.#queue.push({ revision, changes: [] });
   }
 
-  /** The watch is no longer open on the stream, or the stream has ended. */
+  /**
+   * Called when the watch is no longer open on the stream, or the stream has ended. An incomplete revision is dropped.
+   */
   onDetached(): void {
     this.#isOpen = false;
     this.#parts = [];
   }
 
-  /** The node has ended the watch, and no other node is asked. */
+  /** Fails the watch after a node has ended it with an error that is not retried at another node. */
   onEnded(error: AspenError): void {
     if (this.#queue.phase === "opening") return this.fail(error);
     if (error.code !== "compacted" && error.code !== "lagged") return this.fail(error);

@@ -1,10 +1,11 @@
 /**
- * Carries all watches of a client on one stream. When the stream ends or the node sends nothing for too long, every watch
- * continues from its position on another node.
+ * Carries all watches of a client on one stream. When the stream ends or the node sends nothing for too long, every
+ * watch continues from its position on another node.
  *
- * CW4  A watch for which the node has no room fails alone, and at once. Only watches that come from another node, and of
- *      which this one has opened none, move on together.
- * CW5  A watch fails when the cluster is behind a revision that the watch has seen. It would miss all changes up to there.
+ * CW4  A watch for which the node has no room fails alone, and at once. The exception is watches that move here from
+ *      another node: if this node has opened none of them, they all move on to the next node.
+ * CW5  A watch fails when the cluster is behind a revision that the watch has seen. It would miss all changes up to
+ *      there.
  */
 import { AspenError, isRetryable, type CallOptions, type Watch, type WatchRequest } from "@aspenjs/api";
 import { assertWatchRequest } from "@aspenjs/api/internal";
@@ -35,12 +36,12 @@ export class WatchMultiplexer {
   readonly #byId = new Map<number, RemoteWatch>();
   readonly #ids = new Map<RemoteWatch, number>();
   #nextId = 1;
-  /** Frames that were not written to the stream yet. */
+  /** Frames that have not been written to the stream yet. */
   #outbox: Uint8Array[] = [];
   #isWriting = false;
   /** Whether the node has opened a watch on the current stream. */
   #hasOpenedWatch = false;
-  /** Progress notices since the client last had a watch. */
+  /** How many progress notices have arrived since the client last had a watch. */
   #idleNotices = 0;
   readonly #options: WatchMultiplexerOptions;
   readonly #checkHistory: () => void;
@@ -74,7 +75,7 @@ export class WatchMultiplexer {
     return this.#watches.size;
   }
 
-  /** @throws AspenError as `KeyValueStore.watch` does */
+  /** Opens a watch on the shared stream. @throws AspenError as `KeyValueStore.watch` does */
   async open(request: WatchRequest, options?: CallOptions): Promise<Watch> {
     assertWatchRequest(request);
     if (this.#isClosed) throw new AspenError("shutting_down", "the client is closed");
@@ -108,7 +109,7 @@ export class WatchMultiplexer {
     for (const watch of [...this.#watches]) watch.fail(error);
   }
 
-  /** Nodes accept no more either. */
+  /** Refuses a watch beyond the limit per client, which a node would refuse too. */
   #assertRoom(): void {
     const { watchesMax: max } = protocolLimits;
     if (this.#watches.size < max) return;
@@ -160,14 +161,16 @@ export class WatchMultiplexer {
   #onEndedByNode(watch: RemoteWatch, { code, message, firstRevision }: WatchEnded): void {
     const details = firstRevision === undefined ? {} : { firstRevision };
     const error = new AspenError(code, message, { details });
-    // CW4
+    // If the node has no room, only this watch fails, unless it has moved here and the node has opened no watch at all
+    // (CW4).
     const failsAlone = code === "resource_exhausted" && (watch.isOpening || this.#hasOpenedWatch);
     if (isRetryable(code) && !failsAlone) {
-      // Another node may be able to serve the watch.
+      // Throwing moves the stream to another node, which may be able to serve the watch.
       watch.lastRefusal = error;
       throw error;
     }
-    // A new watch has met a limit. One that was open may find room again when a failed node is back.
+    // For a new watch the limit is final. For a watch that was open the error stays retryable, because there may be
+    // room again when a failed node is back.
     watch.onEnded(failsAlone && watch.isOpening ? new AspenError(code, message, { retryable: false }) : error);
   }
 
@@ -221,7 +224,8 @@ export class WatchMultiplexer {
         await stream?.write(joinFrames(frames));
       }
     } catch (error) {
-      // If the stream has ended, reading it fails as well. If the transport's queue is full, only writing fails.
+      // The stream is aborted so that its reader reconnects. If only the transport's queue is full, reading would not
+      // fail by itself.
       if (!(error instanceof AspenError)) throw error;
       this.#stream.stream?.abort(error);
     } finally {

@@ -15,13 +15,13 @@ interface Options {
   readonly signal?: AbortSignal;
 }
 
-/** @throws AspenError as `connectClient` does */
+/** Connects to the node of a data directory over its local socket. @throws AspenError as `connectClient` does */
 export async function connectToDirectory(directory: string, { endpoint, ...options }: Options): Promise<AspenClient> {
   const ports = { clock: createSystemClock(), random: createSystemRandom() };
   return connectClient({ ...options, ...ports, ...(await reach(directory, options)), ...(endpoint && { endpoint }) });
 }
 
-/** @throws AspenError */
+/** Gets a client ticket from the node of a data directory. @throws AspenError */
 export async function ticketOfDirectory(directory: string, options: Options = {}): Promise<FoundTicket> {
   const { transport, ticket } = await reach(directory, options);
   await transport.stop();
@@ -46,7 +46,11 @@ async function reach(directory: string, { deadlineMs = limits.deadlineMsDefault,
   }
 }
 
-/** A node serves no client until `open` has resolved, but it tells what it waits for. @throws AspenError */
+/**
+ * Asks a starting node what it waits for. It answers that even before `open` has resolved, when it serves no client
+ * yet.
+ * @throws AspenError
+ */
 async function waitingReason(directory: string): Promise<string | undefined> {
   const signal = AbortSignal.timeout(REASON_MS);
   const socket = await dialDirectory(directory, signal);

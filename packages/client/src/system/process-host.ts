@@ -3,10 +3,13 @@ import { TIMER_MS_MAX } from "@aspenjs/runtime/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { Host, HostAttachment } from "../lazy/host.ts";
 
-/** All clients share one listener, because Node.js warns of more than ten, and a development server makes one for each edit. */
+/**
+ * The callbacks of all lazy clients. They share one `beforeExit` listener, because Node.js warns about more than ten
+ * listeners, and a development server creates a client at each reload.
+ */
 const listeners = new Set<() => void>();
 
-/** A process of Node.js, Bun or Deno, or one of its threads. */
+/** Returns the `Host` for a process of Node.js, Bun or Deno, or for one of its threads. */
 export function processHost(): Host {
   return {
     backgroundClock: { ...createSystemClock(), ...BACKGROUND_CLOCK },

@@ -3,8 +3,8 @@
  *
  * CN1  Each number is used for one write only.
  * CN2  `acknowledgedThrough` is the largest n such that all writes up to n are settled: answered, or given up by their
- *      callers. The state machine forgets the results up to there and refuses copies that arrive later. Thus a write that
- *      was given up neither blocks the window nor takes effect afterwards.
+ *      callers. The state machine forgets the results up to there and refuses duplicates that arrive later. Thus a
+ *      write that was given up neither blocks the window nor takes effect afterwards.
  * CN3  Numbers are at most `windowMax` higher than `acknowledgedThrough`.
  */
 import { assert, NumberMap } from "@aspenjs/runtime/internal";
@@ -13,7 +13,7 @@ export class SessionWindow {
   readonly #windowMax: number;
   #next = 1;
   #acknowledgedThrough = 0;
-  /** Settled numbers above an unsettled one. */
+  /** The numbers of writes that have ended while a write with a lower number has not. */
   readonly #settledAhead = new NumberMap<true>();
 
   constructor(windowMax: number) {
@@ -24,7 +24,7 @@ export class SessionWindow {
     return this.#acknowledgedThrough;
   }
 
-  /** The next number. `undefined` while the window is full. */
+  /** Returns the next sequence number, or `undefined` while too many earlier writes are unfinished. */
   take(): number | undefined {
     if (this.#next - this.#acknowledgedThrough > this.#windowMax) return undefined;
     const number = this.#next;
@@ -32,7 +32,10 @@ export class SessionWindow {
     return number;
   }
 
-  /** Settling a number again has no effect. */
+  /**
+   * Marks the write with this number as ended, and advances `acknowledgedThrough` if possible. Repeating it has no
+   * effect.
+   */
   settle(number: number): void {
     assert(number >= 1, "numbers start at 1");
     assert(number < this.#next, "a number is taken before it is settled");

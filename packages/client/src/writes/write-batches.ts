@@ -1,8 +1,9 @@
 /**
- * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its own, with
- * its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated alone.
+ * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its
+ * own, with its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated
+ * alone.
  *
- * SPEC.md has the invariants CWB1 to CWB4.
+ * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB4).
  */
 import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
 import {
@@ -20,7 +21,7 @@ import type { PendingCall } from "../calls/pending-call.ts";
 import { readAnswer } from "../calls/read-answer.ts";
 import { limits } from "../limits.ts";
 
-/** Hears how the attempt of each write has ended. Neither method throws. */
+/** Receives the outcome of each write in a batch. Neither method may throw. */
 export interface BatchListener<Write> {
   onResult(write: Write, result: CommandResult): void;
   onFailed(write: Write, failed: FailedAttempt): void;
@@ -29,13 +30,16 @@ export interface BatchListener<Write> {
 interface WaitingWrite<Write> {
   readonly write: Write;
   readonly request: WriteRequest;
-  /** The request from its session on. */
+  /** The encoded fields of the request, from its session reference on. */
   readonly cells: Uint8Array;
 }
 
 const WRITE_BATCH = { kind: "writeBatch" } as const;
 
-/** With the heads of its parts, a batch is still a small request, which no later request overtakes on the link. */
+/**
+ * The most bytes of writes in a batch. With the header of each write added, the batch must still count as a small
+ * request, because later requests can overtake a large one on the connection.
+ */
 const BATCH_BYTES_MAX = limits.smallRequestBytesMax - 4 * WRITE_BATCH_MAX;
 
 export class WriteBatches<Write extends { readonly call: PendingCall }> {
@@ -50,7 +54,12 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     this.#scheduler = new BatchScheduler(clock, () => this.send());
   }
 
-  /** (CWB1, CWB3, CWB4) @returns about the size of the request; `undefined` if the write has to wait for a connection or for other large requests */
+  /**
+   * Encodes the write at once (CWB3), and adds it to the open batch. The batch leaves at the end of this turn of the
+   * event loop (CWB1), or when it is full, which is sooner for a local node (CWB4).
+   * @returns the approximate size of the request, or `undefined` if the write has to wait for a connection or for other
+   * large requests
+   */
   add(write: Write, request: WriteRequest): number | undefined {
     const { call } = write;
     const route = this.#open?.route ?? this.#driver.routeOfWrite(call);
@@ -70,7 +79,10 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     return byteLength;
   }
 
-  /** Sends what waits. Call it before a write is sent in another way (CWB2). */
+  /**
+   * Sends the open batch. Call it before a write is sent outside a batch, so that writes leave in the order of their
+   * calls (CWB2).
+   */
   send(): void {
     const batch = this.#open;
     if (batch === undefined) return;
@@ -92,7 +104,10 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
     else this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
   }
 
-  /** The attempt waits as long as the most patient call. Each call ends at its own deadline or signal anyway (CD2). */
+  /**
+   * Sends several writes as one request, with the latest of their deadlines. Each call still ends at its own deadline
+   * or signal (CD2).
+   */
   async #sendAll(route: Route, writes: readonly WaitingWrite<Write>[]): Promise<void> {
     const patient = writes.reduce((left, right) =>
       right.write.call.expiresAtMs > left.write.call.expiresAtMs ? right : left,

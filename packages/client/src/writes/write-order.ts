@@ -1,6 +1,11 @@
 /**
- * Knows which unfinished writes of a client have keys in common, so that they take effect in the order of their calls.
- * SPEC.md has the invariants CO1 to CO3.
+ * Tracks which unfinished writes of a client have keys in common, so that they take effect in the order of their calls
+ * (CO1 to CO3 in SPEC.md).
+ *
+ * Sending in order is not enough, because an earlier write may be retried, or may still be uploading a large value.
+ * Waiting for every answer would cost a round trip per write. So each write gets a `Turn`, which links to the latest
+ * earlier writes to its keys. `WriteSession` names those writes in the request, and the state machine refuses a write
+ * that has overtaken them.
  */
 import { AspenError, type KeyRange } from "@aspenjs/api";
 import { isKeyInRange } from "@aspenjs/api/internal";
@@ -12,7 +17,10 @@ export interface Reach {
   readonly ranges: readonly KeyRange[];
 }
 
-/** The place of one write among the others. `Sent` is what later writes need to know about its latest attempt. */
+/**
+ * The place of one write in the order of a client's writes. `Sent` is what later writes need to know about its latest
+ * attempt.
+ */
 export class Turn<Sent> implements SharedCall {
   call: PendingCall | undefined;
   sent: Sent | undefined;
@@ -28,7 +36,7 @@ export class Turn<Sent> implements SharedCall {
     this.#onOver = onOver;
   }
 
-  /** The writes directly before this one that may still take effect. */
+  /** The direct predecessors of this write (earlier writes to the same keys) that may still take effect. */
   get earlier(): readonly Turn<Sent>[] {
     if (this.#earlier.length > 0) this.#earlier = this.#earlier.filter((turn) => !turn.#isOver);
     return this.#earlier;
@@ -45,7 +53,10 @@ export class Turn<Sent> implements SharedCall {
     this.#change = undefined;
   }
 
-  /** The write can no longer take effect. Later ones know only this turn, so it lasts as long as the earlier ones. */
+  /**
+   * Notes that the write can no longer take effect. The turn ends only after those of its predecessors, because later
+   * writes link only to this turn, and must still wait for those.
+   */
   end(): void {
     const earlier = this.earlier.at(-1);
     if (earlier !== undefined) return this.#endAfter(earlier);
@@ -54,7 +65,7 @@ export class Turn<Sent> implements SharedCall {
     this.#change?.resolve();
   }
 
-  /** A method of its own, because a closure in `end` would allocate on every call. */
+  /** This is a separate method, because a closure in `end` would allocate on every call. */
   #endAfter(earlier: Turn<Sent>): void {
     void earlier.changed().then(() => this.end());
   }
@@ -76,7 +87,10 @@ export class Turn<Sent> implements SharedCall {
   }
 }
 
-/** A `Map` that has become old keeps all its former values alive, as `NumberMap` describes. So it is copied while it is young. */
+/**
+ * The map of keys is replaced by a copy after about this many writes. Once V8 has moved a `Map` to the old generation,
+ * its deleted values survive minor collections, as `NumberMap` describes.
+ */
 const WRITES_PER_MAP = 256;
 
 const NO_TURNS: readonly never[] = [];
@@ -87,14 +101,15 @@ export class WriteOrder<Sent> {
   readonly #ranges = new Map<KeyRange, Turn<Sent>>();
   #writesLeft = WRITES_PER_MAP;
 
-  /** Places a write behind all that have entered. The caller must end the turn. */
+  /** Places a write behind all earlier writes to its keys. The caller must call `end` on the returned turn. */
   enter(given: Reach): Turn<Sent> {
     this.#writesLeft -= 1;
     if (this.#writesLeft === 0) {
       this.#keys = new Map(this.#keys);
       this.#writesLeft = WRITES_PER_MAP + 4 * this.#keys.size;
     }
-    // Copies, because a program may use one object for several ranges.
+    // The ranges are copied, because they are keys of a `Map`, and a program may pass the same object to several
+    // writes.
     const reach = given.ranges.length === 0 ? given : { ...given, ranges: given.ranges.map((range) => ({ ...range })) };
     const turn = new Turn(reach, this.#isFree(reach) ? NO_TURNS : this.#takeEarlier(reach), this.#forget);
     for (const key of reach.keys) this.#keys.set(key, turn);
@@ -102,14 +117,19 @@ export class WriteOrder<Sent> {
     return turn;
   }
 
-  /** Most writes follow no other one, which this finds out without allocating. */
+  /**
+   * A fast check, without allocation, that no unfinished write touches these keys. That is the case for most writes.
+   */
   #isFree({ keys, ranges }: Reach): boolean {
     if (ranges.length + this.#ranges.size > 0) return false;
     for (const key of keys) if (this.#keys.has(key)) return false;
     return true;
   }
 
-  /** The latest writes that have a key in common with a new one. Those whose keys it covers are found through it from now on. */
+  /**
+   * Returns the latest unfinished writes that have a key in common with a new write. Entries that the new write's
+   * ranges cover are removed from the maps, because later writes reach them through the new write.
+   */
   #takeEarlier({ keys, ranges }: Reach): readonly Turn<Sent>[] {
     const earlier = new Set<Turn<Sent>>();
     for (const key of keys) {
