@@ -12,10 +12,13 @@ import {
 } from "@aspenjs/protocol/internal";
 import type { OpenOptions } from "./open-options-type.ts";
 
-/** The options with multiaddrs for addresses, and without empty lists. They can be sent to a thread, and as JSON. */
+/**
+ * The checked options for the log store and for discovery. Addresses are multiaddrs, empty lists are omitted, and all
+ * is valid JSON.
+ */
 export interface Backends extends DiscoverySettings, Pick<OpenOptions, "logStore" | "foundingNodes"> {}
 
-/** What the other options say about the network. */
+/** The network options of `open`, against which the discovery options are checked. */
 interface Network {
   readonly listen: readonly string[];
   readonly peers: readonly string[];
@@ -25,7 +28,7 @@ interface Network {
 const EXAMPLE = 'open({ directory: "data", secret, voters: 3, mdns: true })';
 const DHT_EXAMPLE = 'open({ directory: "data", secret, voters: 3, dht: ":7601", dhtPeers: ["a:7601"] })';
 const ANY_PORT = "/ip4/0.0.0.0/tcp/0";
-/** The DHT has no other transport. */
+/** Matches plain TCP addresses, which are the only ones that the DHT supports. */
 const PLAIN_TCP = /\/tcp\/\d+(?:\/p2p\/\w+)?$|^\/dnsaddr\//;
 
 const { is } = argumentChecks;
@@ -50,7 +53,10 @@ export const BACKEND_SHAPES: Record<Exclude<keyof Backends, "foundingNodes">, ty
   documentGossip: is.boolean,
 };
 
-/** Call it after the shapes were checked. @throws AspenError `invalid_request` */
+/**
+ * Normalises the options for the log store and for discovery, whose types must already be checked.
+ * @throws AspenError `invalid_request`
+ */
 export function backendsOf(options: Pick<OpenOptions, keyof Backends>): Backends {
   const { logStore, foundingNodes, mdns, libp2pMdns, dhtGossip, documentGossip } = options;
   return {
@@ -63,12 +69,18 @@ export function backendsOf(options: Pick<OpenOptions, keyof Backends>): Backends
   };
 }
 
-/** Where a node listens that was not told where. By mDNS and the DHT, it can tell the others which port it has got. */
+/**
+ * Returns the default of `listen`. With mDNS or the DHT it is any free port, because the node can announce the port
+ * that it gets.
+ */
 export function defaultListenOf({ mdns, libp2pMdns, dht }: Backends): readonly string[] {
   return mdns === true || libp2pMdns === true || dht !== undefined ? [ANY_PORT] : [];
 }
 
-/** Refuses options that lack another one, or contradict one. @throws AspenError `invalid_request` */
+/**
+ * Refuses discovery options that need a missing option, or contradict another one.
+ * @throws AspenError `invalid_request`
+ */
 export function assertBackendsFit(backends: Backends, { listen, peers, hasSecret }: Network): void {
   const [source] = discoverySourcesOf(backends);
   const needingDht = settingWithoutDht(backends);
@@ -96,7 +108,10 @@ function problemOf(backends: Backends, source: string | undefined, network: Netw
   return network.listen.length === 0 ? `options.listen is missing: ${source} needs it` : undefined;
 }
 
-/** A caller that shares a directory cannot choose its log store. @throws AspenError `invalid_request` */
+/**
+ * Checks that a caller that joins a shared directory does not ask for another log store than the running node's.
+ * @throws AspenError `invalid_request`
+ */
 export function assertSameLogStore(directory: string, { logStore }: Backends, running: Backends): void {
   if (logStore === undefined || running.logStore === undefined || logStore === running.logStore) return;
   const problem = `${directory} has the log store ${running.logStore}, and options.logStore is ${logStore}`;

@@ -1,6 +1,6 @@
 /**
- * Aspen in a page or a worker. `connect` reaches a running cluster over WebSockets, and `syncDocument` keeps a document
- * equal to the cluster's. A page cannot be a node.
+ * Aspen in a page or a worker. `connect` reaches a running cluster over WebSockets, and `syncDocument` synchronizes a
+ * local replica of a document with the cluster. A page cannot be a node.
  * @packageDocumentation
  */
 export * from "@aspenjs/client/libp2p";

@@ -21,7 +21,7 @@ export function asLogger(given: Logger | LevelLogger, bound: LogFields = {}): Lo
       // Pino takes the fields first, and knows an error by the name `err`.
       const all = { ...bound, ...fields, ...(error === undefined ? {} : { err: error }) };
       if ("child" in given) target[level](all, message);
-      // The console has no setting for its level.
+      // Debug lines are dropped for the console, because it has no setting for a minimum level.
       else if (level !== "debug") target[level](`aspen: ${message}`, all);
     },
   };

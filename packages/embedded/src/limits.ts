@@ -1,34 +1,46 @@
 /** The times and sizes of `syncDocument`. */
 export const limits = {
-  /** After a round in which no peer has worked, the next one follows within this time, then within twice as much. */
+  /** The first back-off after a round of attempts in which no peer has worked. It doubles with each further round. */
   syncRetryMsMin: 200,
-  /** A page also waits up to 2 s before it dials an address again, and both together must stay below 5 s. */
+  /**
+   * The longest back-off. A browser also waits up to 2 s before it dials an address again, and the sum must stay below
+   * 5 s.
+   */
   syncRetryMsMax: 2_000,
-  /** The same after a refusal, which seldom ends soon. */
+  /** The longest back-off after a refusal, which seldom ends soon. */
   syncRefusedRetryMsMax: 25_600,
   /**
-   * While the browser reports that the device is offline, the pause grows faster and further. After 16 failed WebSockets in 2 to 4
-   * minutes, Chromium delays each new one by 1 to 5 s, also when the network is back.
+   * The factor by which the back-off grows while the browser reports that the device is offline. It is large, because
+   * after 16 failed WebSockets in 2 to 4 minutes, Chromium delays each new one by 1 to 5 s, even when the network is
+   * back.
    */
   syncOfflineRetryFactor: 8,
   syncOfflineRetryMsMax: 120_000,
-  /** A worker may get no event when the device is online again, so it checks this often. */
+  /** How often the online status is polled, because a web worker may get no event when the device is online again. */
   syncOnlineCheckMs: 1_000,
-  /** How often the age of a ticket is checked. A timer for its end would be late after a sleep. */
+  /**
+   * How often the age of the ticket is checked. A single timer for its expiry would be late after the device has slept.
+   */
   syncTicketCheckMs: 1_000,
-  /** After this many rounds without an answer, the addresses in the ticket may be out of date. */
+  /**
+   * After this many rounds of attempts without an answer, a new ticket is requested, because the old one's addresses
+   * may be stale.
+   */
   syncSilentRoundsMax: 16,
-  /** Comparisons with a busy peer that may fail in a row before another peer is tried. */
+  /** How many comparisons with a busy peer may fail in a row before another peer is tried. */
   syncAttemptsMax: 3,
-  /** Between two comparisons while the copy keeps changing, and before the first question about a large value. */
+  /**
+   * The pause between two comparisons while the replica keeps changing, and the shortest pause between polls for large
+   * values.
+   */
   syncPauseMs: 50,
-  /** An idle synchronization compares the copies this often, and asks for large values that the peer lacked. */
+  /** How often an idle synchronization compares the replicas, and asks for large values that the peer lacked. */
   syncCheckMs: 5_000,
-  /** After a large value has found no room. */
+  /** The pause after storing a large value has failed for lack of space. */
   syncFullPauseMs: 2_000,
-  /** Large values that make no progress for this long are a failure. */
+  /** If the transfer of large values makes no progress for this long, the state becomes `failed`. */
   syncStallMs: 20_000,
-  /** Large values that are fetched at a time, and their size together. A larger one is fetched alone. */
+  /** How many large values are fetched at a time, and their maximum total size. A larger value is fetched alone. */
   syncFetchesMax: 4,
   syncFetchBytesMax: 16 * 1_048_576,
 } as const;

@@ -15,7 +15,10 @@ import { loadNodeCode, type open } from "./open.ts";
 import type { BackgroundNode } from "./system/attach-client.ts";
 import { assertUpgrade, refuseUpgrade } from "./system/upgrade-event.ts";
 
-/** How long a WebSocket waits for the node. Then it gets status 503, and its page tries again. */
+/**
+ * How long a WebSocket request waits for the node to start. Then it gets status 503, and the browser's client tries
+ * again.
+ */
 const UPGRADE_WAIT_MS = 5_000;
 
 /**
@@ -68,7 +71,7 @@ export function openLazily(
 function starterOf(options: CheckedOptions): (context: StartContext) => Promise<BackgroundNode> {
   let directory: string | undefined;
   return async (context) => {
-    // The program may change its working directory between two starts.
+    // The path is resolved only once, because the program may change its working directory between two starts.
     directory ??= resolve(options.directory);
     context.onWaiting("the node is starting");
     const { attachLazyClient } = await loadNodeCode();

@@ -3,7 +3,7 @@ import type { NodeConfig } from "@aspenjs/cluster";
 
 /** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
 export interface OpenOptions {
-  /** Holds the data of the node. It is created if it is missing. Only one node at a time can use it. */
+  /** The node's data directory. It is created if it is missing. Only one node at a time can use it. */
   readonly directory: string;
   /**
    * Lets several processes of one user, or a module that is loaded again, open the directory. The first runs the node, and
@@ -22,12 +22,15 @@ export interface OpenOptions {
    */
   readonly peers?: readonly string[] | undefined;
   /**
-   * How many copies vote. Further copies serve without a vote, and take over that of a voter that leaves. With one name
-   * for all copies, or with discovery, the first start needs this number, and waits for as many.
+   * How many instances of the program vote. Further instances serve without a vote, and replace a voter that leaves.
+   * With one DNS name for all instances, or with discovery, the first start needs this number, and waits for that many.
    * Default: 3, or as many as vote now.
    */
   readonly voters?: number | undefined;
-  /** The same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints one. */
+  /**
+   * The cluster secret: the same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints
+   * one.
+   */
   readonly secret?: string | Uint8Array | undefined;
   /**
    * The addresses that tickets and other nodes get, if not those of `listen`: a forwarded port, for example. A URL such as
@@ -40,19 +43,25 @@ export interface OpenOptions {
    */
   readonly allowedOrigins?: readonly string[] | undefined;
   /**
-   * For a node behind a router: the URLs that `aspen-node relay` prints, or those of other relays of iroh. Needs the
-   * package `@number0/iroh`. The node writes `join.ticket` into its directory.
+   * Relays for a node behind a NAT: the URLs that `aspen-node relay` prints, or those of other relays of iroh. Needs
+   * the package `@number0/iroh`. The node writes `join.ticket` into its directory.
    */
   readonly iroh?: string | readonly string[] | undefined;
   /** The text of a join ticket. It gives `peers`, `secret` and `iroh`, where they are left out. */
   readonly joinTicket?: string | undefined;
-  /** The store of the Raft log in a new directory. A directory keeps its store, and is refused if this names the other one. */
+  /**
+   * The store of the Raft log in a new directory. An existing directory keeps its store, and is refused if this names
+   * the other one.
+   */
   readonly logStore?: "segments" | "lmdb" | undefined;
-  /** Finds the other copies on the local network by multicast DNS, so that `peers` is not needed. Needs `secret`. */
+  /** Finds the other instances on the local network by multicast DNS, so that `peers` is not needed. Needs `secret`. */
   readonly mdns?: boolean | undefined;
-  /** As `mdns`, but in the way of other programs of libp2p, which then find this node too. */
+  /** Like `mdns`, but with libp2p's mDNS protocol, so that other libp2p programs find this node too. */
   readonly libp2pMdns?: boolean | undefined;
-  /** Finds the other copies by the cluster's DHT, which this node serves here: a second port, in a form of `listen`. Needs `secret`. */
+  /**
+   * Finds the other instances by the cluster's DHT. The value is a second port, written as for `listen`, at which this
+   * node serves the DHT. Needs `secret`.
+   */
   readonly dht?: string | number | readonly (string | number)[] | undefined;
   /** Where other nodes serve the DHT, such as `["a:7601"]`. One that answers is enough, and the node's own may be among them. */
   readonly dhtPeers?: readonly string[] | undefined;
@@ -60,31 +69,36 @@ export interface OpenOptions {
   readonly dhtGossip?: boolean | undefined;
   /** Sends small changes of documents to the members by gossipsub. Needs `dht`. */
   readonly documentGossip?: boolean | undefined;
-  /** Finds the other copies by the TXT records `dnsaddr=MULTIADDR` at `_dnsaddr.NAME`. Needs `listen` and `secret`. */
+  /**
+   * Finds the other instances by the TXT records `dnsaddr=MULTIADDR` at `_dnsaddr.NAME`. Needs `listen` and `secret`.
+   */
   readonly dnsNames?: readonly string[] | undefined;
-  /** Finds the other copies by SRV records, such as `_aspen._tcp.example.org`. Needs `listen` and `secret`. */
+  /** Finds the other instances by SRV records, such as `_aspen._tcp.example.org`. Needs `listen` and `secret`. */
   readonly dnsServices?: readonly string[] | undefined;
   /** The DNS servers for `dnsNames` and `dnsServices`, such as `["10.0.0.2:53"]`. Default: those of the system. */
   readonly dnsServers?: readonly string[] | undefined;
   /**
-   * How many new copies must have found each other by discovery before they found a cluster. Default: `voters`. Without either
-   * number, a new copy only joins a cluster.
+   * How many new instances must have discovered each other before they create a cluster. Default: `voters`. Without
+   * either number, a new instance only joins an existing cluster.
    */
   readonly foundingNodes?: number | undefined;
   /** How long `open` waits for the cluster. By default it waits for as long as it takes. */
   readonly deadlineMs?: number | undefined;
-  /** For every call of the client that has no deadline of its own. Default 10,000. */
+  /** The deadline of every call of the client that has none of its own. Default 10,000. */
   readonly callDeadlineMs?: number | undefined;
-  /** Aborts `open`. It has no effect after that. */
+  /** Aborts `open`. It has no effect once `open` has resolved. */
   readonly signal?: AbortSignal | undefined;
-  /** Is told what `open` waits for, whenever that changes. Without it and `logger`, the process gets a warning after 10 s. */
+  /**
+   * Called with what `open` is waiting for, whenever that changes. Without it and without `logger`, a process warning
+   * is emitted after 10 s.
+   */
   readonly onWaiting?: ((reason: string) => void) | undefined;
   /**
    * Called once if the node stops by itself, for example because its disk has failed. All calls of the client then fail
    * with the same error. By default the error is emitted as a warning of the process.
    */
   readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Gets the log of the node. By default there is none. */
+  /** Receives the node's log. By default nothing is logged. */
   readonly logger?: Logger | undefined;
   /** Timeouts, the quota and the other settings of the node. */
   readonly config?: Partial<NodeConfig> | undefined;

@@ -27,7 +27,7 @@ import type { OpenOptions } from "./open-options-type.ts";
 
 export type { OpenOptions };
 
-/** The options with multiaddrs or URLs for addresses. */
+/** The options of `open` after validation, with addresses converted to multiaddrs or URLs. */
 export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce" | keyof Backends> {
   readonly backends: Backends;
   readonly listen: readonly string[];
@@ -72,7 +72,10 @@ const SHAPES = {
   config: is.object({}),
 } satisfies Record<keyof OpenOptions, unknown>;
 
-/** For callers without a compiler too. No message holds the secret. @throws AspenError `invalid_request` */
+/**
+ * Validates and normalises the options of `open`, types included. No error message reveals the secret.
+ * @throws AspenError `invalid_request`
+ */
 export function checkOptions(
   options: Omit<OpenOptions, "logger"> & { readonly logger?: Logger | LevelLogger | undefined },
 ): CheckedOptions {
@@ -111,7 +114,10 @@ function joinTicketOf(text: string | undefined): JoinTicket | undefined {
   return outcome?.ticket;
 }
 
-/** One address of each node, since a silent one counts as a further member. That of iroh reaches it from anywhere. */
+/**
+ * Returns one address for each node in a join ticket, because an address that does not answer would count as a further
+ * member. An iroh address is preferred, because it works from anywhere.
+ */
 function peersOf(ticket: JoinTicket | undefined): string[] {
   const nodes = Map.groupBy(ticket?.addresses ?? [], (address) => address.split("/p2p/").at(-1));
   return [...nodes.values()].flatMap((addresses) => addresses.find(isIrohAddress) ?? addresses.slice(0, 1));

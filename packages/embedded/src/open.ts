@@ -17,36 +17,41 @@ import { checkOptions, type OpenOptions } from "./open-options.ts";
 import type * as AttachClient from "./system/attach-client.ts";
 
 /**
- * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs no secret and
- * opens no port. With `listen`, `peers` and `secret`, it forms a cluster with the other copies of the program.
+ * Starts a node in a thread of this process, and returns its client once the cluster can be used. Alone, the node needs
+ * no secret and opens no port. With `listen`, `peers` and `secret`, it forms a cluster with the other instances of the
+ * program.
  *
  * The node keeps the process running. `close` stops it and releases the directory. `nodeId` is the id of the node in
  * this process.
- * @throws AspenError `invalid_request` for wrong options; `conflict` if the directory or a clone of it is in use, or `peers` names another
- * cluster; `unauthorized` if all other nodes have another secret; `timeout`, which says what was missing; `corrupt`,
- * `disk_full` or `forbidden` if the directory cannot be used
+ * @throws AspenError `invalid_request` for wrong options; `conflict` if the directory or a clone of it is in use, or
+ * `peers` names another cluster; `unauthorized` if all other nodes have another secret; `timeout`, which says what was
+ * missing; `corrupt`, `disk_full` or `forbidden` if the directory cannot be used
  * @example
  * await using aspen = await open({ directory: "data" });
  */
 export async function open(
   options: Omit<OpenOptions, "logger"> & {
-    /** Gets the log of the node. `console` and a logger of pino work too. */
+    /** Receives the node's log. `console` and a pino logger work too. */
     readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
   },
 ): Promise<
   AspenClient & {
     readonly nodeId: number;
-    /** Gives the node a WebSocket of your HTTP server: call it in the `upgrade` event, and pass its URL as `announce`. */
+    /**
+     * Passes a WebSocket request of your HTTP server to the node. Call it in the `upgrade` event, and give the server's
+     * URL as `announce`.
+     */
     readonly handleUpgrade: (request: { readonly headers: object }, socket: object, head: Uint8Array) => void;
   }
 > {
   assertNoSurplus<typeof open>("open", 1, arguments);
   const checked = bindCallbacks(checkOptions(options));
-  // The thread, its ports and even the loaded modules would keep the context of a request that calls `open`.
+  // This leaves the caller's AsyncLocalStorage context, because the thread, its ports and even the loaded modules would
+  // keep it alive.
   return outsideContext(async () => (await loadNodeCode()).attachClient(checked));
 }
 
-/** Importing the package loads none of this. */
+/** Loads the code that runs a node. It is imported on demand, so that importing the package stays fast. */
 export function loadNodeCode(): Promise<typeof AttachClient> {
   return import("./system/attach-client.ts");
 }

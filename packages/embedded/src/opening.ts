@@ -6,7 +6,10 @@ export interface OpeningOptions extends Pick<CheckedOptions, "deadlineMs" | "sig
   readonly clock: Clock;
   /** Aborts when the node has failed. */
   readonly failure: AbortSignal;
-  /** Gets the reason once, if the wait is long and neither `onWaiting` nor `logger` is there to show it. */
+  /**
+   * Called once with what `open` waits for, if the wait is long and there is neither `onWaiting` nor `logger` to show
+   * it.
+   */
   readonly warn: (reason: string) => void;
 }
 
@@ -15,7 +18,10 @@ export const WARNING_MS = 10_000;
 const READ_DEADLINE_MS = 2_000;
 const READ_RETRY_MS = 100;
 
-/** The wait of `open`. It knows what it waits for, and ends at the deadline, at the signal, or when the node fails. */
+/**
+ * Tracks the time during which `open` waits for its cluster. It reports the current reason for waiting, and aborts the
+ * steps of `open` at the deadline, at the caller's signal, or when the node fails.
+ */
 export class Opening {
   readonly #options: OpeningOptions;
   readonly #ending = new AbortController();
@@ -40,12 +46,12 @@ export class Opening {
     return this.#ending.signal.aborted;
   }
 
-  /** @throws why the wait has ended, if it has */
+  /** Throws the reason if `open` has timed out, was aborted, or its node has failed. */
   assertWanted(): void {
     this.#ending.signal.throwIfAborted();
   }
 
-  /** @throws why the wait has ended, if that comes first */
+  /** Awaits the work, but rejects as soon as `open` times out, is aborted, or its node fails. */
   wait<Value>(work: () => Promise<Value>): Promise<Value> {
     this.assertWanted();
     const { signal } = this.#ending;
@@ -55,7 +61,7 @@ export class Opening {
     });
   }
 
-  /** Makes the call until it is answered. */
+  /** Repeats the call after retryable errors and timeouts, until it succeeds or `open` ends. */
   async repeat<Value>(
     call: (options: RequestOptions & { readonly signal: AbortSignal }) => Promise<Value>,
   ): Promise<Value> {

@@ -3,12 +3,11 @@ import type { Machine, Replicated, ReplicateOptions } from "@aspenjs/replicate";
 import { outsideContext } from "@aspenjs/runtime/internal";
 
 /**
- * Replicates a state machine of your own between the copies of a program. Resolves when this node is up to date and can
- * accept commands. With only `directory`, the node runs alone.
+ * Replicates a state machine of your own between the instances of a program. Resolves when this node is up to date and
+ * can accept commands. With only `directory`, the node runs alone.
  * @example
- * const apply = (count: number, by: number) => ({ state: count + by, result: count + by });
- * await using counter = await replicate({ initial: 0, apply }, { directory: "data" });
- * console.log(await counter.submit(1));
+ * const apply = (count: number, by: number) => ({ state: count + by, result: count + by }); await using counter = await
+ * replicate({ initial: 0, apply }, { directory: "data" }); console.log(await counter.submit(1));
  */
 export async function replicate<State, Command, Result = undefined>(
   machine: Machine<State, Command, Result>,

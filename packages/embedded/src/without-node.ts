@@ -1,4 +1,7 @@
-/** The functions that start a node, for a page. They exist there so that code which a server shares can be bundled. */
+/**
+ * Browser stubs of the functions that start a node. They exist so that code that is shared with a server can still be
+ * bundled.
+ */
 import { AspenError } from "@aspenjs/api";
 import { connectLazily, type LazyClient } from "@aspenjs/client/libp2p";
 

@@ -1,6 +1,9 @@
 import type { Clock } from "@aspenjs/api";
 
-/** Ends the pause of one loop. A ring while the loop works ends its next pause, so that no event is missed. */
+/**
+ * An interruptible pause for one loop. If `ring` is called while the loop is working, its next pause ends at once, so
+ * that no event is missed.
+ */
 export class Alarm {
   readonly #clock: Clock;
   #rung = Promise.withResolvers<boolean>();
@@ -13,7 +16,7 @@ export class Alarm {
     this.#rung.resolve(true);
   }
 
-  /** @returns whether the alarm has rung */
+  /** Waits for the delay, or until `ring` is called. @returns whether `ring` ended the wait */
   async pause(delayMs: number): Promise<boolean> {
     const { promise, resolve } = this.#rung;
     const cancel = this.#clock.setTimer(delayMs, () => resolve(false));

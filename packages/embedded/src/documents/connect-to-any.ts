@@ -43,7 +43,10 @@ export async function connectToAny(
   return connected[0] ?? mostTelling(failures) ?? noPeersError();
 }
 
-/** Every ticket has TCP addresses that a page cannot dial. Their errors matter only if there are no others. */
+/**
+ * Picks the most informative failure. Every ticket has TCP addresses that a browser cannot dial, so `unsupported`
+ * errors come last.
+ */
 function mostTelling(failures: readonly Failure[]): AspenError | undefined {
   const failure =
     failures.find(({ error }) => "answeredBy" in error.details) ??

@@ -1,4 +1,7 @@
-/** The time with one connected peer. `DocumentSync` sends the changes; this finds out what has become of them. */
+/**
+ * Synchronizes a document with one peer for the life of one connection. `DocumentSync` sends the changes. This class
+ * starts comparisons of the two replicas, and derives the sync state from their results.
+ */
 import { AspenError, type PeerId, type Transport } from "@aspenjs/api";
 import type { DocumentSync, PeerStatus } from "@aspenjs/docs-crdt";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -13,7 +16,10 @@ interface PeerSyncDeps extends ValueTransfersDeps {
   readonly sync: DocumentSync;
 }
 
-/** `refused`: the peer answers, and does not synchronize. */
+/**
+ * Why the synchronization with a peer has ended: the connection was `lost`, or the peer answered but `refused` to
+ * synchronize.
+ */
 export interface PeerSyncEnd {
   readonly kind: "lost" | "refused";
   readonly error: AspenError;
@@ -21,15 +27,15 @@ export interface PeerSyncEnd {
 
 export class PeerSync {
   readonly peerId: PeerId;
-  /** Whether a comparison has come to its end. */
+  /** Whether a comparison of the two replicas has completed on this connection. */
   hasMet = false;
   readonly #deps: PeerSyncDeps;
   readonly #alarm: Alarm;
   readonly #values: ValueTransfers;
   #isDoubted = true;
-  /** From a doubt until the end of a comparison that was asked for after it. */
+  /** Whether a requested comparison has not completed yet. The state is not `synced` until it has. */
   #isUnconfirmed = true;
-  /** The last position of the copy when it was last seen to be synced and idle. */
+  /** The local replica's last position when it was last seen to be synced and idle. */
   #idlePosition: number | undefined;
 
   constructor(deps: PeerSyncDeps, peerId: PeerId) {
@@ -49,13 +55,18 @@ export class PeerSync {
     return { kind: isEqual && !this.#isUnconfirmed && this.#values.isSettled ? "synced" : "syncing" };
   }
 
-  /** Call it when the copy or the connection has changed. */
+  /**
+   * Wakes the loops that compare the replicas and transfer values. Call it when the replica or the connection has
+   * changed.
+   */
   review(): void {
     this.#alarm.ring();
     this.#values.alarm.ring();
   }
 
-  /** Compares the copies although they seem equal: messages may have been lost while the page slept. */
+  /**
+   * Forces a comparison although the replicas seem equal, because messages may have been lost, as while the page slept.
+   */
   doubt(): void {
     this.#isDoubted = true;
     this.#isUnconfirmed = true;
@@ -83,13 +94,17 @@ export class PeerSync {
     } finally {
       ending.abort();
       this.#values.alarm.ring();
-      // A fetch ends with its signal, and a question with the connection.
+      // Disconnecting ends a pending request to the peer, so that `transfers` can finish. Fetches have ended with the
+      // signal above.
       await this.#deps.transport.disconnect(this.peerId);
       await transfers;
     }
   }
 
-  /** A peer does not announce that a document was deleted or a ticket has ended, and a browser may lose a copy silently. */
+  /**
+   * Waits for a change, and otherwise schedules a periodic comparison. That is needed because a peer does not announce
+   * a deleted document or an expired ticket, and a browser may drop its replica silently.
+   */
   async #idle(): Promise<void> {
     const hasRung = await this.#alarm.pause(limits.syncCheckMs);
     if (hasRung || this.state.kind !== "synced") return;
@@ -108,7 +123,7 @@ export class PeerSync {
       } catch (error) {
         const mayPass = error instanceof AspenError && error.retryable && error.code !== "timeout";
         if (!mayPass || !this.#isConnected) throw error;
-        // A copy that has nothing to send can wait for a busy peer.
+        // A replica with nothing to send keeps retrying at a busy peer, instead of moving to another one.
         const mayWait = error.code === "resource_exhausted" && document.replica.set.lastPosition === this.#idlePosition;
         if (!mayWait && attempt >= limits.syncAttemptsMax) throw error;
         await sleep(clock, Math.min(attempt * limits.syncRetryMsMin, limits.syncRetryMsMax));
@@ -119,7 +134,7 @@ export class PeerSync {
   get #isDue(): boolean {
     const status = this.#status;
     if (this.#isDoubted || status === undefined) return true;
-    // `DocumentSync` offers again what was held back.
+    // Entries that were held back need no new comparison, because `DocumentSync` offers them again by itself.
     if (status.heldBack !== undefined) return !AspenError.isCode(status.problem, "conflict");
     return !status.isEqual || status.problem !== undefined;
   }

@@ -1,4 +1,7 @@
-/** Keeps one copy connected to one of its peers, and tells how the two stand. */
+/**
+ * Keeps a local replica of a document connected to one of its peers, reconnects after failures, and reports the sync
+ * state.
+ */
 import {
   AspenError,
   type CancelTimer,
@@ -31,14 +34,14 @@ import { ValueChannel } from "./value-channel.ts";
 
 export interface RunningSyncDeps {
   readonly document: SharedDocument;
-  /** Default: those of the current ticket. */
+  /** The peers to connect to. By default they come from the document's current ticket. */
   readonly peers?: readonly PeerAddress[] | undefined;
-  /** Not started yet. It is stopped with the synchronization. */
+  /** A transport that is not started yet. The synchronization starts it, and stops it when it ends. */
   readonly transport: Transport;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Calls the listener when the network may be back. Returns a function that ends that. */
+  /** Registers a listener for signs that the network may be back, and returns a function that removes the listener. */
   readonly onWake: (listener: () => void) => () => void;
   /** Whether the browser reports that the device has no network. It may be wrong, and a peer may be on this device. */
   readonly isOffline: () => boolean;
@@ -61,16 +64,22 @@ export class RunningSync implements SyncHandle {
   readonly #retry: Alarm;
   #snapshot: SyncState = Object.freeze({ kind: "connecting" });
   #peerSync: PeerSync | undefined;
-  /** How the last round of attempts has ended. It stays during the next ones, so that the state does not flicker. */
+  /**
+   * The failure of the last round of attempts. It is still reported during the next round, so that the state does not
+   * flicker.
+   */
   #trouble: Trouble | undefined;
   /** The last state, once the synchronization has ended. */
   #end: Trouble | undefined;
   readonly #ended = Promise.withResolvers<void>();
   #ticket: { readonly author: string; readonly prefixes: readonly string[] };
-  /** Since a peer was last met: whether a new ticket has had its chance, and how many rounds have failed. */
+  /**
+   * Whether a new ticket has already been tried without a pause since the last successful sync. `#failedRounds` counts
+   * the rounds over all peers that failed since then.
+   */
   #hasRetried = false;
   #failedRounds = 0;
-  /** The round in which a new ticket was last asked for. Such rounds get rarer while no ticket helps. */
+  /** The failed round in which a new ticket was last requested. The requests get rarer as long as no ticket helps. */
   #doubtedRound = 0;
   #cancelTicketCheck: CancelTimer | undefined;
   #running: Promise<void> = Promise.resolve();
@@ -141,10 +150,14 @@ export class RunningSync implements SyncHandle {
     }
   }
 
-  /** @returns whether the pause has ended early, because the network may be back */
+  /**
+   * Waits before the next round of attempts.
+   * @returns whether the pause ended early, because the network may be back
+   */
   async #pause(delayMs: number): Promise<boolean> {
     const { isOffline } = this.#deps;
-    // The device may have come online during the last attempt.
+    // The delay is capped, because it may be a long offline delay although the device came online during the last
+    // attempt.
     if (!isOffline()) return await this.#retry.pause(Math.min(delayMs, this.#delayAfter(delayMs)));
     for (let leftMs = delayMs; leftMs > 0; leftMs -= limits.syncOnlineCheckMs) {
       if ((await this.#retry.pause(Math.min(leftMs, limits.syncOnlineCheckMs))) || !isOffline()) return true;
@@ -161,8 +174,9 @@ export class RunningSync implements SyncHandle {
   }
 
   /**
-   * Stays with the first peer that works, until the connection ends. One that refuses may only lag behind the others.
-   * @returns whether a connection has worked for a while
+   * Tries each peer once, and synchronizes with the first that works until the connection ends. A refusal is not final,
+   * because that peer may only lag behind the others.
+   * @returns whether to reset the back-off, because a connection has lasted a while or there is a new ticket
    */
   async #tryPeers(): Promise<boolean> {
     const { document, random, clock, peers = document.peers } = this.#deps;
@@ -180,7 +194,8 @@ export class RunningSync implements SyncHandle {
       const startMs = clock.nowMs();
       const { kind, error, hasMet } = await this.#stayWith(found);
       if (hasMet && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
-      // A document counts as deleted only if no peer knows better.
+      // Any other refusal is preferred to `missing`, so that the document counts as deleted only if every refusing peer
+      // says so.
       if (kind === "refused" && (refusal === undefined || error.details["reason"] !== "missing")) refusal = error;
       failure = error;
       untried = untried.filter(({ peerId }) => peerId !== found);
@@ -188,13 +203,14 @@ export class RunningSync implements SyncHandle {
     const isHopeless = ["unsupported", "forbidden", "invalid_request"].includes(failure.code);
     const isRefused = refusal?.code === "not_found" || refusal?.code === "forbidden";
     this.#noteFailedRound(isRefused || isHopeless || "answeredBy" in failure.details);
-    // A refusal that the next ticket ends is no failure.
+    // After a refusal, the ticket is renewed before a failure is reported, because a new ticket may be accepted.
     if (isRefused && this.#end === undefined) await Promise.race([renewal?.renewIfDue(), this.#ended.promise]);
     if (document.replica.membership.author.id !== membership.author.id && !this.#hasRetried) {
       this.#hasRetried = true;
       return true;
     }
-    // The cluster was created again, so no node can report that the document is gone.
+    // Unknown nodes answer, and new tickets are for another document. So the cluster was recreated, and no node can
+    // report the deletion itself.
     const cause = renewal?.failure?.cause;
     if ("answeredBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
     const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);
@@ -220,7 +236,10 @@ export class RunningSync implements SyncHandle {
     void renewal.renewIfDue();
   }
 
-  /** The peer learns of a new ticket by the next comparison. What both may read is fixed for a connection. */
+  /**
+   * Reacts to a renewed ticket. The next comparison presents it to the peer. If its key prefixes differ, the connection
+   * is closed instead, because they are fixed per connection.
+   */
   #followTicket(): void {
     const { document, transport } = this.#deps;
     const { membership, prefixes } = document.replica;
@@ -249,7 +268,9 @@ export class RunningSync implements SyncHandle {
     return { ...end, hasMet: peerSync.hasMet };
   }
 
-  /** Content may reach the store without any peer. */
+  /**
+   * Unmarks large values that were marked as missing but are now in the store, which they can reach without any peer.
+   */
   async #clearMarks(): Promise<void> {
     try {
       await this.#values.findMissing();
@@ -265,7 +286,7 @@ export class RunningSync implements SyncHandle {
     this.#update();
   }
 
-  /** Dials that lost the race still connect. */
+  /** Disconnects all peers but the one in use, because parallel dials that lost the race still connect. */
   #dropOthers(): void {
     const { transport } = this.#deps;
     const used = this.#peerSync?.peerId;
@@ -289,7 +310,8 @@ export class RunningSync implements SyncHandle {
     this.#cancelTicketCheck?.();
     this.#ended.resolve();
     this.#retry.ring();
-    // This ends the dials and the requests that `#run` waits for. It waits for the same stop.
+    // Stopping the transport ends the dials and requests that `#run` waits for. The error is ignored here, because
+    // `#run` awaits the same stop.
     this.#deps.transport.stop().catch(() => {});
     this.#peerSync?.review();
     this.#update();
@@ -317,7 +339,10 @@ export class RunningSync implements SyncHandle {
     return this.#trouble ?? { kind: "connecting" };
   }
 
-  /** Two copies can be equal although a `YjsProvider` has edits that neither of them has. */
+  /**
+   * Accounts for edits that a `YjsProvider` has not saved yet. The replicas can be equal although neither has those
+   * edits.
+   */
   #withUnsaved(state: SyncState): SyncState {
     const unsaved = this.#deps.document.unsaved.state;
     if (unsaved.kind === "saved" || state.kind === "failed") return state;
@@ -325,7 +350,10 @@ export class RunningSync implements SyncHandle {
   }
 }
 
-/** The reason why peers cannot be reached changes from one attempt to the next, and is no news. */
+/**
+ * Whether two states count as the same for listeners. The message of `offline` is ignored, because it changes with each
+ * attempt.
+ */
 function isSameState(left: SyncState, right: SyncState): boolean {
   if (!("error" in left && "error" in right) || left.kind !== right.kind) return left.kind === right.kind;
   return (

@@ -22,10 +22,13 @@ export function unreachableError(cause: AspenError): AspenError {
   return new AspenError("unavailable", `no peer of the document can be reached: ${cause.message}`, { cause });
 }
 
-/** A connected peer does not synchronize with this copy. @param renewal why the function has given no new ticket */
+/**
+ * Explains why a connected peer refuses to synchronize, and what to do.
+ * @param renewal why renewing the ticket has failed, if it has
+ */
 export function refusedError(cause: AspenError, renewal?: { readonly cause: unknown }): AspenError {
   const { code, message, details } = cause;
-  // Peers keep the faults of their disks to themselves, so it is the storage of this copy.
+  // Peers do not report faults of their own disks, so `disk_full` is about local storage, and is returned as it is.
   if (code === "disk_full") return cause;
   const explained = (text: string, reason?: string): AspenError =>
     new AspenError(code, `${text}. ${KEPT}`, { cause, ...renewal, details: reason === undefined ? {} : { reason } });

@@ -1,19 +1,25 @@
 import type { AspenError, Logger, PeerAddress } from "@aspenjs/api";
 
 /**
- * How a copy of a document stands to its peers. `synced` means that a connected peer has all changes of this copy, large
- * values included. Attempts continue while it is `offline` or `failed`, unless the copy itself cannot be used any more.
+ * The sync state of a local replica of a document. `synced` means that a connected peer has all changes of this
+ * replica, large values included. Attempts continue while the state is `offline` or `failed`, unless the replica itself
+ * cannot be used any more.
  */
 export type SyncState =
   | { readonly kind: "connecting" | "syncing" | "synced" }
-  /** `offline`: no peer can be reached. `failed`: waiting is unlikely to help, and the message says what does. */
+  /**
+   * The state is `offline` if no peer can be reached, and `failed` if waiting is unlikely to help. The error then says
+   * what to do.
+   */
   | { readonly kind: "offline" | "failed"; readonly error: AspenError };
 
 /** Where `syncDocument` finds the peers, and where it logs. */
 export interface SyncDocumentOptions {
-  /** Default: the peers of the document's ticket. */
+  /** The peers to connect to. By default they come from the document's ticket. */
   readonly peers?: readonly PeerAddress[] | undefined;
-  /** Gives a new ticket whenever the copy needs one. Default: the function that `openDocument` got. */
+  /**
+   * Returns a new ticket whenever the replica needs one. The default is the function that was given to `openDocument`.
+   */
   readonly ticket?: (() => string | Promise<string>) | undefined;
   readonly logger?: Logger | undefined;
 }

@@ -14,7 +14,7 @@ export interface LargeValue {
 
 interface ValueChannelDeps {
   readonly document: SharedDocument;
-  /** Not started yet. */
+  /** A transport that is not started yet. */
   readonly transport: Transport;
   readonly clock: Clock;
   readonly mayRead: (peerId: PeerId, hash: string) => boolean;
@@ -24,9 +24,15 @@ export class ValueChannel {
   /** When a peer last asked for content that it may read. */
   servedAtMs = Number.NEGATIVE_INFINITY;
   readonly #document: SharedDocument;
-  /** The document's own store if that is a blob store. Otherwise values arrive in memory, and move on when complete. */
+  /**
+   * The store that receives fetched values. It is the document's own if that is a blob store. Otherwise it is in
+   * memory, and complete values are moved to the document's store.
+   */
   readonly #arriving: BlobStore;
-  /** The values of the last fetches that are not stored yet. The next attempt continues with what has arrived. */
+  /**
+   * The hashes of the latest fetches that are not stored yet. Their partial content is kept, so that the next attempt
+   * can resume.
+   */
   readonly #unfinished = new Set<string>();
   readonly #exchange: BlobExchange;
 
@@ -48,7 +54,10 @@ export class ValueChannel {
     });
   }
 
-  /** The values that the copy lacks. Clears the marks of those that have reached its store in another way. */
+  /**
+   * Returns the large values that the replica lacks. Values that have reached its store in another way are no longer
+   * marked as missing.
+   */
   async findMissing(): Promise<readonly LargeValue[]> {
     const { replica } = this.#document;
     const missing: LargeValue[] = [];
@@ -57,12 +66,13 @@ export class ValueChannel {
       if (await this.#has(value.hash)) replica.setMissing(value.position, value.hash, false);
       else missing.push(value);
     }
-    // With several tabs, a mark changes in the next turn.
+    // If several tabs share the replica, a change of a mark takes effect only in this tab's next turn to write, so that
+    // turn is awaited.
     if (missing.length < marked.length) await replica.inTurn(() => {});
     return missing;
   }
 
-  /** The sizes of those values that the peer has completely, by their hashes. */
+  /** Asks the peer which of the values it has completely, and returns their sizes by hash. */
   async ask(peerId: PeerId, values: readonly LargeValue[]): Promise<ReadonlyMap<string, number>> {
     const hashes = [...new Set(values.map(({ hash }) => hash))];
     const sizes = new Map<string, number>();
@@ -103,7 +113,8 @@ export class ValueChannel {
   }
 
   async #store(values: ValueStore, bytes: Uint8Array): Promise<void> {
-    // Another tab would take the value for garbage as long as its entry is not durable.
+    // The replica is flushed first, because another tab would collect the value as garbage while its entry is not
+    // durable.
     await this.#document.replica.flush();
     await (values.protect?.(() => values.add(bytes)) ?? values.add(bytes));
   }
@@ -128,7 +139,9 @@ async function statusIn(values: ValueStore, hash: string): Promise<BlobStatus> {
   }
 }
 
-/** A `ValueStore` keeps no hash trees, so the tree is computed for each transfer. */
+/**
+ * Lets peers fetch from a `ValueStore`. Such a store keeps no hash trees, so the tree is computed for each transfer.
+ */
 function servedFrom(values: ValueStore): NonNullable<BlobExchangeDeps["served"]> {
   return {
     status: (hash) => statusIn(values, hash),

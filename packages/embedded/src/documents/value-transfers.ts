@@ -1,4 +1,7 @@
-/** Finds out which large values the copy or its peer lacks, fetches the first kind, and waits for the peer to fetch the second. */
+/**
+ * Synchronizes the large values of a document with one peer. It fetches the values that the local replica lacks, and
+ * waits until the peer has fetched those that it lacks.
+ */
 import { AspenError, type Clock, type PeerId } from "@aspenjs/api";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { sleep } from "@aspenjs/runtime/internal";
@@ -16,15 +19,17 @@ export interface ValueTransfersDeps {
 
 export class ValueTransfers {
   readonly alarm: Alarm;
-  /** Why the values are not expected to become equal. */
+  /** Why the transfer of large values is not expected to complete, if there is such a reason. */
   problem: AspenError | undefined;
   readonly #deps: ValueTransfersDeps;
   readonly #peerId: PeerId;
-  /** The values of this copy that the peer is not known to have, by position. */
+  /** The local large values that the peer is not known to have, by the position of their entries in the replica. */
   readonly #offered = new Map<number, LargeValue>();
-  /** The entries up to here have been searched for large values. */
+  /** The position up to which the replica's entries have been searched for large values. */
   #position: number | undefined;
-  /** The state of the copy in which nothing was left to do. */
+  /**
+   * The result of `#mark` when a round last found nothing to transfer. While it still matches, the values are settled.
+   */
   #settledMark: string | undefined;
   #lackingCount = 0;
   #progressAtMs: number;
@@ -36,7 +41,10 @@ export class ValueTransfers {
     this.alarm = new Alarm(deps.clock);
   }
 
-  /** Content of others that the peer lacks too does not count: its author may be offline for weeks. */
+  /**
+   * Whether nothing is left to transfer. Another author's value that the peer lacks too does not count, because that
+   * author may be offline for weeks.
+   */
   get isSettled(): boolean {
     return this.#settledMark === this.#mark();
   }
@@ -50,9 +58,11 @@ export class ValueTransfers {
         this.problem = this.#judge(asAspenError(error));
       }
       this.#deps.onChange();
-      // Each change of the copy would otherwise start another attempt to store all of it.
+      // With a full disk this pause cannot be interrupted, because each change of the replica would otherwise trigger
+      // another attempt.
       if (this.problem?.code === "disk_full") await sleep(this.#deps.clock, limits.syncFullPauseMs, signal);
-      // A peer does not announce content. The longer nothing has happened, the less often it is asked.
+      // The peer is polled, because it does not announce new content. The longer nothing has happened, the less often
+      // it is asked.
       await this.alarm.pause(Math.min(limits.syncPauseMs + this.#quietMs() / 4, limits.syncCheckMs));
     }
   }
@@ -65,7 +75,8 @@ export class ValueTransfers {
     const sizes = await values.ask(this.#peerId, [...missing, ...this.#offered.values()]);
     for (const { position, hash } of this.#offered.values()) if (sizes.has(hash)) this.#offered.delete(position);
     this.#noteLacking(missing.length + this.#offered.size);
-    // An entry may name a wrong size, to make this copy fetch more than it expects.
+    // A value is fetched only if the peer's size matches the entry's, because a false size could make this replica
+    // fetch more than expected.
     const available = missing.filter(({ hash, byteLength }) => sizes.get(hash) === byteLength);
     const lost = missing.find(({ key, hash }) => !sizes.has(hash) && document.get(key)?.author === document.author);
     const [offered] = this.#offered.values();
@@ -76,7 +87,7 @@ export class ValueTransfers {
     return (lost && lostError(lost)) ?? (offered && notFetchedError(offered));
   }
 
-  /** @returns the first failure */
+  /** Fetches the values in batches. @returns the first failure, if there is one */
   async #fetch(available: readonly LargeValue[], signal: AbortSignal): Promise<AspenError | undefined> {
     const { values, clock, onChange } = this.#deps;
     let first: AspenError | undefined;
@@ -84,7 +95,7 @@ export class ValueTransfers {
       onChange();
       const errors = (await values.fetch(this.#peerId, batch, signal)).map(asAspenError);
       if (errors.length < batch.length) this.#progressAtMs = clock.nowMs();
-      // The others would fail in the same way.
+      // A full disk ends the fetching, because the remaining batches would fail in the same way.
       const full = errors.find(({ code }) => code === "disk_full");
       if (full !== undefined || signal.aborted) return full;
       first ??= errors[0];
@@ -104,7 +115,8 @@ export class ValueTransfers {
     }
     this.#position = durablePosition;
     for (const { key, position } of this.#offered.values()) {
-      // A change that is not durable may be undone. The next round finds it again if not.
+      // An entry that is not durable yet is dropped, because it may be rolled back. If it stays, the next round finds
+      // it again.
       const isCurrent = position <= durablePosition && set.deciding(key)?.position === position;
       if (!isCurrent || set.blobs.isMissing(position)) this.#offered.delete(position);
     }
@@ -115,7 +127,10 @@ export class ValueTransfers {
     this.#lackingCount = count;
   }
 
-  /** A failure that may pass is shown only when it has lasted. */
+  /**
+   * Returns the error if it is to be reported. A retryable error is reported only after transfers have stalled for a
+   * while.
+   */
   #judge(error: AspenError): AspenError | undefined {
     const mayPass = error.retryable && error.code !== "disk_full";
     return mayPass && this.#quietMs() < limits.syncStallMs ? undefined : error;
@@ -132,7 +147,10 @@ export class ValueTransfers {
   }
 }
 
-/** Small values are fetched together, and large ones alone, because they arrive in memory. */
+/**
+ * Groups values into batches of bounded count and size, because fetched values may be held in memory. A very large
+ * value is alone.
+ */
 function* batchesOf(values: readonly LargeValue[]): Generator<readonly LargeValue[]> {
   let [batch, byteLength] = [[] as LargeValue[], 0];
   for (const value of values) {

@@ -1,9 +1,10 @@
 /**
- * The time of what a node and its clients do behind the scenes: heartbeats, retries, deadlines and polls. It keeps
- * running while the test's clock stands still, so that no call waits for ever.
+ * The clock for the internal timers of `openMemory`'s node and clients: heartbeats, retries, deadlines and polls. It
+ * keeps running while the test's clock stands still, so that no call waits for ever.
  *
- * It moves by one step for each tick of a real timer, so a slow machine or a breakpoint lets no deadline pass. When the
- * test's clock moves, it jumps, and each overdue timer runs once, as in a process that was suspended.
+ * It advances by one fixed step for each tick of a real timer, so that a slow machine or a breakpoint makes no deadline
+ * pass. When the test's clock advances, this clock jumps, and each overdue timer runs once, as in a process that was
+ * suspended.
  */
 import type { CancelTimer, Clock } from "@aspenjs/api";
 import { outsideContext, TimerQueue } from "@aspenjs/runtime/internal";
@@ -11,16 +12,22 @@ import { holdProcess, inNextTurn } from "../system/event-loop.ts";
 import type { StartRealTimer } from "../system/real-timer.ts";
 
 export const TICK_MS = 10;
-/** The ticks end this long after the last call, so that a store that was not closed costs nothing and can be freed. */
+/**
+ * How many ticks follow the last call. Then ticking stops, so that a store that was never closed costs nothing and can
+ * be freed.
+ */
 const LINGER_TICKS = 3_000 / TICK_MS;
-/** A program that calls the store in an endless loop never settles. After the first limit, the second one applies. */
+/**
+ * How many event loop turns `settle` waits at most, because a program that calls the store in an endless loop never
+ * goes quiet. Once this limit has been hit, the lower `BUSY_TURNS_MAX` applies.
+ */
 const SETTLE_TURNS_MAX = 20_000;
 const BUSY_TURNS_MAX = 100;
 
 export interface BackgroundTimeOptions {
   readonly startRealTimer: StartRealTimer;
   readonly wallMs: () => number;
-  /** Whether the program waits for something that needs this time. The process then stays alive. */
+  /** Whether the program is waiting for something that needs these timers. If so, the process is kept alive. */
   readonly isAwaited: () => boolean;
   /** Whether the ticks must go on although no call was made for some time. */
   readonly isInUse: () => boolean;
@@ -30,7 +37,10 @@ export class BackgroundTime {
   readonly nodeClock: Clock;
   readonly clientClock: Clock;
   readonly #options: BackgroundTimeOptions;
-  /** After a jump the node's timers run first, so that clients hear from it before they check for its silence. */
+  /**
+   * The timers of the node and of the clients. After a jump the node's run first, so that clients hear from it before
+   * they check for its silence.
+   */
   readonly #queues = [new TimerQueue(), new TimerQueue()] as const;
   #nowMs = 0;
   #sequence = 0;
@@ -60,7 +70,8 @@ export class BackgroundTime {
   async jump(durationMs: number): Promise<void> {
     this.#jumpCount += 1;
     try {
-      // The calls of a program that does not settle are still under way, and would miss their deadlines.
+      // If the program never goes quiet, the jump is limited to one tick, because its calls in flight would otherwise
+      // time out.
       this.#nowMs += this.#isBusy ? Math.min(durationMs, TICK_MS) : durationMs;
       for (const queue of this.#queues) {
         for (let timer = queue.takeDue(this.#nowMs); timer !== undefined; timer = queue.takeDue(this.#nowMs)) {
@@ -73,7 +84,7 @@ export class BackgroundTime {
     }
   }
 
-  /** Starts the ticks if the program waits. */
+  /** Starts the ticks, and keeps the process alive, if the program is waiting for something. */
   wake(): void {
     if (this.#releaseProcess !== undefined || !this.#options.isAwaited()) return;
     this.#releaseProcess = holdProcess();
@@ -81,7 +92,7 @@ export class BackgroundTime {
     if (!this.#isTicking) this.#planTick();
   }
 
-  /** Call it when nothing is awaited or in use any more. */
+  /** Lets the ticks end and the process exit. Call it when the store has been closed. */
   stop(): void {
     this.#ticksLeft = 0;
     this.#release();

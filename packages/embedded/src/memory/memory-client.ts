@@ -5,23 +5,25 @@ import type { AspenClient } from "@aspenjs/client";
 export interface OpenMemoryOptions {
   /** The date at which the clock starts, in milliseconds since 1970. Default: now. */
   readonly wallStartMs?: number | undefined;
-  /** The clock runs by itself, as that of a cluster does. Default: it stands still. */
+  /**
+   * Whether the clock follows real time, as in a real cluster. By default it stands still until the test advances it.
+   */
   readonly realTime?: boolean | undefined;
 }
 
 /** The rights and the default deadline of a further client of a store in memory. */
 export interface MemoryConnectOptions {
-  /** From `issueTicket` of the same store. Default: all rights. */
+  /** A ticket from `issueTicket` of the same store. By default the client has all rights. */
   readonly ticket?: string | undefined;
-  /** For every call that has no deadline of its own. Default 10,000. */
+  /** The deadline of every call that has none of its own. Default 10,000. */
   readonly deadlineMs?: number | undefined;
 }
 
 /** The time of a store in memory and of all its clients: lifetimes, leases, delays, schedules and tickets follow it. */
 export interface MemoryClock extends Clock {
   /**
-   * Moves the clock forward. Timers and expiries run in order, and the calls that one causes end before the next runs.
-   * When it resolves, watches and mirrors have seen what has expired. With `realTime`, it waits for this long.
+   * Moves the clock forward. Timers and expiries run in order, and the calls that each causes end before the next one
+   * runs. When it resolves, watches and mirrors have seen what has expired. With `realTime`, it waits for this long.
    * @throws AspenError `invalid_request` if the duration is negative or no finite number
    */
   advance(durationMs: number): Promise<void>;
@@ -30,7 +32,7 @@ export interface MemoryClock extends Clock {
 /** A client of a store in memory. Closing the one that `openMemory` returned ends the store and closes the others. */
 export interface MemoryClient extends AspenClient {
   readonly clock: MemoryClock;
-  /** Another client of the same store, as another process would have. */
+  /** Connects another client to the same store, to stand for another process. */
   connect(options?: MemoryConnectOptions): Promise<MemoryClient>;
   /**
    * Cuts this client off, as a network failure or a crash does. Its leases are no longer renewed, and its calls wait

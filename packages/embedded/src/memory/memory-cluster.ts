@@ -12,7 +12,10 @@ import { createMemoryNode, NODE_PEER_ID } from "./memory-node.ts";
 import { createRunningClock, createStillClock, type Expiries } from "./test-clock.ts";
 
 const OPEN_GATE: PeerGate = { mayConnect: () => true, mayUse: () => true };
-/** Longer than the pauses of a mirror and of its client between two attempts, together. */
+/**
+ * How much background time `reconnect` lets pass. It exceeds the sum of a client's back-off and a mirror's, so that
+ * both retry.
+ */
 const RECONNECT_MS = 5_000;
 const DATE_MS_MAX = 8.64e15;
 
@@ -20,7 +23,7 @@ const DATE_MS_MAX = 8.64e15;
 interface Peer {
   readonly peerId: string;
   isDisconnected: boolean;
-  /** Pauses before a retry that are under way. */
+  /** How many back-off timers of this client's leases, locks and mirrors are pending. */
   pauseCount: number;
   count: () => { readonly calls: number; readonly streams: number };
   close: () => Promise<void>;
@@ -34,10 +37,10 @@ export class MemoryCluster {
   readonly #network: MemoryNetwork;
   readonly #peers = new Set<Peer>();
   #peerCount = 0;
-  /** Absent before the start, and once the cluster begins to close. */
+  /** The node. It is `undefined` before the start, and once the cluster begins to close. */
   #node: AspenNode | undefined;
 
-  /** @throws AspenError `invalid_request` */
+  /** Starts a cluster, and returns its first client. @throws AspenError `invalid_request` for wrong options */
   static async open(options: OpenMemoryOptions, startRealTimer: StartRealTimer): Promise<MemoryClient> {
     assertOptions(options);
     return new MemoryCluster(options, startRealTimer).#start();
@@ -130,7 +133,10 @@ export class MemoryCluster {
     for (let passedMs = 0; passedMs < RECONNECT_MS; passedMs += 5 * TICK_MS) await this.#background.jump(5 * TICK_MS);
   }
 
-  /** A client that is cut off would wait in vain until its leases are revoked. */
+  /**
+   * Closes a client. For a disconnected one time is fast-forwarded, because it would wait in vain for its leases to be
+   * revoked.
+   */
   async #closePeer(peer: Peer, closeClient: () => Promise<void>): Promise<void> {
     try {
       await (peer.isDisconnected ? this.#hurry(closeClient()) : closeClient());
@@ -148,7 +154,9 @@ export class MemoryCluster {
     }
   }
 
-  /** Skips the waits of a task that needs nothing from outside. */
+  /**
+   * Fast-forwards the background clock until the task ends. The task must depend on nothing but timers of that clock.
+   */
   async #hurry<Result>(task: Promise<Result>): Promise<Result> {
     let isEnded = false;
     const end = (): void => void (isEnded = true);
@@ -161,7 +169,9 @@ export class MemoryCluster {
     return task;
   }
 
-  /** A client that is cut off retries for ever, which must not keep the process alive. */
+  /**
+   * Whether this client keeps the process alive. The retries of a disconnected client do not, because they never end.
+   */
   #isWaiting({ count, isDisconnected, pauseCount }: Peer): boolean {
     const { calls, streams } = count();
     return calls > 0 || (!isDisconnected && (pauseCount > 0 || (this.#isRealTime && streams > 0)));
@@ -193,7 +203,7 @@ export class MemoryCluster {
       nextExpiryInMs: (withinMs) => this.#node?.nextExpiryInMs(withinMs),
       expireAllDue: async () =>
         this.#node?.expireAllDue().catch((error: unknown) => {
-          // Nothing has to expire in a store that was closed meanwhile.
+          // The error is ignored if the store was closed meanwhile, because nothing has to expire then.
           if (this.#node !== undefined) throw error;
         }),
     };

@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { MemoryDocumentFiles } from "@aspenjs/cluster/internal";
 import type { SortedRow } from "@aspenjs/docs-crdt";
 
-/** Keeps documents in memory. A backup holds each as an SQLite file, so it alone uses a temporary directory. */
+/**
+ * Keeps documents in memory. Only a backup uses a temporary directory, because its format holds each document as a
+ * SQLite file.
+ */
 export class RestorableDocumentFiles extends MemoryDocumentFiles {
   override readonly temporary = undefined;
 

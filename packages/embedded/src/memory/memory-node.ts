@@ -40,7 +40,7 @@ export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): 
   return created.node;
 }
 
-/** The first query loads SQLite. */
+/** Creates a state machine in memory that also answers SQL. SQLite is loaded only at the first query. */
 function createStateMachine(): KeyValueStateMachine {
   const disk = new MemoryStateDisk();
   const machine = createMemoryStateMachine({ disk });

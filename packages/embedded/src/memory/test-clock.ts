@@ -4,7 +4,7 @@ import { createSystemClock } from "@aspenjs/runtime/system";
 import { TICK_MS, type BackgroundTime } from "./background-time.ts";
 import type { MemoryClock } from "./memory-client.ts";
 
-/** What expires in the store. */
+/** Lets the test's clock find and trigger the store's expiries, such as those of keys and leases. */
 export interface Expiries {
   nextExpiryInMs(withinMs: number): number | undefined;
   expireAllDue(): Promise<void>;
@@ -39,7 +39,8 @@ export function createStillClock(wallStartMs: number, background: BackgroundTime
     const endMs = startMs + durationMs;
     await background.settle();
     do {
-      // The background catches up in steps that double: retries come early, and a year needs only 33 steps.
+      // The background clock catches up in steps that double, so that retries run early, and a year needs only 33
+      // steps.
       const fromMs = nowMs;
       await runUntil(Math.min(endMs, nowMs + Math.max(TICK_MS, nowMs - startMs)));
       await background.jump(nowMs - fromMs);
@@ -61,7 +62,7 @@ export function createStillClock(wallStartMs: number, background: BackgroundTime
     async advance(durationMs) {
       assertDuration(durationMs);
       const done = advancing.then(() => advance(durationMs));
-      // The caller gets the error. The next advance only waits for its turn.
+      // The error goes to this caller through `done`. The next `advance` only has to wait until this one has ended.
       advancing = done.catch(() => undefined);
       await done;
     },
@@ -86,7 +87,7 @@ export function createRunningClock(wallStartMs: number, background: BackgroundTi
   };
 }
 
-/** A thousand years keep dates and log times within what their formats hold. */
+/** The longest advance, a thousand years, which keeps dates and log times within the range of their formats. */
 const ADVANCE_MS_MAX = 1_000 * 366 * 86_400_000;
 
 function assertDuration(durationMs: unknown): void {

@@ -22,10 +22,16 @@ import { wrongOpenCall } from "../open-options.ts";
 import { GUEST_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
-/** By then, most programs have made their first calls. */
+/**
+ * The delay before compiled code is cached. By then most programs have made their first calls, so the cache covers
+ * those too.
+ */
 const KEEP_CODE_AFTER_MS = 1_000;
 
-/** @throws AspenError; Error with the system's code */
+/**
+ * Prepares the data directory, and opens a node that is not started yet.
+ * @throws AspenError, or an error of the system
+ */
 export async function openWithSettings(
   { directory, settings, isTakeover }: ThreadStart,
   logger: Logger,
@@ -36,9 +42,10 @@ export async function openWithSettings(
   const config = configOf(settings.config);
   await makeDirectory(directory);
   await closeToGroup(directory);
-  // The builder checks this too, but names the setting of `aspen-node`.
+  // `NodeBuilder` checks the log store too, but its error would name the setting of `aspen-node` instead of the option.
   await assertLogStore(directory, logStore, "options.logStore");
-  // With a list of members, discovery only finds their addresses.
+  // If `peers` lists the members, the node does not search for a cluster, and discovery only finds the members'
+  // addresses.
   const isSearching = peers.length === 0 && discoverySourcesOf(settings).length > 0;
   const builder = new NodeBuilder({
     ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover, upgrades, logStore },
@@ -54,13 +61,13 @@ export async function openWithSettings(
       onFailed(new AspenError(code, message, { retryable: false, cause: error }));
     },
   });
-  // Without addresses, this transport listens nowhere.
+  // Without `listen`, the node gets a transport that opens no port.
   return (listen.length === 0 ? builder.withTransport(createLibp2pTransport) : builder).open();
 }
 
 /**
- * Keeps the code that the thread has compiled for later starts: a while from now, or before the node stops. Only a built
- * package has the loader that does this (`tools/bundling/script-loader.ts`).
+ * Caches the thread's compiled code for later starts, after a delay or when the node begins to stop. This does nothing
+ * when running from source, because only a built package has the loader for it (`tools/bundling/script-loader.ts`).
  */
 export function keepCompiledCode(stopping: Promise<unknown>): void {
   const { aspenKeepCompiledCode } = globalThis as { readonly aspenKeepCompiledCode?: () => void };
@@ -68,7 +75,10 @@ export function keepCompiledCode(stopping: Promise<unknown>): void {
   void Promise.race([stopping, delay(KEEP_CODE_AFTER_MS, undefined, { ref: false })]).then(aspenKeepCompiledCode);
 }
 
-/** A member that listens nowhere could still become the leader, which no client could reach. */
+/**
+ * Refuses to run a member of a larger cluster without `listen`, because it could become a leader that no client can
+ * reach.
+ */
 export async function assertAloneOrListening(
   node: AspenNode,
   { directory, settings: { listen } }: ThreadStart,
@@ -95,14 +105,17 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
   return resolveNodeConfig(1, { memoryBytesMax: GUEST_MEMORY_BYTES, ...Object.fromEntries(entries) });
 }
 
-/** What `aspen-node` needs to run the directory, and the command line to reach the node. Only the owner can read them. */
+/**
+ * Writes the secret, with which `aspen-node` can run this directory, and the tickets with which the command line
+ * reaches the node. Only the owner can read them.
+ */
 export async function writeAccessFiles(
   node: AspenNode,
   { directory, settings: { listen, secret } }: ThreadStart,
 ): Promise<void> {
   if (secret !== undefined) await replaceFile(dataPaths(directory).ownSecret, `${secret}\n`);
   if (listen.length === 0) return;
-  // The node may have learned the id of its cluster since it started.
+  // `node.json` is written again, because the node may have learned the id of its cluster since it started.
   await writeNodeFile(directory, node);
   if (listen.some(isIrohAddress)) await replaceFile(join(directory, "join.ticket"), `${node.joinTicket()}\n`);
   await replaceFile(join(directory, TICKET_FILE_NAME), `${node.issueTicket({ access: "admin" })}\n`);

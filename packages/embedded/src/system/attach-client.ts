@@ -38,7 +38,8 @@ export async function attachClient(
     });
     const closeClient = client.close.bind(client);
     stop = () => node.stop(closeClient);
-    // The leader that the node knows may have lost its voters.
+    // A linearizable read proves that the cluster works. Knowing a leader is not enough, because it may have lost its
+    // quorum.
     await opening.repeat((call) => client.store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.addEventListener("abort", () => void report(stop, options, failure.reason as AspenError));
@@ -58,7 +59,7 @@ export interface BackgroundNode {
   stop(): Promise<void>;
 }
 
-/** One start of a client of `openLazily`. Nothing of it keeps the process alive. */
+/** Performs one start of a client from `openLazily`. Nothing that it creates keeps the process alive. */
 export async function attachLazyClient(options: CheckedOptions, context: StartContext): Promise<BackgroundNode> {
   const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
   const node = new NodeLink({ ...options, signal }, context.clock, true, context.onWaiting);
@@ -71,7 +72,7 @@ export async function attachLazyClient(options: CheckedOptions, context: StartCo
     const stopAndReport = (): Promise<void> => {
       if (!failure.aborted) return stop();
       void report(stop, options, failure.reason as AspenError);
-      // The report logs what went wrong during the stop.
+      // The error of `stop` is ignored here, because `report` logs it.
       return stop().catch(() => {});
     };
     return { nodeId, handleUpgrade: node.upgrades.handle, failure, stop: stopAndReport };
@@ -83,7 +84,10 @@ export async function attachLazyClient(options: CheckedOptions, context: StartCo
   }
 }
 
-/** What one start holds of a directory, apart from the client: its node, or the sockets to the process that runs it. */
+/**
+ * A client's link to the node of a data directory. It owns the node's thread, or the sockets to the process that runs
+ * the node, and also the read cache and the forwarded WebSockets.
+ */
 class NodeLink {
   readonly opening: Opening;
   readonly upgrades: Upgrades;
@@ -122,7 +126,10 @@ class NodeLink {
     this.#sharing = new DirectorySharing(start, events, clock, isBackground);
   }
 
-  /** @returns the node's id, and what a client needs to use that node */
+  /**
+   * Waits until the node is ready, and connects to it.
+   * @returns the node's id, and the ticket and transport for a client
+   */
   async reach() {
     const { nodeId, warning } = await this.opening.wait(() => this.#sharing.reach());
     if (warning !== undefined && this.#options.logger === undefined) process.emitWarning(warning, "AspenWarning");
@@ -133,7 +140,7 @@ class NodeLink {
     return { nodeId, route: { ...local, wrapReads } };
   }
 
-  /** May be repeated. @param closeClient runs while the node still serves */
+  /** Releases the node. Repeated calls share one stop. @param closeClient runs first, while the node still serves */
   stop(closeClient?: () => Promise<void>): Promise<void> {
     this.#stopping ??= this.#stop(closeClient);
     return this.#stopping;
@@ -150,7 +157,10 @@ class NodeLink {
   }
 }
 
-/** A program that only waits, for a lock or for changes, has no call that could fail with the reason. */
+/**
+ * Warns when the process that runs a shared node stops answering. A program that only waits, for a lock or for changes,
+ * has no call that could fail with that reason.
+ */
 function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
   const warn = ({ message }: AspenError): void => {
     if (logger === undefined) process.emitWarning(message, "AspenWarning");
@@ -163,11 +173,12 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
   const config = { ...options.config, voters };
   for (const [name, value] of Object.entries(config)) {
-    // The thread checks the rest.
+    // Objects and functions are refused here, because they may not survive being sent to the thread, which checks
+    // everything else.
     if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
   }
   return {
-    // The program may change its working directory while the node runs.
+    // The path is made absolute, because the program may change its working directory while the node runs.
     directory: resolve(options.directory),
     settings: { ...options.backends, listen, peers, announce, allowedOrigins, config, secret: secret?.format() },
     isShared: options.shared === true,
@@ -176,14 +187,17 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
   };
 }
 
-/** Releases the directory first, so that `onError` can open it again. What `onError` throws ends the process. */
+/**
+ * Reports a failed node to the program. The directory is released first, so that `onError` can open it again. An error
+ * that `onError` throws ends the process.
+ */
 async function report(stop: () => Promise<void>, options: CheckedOptions, error: AspenError): Promise<void> {
   await stop().catch((cause: unknown) => logStopFailure(options, cause));
   if (options.onError === undefined) process.emitWarning(error);
   else options.onError(error);
 }
 
-/** The failure that made the node stop is the one that the program gets. */
+/** Only logs an error during the stop, because the program must get the earlier failure that caused the stop. */
 function logStopFailure({ logger }: CheckedOptions, cause: unknown): void {
   logger?.log("error", "the node did not stop in good order", { reason: String(cause) });
 }

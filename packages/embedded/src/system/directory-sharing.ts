@@ -5,8 +5,8 @@
  *
  * Invariants
  * EN1  The lock of the directory alone decides which caller runs the node.
- * EN2  A caller that shares a directory runs its node, has a stream to it, or is trying for either. So a node runs for as long
- *      as one of them lives, even if it makes no call.
+ * EN2  A caller that shares a directory runs its node, is connected to it, or is trying to do one of the two. So a node
+ *      runs for as long as one of them lives, even if it makes no call.
  */
 import type { Duplex } from "node:stream";
 import { AspenError, type Clock } from "@aspenjs/api";
@@ -33,7 +33,7 @@ export class DirectorySharing {
   #thread: ThreadHandle | undefined;
   #stream: Duplex | undefined;
 
-  /** @param isBackground neither the node nor the sockets to it keep the process alive */
+  /** @param isBackground if true, neither the node nor the sockets to it keep the process alive */
   constructor(start: ThreadStart, events: NodeEvents, clock: Clock, isBackground: boolean) {
     this.#start = start;
     this.#events = events;
@@ -41,7 +41,10 @@ export class DirectorySharing {
     this.#isBackground = isBackground;
   }
 
-  /** Resolves when the node can be used. @throws AspenError */
+  /**
+   * Starts the directory's node, or joins the one that another caller runs, and resolves when it is ready.
+   * @throws AspenError
+   */
   async reach(): Promise<Ready> {
     const { isShared, isTakeover, directory } = this.#start;
     const { signal } = this.#stopping;
@@ -69,7 +72,10 @@ export class DirectorySharing {
     }
   }
 
-  /** Waits while the node moves to another process. @throws the reason of the signal; AspenError */
+  /**
+   * Opens a stream to the node, and waits if the node is moving to another process.
+   * @throws the reason of the signal; AspenError
+   */
   async openStream(signal: AbortSignal, silence?: OwnerSilence): Promise<Duplex> {
     for (;;) {
       signal.throwIfAborted();
@@ -86,7 +92,10 @@ export class DirectorySharing {
     await this.#thread?.stop();
   }
 
-  /** @returns `undefined` if no other caller runs the node */
+  /**
+   * Connects to the node of another caller, and waits until it is ready.
+   * @returns `undefined` if no other caller runs the node
+   */
   async #visit(): Promise<Ready | undefined> {
     const { signal } = this.#stopping;
     const stream = (this.#stream = await this.#dialPatiently(signal));
@@ -96,7 +105,7 @@ export class DirectorySharing {
     for (let reason: string | undefined; ;) {
       const reading = new AbortController();
       void this.#checkOwner(reason, reading.signal);
-      // The other process may end at any moment.
+      // A failed read counts as "no node", because the other process may end at any moment.
       const progress = (await readLine(stream, signal).catch(() => undefined)) as Progress | undefined;
       reading.abort();
       if (progress === undefined) return undefined;
@@ -110,7 +119,10 @@ export class DirectorySharing {
     }
   }
 
-  /** A node that waits reports only changes of its reason, so its stream does not show that its process was suspended. */
+  /**
+   * Dials the process that runs the node periodically, to notice if it is suspended. Silence on the stream would not
+   * show that, because a starting node only reports changes.
+   */
   async #checkOwner(reason: string | undefined, signal: AbortSignal): Promise<void> {
     try {
       for (;;) {
@@ -124,7 +136,10 @@ export class DirectorySharing {
     }
   }
 
-  /** A process that does not answer still has the lock, so this waits until it continues or ends. */
+  /**
+   * Dials the node's process. A process that does not answer still holds the lock, so this waits until it responds or
+   * ends.
+   */
   async #dialPatiently(signal: AbortSignal): Promise<Duplex | undefined> {
     const silence = new OwnerSilence(({ message }) => this.#events.onWaiting(message));
     for (;;) {
@@ -146,7 +161,8 @@ export class DirectorySharing {
       throw new AspenError("conflict", `${directory} is open already. ${SHARING}`, { details });
     }
     assertSameLogStore(directory, settings, ready.settings);
-    // A script gives only the directory, and must not stop the node from listening when it takes over.
+    // For a later takeover, options that this caller left empty come from the running node. A script that gives only
+    // the directory thus keeps the node listening.
     const given = Object.entries(settings).filter(([, value]) => !["[]", "{}"].includes(JSON.stringify(value ?? [])));
     this.#start = { ...this.#start, settings: { ...ready.settings, ...Object.fromEntries(given) }, isTakeover: true };
     const running = new Map(Object.entries(ready.settings));
@@ -160,7 +176,9 @@ export class DirectorySharing {
     return { ...ready, warning: undefined };
   }
 
-  /** (EN2) */
+  /**
+   * Runs or rejoins the node after its previous owner has ended, so that a node runs as long as any caller lives (EN2).
+   */
   async #takeOver(): Promise<void> {
     const { signal } = this.#stopping;
     try {

@@ -1,4 +1,7 @@
-/** Turns of the event loop by messages, because fake timers replace `setImmediate` too. */
+/**
+ * Schedules callbacks for the next turn of the event loop with a `MessageChannel`, because fake timers also replace
+ * `setImmediate`.
+ */
 import { MessageChannel } from "node:worker_threads";
 import { outsideContext } from "@aspenjs/runtime/internal";
 
@@ -18,7 +21,7 @@ receiver.on("message", (number: number) => {
 });
 receiver.unref();
 
-/** Runs the callback after earlier ones, and after the promises that those have settled. */
+/** Runs the callback in a later turn, after all earlier callbacks and the promise reactions that they have caused. */
 export function inNextTurn(callback: () => void): void {
   holdProcess();
   lastNumber += 1;
@@ -26,7 +29,7 @@ export function inNextTurn(callback: () => void): void {
   sender.postMessage(lastNumber);
 }
 
-/** Keeps the process alive until the returned function is called, once. */
+/** Keeps the process alive until the returned function is called, which must happen exactly once. */
 export function holdProcess(): () => void {
   holdCount += 1;
   if (holdCount === 1) receiver.ref();

@@ -7,11 +7,12 @@ const MIB = 1_048_576;
 export const GUEST_MEMORY_BYTES = 160 * MIB;
 
 /**
- * Left to itself, V8 gives the garbage of a busy thread 128 MiB, and lets the old generation grow to four times its live
- * objects. Below a limit of 2 GiB it collects them much earlier. That limit ends the thread, so it is far above the setting.
+ * Returns the heap limits for the node's thread. By default V8 gives the garbage of a busy thread 128 MiB, and lets the
+ * old generation grow to four times its live objects. With a limit below 2 GiB it collects much earlier. Reaching the
+ * limit ends the thread, so it is far above `memoryBytesMax`.
  */
 export function heapLimitsOf({ memoryBytesMax }: Partial<NodeConfig>): ResourceLimits {
-  // The thread refuses a wrong setting.
+  // An invalid setting gets the default here, and the thread refuses it later.
   const mebibytes = (Number.isSafeInteger(memoryBytesMax) ? Number(memoryBytesMax) : GUEST_MEMORY_BYTES) / MIB;
   return {
     maxYoungGenerationSizeMb: mebibytes < 512 ? 12 : 48,

@@ -14,16 +14,19 @@ const OPTIONS = {
   ticket: is.callback,
   logger: is.object({ log: is.callback, child: is.callback }),
 };
-/** This transport does not listen, and peers prove in each message what they may read. */
+/**
+ * Allows every peer. That is safe because this transport does not listen, and peers prove in each message what they may
+ * read.
+ */
 const GATE = { mayConnect: () => true, mayUse: () => true };
 
 /**
- * Keeps a copy of a document equal to that of one of its peers, large values included, until the result or the document is
- * closed. It does not wait for the network, and connects again by itself. On Node.js it keeps the process running.
+ * Keeps a local replica of a document in sync with one of its peers, large values included, until the returned handle
+ * or the document is closed. It does not wait for the network, and connects again by itself. On Node.js it keeps the
+ * process running.
  * @throws AspenError `invalid_request` for wrong arguments; why the document cannot be used
  * @example
- * const sync = await syncDocument(notes);
- * await sync.whenSynced();
+ * const sync = await syncDocument(notes); await sync.whenSynced();
  */
 export async function syncDocument(document: SharedDocument, options: SyncDocumentOptions = {}): Promise<SyncHandle> {
   assertKnownOptions(options, OPTIONS, EXAMPLE);

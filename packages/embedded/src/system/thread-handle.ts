@@ -16,24 +16,25 @@ export interface NodeEvents {
   readonly logger: Logger | undefined;
   onWaiting(reason: string): void;
   onCachePart(part: CachePart): void;
-  /** Only after the node was ready. */
+  /** Called if the node fails after it was ready. An earlier failure rejects `ready` instead. */
   onFailed(error: AspenError): void;
 }
 
-/** A node in a thread of this process. */
+/** The program's handle to a node that runs in a worker thread of this process. */
 export class ThreadHandle {
-  /** Rejects with the reason why the node does not start. */
+  /** Resolves when the node can be used, and rejects with the reason if it does not start. */
   readonly ready: Promise<Ready>;
   isReady = false;
   readonly #port: MessagePort;
   readonly #ended: Promise<AspenError | undefined>;
   readonly #isBackground: boolean;
 
-  /** @param isBackground neither the thread nor its streams keep the process alive, not even during `stop` */
+  /** @param isBackground if true, neither the thread nor its streams keep the process alive, not even during `stop` */
   constructor(start: ThreadStart, events: NodeEvents, isBackground: boolean) {
-    // A channel of its own, because tools post to the default one.
+    // The worker gets a separate channel, because development tools post their own messages to the default one.
     const { port1, port2: port } = new MessageChannel();
-    // Only this thread knows the permissions of the program.
+    // The folders for the local socket are chosen here, because only the program's thread knows the program's
+    // permissions.
     const socketFolders = socketFoldersOf(start.directory);
     const options = { name: "aspen-node", workerData: { ...start, port, socketFolders }, transferList: [port] };
     const resourceLimits = heapLimitsOf(start.settings.config);
@@ -82,7 +83,10 @@ export class ThreadHandle {
     return stream;
   }
 
-  /** Resolves when the directory is free. @throws AspenError as `AspenNode.stop` */
+  /**
+   * Stops the node, and resolves when its thread has ended and the directory is free.
+   * @throws AspenError as `AspenNode.stop`
+   */
   async stop(): Promise<void> {
     this.#port.postMessage({ kind: "stop" } satisfies ToThread);
     const error = await this.#ended;

@@ -1,4 +1,4 @@
-/** What a program and the thread of its node tell each other, besides the calls of the client. */
+/** The control messages between a program and its node's thread. The client's calls use separate streams. */
 import type { MessagePort } from "node:worker_threads";
 import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
@@ -21,7 +21,7 @@ export interface ThreadStart {
   readonly hasLogger: boolean;
 }
 
-/** What a node says when it can be used. */
+/** The message that a node sends when it can be used. */
 export interface Ready extends Pick<ThreadStart, "settings" | "isShared"> {
   readonly kind: "ready";
   readonly nodeId: number;
@@ -45,7 +45,10 @@ type Cause = Pick<Error, "name" | "message"> & {
   readonly cause: Cause | undefined;
 };
 
-/** In the first line of a socket that carries a WebSocket. Earlier releases refuse it, as an address that they cannot dial. */
+/**
+ * The address that marks a local socket as a forwarded WebSocket, in the socket's first line. Earlier releases refuse
+ * it as undialable.
+ */
 export const UPGRADE_ADDRESS = "/upgrade";
 export interface UpgradeAnswer {
   readonly isAccepted?: boolean;
@@ -57,7 +60,7 @@ export function asAspenError(cause: unknown): AspenError {
   return cause instanceof AspenError ? cause : new AspenError("internal", String(cause), { retryable: false, cause });
 }
 
-/** A message would drop the class and the code of an error. */
+/** Converts an error into plain data, because `postMessage` would drop its class and its code. */
 export function toSent(error: unknown): SentError {
   const { code, message, retryable, details, cause } = asAspenError(error);
   return { code, message, retryable, details, cause: causeOf(cause, CAUSES_MAX) };

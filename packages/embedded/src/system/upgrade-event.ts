@@ -1,4 +1,4 @@
-/** What `handleUpgrade` needs before the code of a node is loaded. */
+/** The parts of `handleUpgrade` that a lazy client needs before the node's code is loaded. */
 import type { IncomingMessage } from "node:http";
 import { Duplex } from "node:stream";
 import { AspenError } from "@aspenjs/api";
@@ -6,7 +6,7 @@ import { AspenError } from "@aspenjs/api";
 const EXAMPLE = 'server.on("upgrade", (request, socket, head) => aspen.handleUpgrade(request, socket, head))';
 const UNAVAILABLE = "HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
-/** @throws AspenError `invalid_request` */
+/** Checks that the arguments are those of an HTTP server's `upgrade` event. @throws AspenError `invalid_request` */
 export function assertUpgrade(
   socket: object,
   request: object,

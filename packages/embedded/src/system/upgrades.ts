@@ -9,7 +9,7 @@ import { dialDirectory, readLine, writeLine } from "@aspenjs/transport/internal/
 import { UPGRADE_ADDRESS, type UpgradeAnswer } from "./thread-messages.ts";
 import { assertUpgrade, refuseUpgrade } from "./upgrade-event.ts";
 
-/** The node has no use for the cookies of the application. */
+/** The only request headers that are forwarded to the node, which must not get the application's cookies. */
 const PASSED_HEADER = /^(?:connection|upgrade|origin|sec-websocket-[a-z]+)$/;
 const TAKEN = new WeakSet<Duplex>();
 const ANSWER_MS = 5_000;
@@ -28,7 +28,7 @@ export class Upgrades {
 
   readonly handle = (request: object, socket: object, head: Uint8Array, ...surplus: unknown[]): void => {
     assertUpgrade(socket, request, head, surplus);
-    // A module that is loaded again may have added a second listener.
+    // A socket is handled only once, because a reloaded module may have added a second `upgrade` listener.
     if (socket.destroyed || TAKEN.has(socket)) return;
     TAKEN.add(socket);
     this.#sockets.add(socket);
@@ -63,7 +63,8 @@ export class Upgrades {
     const lines = [`${request.method} / HTTP/1.1`, "host: aspen", ...headers.map((pair) => pair.join(": ")), "", ""];
     node.write(Buffer.concat([Buffer.from(lines.join("\r\n"), "latin1"), head]));
     request.socket.setTimeout(0).setNoDelay();
-    // An HTTP server keeps a socket half open for as long as its peer likes.
+    // The socket is destroyed explicitly, because an HTTP server would keep it half open until the remote peer closes
+    // it.
     node.once("close", () => socket.destroy());
     pipeline(socket, node, socket, this.#noteEnd);
   }
