@@ -11,17 +11,26 @@ export function dataPaths(directory: string) {
     lock: join(directory, "node.lock"),
     log: join(directory, "log"),
     state: join(directory, "state"),
-    /** The content of large values. Missing in directories of releases without large values. */
+    /** The content of large values. The folder is missing if the directory comes from a release without them. */
     blobs: join(directory, "blobs"),
-    /** Copies of documents, a file each. Missing in directories of releases without documents. */
+    /**
+     * The node's replicas of documents, one file each. The folder is missing if the directory comes from a release
+     * without them.
+     */
     documents: join(directory, "documents"),
-    /** The node's secrets and the names of retired ones. Missing while the cluster has its first secret. */
+    /**
+     * The cluster secrets in use, and the names of retired ones. The file is missing until the cluster first rotates
+     * its secret.
+     */
     secrets: join(directory, "secrets.json"),
-    /** Created by `aspen-node` when it is given no secret, and updated when the cluster replaces the secret. */
+    /**
+     * The cluster secret, which `aspen-node` creates if it is given none, and updates when the cluster rotates the
+     * secret.
+     */
     ownSecret: join(directory, "cluster.secret"),
-    /** Addresses of peers. It may be missing or damaged: then the peers are searched for again. */
+    /** A cache of the addresses of peers. If it is missing or damaged, the node searches for its peers again. */
     peers: join(directory, "peers.book"),
-    /** Exists only while the directory is upgraded. */
+    /** The staging folder for new files. It exists only during an upgrade, a restore or a recovery. */
     staging: join(directory, "upgrade"),
   };
 }

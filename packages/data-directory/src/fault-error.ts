@@ -8,13 +8,13 @@ const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
   closed: "internal",
 };
 
-/** The error that a failed disk operation of a node stands for. */
+/** Converts the fault of a failed disk operation into an `AspenError`. */
 export function faultError(fault: StorageFault): AspenError {
   const details = fault.code === "in_use" ? { reason: "alreadyOpen" } : {};
   return new AspenError(FAULT_CODES[fault.code], fault.message, { cause: fault.cause, details });
 }
 
-/** @throws AspenError if a write to the log has failed */
+/** Throws if a write to the log has failed. @throws AspenError */
 export function assertDone(outcome: StorageOutcome): void {
   if (outcome.kind === "fault") throw faultError(outcome.fault);
 }

@@ -10,13 +10,13 @@ export const limits = {
 export interface LogRetention {
   /** The log of a running node is compacted when it can drop this many bytes. */
   readonly compactionBytes: number;
-  /** Entries that stay in the log for followers that are behind, and fewer of them if they are larger than the bytes. */
+  /** How many entries stay in the log for followers that are behind. Fewer stay if they exceed `retainedBytesMax`. */
   readonly retainedEntriesMin: number;
-  /** `undefined`: as `compactionBytes`. */
+  /** The maximum size of the retained entries. If it is `undefined`, `compactionBytes` applies. */
   readonly retainedBytesMax: number | undefined;
 }
 
-/** The same for a running node and for the compaction of a stopped one. */
+/** The default retention, which a running node and the compaction of a stopped node share. */
 export const LOG_RETENTION_DEFAULTS: LogRetention = {
   compactionBytes: 64 * 1_048_576,
   retainedEntriesMin: 10_000,

@@ -1,6 +1,7 @@
 /**
- * Gives the free space in the data directory of a stopped node back to the file system. Log and state are copied without
- * it, and each copy replaces its file when it is complete. So a kill at any instant loses nothing.
+ * Returns the unused space in a stopped node's files to the file system. The log and the state are copied without that
+ * space, and each copy replaces its original only when it is complete. So killing the process at any moment loses
+ * nothing.
  */
 import { join } from "node:path";
 import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
@@ -24,10 +25,12 @@ export interface CompactDataDirectoryOptions {
   readonly config?: Partial<LogRetention>;
   /** Also upgrades a directory of release 0.1.0, which can then no longer use it. Its log moves from LMDB to segments. */
   readonly isUpgrading?: boolean;
-  /** A directory with another log store is refused. With "lmdb", an upgrade leaves the log in LMDB. */
+  /**
+   * The expected log store. A directory with another one is refused. With "lmdb", an upgrade leaves the log in LMDB.
+   */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
-  /** Ends the compaction before its next step, which then throws the reason. */
+  /** Aborts the compaction before its next step. The call then throws the signal's reason. */
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: CompactionProgress) => void;
 }
@@ -50,12 +53,14 @@ export interface DirectoryCompaction {
 }
 
 /**
- * Needs free space for a copy of what is stored. The files keep their owners and modes.
- * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`: the
- * copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
+ * Compacts the state and the log of a stopped node. That needs free space for a copy of the stored data. The files keep
+ * their owners and modes.
+ * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`:
+ * the copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
-  // Opening the directory upgrades it, so a refusal comes first. Only an upgrade to segments can change the store.
+  // The log store is checked before the directory is opened, because opening upgrades it, and a refusal must change
+  // nothing. The check waits only if an upgrade to segments may still change the store.
   if (options.isUpgrading !== true || options.logStore === "lmdb") {
     await assertLogStore(options.directory, options.logStore);
   }
@@ -90,7 +95,7 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
     prepare: async (store) => {
       const through = purgeableEntry(store, state.lastApplied, { ...LOG_RETENTION_DEFAULTS, ...options.config });
       const outcome = through === undefined ? STORAGE_DONE : await store.purge(through);
-      // Segment files are only removed, and need no room.
+      // Only LMDB needs room for a copy. A log in segments is compacted by deleting files.
       if (logStore === "lmdb") await assertRoom(directory, "the compaction of the log", logCopyBytes(store));
       return outcome;
     },
@@ -99,7 +104,7 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
   return { state, log };
 }
 
-/** The size of the state's files without the free pages that the header of the SQLite file counts. */
+/** Estimates the size of the compacted state: its files, less the free pages that the SQLite header counts. */
 async function usedStateBytes(folder: string): Promise<number> {
   const names = stateFileNames(folder);
   if (names[0] === undefined) return 0;
@@ -109,8 +114,9 @@ async function usedStateBytes(folder: string): Promise<number> {
 }
 
 /**
- * The last entry that a running node would remove from its log, with a durable state up to `applied`. None if the log does not
- * hold that entry: the next start decides what that means.
+ * Returns the last entry that a running node would purge from its log if its state were durable up to `applied`.
+ * Returns `undefined` if there is nothing to purge, or the log does not hold `applied`, which is left for the next
+ * start to judge.
  */
 function purgeableEntry(store: LogStore, applied: LogId, config: LogRetention): LogId | undefined {
   const { purged, last } = store.state;

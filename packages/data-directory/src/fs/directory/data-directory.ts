@@ -6,8 +6,8 @@ import { limits } from "../../limits.ts";
 import { lastNodeProcess } from "./node-file.ts";
 
 /**
- * Creates the directory if it is missing, and locks it for this process. Call it before you read anything in there:
- * another process could replace it.
+ * Creates the directory if it is missing, and locks it for this process. Call it before reading any file there, because
+ * another process could be replacing that file.
  * @throws AspenError `conflict`: another process has the lock
  */
 export async function lockDataDirectory(directory: string): Promise<FileLock> {
@@ -20,7 +20,10 @@ export async function lockDataDirectory(directory: string): Promise<FileLock> {
   throw new AspenError("conflict", message, { details: { reason: "alreadyOpen", ...(pid !== undefined && { pid }) } });
 }
 
-/** The free disk space for a user that is not root. Parts of the directory may be on disks of their own: the fullest counts. */
+/**
+ * Returns the free disk space for a user other than root. If parts of the directory are on other disks, the fullest
+ * disk counts.
+ */
 export async function availableBytes(directory: string): Promise<number> {
   const { log, state, blobs, documents } = dataPaths(directory);
   const parts = await Promise.all([log, state, blobs, documents].map((part) => ifPresent(freeBytes(part))));

@@ -1,14 +1,17 @@
 /**
- * The part of `identity.json` that every release reads in the same way: the version of the whole data directory, that
- * is of identity, log and state. It is in this file because a node reads it first, replaces it as a whole, and cannot
- * start without it. So no directory has an identity but no version.
+ * The part of `identity.json` that every release reads in the same way: the format version of the whole data directory
+ * (identity, log and state). The version is in that file because a node reads it first, replaces it atomically, and
+ * cannot start without it. So no directory has an identity but no version.
  */
 import { AspenError } from "@aspenjs/api";
 import { assertChecksum, withChecksum } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "../../data-paths.ts";
 import { readPrivateFile, throwAsDamage } from "./private-file.ts";
 
-/** Paths relative to the directory, with `/` between names. */
+/**
+ * The file changes of a committed upgrade step that may not be carried out yet. Paths are relative to the directory,
+ * and use `/`.
+ */
 export interface PendingChanges {
   /** Files whose new content is still in the staging directory, or new directories. */
   readonly replaced: readonly string[];
@@ -17,7 +20,7 @@ export interface PendingChanges {
 
 export interface DirectoryRecord {
   readonly version: number;
-  /** What an interrupted upgrade to this version has left to do. */
+  /** The file changes that an interrupted upgrade to this version still has to make. */
   readonly pending: PendingChanges | undefined;
   /** All other fields. Their meaning depends on the version. */
   readonly fields: Readonly<Record<string, unknown>>;
@@ -28,14 +31,18 @@ export function formatDirectoryRecord({ version, pending, fields }: DirectoryRec
   return `${JSON.stringify({ version, ...checked, ...(pending === undefined ? {} : { pending }) }, undefined, 2)}\n`;
 }
 
-/** @returns `undefined` if the directory has no identity @throws AspenError `corrupt`, `forbidden` */
+/**
+ * Reads `identity.json`.
+ * @returns `undefined` if the directory has no identity
+ * @throws AspenError `corrupt`, `forbidden`
+ */
 export async function readDirectoryRecord(directory: string): Promise<DirectoryRecord | undefined> {
   const { identity } = dataPaths(directory);
   const text = await readPrivateFile(identity).catch((error: unknown) => throwAsDamage(identity, error));
   return text === undefined ? undefined : parseDirectoryRecord(identity, text);
 }
 
-/** @throws AspenError `corrupt` */
+/** Parses the text of a file as a JSON object. @throws AspenError `corrupt` */
 export function parseJsonRecord(path: string, text: string): Record<string, unknown> {
   let value: unknown;
   try {
@@ -47,7 +54,10 @@ export function parseJsonRecord(path: string, text: string): Record<string, unkn
   return value;
 }
 
-/** @throws AspenError `corrupt` */
+/**
+ * Parses `identity.json`, and verifies its checksum, its version and its pending paths.
+ * @throws AspenError `corrupt`
+ */
 export function parseDirectoryRecord(path: string, text: string): DirectoryRecord {
   const value = parseJsonRecord(path, text);
   assertChecksum(path, value);
@@ -63,7 +73,7 @@ export function parseDirectoryRecord(path: string, text: string): DirectoryRecor
   return { version: Number(version), pending: { replaced, removed }, fields };
 }
 
-/** Whether the path can only mean one file below the directory. */
+/** Whether a relative path is in normal form and stays inside the data directory. */
 export function isPathWithin(path: string): boolean {
   const names = path.split("/");
   return names.every((name) => name !== "" && name !== "." && name !== ".." && !/[\\:\u0000]/.test(name));

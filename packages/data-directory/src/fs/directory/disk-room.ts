@@ -4,10 +4,13 @@ import { fileLength } from "@aspenjs/runtime/internal/fs";
 import { availableBytes } from "./data-directory.ts";
 
 const MEGABYTE = 1_000_000;
-/** For journals and small files. It is small because a compaction is what helps on a disk that is nearly full. */
+/**
+ * Extra space required for journals and small files. It is small, so that a compaction still works on a nearly full
+ * disk.
+ */
 const SPARE_BYTES = 4 * MEGABYTE;
 
-/** Call it before work that stages files. @throws AspenError `resource_exhausted` */
+/** Checks that the disk has room for the files that a command will stage. @throws AspenError `resource_exhausted` */
 export async function assertRoom(directory: string, work: string, stagedBytes: number): Promise<void> {
   const neededBytes = Math.ceil(stagedBytes) + SPARE_BYTES;
   const leftBytes = await availableBytes(directory);
@@ -19,7 +22,7 @@ export async function assertRoom(directory: string, work: string, stagedBytes: n
   });
 }
 
-/** Missing files count as empty. */
+/** Returns the total size of the files. Missing files count as empty. */
 export async function bytesOfFiles(folder: string, names: readonly string[]): Promise<number> {
   let total = 0;
   for (const name of names) total += (await fileLength(join(folder, name))) ?? 0;

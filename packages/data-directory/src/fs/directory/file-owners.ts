@@ -1,6 +1,6 @@
 /**
- * Operators run offline commands as root, and the node as another user. Files that such a command replaces keep their
- * owner and mode, and new ones go to the user of the node.
+ * Keeps file ownership right when root runs an offline command on the directory of a node that runs as another user.
+ * Files that the command replaces keep their owner and mode, and new files go to the node's user.
  */
 import type { Stats } from "node:fs";
 import { chmod, lchown, lstat, open, readdir, stat } from "node:fs/promises";
@@ -10,17 +10,17 @@ import { dataPaths } from "../../data-paths.ts";
 
 const ROOT_ID = 0;
 const PERMISSION_BITS = 0o7777;
-/** What a node and offline commands write. Other files, such as `lost+found`, are left alone. */
+/** The names that a node and the offline commands write. Other files, such as `lost+found`, are left alone. */
 const WRITTEN =
   /^(identity\.json.*|secrets\.json|cluster\.secret|ticket|peers\.book|node\.json|node\.address|node\.lock|log|state|blobs|documents|upgrade|(before|undone)-recovery(-\d+)?)$/;
-/** What they replace under the same name. */
+/** The names that offline commands replace with new files, whose owners and modes must therefore be recorded first. */
 const REPLACED = /^(identity\.json|log|state)$/;
 
 type Owner = Pick<Stats, "uid" | "gid">;
 type Visit = (path: string, stats: Stats) => Promise<void> | void;
 
 export class FileOwners {
-  /** The user of the node. */
+  /** The user and group that the node runs as, judging by the owner of its files. */
   readonly owner: Owner;
   readonly #directory: string;
   readonly #before = new Map<string, Stats>();
@@ -30,14 +30,17 @@ export class FileOwners {
     this.owner = owner;
   }
 
-  /** @param directory must exist */
+  /** Records the current owners and modes of the files in a data directory, which must exist. */
   static async note(directory: string): Promise<FileOwners> {
     const owners = new FileOwners(directory, await findOwner(directory));
     await owners.#walk(directory, REPLACED, (path, stats) => void owners.#before.set(path, stats));
     return owners;
   }
 
-  /** Also gives the user of the node the files that an earlier command has left to root. */
+  /**
+   * Restores the recorded owners and modes. Files that belong to root, also from an earlier command, go to the node's
+   * user.
+   */
   restore(): Promise<void> {
     return this.#walk(this.#directory, WRITTEN, (path, stats) => this.#give(this.#directory, path, stats));
   }
@@ -48,7 +51,7 @@ export class FileOwners {
     return this.#walk(staging, /./, (path, stats) => this.#give(staging, path, stats));
   }
 
-  /** For a file or folder that this process has just created. */
+  /** Gives a file or folder that this process has just created to the node's user, if this process runs as root. */
   async giveNew(path: string): Promise<void> {
     if (process.geteuid?.() === ROOT_ID) await changeOwner(path, this.owner);
   }
@@ -68,7 +71,8 @@ export class FileOwners {
       const stats = await ifPresent(lstat(join(root, path)));
       if (stats === undefined) return;
       if (!stats.isSymbolicLink()) await visit(path, stats);
-      // A part may be a link to another disk. A link to another user's files must not make root give those away.
+      // A top-level symbolic link is followed, because the log or the state may be on another disk. Its target must
+      // belong to the node's user, so that a link cannot make root give away another user's files.
       const target = stats.isSymbolicLink() ? await ifPresent(stat(join(root, path))) : stats;
       const isOwnLink = !path.includes("/") && target?.uid === this.owner.uid;
       if (target?.isDirectory() !== true || (stats.isSymbolicLink() && !isOwnLink)) return;
@@ -79,9 +83,10 @@ export class FileOwners {
 }
 
 /**
- * If root runs this process, it does the work as the user of the node, so that even `kill -9` leaves no file that this user
- * cannot open. That changes the effective user of the whole process. It stays root if that user cannot reach the directory
- * or this program, as with the volume of a container; the commands then hand over their files as they finish them.
+ * Runs `work` as the node's user if this process runs as root, so that even `kill -9` leaves no file that the node
+ * cannot open. That changes the effective user of the whole process. The process stays root if the node's user cannot
+ * read the directory or this program, as with a container's volume. The commands then change the owner of each file as
+ * they finish it.
  */
 export async function asOwnerOfDataDirectory<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
   const found = await ifPresent(stat(directory));
@@ -97,7 +102,7 @@ export async function asOwnerOfDataDirectory<Result>(directory: string, work: ()
   try {
     process.setegid?.(owners.owner.gid);
     process.seteuid?.(owners.owner.uid);
-    // A CommonJS bundle has no `import.meta`.
+    // The default is for a CommonJS bundle, which has no `import.meta`.
     const { filename: ownFile = process.execPath } = import.meta as Partial<ImportMeta>;
     const reached = await Promise.all([resolve(directory), ownFile, process.execPath].map(canRead));
     if (reached.includes(false)) becomeRoot();
@@ -119,12 +124,13 @@ async function changeOwner(path: string, { uid, gid }: Owner): Promise<void> {
   try {
     await ifPresent(lchown(path, uid, gid));
   } catch (error) {
-    // Only root can give files away. Other users could write the directory, so the node can use their files.
+    // `EPERM` is ignored unless this is root, because only root can change owners. Another user who may write the
+    // directory creates files that the node can use.
     if (systemErrorCode(error) !== "EPERM" || process.geteuid?.() === ROOT_ID) throw error;
   }
 }
 
-/** `access` would check the real user, not the effective one. */
+/** Whether the effective user can read the path. It opens the path, because `access` would check the real user. */
 async function canRead(path: string): Promise<boolean> {
   try {
     await (await open(path, "r")).close();
@@ -135,7 +141,7 @@ async function canRead(path: string): Promise<boolean> {
   }
 }
 
-/** A part on a disk of its own has a `lost+found`, which belongs to root. */
+/** Lists a folder without `lost+found`, which belongs to root, and exists if the folder is a mount point. */
 async function namesIn(folder: string): Promise<readonly string[]> {
   return ((await ifPresent(readdir(folder))) ?? []).filter((name) => name !== "lost+found");
 }

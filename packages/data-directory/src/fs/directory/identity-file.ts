@@ -19,14 +19,17 @@ import {
 import { readPrivateFile } from "./private-file.ts";
 
 export interface IdentityFileOptions {
-  /** The node's data directory, which belongs to this process. */
+  /** The node's data directory, which this process has locked. */
   readonly directory: string;
-  /** Stored at the first start, and ignored later. */
+  /** The cluster id to store at the first start. Later starts ignore it. */
   readonly clusterId: string;
   readonly random: Random;
-  /** For the first start; a random one if left out. Later it must be the same. */
+  /**
+   * The node id to store at the first start, by default a random one. If a later start gives one, it must match the
+   * stored id.
+   */
   readonly nodeId: NodeId | undefined;
-  /** For the first start; `assertLogStore` checks it later. */
+  /** The log store to record at the first start. At later starts, `assertLogStore` checks it. */
   readonly logStore?: LogStoreKind | undefined;
 }
 
@@ -50,7 +53,10 @@ export class IdentityFile implements IdentityStore {
     };
   }
 
-  /** @throws AspenError `corrupt`, `forbidden`, or `invalid_request` when the file is another node's */
+  /**
+   * Reads the identity, or creates it at the first start.
+   * @throws AspenError `corrupt`, `forbidden`, or `invalid_request` if the file belongs to another node
+   */
   static async open(options: IdentityFileOptions): Promise<IdentityFile> {
     const path = dataPaths(options.directory).identity;
     const text = await readPrivateFile(path);
@@ -113,7 +119,10 @@ export class IdentityFile implements IdentityStore {
     await this.#update(this.#record);
   }
 
-  /** For a node that has never been part of a cluster, before it starts. */
+  /**
+   * Replaces the cluster id. Call it only before the node starts, and only if the node has never been part of a
+   * cluster.
+   */
   async replaceClusterId(clusterId: string): Promise<void> {
     assert(this.canLearnClusterId, "the node has neither learned an id nor begun to found a cluster");
     await this.#update({ ...this.#record, clusterId });
@@ -134,7 +143,10 @@ export class IdentityFile implements IdentityStore {
     if (this.#record.version === BATCHES_VERSION - 1) await this.#update({ ...this.#record, version: BATCHES_VERSION });
   }
 
-  /** Earlier releases wrote none. On a full disk the node starts without it, and a later start adds it. */
+  /**
+   * Adds a checksum to a file from an earlier release. On a full disk the node starts without it, and a later start
+   * adds it.
+   */
   async #addChecksum(): Promise<void> {
     try {
       await this.#update(this.#record);
@@ -159,7 +171,7 @@ async function assertUnused(directory: string): Promise<void> {
   }
 }
 
-/** 53 random bits, so that two nodes of a cluster do not get the same id. */
+/** Returns a node id of 53 random bits, so that two nodes of a cluster are very unlikely to get the same one. */
 export function randomNodeId(random: Random): NodeId {
   return random.below(2 ** 32) * 2 ** 21 + random.below(2 ** 21 - 1) + 1;
 }

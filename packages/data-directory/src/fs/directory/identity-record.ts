@@ -14,15 +14,15 @@ export interface IdentityRecord {
   /** libp2p's protobuf form of the Ed25519 key, in base64. */
   readonly privateKey: string;
   readonly founding: string | null;
-  /** The log was created once: if it is missing now, it was lost. */
+  /** Whether the log has been created. If it has, a missing log means that the log was lost. */
   readonly isLogExpected: boolean;
-  /** Present if LMDB was chosen, which needs version 3. It is written before the log is created. */
+  /** Present if the log is in LMDB by choice, which needs format version 3. It is written before the log is created. */
   readonly logStore?: "lmdb" | undefined;
 }
 
-/** The version that has its log in LMDB without saying so. */
+/** The directory format version whose log is always in LMDB, although its identity has no `logStore` field. */
 export const LMDB_VERSION = 1;
-/** It differs from the version before it only in that its log may hold batches of writes. */
+/** The directory format version whose log may hold batches of writes. That is its only difference from version 3. */
 export const BATCHES_VERSION = 4;
 
 export function logStoreOf({
@@ -35,7 +35,10 @@ export function logStoreOf({
   return version === LMDB_VERSION || logStore === "lmdb" ? "lmdb" : "segments";
 }
 
-/** The field of a new identity for this choice. @throws AspenError `invalid_request` */
+/**
+ * Returns the `logStore` field of a new identity, which is absent for the default.
+ * @throws AspenError `invalid_request`
+ */
 export function logStoreField(logStore: LogStoreKind = "segments"): IdentityRecord["logStore"] {
   if (LOG_STORE_KINDS.includes(logStore)) return logStore === "lmdb" ? logStore : undefined;
   throw new AspenError("invalid_request", `the log store is ${LOG_STORE_KINDS.join(" or ")}, not "${logStore}"`);
@@ -45,7 +48,7 @@ export function formatIdentityRecord(record: IdentityRecord): string {
   return `${JSON.stringify(withChecksum(record), undefined, 2)}\n`;
 }
 
-/** @throws AspenError `corrupt`, or `unsupported` for another version */
+/** Parses and validates `identity.json`. @throws AspenError `corrupt`, or `unsupported` for an unknown version */
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
   const value = parseJsonRecord(path, text);
   const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = value;

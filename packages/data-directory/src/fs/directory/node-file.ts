@@ -7,7 +7,10 @@ import type { NodeIdentity } from "../../node-identity.ts";
 const NODE_FILE_NAME = "node.json";
 const NODE_FILE_BYTES_MAX = 64 * 1_024;
 
-/** Says which node runs in the directory. `aspen cluster init` and programs that start nodes read this file. */
+/**
+ * Writes `node.json`, which says which node runs in the directory. `aspen cluster init` and programs that start nodes
+ * read it.
+ */
 export async function writeNodeFile(
   directory: string,
   { identity, addresses }: { readonly identity: NodeIdentity; readonly addresses: readonly string[] },
@@ -15,12 +18,16 @@ export async function writeNodeFile(
   const { nodeId, peerId, clusterId } = identity;
   const record = { nodeId: String(nodeId), peerId, clusterId, addresses, pid: process.pid };
   const path = join(directory, NODE_FILE_NAME);
-  // Each start writes it. Nodemon would restart the program for ever if the time of a JSON file changed.
+  // The file keeps its modification time. Each start rewrites it, and nodemon restarts a program whenever a JSON file
+  // changes, which would loop for ever.
   const modifiedSeconds = Math.floor(((await ifPresent(stat(path))) ?? (await stat(directory))).mtimeMs / 1_000);
   await replaceFile(path, `${JSON.stringify(record, undefined, 2)}\n`, modifiedSeconds);
 }
 
-/** The process of the node that started last in the directory, if it still runs. Only a hint for a message. */
+/**
+ * Returns the process id of the node that last started in the directory, if it still runs. It is only a hint for error
+ * messages.
+ */
 export async function lastNodeProcess(directory: string): Promise<number | undefined> {
   const path = join(directory, NODE_FILE_NAME);
   const text = await readTextFile(path, NODE_FILE_BYTES_MAX, (problem) => new AspenError("corrupt", problem)).catch(

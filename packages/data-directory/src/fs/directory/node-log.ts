@@ -1,4 +1,7 @@
-/** The log of a data directory, in segment files or in LMDB. The native code of LMDB is loaded only for a log in it. */
+/**
+ * Opens, compacts and examines the Raft log of a data directory, in segment files or in LMDB. LMDB's native code is
+ * loaded only if the log uses it.
+ */
 import { readdir } from "node:fs/promises";
 import { AspenError, type Logger, type LogStore, type StorageOutcome } from "@aspenjs/api";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
@@ -14,7 +17,7 @@ import {
 import { faultError } from "../../fault-error.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
 
-/** A log that is compacted after this many bytes has about this many files. */
+/** The segment size is chosen so that the log has about this many files when it reaches `compactionBytes`. */
 const FILES_PER_COMPACTION = 4;
 const FILE_BYTES_MIN = 1_048_576;
 const ROW_OVERHEAD_BYTES = 64;
@@ -31,11 +34,13 @@ export interface NodeLogOptions {
 }
 
 export interface OpenNodeLogOptions extends NodeLogOptions {
-  /** After which the log is compacted. Purged entries leave the disk file by file, so smaller logs have smaller files. */
+  /**
+   * The log size that triggers a compaction. It also sets the segment size, because space is freed only in whole files.
+   */
   readonly compactionBytes?: number;
 }
 
-/** @throws AspenError */
+/** Opens the log in the given store. @throws AspenError */
 export async function openNodeLog(options: OpenNodeLogOptions): Promise<LogStore> {
   const { logStore, compactionBytes = Infinity, ...others } = options;
   const fileBytes = Math.max(FILE_BYTES_MIN, Math.floor(compactionBytes / FILES_PER_COMPACTION));
@@ -58,7 +63,7 @@ export interface CompactNodeLogOptions extends NodeLogOptions {
   readonly onProgress: (entriesDone: number, entriesTotal: number) => void;
 }
 
-/** @throws AspenError */
+/** Compacts the log of a stopped node, and returns its size before and after. @throws AspenError */
 export async function compactNodeLog({ logStore, ...options }: CompactNodeLogOptions) {
   const outcome = await (logStore === "lmdb"
     ? (await import("@aspenjs/log-store/lmdb")).compactLmdbLog(options)
@@ -68,12 +73,15 @@ export async function compactNodeLog({ logStore, ...options }: CompactNodeLogOpt
   return { bytesBefore, bytesAfter };
 }
 
-/** @param logStore `undefined` if it is not recorded: the files then decide */
+/**
+ * Checks the log without changing it.
+ * @param logStore `undefined` if the store is not recorded, so that the files decide
+ */
 export async function examineNodeLog(
   logStore: LogStoreKind | undefined,
   options: ExamineLogOptions,
 ): Promise<LogExamination> {
-  // What cannot be listed is for the examination to report.
+  // An error in listing the folder is ignored here, because the examination below reports it.
   const hasSegments = await hasSegmentLog(options.directory).catch(() => false);
   if (logStore === "lmdb" && hasSegments) return { kind: "damaged", problem: OTHER_STORE };
   if (hasSegments || logStore === "segments") return examineSegmentLog(options);
@@ -87,7 +95,9 @@ export function logCopyBytes(store: LogStore): number {
   return entryBytes + (last.index - purged.index) * ROW_OVERHEAD_BYTES;
 }
 
-/** The names of the files that hold the log or stand in its place, without those that only serve as locks. */
+/**
+ * Returns the names of the log's data files, including a placeholder under LMDB's file name. Lock files are left out.
+ */
 export async function logFileNames(directory: string): Promise<readonly string[]> {
   return ((await ifPresent(readdir(directory))) ?? []).filter((name) => /\.(mdb|segment)$/.test(name));
 }

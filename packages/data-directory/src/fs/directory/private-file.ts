@@ -1,20 +1,32 @@
-/** Files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/runtime/fs` write them. */
+/**
+ * Reads files that only their owner may read. `replaceFile` and `createFile` of `@aspenjs/runtime/fs` write such files.
+ */
 import { readFile, stat } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
 import { decodeTextFile, ifPresent } from "@aspenjs/runtime/internal/fs";
 
 /** The permission bits of everyone but the owner. */
 const OTHERS_MASK = 0o077;
-/** systemd credentials and secret volumes of Kubernetes belong to root, and the service reads them through its group. */
+/**
+ * This mode is accepted too: systemd credentials and Kubernetes secret volumes belong to root, and the service reads
+ * them through its group.
+ */
 const MOUNTED_SECRET_MODE = 0o440;
 
-/** Windows has access lists in place of these bits, and reports every file as readable by all. */
+/**
+ * Whether a file's mode lets other users in. It is always false on Windows, which uses access lists, and reports every
+ * file as readable by all.
+ */
 export function isOpenToOthers(mode: number): boolean {
   if (process.platform === "win32") return false;
   return (mode & OTHERS_MASK) !== 0 && (mode & 0o777) !== MOUNTED_SECRET_MODE;
 }
 
-/** @returns `undefined` if there is no such file @throws AspenError `forbidden`: others may read it; `invalid_request`: no text file */
+/**
+ * Reads a private text file.
+ * @returns `undefined` if there is no such file
+ * @throws AspenError `forbidden` if others may read it; `invalid_request` if it is not a text file
+ */
 export async function readPrivateFile(path: string): Promise<string | undefined> {
   const stats = await ifPresent(stat(path));
   if (stats === undefined) return undefined;
@@ -30,7 +42,10 @@ export async function readPrivateFile(path: string): Promise<string | undefined>
   return text;
 }
 
-/** For a file that the node has written itself, whose wrong content is damage and not a wrong argument. */
+/**
+ * Rethrows `invalid_request` as `corrupt`. Wrong content in a file that the node wrote itself is damage, not a user's
+ * mistake.
+ */
 export function throwAsDamage(path: string, error: unknown): never {
   if (!AspenError.isCode(error, "invalid_request")) throw error;
   throw new AspenError("corrupt", `${path} is damaged`, { cause: error });

@@ -1,6 +1,7 @@
 /**
- * Reads the records of a SQLite file page by page (https://sqlite.org/fileformat2.html). SQLite itself gives up at a damaged
- * header, schema or inner page, and so loses all that lies below. Nothing is verified here: the stores have checksums.
+ * Salvages the records of a damaged SQLite file by reading it page by page (https://sqlite.org/fileformat2.html).
+ * SQLite itself gives up at a damaged header, schema or interior page, and so loses every row below that page. Nothing
+ * is verified here, because the stores check each row against its own checksum.
  */
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
@@ -8,39 +9,43 @@ import type { Membership } from "@aspenjs/api";
 import { salvageMembership } from "@aspenjs/state-machine/internal/sqlite";
 
 export interface SqliteRecord {
-  /** `undefined` in an index, and in a table without row ids. */
+  /** The record's row id. It is `undefined` in an index, and in a table without row ids. */
   readonly rowId: number | undefined;
   readonly cells: readonly unknown[];
 }
 
 interface Pages {
   readonly count: number;
-  /** The first page has the number 1. Those outside of the file are zeros. */
+  /** Reads a page. Pages are numbered from 1, and a page outside the file reads as zeros. */
   read(number: number): Buffer;
 }
 
 const [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF] = [2, 5, 10, 13];
 const PAGE_KINDS = [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF];
 const [SMALL_PAGE_BYTES, LARGE_PAGE_BYTES] = [4_096, 16_384];
-/** By serial type. 7 is a float, and 8 and 9 are the numbers 0 and 1. */
+/**
+ * The size of a value for each SQLite serial type below 12. Type 7 is a float, and types 8 and 9 are the constants 0
+ * and 1.
+ */
 const NUMBER_BYTES = [0, 1, 2, 3, 4, 6, 8, 8, 0, 0, 0, 0];
 
 export const STATE_PATH = "state/state.sqlite";
-/** The tables and indexes that every format of the state has. */
+/** How many tables and indexes every format of the state file has. Their root pages follow the first page. */
 const STATE_ROOTS = 8;
 
 export function stateRecords(directory: string): Iterable<SqliteRecord> {
   return sqliteRecords(join(directory, STATE_PATH), STATE_ROOTS);
 }
 
-/** The membership in a state file that may be damaged. */
+/** Returns the membership from a state file that may be damaged, or `undefined` if it cannot be read. */
 export function readableMembership(directory: string): Membership | undefined {
   return salvageMembership(stateRecords(directory))?.membership;
 }
 
 /**
- * A missing file has no records. The WAL is not read.
- * @param rootCount for a file whose free pages keep old rows: this many pages after the first are the roots of its tables
+ * Yields all readable records of a SQLite file, and none if the file is missing. The WAL is not read.
+ * @param rootCount how many pages after the first are the roots of tables. Give it if free pages may still hold deleted
+ * rows
  */
 export function* sqliteRecords(path: string, rootCount = Infinity): Generator<SqliteRecord> {
   if (!existsSync(path)) return;
@@ -54,7 +59,8 @@ export function* sqliteRecords(path: string, rootCount = Infinity): Generator<Sq
         try {
           yield recordAt(pages, page, offset);
         } catch (error) {
-          // The cell leads outside of its page or record. The stores notice that it is missing.
+          // A `RangeError` means that the cell points outside its page or record. It is skipped, and the store notices
+          // the missing row.
           if (!(error instanceof RangeError)) throw error;
         }
       }
@@ -79,7 +85,10 @@ function pagesOf(file: number): Pages {
   };
 }
 
-/** All but the free pages. If their list is damaged, only those that the roots lead to: no deleted key may come back. */
+/**
+ * Returns the numbers of all pages that are not on the free list. If that list is damaged, it returns only the pages
+ * that are reachable from the roots, so that no deleted key comes back.
+ */
 function usedPages(pages: Pages, rootCount: number): Iterable<number> {
   const all = Array.from({ length: pages.count - 1 }, (_, position) => position + 2);
   const header = pages.read(1);
@@ -107,7 +116,7 @@ function cellOffsets(page: Buffer): readonly number[] {
   if (!PAGE_KINDS.includes(kind)) return [];
   const length = Math.min(page.readUInt16BE(3), page.byteLength / 4);
   const offsets = Array.from({ length }, (_, cell) => page.readUInt16BE((kind < INDEX_LEAF ? 12 : 8) + 2 * cell));
-  // Before the start of the content lie the remains of deleted cells.
+  // Offsets before the page's content area are dropped, because that space holds the remains of deleted cells.
   return offsets.filter((offset) => offset >= page.readUInt16BE(5) && offset + 4 <= page.byteLength);
 }
 
@@ -145,7 +154,7 @@ function cellsOf(record: Buffer): readonly unknown[] {
   return cells;
 }
 
-/** Eight bytes hold every safe integer. */
+/** Reads a SQLite varint. At most eight bytes are read, because they hold every safe integer. */
 function varintAt(bytes: Buffer, start: number): readonly [value: number, end: number] {
   for (let at = start, value = 0; at < start + 8; at += 1) {
     value = value * 128 + (bytes.readUInt8(at) & 127);

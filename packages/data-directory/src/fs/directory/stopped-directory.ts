@@ -21,16 +21,21 @@ export class StoppedDirectory {
     this.#lock = lock;
   }
 
-  /** Completes what an interrupted command has left to do. @throws AspenError `not_found`, and as `lock` */
+  /**
+   * Locks a node's directory, and completes an interrupted upgrade, restore or recovery.
+   * @throws AspenError `not_found`, and as `lock`
+   */
   static async ofNode(path: string, logger: Logger): Promise<StoppedDirectory> {
-    // The lock would create the directory.
+    // This is checked first, because taking the lock would create a missing directory.
     if (!(await isPresent(dataPaths(path).identity))) throw noNodeError(path);
     const directory = await StoppedDirectory.lock(path);
     await upgradeDirectory(path, logger).catch((error: unknown) => directory.closeAfter(error));
     return directory;
   }
 
-  /** As `ofNode`, also if the identity is damaged or missing. `record` is then `undefined`. */
+  /**
+   * Like `ofNode`, but also succeeds if the identity is damaged or missing. The returned `record` is then `undefined`.
+   */
   static async forRecovery(path: string, logger: Logger) {
     const { identity, state } = dataPaths(path);
     if (!(await isPresent(identity)) && !(await isPresent(state))) throw noNodeError(path);
@@ -44,7 +49,7 @@ export class StoppedDirectory {
     }
   }
 
-  /** Creates the directory if it is missing. @throws AspenError `conflict`: another process uses it */
+  /** Locks the directory, and creates it if it is missing. @throws AspenError `conflict` if another process uses it */
   static async lock(path: string): Promise<StoppedDirectory> {
     const lock = await lockDataDirectory(path);
     try {
@@ -57,7 +62,7 @@ export class StoppedDirectory {
     }
   }
 
-  /** @throws AspenError `corrupt`, `forbidden`, `not_found` */
+  /** Reads and validates `identity.json`. @throws AspenError `corrupt`, `forbidden`, `not_found` */
   async readIdentity(): Promise<IdentityRecord> {
     const { identity } = dataPaths(this.#path);
     const text = await readPrivateFile(identity);
@@ -84,7 +89,8 @@ export class StoppedDirectory {
 
   /** Closes, and throws the error that has ended the command. */
   async closeAfter(error: unknown): Promise<never> {
-    // The first error says why. The next start removes what could not be removed here.
+    // An error of the cleanup is dropped, so that the caller sees the original one. The next start removes any
+    // leftovers.
     await this.close().catch(() => {});
     throw error;
   }

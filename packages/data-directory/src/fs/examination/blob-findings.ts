@@ -1,7 +1,7 @@
 import type { BlobStoreExamination } from "@aspenjs/blobs/fs";
 import type { Finding } from "./finding.ts";
 
-/** Hashes that a finding names. */
+/** The most hashes of damaged blobs that one finding lists. */
 const HASHES_MAX = 10;
 
 export function blobFindings(path: string, blobs: BlobStoreExamination): readonly Finding[] {

@@ -10,7 +10,7 @@ import { examine, type DirectoryExamination, type ExaminationProgress, type Exam
 export type ExaminationMessage =
   | { readonly kind: "progress"; readonly progress: ExaminationProgress }
   | { readonly kind: "done"; readonly examination: DirectoryExamination }
-  /** A bug, or an unexpected fault. */
+  /** The examination itself failed, because of a bug or an unexpected fault. */
   | { readonly kind: "failed"; readonly reason: string };
 
 assert(process.send !== undefined, "the process was started with an IPC channel");

@@ -35,7 +35,7 @@ import { permissionFindings } from "./permission-findings.ts";
 
 export interface ExaminationTask {
   readonly directory: string;
-  /** Empty. The caller creates and removes it. */
+  /** An empty directory for temporary copies, which the caller creates and removes. */
   readonly scratchDirectory: string;
 }
 
@@ -63,21 +63,21 @@ export interface ExaminedState {
   readonly revision: Revision;
   readonly keyCount: number;
   readonly byteLength: number;
-  /** Equal on all nodes that have applied the same entries. */
+  /** The checksum of the state, which is equal on all nodes that have applied the same entries. */
   readonly checksum: string;
 }
 
-/** The content of large values, as far as it is complete here. */
+/** The number and total size of the blobs (large values) that this node has completely. */
 export interface ExaminedBlobs {
   readonly blobCount: number;
   readonly byteLength: number;
 }
 
-/** `undefined` stands for what is missing, damaged or not examined. */
+/** The result of examining a data directory. A part is `undefined` if it is missing, damaged or was not examined. */
 export interface DirectoryExamination {
   readonly directory: string;
   readonly nodeId: NodeId | undefined;
-  /** The version of the whole directory. */
+  /** The format version of the data directory. */
   readonly version: number | undefined;
   readonly log: ExaminedLog | undefined;
   readonly state: ExaminedState | undefined;
@@ -85,19 +85,24 @@ export interface DirectoryExamination {
   readonly documents?: ExaminedDocuments | undefined;
   /** The membership of a damaged state, if it is still readable. */
   readonly damagedMembership?: Membership | undefined;
-  /** Damage first. */
+  /** All findings, ordered by severity, with damage first. */
   readonly findings: readonly Finding[];
 }
 
 type Stores = Pick<DirectoryExamination, "log" | "state" | "blobs" | "documents" | "findings">;
 
 const SEVERITIES: readonly Finding["severity"][] = ["damage", "omission", "notice"];
-/** While a snapshot is installed, it exists as it was received and as the new state. */
+/**
+ * Installing a snapshot needs room for two copies of the state: the received snapshot, and the new state made from it.
+ */
 const INSTALLATION_COPIES = 2;
 const NO_STORES: Stores = { log: undefined, state: undefined, findings: [] };
 const IN_USE: Stores = { ...NO_STORES, findings: [{ severity: "omission", kind: "inUse" }] };
 
-/** Blocks its thread for a long time. `examineDataDirectory` runs it in its own process. */
+/**
+ * Examines a data directory. It blocks its thread for a long time, so `examineDataDirectory` runs it in a separate
+ * process.
+ */
 export async function examine(
   task: ExaminationTask,
   onProgress: (progress: ExaminationProgress) => void,
@@ -139,14 +144,17 @@ async function findObstacle(directory: string, paths: DataPaths): Promise<Findin
   return undefined;
 }
 
-/** (KE2) Files of another version are not examined: only their own release can read them. */
+/**
+ * Examines the stores under a lock that keeps nodes from starting, and skips them if a node is running (KE2). Files of
+ * another format version are skipped too, because only their own release can read them.
+ */
 async function examineStores(
   task: ExaminationTask,
   paths: DataPaths,
   { record, version }: IdentityExamination,
   onProgress: (progress: ExaminationProgress) => void,
 ): Promise<Stores> {
-  // A node creates this file first.
+  // A node creates the lock file before anything else, so without that file no node is running.
   const hasLock = await isPresent(paths.lock);
   const lock = hasLock ? FileLock.forReading(paths.lock) : undefined;
   if (hasLock && lock === undefined) return IN_USE;

@@ -9,14 +9,14 @@ import type { ExaminationMessage } from "./examination-process.ts";
 import { script } from "./examination-process.script.ts";
 
 const SCRATCH_PREFIX = "aspen-doctor-";
-/** No examination takes this long. */
+/** A scratch directory of this age counts as abandoned, because no examination takes so long. */
 const SCRATCH_MS_MAX = 24 * 3_600_000;
 
 /** Which stopped node to examine, and how to follow or cancel the examination. */
 export interface ExamineDataDirectoryOptions {
   readonly directory: string;
   readonly onProgress?: (progress: ExaminationProgress) => void;
-  /** Ends the examination at once. */
+  /** Aborts the examination at once, by killing its process. */
   readonly signal?: AbortSignal;
 }
 
@@ -40,14 +40,17 @@ export async function examineDataDirectory(options: ExamineDataDirectoryOptions)
   }
 }
 
-/** Examinations that were killed have left them. Copies of documents contain their private keys. */
+/**
+ * Removes the scratch directories of examinations that were killed, because their copies of documents contain private
+ * keys.
+ */
 async function removeAbandonedCopies(): Promise<void> {
   const names = await readdir(tmpdir()).catch(() => []);
   for (const name of names.filter((each) => each.startsWith(SCRATCH_PREFIX))) {
     const path = join(tmpdir(), name);
     const found = await stat(path).catch(() => undefined);
     const isAbandoned = found !== undefined && found.mtimeMs < Date.now() - SCRATCH_MS_MAX;
-    // Those of other users cannot be removed.
+    // Errors are ignored, because the scratch directories of other users cannot be removed.
     if (isAbandoned) await rm(path, { recursive: true, force: true }).catch(() => {});
   }
 }
@@ -68,7 +71,7 @@ function runProcess(
     serialization: "advanced",
     stdio: ["pipe", "ignore", "inherit", "ipc"],
   });
-  // The end of the process reports the failure.
+  // A failed write to the child is ignored here, because the child's exit reports the failure.
   child.stdin?.on("error", () => {}).end(input);
   const kill = (): void => void child.kill("SIGKILL");
   signal?.addEventListener("abort", kill, { once: true });
@@ -80,7 +83,8 @@ function runProcess(
   child.send(task);
   return new Promise((resolve, reject) => {
     child.once("error", (cause) => reject(notExamined(task.directory, "its process cannot run", cause)));
-    // Until the process has exited, it may still read the directory or write the copy.
+    // The promise settles only at the exit, because until then the child may still read the directory or write its
+    // scratch copy.
     child.once("exit", (code, endSignal) => {
       signal?.removeEventListener("abort", kill);
       if (signal?.aborted === true) return reject(signal.reason);

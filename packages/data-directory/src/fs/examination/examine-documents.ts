@@ -4,10 +4,10 @@ import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { examineDocument } from "@aspenjs/docs-crdt/sqlite";
 import { unreadableFinding, type Finding } from "./finding.ts";
 
-/** The copies of documents that this node has. */
+/** The number of document replicas that this node has, and of their entries. */
 export interface ExaminedDocuments {
   readonly documentCount: number;
-  /** Values, deletions and revocations of all authors. */
+  /** The number of entries (values, deletions and revocations) of all authors. */
   readonly entryCount: number;
 }
 

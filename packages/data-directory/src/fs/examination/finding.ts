@@ -1,9 +1,9 @@
 /** What an examination of a data directory can find. `aspen doctor` explains the findings, and says what to do. */
 import { AspenError, type LogId, type LogIndex } from "@aspenjs/api";
 
-/** The node does not start with the directory as it is, or must not. */
+/** A finding with which the node does not start, or must not be started. */
 export type Damage =
-  /** Others can read a file with secrets: the node refuses it. */
+  /** Other users can read a file with secrets, so the node refuses to use it. */
   | { readonly kind: "secretOpenToOthers"; readonly path: string; readonly mode: number }
   | { readonly kind: "identityMissing"; readonly path: string }
   | { readonly kind: "identityDamaged"; readonly path: string; readonly problem: string }
@@ -11,56 +11,66 @@ export type Damage =
   | { readonly kind: "laterVersion"; readonly version: number; readonly versionMax: number }
   | { readonly kind: "logMissing"; readonly path: string }
   | { readonly kind: "logDamaged"; readonly path: string; readonly problem: string }
-  /** It was created for another identity. */
+  /** The log was created for another identity than that in `identity.json`. */
   | { readonly kind: "logOfAnotherNode"; readonly path: string }
   | {
       readonly kind: "stateDamaged";
       readonly path: string;
       readonly problem: string;
-      /** The log is complete from its first entry on: without the damaged state, the node builds a new one from it. */
+      /**
+       * Whether the log is complete from its first entry, so that the node can rebuild the state once the damaged one
+       * is removed.
+       */
       readonly isRepeatable: boolean;
     }
-  /** The log begins after `purged`, and the state ends before it or is missing. */
+  /**
+   * There is a gap between the state and the log: the log begins after `purged`, and the state ends before that or is
+   * missing.
+   */
   | { readonly kind: "entriesMissing"; readonly applied: LogIndex; readonly purged: LogIndex }
-  /** The log does not hold an entry that the state has applied: it has lost its end, or belongs to another state. */
+  /**
+   * The log lacks an entry that the state has applied. Either the log has lost its end, or it belongs to another state.
+   */
   | { readonly kind: "logBehindState"; readonly applied: LogId; readonly last: LogId }
-  /** The node serves them from other members, if these have them. Some of the hashes. */
+  /**
+   * Some blobs are damaged. The node serves them from other members that have them. `hashes` lists only the first few.
+   */
   | { readonly kind: "blobsDamaged"; readonly path: string; readonly count: number; readonly hashes: readonly string[] }
-  /** The list of the blobs cannot be read. */
+  /** The catalog that lists the node's blobs cannot be read. */
   | { readonly kind: "blobCatalogDamaged"; readonly path: string; readonly problem: string }
-  /** The copy of one document. The node serves everything else. */
+  /** This node's replica of one document is damaged. The node still serves everything else. */
   | { readonly kind: "documentDamaged"; readonly path: string; readonly problem: string }
-  /** The disk fails, or the system does not allow reading. */
+  /** A file cannot be read, because the disk fails or the system does not allow it. */
   | { readonly kind: "unreadable"; readonly path: string; readonly problem: string }
   | DiskFull;
 
-/** The data may be healthy. The node stops when a write does not fit. */
+/** The disk is almost full. The data may be healthy, but the node stops when a write does not fit. */
 interface DiskFull {
   readonly kind: "diskFull";
   readonly availableBytes: number;
 }
 
-/** Worth knowing. The node starts, and repairs by itself what needs to be repaired. */
+/** A finding that is only worth knowing. The node starts, and makes any necessary repair by itself. */
 export type Notice =
   | { readonly kind: "dataOpenToOthers"; readonly path: string; readonly mode: number }
   | { readonly kind: "neverStarted" }
-  /** The log is complete from its first entry on: the node builds the state from it. */
+  /** The state is missing, but the log is complete from its first entry, so the node rebuilds the state from it. */
   | { readonly kind: "stateMissing"; readonly path: string }
   /** A snapshot has replaced the state, and the log still has to be reset to begin after it. */
   | { readonly kind: "snapshotJustInstalled"; readonly applied: LogId }
   | { readonly kind: "snapshotInterrupted"; readonly paths: readonly string[] }
   | { readonly kind: "snapshotDamaged"; readonly paths: readonly string[] }
-  /** Less free space than installing a snapshot needs. */
+  /** The disk has less free space than installing a snapshot would need. */
   | { readonly kind: "diskNearlyFull"; readonly availableBytes: number; readonly neededBytes: number };
 
-/** What could not be examined, and may be damaged or not. */
+/** A part that could not be examined, so that it is unknown whether it is damaged. */
 export type Omission =
-  /** A node uses log and state, or is starting. */
+  /** The log and the state were not examined, because a node is using them or is starting. */
   | { readonly kind: "inUse" }
-  /** The next start upgrades the directory to the version of this release, which cannot examine it before. */
+  /** The directory has an older format, which this release cannot examine. The next start upgrades it. */
   | { readonly kind: "earlierVersion"; readonly version: number; readonly versionMax: number }
   | { readonly kind: "upgradeInterrupted" }
-  /** The user who runs the examination may not read this. Nothing else was examined. */
+  /** The user who runs the examination may not read this path, so nothing was examined. */
   | { readonly kind: "notPermitted"; readonly path: string }
   /** The state is examined on a copy, and the directory for temporary files has no room for it. */
   | {
@@ -75,7 +85,7 @@ export type Finding =
   | ({ readonly severity: "damage" } & Damage)
   | ({ readonly severity: "notice" } & Notice)
   | ({ readonly severity: "omission" } & Omission)
-  /** An omission. Release 0.1.0 called it damage. */
+  /** A full disk is reported as an omission. The type also allows `damage`, as release 0.1.0 reported it. */
   | ({ readonly severity: "damage" | "omission" } & DiskFull);
 
 /**
@@ -86,8 +96,9 @@ const SHORTAGE_START =
   /^(Error: )?(EMFILE|ENFILE|ENOMEM|EAGAIN|ENOBUFS|SQLITE_(NOMEM|CANTOPEN|IOERR_(NOMEM|SHM\w+|WRITE|TRUNCATE|FSYNC)))\b/;
 
 /**
+ * Returns the finding for a file that cannot be read.
  * @param problem begins with the code of the error
- * @throws AspenError `conflict`: the examination lacks a resource
+ * @throws AspenError `conflict` if the examination itself lacks a resource, which says nothing about the file
  */
 export function unreadableFinding(path: string, problem: string): Finding {
   if (SHORTAGE_START.test(problem)) throw new AspenError("conflict", `cannot read ${path}: ${problem}`);

@@ -8,7 +8,7 @@ import type { IdentityRecord } from "../directory/identity-record.ts";
 
 export interface ExaminedParts {
   readonly paths: Pick<DataPaths, "log" | "state">;
-  /** `undefined` if it is missing or damaged. */
+  /** The node's identity, or `undefined` if it is missing or damaged. */
   readonly identity: Pick<IdentityRecord, "storeId" | "isLogExpected"> | undefined;
   readonly log: LogExamination;
   readonly state: StateExamination;
@@ -64,7 +64,9 @@ function stateFindings({ paths, log, state }: ExaminedParts): readonly Finding[]
   }
 }
 
-/** The same checks as when consensus starts (`recover` of `@aspenjs/raft`). */
+/**
+ * Checks that the state ends where the log can continue it, as Raft does when it starts (`recover` of `@aspenjs/raft`).
+ */
 function boundaryFindings(
   { paths, snapshots }: ExaminedParts,
   log: IntactLog,
@@ -81,14 +83,15 @@ function boundaryFindings(
     return [{ severity: "damage", kind: "entriesMissing", applied: applied.index, purged: purged.index }];
   }
   if (termAt(log, applied) === applied.term) return [];
-  // Consensus applies only entries that are durable in the log. Only an installed snapshot can be ahead of the log.
+  // The state is ahead of the log. Raft applies only entries that are durable in the log, so this is damage unless a
+  // snapshot was just installed.
   const { latestEnd } = snapshots;
   const isInstalled = applied.index > committed && latestEnd !== undefined && isSameLogId(latestEnd, applied);
   if (isInstalled) return [{ severity: "notice", kind: "snapshotJustInstalled", applied }];
   return [{ severity: "damage", kind: "logBehindState", applied, last }];
 }
 
-/** `undefined` if the log ends before the index. */
+/** Returns the term of the log's entry at this index, or `undefined` if the log ends before it. */
 function termAt({ state, termRuns }: IntactLog, { index }: LogId): number | undefined {
   if (index > state.last.index) return undefined;
   if (index === state.purged.index) return state.purged.term;

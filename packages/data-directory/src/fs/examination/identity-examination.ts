@@ -12,13 +12,13 @@ import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts
 import { unreadableFinding, type Finding } from "./finding.ts";
 
 export interface IdentityExamination {
-  /** `undefined` if this release cannot read it. */
+  /** The parsed identity, or `undefined` if this release cannot read it. */
   readonly record: IdentityRecord | undefined;
   readonly version: number | undefined;
   readonly findings: readonly Finding[];
 }
 
-/** Does not check who may read the file: that is a finding of its own. */
+/** Examines `identity.json`. Its permissions are checked elsewhere, and give a separate finding. */
 export async function examineIdentity({ identity: path, log, state }: DataPaths): Promise<IdentityExamination> {
   const unknown = { record: undefined, version: undefined };
   try {
@@ -39,7 +39,10 @@ export async function examineIdentity({ identity: path, log, state }: DataPaths)
   }
 }
 
-/** The secrets count as a part of the identity. Who may read them is a finding of its own. */
+/**
+ * Examines the files with cluster secrets, whose damage is reported as damage of the identity. Their permissions are
+ * checked elsewhere.
+ */
 export async function secretFindings({ ownSecret, secrets }: Pick<DataPaths, "ownSecret" | "secrets">) {
   const findings: Extract<Finding, { kind: "identityDamaged" }>[] = [];
   for (const path of [ownSecret, secrets]) {
@@ -55,7 +58,7 @@ export async function secretFindings({ ownSecret, secrets }: Pick<DataPaths, "ow
   return findings;
 }
 
-/** @throws AspenError `corrupt` */
+/** Examines the text of `identity.json`. @throws AspenError `corrupt` */
 function examineText(path: string, text: string): IdentityExamination {
   const { version, pending } = parseDirectoryRecord(path, text);
   const versionMax = currentVersion();
@@ -66,7 +69,8 @@ function examineText(path: string, text: string): IdentityExamination {
       findings: [{ severity: "damage", kind: "laterVersion", version, versionMax }],
     };
   }
-  // Only the upgrade can read the fields of an earlier version.
+  // The other fields are not parsed while an upgrade is pending or needed, because only the upgrade understands older
+  // formats.
   if (pending !== undefined) {
     return { record: undefined, version, findings: [{ severity: "omission", kind: "upgradeInterrupted" }] };
   }

@@ -27,7 +27,7 @@ export async function permissionFindings(directory: string, paths: DataPaths): P
   return findings;
 }
 
-/** The permissions if others have any. A file that cannot be examined is reported elsewhere. */
+/** Returns a file's mode if it lets other users in. An error of `stat` is ignored, because another check reports it. */
 async function openMode(path: string): Promise<number | undefined> {
   const mode = await stat(path).then(
     (stats) => stats.mode & 0o777,

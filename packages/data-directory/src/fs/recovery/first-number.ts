@@ -1,18 +1,29 @@
 /**
- * Where the revisions and log indexes of a new cluster begin. Leases and sessions are numbered by the log.
+ * Chooses the first revision and log index of a restored or recovered cluster. They must be above all numbers that
+ * clients of earlier clusters have seen, including lease and session ids, which are log indexes.
  *
- * Two restores of one backup know nothing of each other, so only the clock can order them. It counts a million numbers a
- * second, far more than a cluster uses, so every earlier cluster is below the number of the current moment.
+ * Continuing from the backup's own revision would fail, because the old cluster went on after the backup, and two
+ * restores of one backup know nothing of each other. So the number comes from the wall clock, at a million per second.
+ * That is far more than a cluster uses, so every earlier cluster is below the number of the current moment.
  */
 import { AspenError, type Random } from "@aspenjs/api";
 
 const EPOCH_MS = Date.UTC(2025, 0, 1);
 const NUMBERS_PER_MS = 1_000;
-/** More writes than a cluster makes between a backup and the moment at which it is lost. */
+/**
+ * The least distance to the old numbers if the clock cannot be trusted. It exceeds the writes between a backup and the
+ * cluster's loss.
+ */
 const LEAP = 1_000_000_000;
-/** The clock gets here in 2096. A later time is taken for a wrong one, which would use up the numbers. */
+/**
+ * The largest number taken from the clock, reached in 2096. A later time counts as wrong, because it would use up the
+ * numbers.
+ */
 const CLOCK_NUMBER_MAX = 2 ** 51;
-/** Log indexes must stay below 2^52, where hidden session numbers begin. This leaves 2^50 for the cluster. */
+/**
+ * The largest allowed first number. Log indexes must stay below 2^52, where the numbers of hidden sessions begin, so
+ * this leaves 2^50 for the cluster.
+ */
 const FIRST_NUMBER_MAX = 2 ** 52 - 2 ** 50;
 /** Clocks of two machines may differ by this much without being wrong. */
 const CLOCK_SKEW_MS_MAX = 10_000;
@@ -26,11 +37,17 @@ export interface NumberSource {
 
 export interface FirstNumber {
   readonly number: number;
-  /** If not, the number is above the source, and a random one of 2^40: it may be below that of an earlier restore. */
+  /**
+   * Whether the number came from the clock. If not, it is a random one above the old state's, and may be below that of
+   * an earlier restore.
+   */
   readonly isFromClock: boolean;
 }
 
-/** @throws AspenError `unsupported`: the numbers are used up */
+/**
+ * Returns the number at which the new cluster's revisions and log indexes begin.
+ * @throws AspenError `unsupported` if the numbers are used up
+ */
 export function firstNumber(source: NumberSource, nowMs: number, random: Pick<Random, "below">): FirstNumber {
   const { highest, wallMs = 0 } = source;
   const counted = Math.floor(nowMs - EPOCH_MS) * NUMBERS_PER_MS;

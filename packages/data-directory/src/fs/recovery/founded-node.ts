@@ -3,9 +3,10 @@
  *
  * Invariants
  * KFN1  The new cluster has an id of its own. Members and tickets of the other one are refused.
- * KFN2  Revisions and log indexes continue above those of the other cluster, and of all that were made from it before. What
- *      their clients have seen last, or number by the log, such as leases, never means something else here.
- * KFN3  Until the identity is replaced, the data directory is unchanged. From then on the next start completes it.
+ * KFN2  Revisions and log indexes continue above those of the other cluster, and of all that were made from it before.
+ *      So a revision or lease id that an old client remembers never means something else here.
+ * KFN3  Until the identity is replaced, the data directory is unchanged. After that, the next start completes an
+ *      interrupted change.
  */
 import { readFile } from "node:fs/promises";
 import type { Logger, LogId, NodeId, Random, Revision } from "@aspenjs/api";
@@ -25,15 +26,15 @@ const WRONG_CLOCK =
   "ones, which may be below those of an earlier restore or recovery";
 
 export interface FoundedNodeOptions {
-  /** Locked by this process. */
+  /** The data directory, which this process has locked. */
   readonly directory: string;
   readonly clusterId: string;
-  /** A random one if left out. */
+  /** The id of the new node. By default it is random. */
   readonly nodeId: NodeId | undefined;
   readonly logStore?: LogStoreKind | undefined;
   readonly random: Random;
   readonly logger: Logger;
-  /** Called when the staging directory is there, and has no identity yet. */
+  /** Called after the staging directory has been created, and before an identity is written there. */
   readonly prepare?: (staging: string) => Promise<void>;
 }
 
@@ -43,14 +44,14 @@ export interface Founded {
   readonly revision: Revision;
 }
 
-/** What the old cluster had applied. */
+/** The state that the old cluster had applied, from which the new one starts. */
 export interface OldState extends Omit<FoundingState, "membership"> {
-  /** When that was, by the clock of the old cluster, if it is known. */
+  /** When the old cluster had this state, by its own clock, if that is known. */
   readonly wallMs: number | undefined;
 }
 
 export class FoundedNode {
-  /** Add the entries to it. */
+  /** The builder of the new state. The caller adds the entries to it before `commit`. */
   readonly state: SqliteStateBuilder;
   readonly #options: FoundedNodeOptions;
   readonly #identity: IdentityFile;
@@ -61,7 +62,11 @@ export class FoundedNode {
     this.state = state;
   }
 
-  /** Begins in an empty staging directory. If anything fails, call `state.discard`, and close the directory. @throws AspenError */
+  /**
+   * Starts a new node in an empty staging directory. If a later step fails, the caller calls `state.discard` and closes
+   * the directory.
+   * @throws AspenError
+   */
   static async begin(options: FoundedNodeOptions): Promise<FoundedNode> {
     const staging = await makeStaging(options.directory);
     await options.prepare?.(staging);
@@ -70,9 +75,10 @@ export class FoundedNode {
   }
 
   /**
-   * Completes state and log, and replaces the identity (KFN3).
-   * @param choose which files and directories of the staging directory replace others, and which of the data directory are
-   * removed. It is given the files of the new log
+   * Completes the new state and log, and commits by replacing the identity. The data directory is unchanged until then
+   * (KFN3).
+   * @param choose gets the files of the new log, and returns which staged paths replace those in the data directory,
+   * and which paths are removed
    */
   async commit(old: OldState, choose: (newLog: readonly string[]) => Promise<PendingChanges>): Promise<Founded> {
     const { directory, random, logger } = this.#options;
@@ -82,7 +88,7 @@ export class FoundedNode {
     const { number: revision, isFromClock } = firstNumber(source, createSystemClock().wallMs(), random);
     if (!isFromClock) logger.log("warn", WRONG_CLOCK);
     const lastApplied = { term: old.lastApplied.term, index: revision };
-    // The node writes its addresses into the registry as soon as it runs.
+    // The addresses are left empty, because the node writes them into the registry as soon as it runs.
     const nodes = [{ nodeId, peerId, addresses: [] }];
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
     await this.state.finish({ ...old, lastApplied, revision, membership });
@@ -96,12 +102,15 @@ export class FoundedNode {
   }
 }
 
-/** (KFN1) Never an id from the settings: they are those of the old cluster, or of an earlier restore. */
+/**
+ * Returns a random id. A new cluster needs an id of its own (KFN1), and one from the settings may be that of the old
+ * cluster or of an earlier restore.
+ */
 export function randomId(random: Random): string {
   return Buffer.from(random.bytes(16)).toString("hex");
 }
 
-/** An empty log that continues after the state. */
+/** Creates an empty log whose next entry follows the state's last applied one. */
 async function createLog(options: NodeLogOptions, lastApplied: LogId): Promise<void> {
   const store = await openNodeLog(options);
   try {

@@ -1,4 +1,4 @@
-/** The identity, log and state that a recovery or its undoing replaces. They stay in a folder of the data directory. */
+/** Keeps the identity, log and state that a recovery or its undoing replaces, in a folder of the data directory. */
 import { existsSync } from "node:fs";
 import { constants, copyFile, link, mkdir, readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -10,7 +10,10 @@ import { logFileNames } from "../directory/node-log.ts";
 
 export type KeptFolderName = "before-recovery" | "undone-recovery";
 
-/** They belong to the replaced state or log, or describe its cluster. */
+/**
+ * Files that are removed instead of kept, because they only accompany the replaced state or log, or describe the old
+ * cluster.
+ */
 const OUTDATED = ["state/state.sqlite-shm", "state/snapshots", "log/raft-log.mdb-lock", "peers.book", "node.json"];
 
 /** The files of log and state, relative to the directory. */
@@ -23,7 +26,10 @@ export async function storeFiles(directory: string): Promise<readonly string[]> 
   ];
 }
 
-/** The highest number that such a folder has: 1 for the bare name, and 0 if there is none. */
+/**
+ * Returns the highest number among the folders `NAME`, `NAME-2` and so on. The bare name counts as 1, and no folder as
+ * 0.
+ */
 export async function lastFolderNumber(directory: string, name: KeptFolderName): Promise<number> {
   const pattern = new RegExp(`^${name}(?:-([1-9]\\d{0,8}))?$`);
   const matches = (await readdir(directory)).map((found) => pattern.exec(found));
@@ -35,9 +41,10 @@ export function folderName(name: KeptFolderName, number: number): string {
 }
 
 /**
- * Stages a new folder with the current files, so that it appears with the commit and never without it.
- * @param staged the files that take their place
- * @param others more files to keep: `outdated` ones leave their place, and `linked` ones stay
+ * Links the current identity, log and state into a new folder in the staging directory, so that the commit replaces and
+ * keeps them in one step.
+ * @param staged the new files that take their place
+ * @param others more files to keep: `outdated` ones are removed from their place, and `linked` ones stay there too
  */
 export async function keepCurrentFiles(
   directory: string,
@@ -53,7 +60,7 @@ export async function keepCurrentFiles(
   return { folder, replaced: [...staged, folder], removed };
 }
 
-/** Durable when it resolves. Files that cannot be linked are copied. */
+/** Hard-links files into another directory, and syncs it. Files that cannot be linked are copied. */
 export async function linkFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
   const folders = await makeStoreFolders(to, paths);
   for (const path of paths) {
@@ -66,7 +73,7 @@ export async function linkFiles(from: string, to: string, paths: readonly string
   for (const folder of [...folders, to]) await syncDirectory(folder);
 }
 
-/** File systems that can share the blocks do. */
+/** Copies files into another directory, as copy-on-write clones where the file system supports that. */
 export async function copyFiles(from: string, to: string, paths: readonly string[]): Promise<void> {
   await makeStoreFolders(to, paths);
   for (const path of paths) await copyFile(join(from, path), join(to, path), constants.COPYFILE_FICLONE);

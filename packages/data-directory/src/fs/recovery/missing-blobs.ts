@@ -7,7 +7,7 @@ export interface MissingValues {
   readonly blobCount: number;
   readonly byteLength: number;
   readonly keyCount: number;
-  /** In their order. */
+  /** The keys whose values are missing, in key order. */
   readonly keys: readonly string[];
 }
 
@@ -19,7 +19,7 @@ export class MissingBlobs {
     this.#blobs = new Map(blobs.map((blob) => [blob.hash, blob]));
   }
 
-  /** @param directory of the blobs of a stopped node */
+  /** Finds which of the named blobs the node lacks. @param directory the blob folder of a stopped node */
   static async find(directory: string, named: readonly ValueBlob[]): Promise<MissingBlobs> {
     const missing = await incompleteBlobs(
       directory,

@@ -4,11 +4,16 @@ import { isPresent } from "@aspenjs/runtime/internal/fs";
 
 export interface RecoveredDocuments {
   readonly documentCount: number;
-  /** Names of documents without a copy here: they are empty, or their content is on other nodes only. */
+  /**
+   * The names of documents of which this node has no replica. They are empty, or their content is only on other nodes.
+   */
   readonly missingDocuments: readonly string[];
 }
 
-/** @param directory of the copies of documents */
+/**
+ * Counts the documents, and finds those without a replica here.
+ * @param directory the folder of the document replicas
+ */
 export async function findDocuments(
   directory: string,
   documents: readonly CatalogedDocument[],

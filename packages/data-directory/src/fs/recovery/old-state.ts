@@ -1,4 +1,7 @@
-/** Applies the rest of the log to a copy of the state. Where one of the two is damaged, it takes what is readable. */
+/**
+ * Reconstructs the latest state of a stopped node for a recovery, by applying the rest of its log to a copy of its
+ * state. If the log or the state is damaged, it uses what is still readable, and records what was lost.
+ */
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate as turn } from "node:timers/promises";
@@ -30,7 +33,7 @@ import { examineNodeLog, openNodeLog } from "../directory/node-log.ts";
 import { STATE_PATH, stateRecords } from "../directory/sqlite-records.ts";
 import { copyFiles, storeFiles } from "./kept-files.ts";
 
-/** What damage has cost. */
+/** What a recovery has lost because of damaged files. */
 export interface Losses {
   /** One sentence for each damaged part, and for each loss that is not in `keys`. */
   readonly notes: string[];
@@ -39,7 +42,7 @@ export interface Losses {
 
 export interface OldStateTask {
   readonly directory: string;
-  /** A folder for copies. */
+  /** A scratch folder for working copies of the node's files. */
   readonly copies: string;
   readonly record: IdentityRecord;
   readonly losses: Losses;
@@ -48,15 +51,20 @@ export interface OldStateTask {
 
 const TURN_ENTRIES = 4_096;
 const READ_BYTES = 1_048_576;
-/** Each lost entry is replaced by a blank one. A state that lacks more belongs to another time. */
+/**
+ * The most lost log entries that are replaced by blank ones. A larger gap means that the state and the log do not
+ * belong together.
+ */
 const LOST_ENTRIES_MAX = 10_000_000;
 const UNSTORED =
   "writes that the state file did not hold yet may be lost. After an orderly stop there are usually none, and after a " +
   "crash those of up to a minute";
 
 /**
- * Tries the state as it is, then one that is made of the whole log, then what is readable of it.
- * @param read verifies the state. Only the files that it has opened remain of the copies, since the next copy needs space
+ * Reconstructs the state, and passes it to `read`. It tries the state file as it is, then a state rebuilt from the
+ * whole log, and last the rows that can be salvaged from the file.
+ * @param read verifies the state. The working copies are deleted afterwards to free space, so only files that it keeps
+ * open remain readable
  */
 export async function withOldState<Result>(
   task: OldStateTask,
@@ -91,7 +99,7 @@ export async function withOldState<Result>(
     }
   };
   try {
-    // With the record of damage the copy would refuse all reads.
+    // The marker file `state.damage` is not copied, because the copy would then refuse all reads.
     await copy(STATE_PATH);
     return await attempt("exact").catch(async (error: unknown) => {
       if (!AspenError.isCode(error, "corrupt")) throw error;
@@ -107,7 +115,10 @@ export async function withOldState<Result>(
   }
 }
 
-/** @returns `undefined` if it is damaged. The intact log of another node is refused */
+/**
+ * Opens the copy of the log, or returns `undefined` if it is damaged or missing. An intact log of another node is an
+ * error.
+ */
 async function openOldLog({ copies, record, losses }: OldStateTask): Promise<LogStore | undefined> {
   const [directory, logStore] = [dataPaths(copies).log, logStoreOf(record)];
   try {
@@ -122,7 +133,10 @@ async function openOldLog({ copies, record, losses }: OldStateTask): Promise<Log
   }
 }
 
-/** @returns whether the state still knows its place in the log */
+/**
+ * Replaces the copy of the state by one built from its readable rows.
+ * @returns whether the last applied log index survived
+ */
 async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldStateTask): Promise<boolean> {
   const [path, salvaged, { state }] = [join(copies, STATE_PATH), join(copies, "salvaged"), dataPaths(copies)];
   foldWal(path);
@@ -149,8 +163,8 @@ async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldSt
 }
 
 /**
- * All entries, also those that this node does not know to be committed: an acknowledged write may be among them, and no other
- * node is left that could have decided otherwise.
+ * Applies all remaining log entries to the state, even those that this node does not know to be committed. An
+ * acknowledged write may be among them, and no other node is left that could have decided otherwise.
  */
 async function applyRest(
   { copies, losses: { notes }, signal }: OldStateTask,
@@ -204,7 +218,10 @@ function* entriesAfter(log: LogStore, index: LogIndex): Generator<LogEntry> {
   }
 }
 
-/** A lost entry may have opened the session. Repeated writes are then recognised here. */
+/**
+ * Removes the session from an entry's commands, because a lost entry may have opened that session, and the state
+ * machine would refuse them. Retried writes are then deduplicated here, by `seen`.
+ */
 function withoutSession(entry: LogEntry, seen: Set<string>): LogEntry {
   if (entry.payload.kind !== "command") return entry;
   const commands = commandsOfEntry(entry.payload.command).flatMap((bytes) => {

@@ -1,8 +1,10 @@
 /**
- * Makes a node the only voter of a new cluster, when its cluster has lost its majority, or its only copy is damaged.
+ * Makes a node the only voter of a new cluster, when its cluster has lost its majority, or it is the only node and is
+ * damaged.
  *
  * The new state and log are built next to the old ones, from copies. Only `commit` changes what the next start finds,
- * and it keeps the old files in a folder of their own. Blobs stay where they are: both clusters name the same ones.
+ * and it keeps the old files in a folder of their own. Blobs stay where they are: the old and the new state refer to
+ * the same ones.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -59,7 +61,7 @@ export interface PrepareRecoveryOptions {
   /** The store of the new log. By default LMDB if that was chosen for the directory, and else segments. */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
-  /** Ends the preparation, which then throws the reason. */
+  /** Aborts the preparation. The call then throws the signal's reason. */
   readonly signal?: AbortSignal;
 }
 
@@ -73,12 +75,12 @@ export interface RecoveryPreview extends RecoveredDocuments {
   readonly leaseCount: number;
   readonly blobCount: number;
   readonly lastIndex: LogIndex;
-  /** Entries at the end of the log that this node does not know to be committed. They are kept. */
+  /** How many entries at the end of the log this node does not know to be committed. The recovery keeps them. */
   readonly uncertainEntries: number;
-  /** About when this node last got news from a leader; `undefined` if it does not know. */
+  /** About when this node last heard from a leader, or `undefined` if it does not know. */
   readonly lastNewsMs: number | undefined;
   readonly missing: MissingValues;
-  /** The node had found its state damaged, or different from that of the others. */
+  /** Whether the node had found its state damaged, or different from that of the other nodes. */
   readonly isStateDamaged?: boolean;
   /** One sentence for each damaged part, and for each loss that `lostKeys` and `missing` do not name. */
   readonly damage?: readonly string[];
@@ -88,26 +90,26 @@ export interface RecoveryPreview extends RecoveredDocuments {
 
 /** The first node of a cluster that was recovered from a data directory. */
 export interface RecoveredNode extends Founded {
-  /** What the data directory had before. */
+  /** The folder that keeps the identity, log and state from before the recovery. */
   readonly oldFiles: string;
 }
 
-/** Has the directory locked until it is committed or discarded. */
+/** A recovery that is ready to be committed. It keeps the directory locked until it is committed or discarded. */
 export interface PreparedRecovery {
   readonly preview: RecoveryPreview;
   commit(): Promise<RecoveredNode>;
-  /** Leaves the directory as it was. */
+  /** Abandons the recovery, and leaves the directory as it was. */
   discard(): Promise<void>;
 }
 
 const LEASES_PER_READ = 10_000;
-/** The copies of the state that exist at the same time. */
+/** How many copies of the state a recovery needs room for: the working copy and the new state. */
 const STATE_COPIES = 2;
 
 /**
- * Reads the whole directory, and changes nothing that a node uses.
- * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`: the
- * copies would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
+ * Prepares a recovery, and returns a preview of it. It reads the whole directory, and changes nothing that a node uses.
+ * @throws AspenError `not_found`: no node has used the directory; `conflict`: one uses it now; `resource_exhausted`:
+ * the copies would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function prepareRecovery(options: PrepareRecoveryOptions): Promise<PreparedRecovery> {
   const { stopped, record } = await StoppedDirectory.forRecovery(options.directory, options.logger ?? SILENT_LOGGER);
@@ -122,14 +124,15 @@ async function prepare(
   const { directory, logger = SILENT_LOGGER } = options;
   const record = identity ?? (await salvageIdentity(directory));
   const losses: Losses = { notes: identity ? [] : ["identity.json is lost, so the node gets a new key"], keys: [] };
-  // The log may hold entries that the state does not have yet.
+  // The size of the log counts too, because the log may hold entries that the state does not have yet.
   await assertRoom(
     directory,
     "the recovery",
     STATE_COPIES * (await bytesOfFiles(directory, await storeFiles(directory))),
   );
   const random = createSystemRandom();
-  // Members of the old cluster that reach this node get a clear refusal, because they find the peer that they look for.
+  // The node keeps its key, so that members of the old cluster that dial it find the expected peer, and get a clear
+  // refusal.
   const next = {
     ...record,
     version: currentVersion(),
@@ -178,7 +181,7 @@ interface TakenState {
   readonly preview: RecoveryPreview;
 }
 
-/** Gives the entries to the new node. */
+/** Reconstructs the old state, copies its entries into the new node, and salvages damaged documents and blobs. */
 async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<TakenState> {
   const { directory, copies, record, losses, signal } = task;
   const paths = dataPaths(directory);
@@ -197,7 +200,8 @@ async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<Take
       const { documents: known, namesById } = await documentsIn(reader);
       const found = losses.notes.length > 0 ? await listDocumentsAgain(task, known, namesById) : [];
       const documents = [...known, ...found];
-      // A document has two entries, and damage may have taken either.
+      // The catalog has two state entries for each document. Damage may have destroyed either, so the missing ones are
+      // recreated.
       const lost = [
         ...documents
           .filter(({ documentId }) => inList?.has(documentId) !== true && !namesById.has(documentId))
@@ -255,7 +259,10 @@ function summaryOf({ nodeId, clusterId }: IdentityRecord, log: LogState | undefi
   };
 }
 
-/** The leader notes at least once a minute when it has last heard of each node. */
+/**
+ * Estimates when this node last heard from a leader, from the node registry. The leader records there at least once a
+ * minute when it last saw each node.
+ */
 function lastNewsMs(machine: KeyValueStateMachine): number | undefined {
   const registry = machine.get(NODE_REGISTRY_KEY);
   if (registry === undefined) return undefined;

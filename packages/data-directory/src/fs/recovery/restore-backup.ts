@@ -33,7 +33,7 @@ import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
 
 /** Which backup to restore, and into which directory. */
 export interface RestoreBackupOptions {
-  /** Becomes the data directory of the first node of a new cluster. It must not hold a node. */
+  /** The data directory for the first node of the new cluster. It must not hold a node yet. */
   readonly directory: string;
   /** The bytes of a backup. */
   readonly source: AsyncIterable<Uint8Array>;
@@ -44,7 +44,10 @@ export interface RestoreBackupOptions {
   /** Ignored: the new cluster always gets a new id, which keeps the old members and tickets out. */
   readonly clusterId?: string;
   readonly nodeId?: NodeId | undefined;
-  /** "segments" by default: a backup holds no log, and does not say which store its node had. */
+  /**
+   * The store of the new log. The default is "segments", because a backup holds no log, and does not say which store
+   * its node had.
+   */
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly onBegun?: (head: BackupHead) => void;
@@ -55,13 +58,16 @@ export interface RestoredNode extends Founded {
   readonly head: BackupHead;
   /** SHA-256 of the backup. */
   readonly digest: string;
-  /** Other nodes can compute the id of the cluster from its secret. If not, they learn it from a member. */
+  /** Whether other nodes can derive the cluster's id from its secret. If not, they learn the id from a member. */
   readonly isClusterIdOfSecret: boolean;
 }
 
 type Items = AsyncGenerator<BackupItem, void>;
 
-/** SQLite's pages are not full, and each row has its revisions and its checksum. */
+/**
+ * For estimating the size of the state file: SQLite's pages are not full, and each row also stores revisions and a
+ * checksum.
+ */
 const PAGE_FACTOR = 1.2;
 const ROW_BYTES = 40;
 
@@ -84,7 +90,8 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
     await stopped.close();
     return restored;
   } catch (error) {
-    // With an identity the directory is committed, by this process or by one that had the lock before.
+    // If an identity exists, this process or an earlier holder of the lock has committed the directory, so nothing is
+    // removed.
     const isCommitted = await isPresent(paths.identity);
     for (const path of isCommitted ? [] : created) await rm(path, { recursive: true, force: true });
     return stopped.closeAfter(error);
@@ -119,7 +126,8 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   const { ownSecret, staging } = dataPaths(directory);
   const hasSecret = options.secret !== undefined || (await isPresent(ownSecret));
   const secret = hasSecret ? undefined : ClusterSecret.generate(random);
-  // The id that belongs to a given secret may be that of the old cluster, or of another one from the same backup.
+  // The id is derived only from a newly generated secret. The id of a given secret may be that of the old cluster, or
+  // of another restore of the same backup.
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
   const node = await FoundedNode.begin({ directory, clusterId, nodeId, logStore, random, logger });
   try {
@@ -144,7 +152,10 @@ async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
   }
 }
 
-/** Before the commit: a node reads its secret before it completes an interrupted restore, and would create another one. */
+/**
+ * Puts a new secret into the data directory. That must precede the commit, because a starting node reads its secret
+ * before it completes an interrupted restore, and would create another one.
+ */
 async function placeSecret(directory: string, secret: ClusterSecret): Promise<void> {
   const { ownSecret, staging } = dataPaths(directory);
   const staged = dataPaths(staging).ownSecret;
@@ -153,7 +164,10 @@ async function placeSecret(directory: string, secret: ClusterSecret): Promise<vo
   await renameOver(staged, ownSecret);
 }
 
-/** Stores what follows the head. @returns what is stored in the end */
+/**
+ * Stores the entries, blobs and documents of the backup.
+ * @returns the leases, which are stored last, the backup's digest, and how many documents its catalog lists
+ */
 async function takeItems(
   items: Items,
   node: FoundedNode,
@@ -195,7 +209,9 @@ async function takeDocument(items: Items, document: BackupDocument, directory: s
   await syncFile(path);
 }
 
-/** The next `byteLength` bytes of content. `readBackup` makes sure that they follow. */
+/**
+ * Yields the next `byteLength` bytes of a blob or a document. `readBackup` ensures that the content follows its header.
+ */
 async function* contentFrom(items: Items, byteLength: number): AsyncGenerator<Uint8Array, void> {
   for (let missingBytes = byteLength; missingBytes > 0;) {
     const next = await items.next();

@@ -1,4 +1,6 @@
-/** Replacements for the damaged files besides log and state. They are staged, and the originals are kept. */
+/**
+ * The replacements that a recovery stages for damaged files other than the log and the state. The originals are kept.
+ */
 import { existsSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
@@ -26,9 +28,12 @@ import type { OldStateTask } from "./old-state.ts";
 
 export interface SalvagedFiles {
   readonly replaced: string[];
-  /** Moved to the folder of the old files. */
+  /** Damaged files that are moved to the folder `before-recovery`. */
   readonly outdated: string[];
-  /** Linked into that folder, because the new cluster may remove them as garbage. */
+  /**
+   * Files that stay in place, and are also linked into `before-recovery`, because the new cluster may collect them as
+   * garbage.
+   */
   readonly linked: string[];
 }
 
@@ -84,7 +89,7 @@ export async function salvageFiles(
   if (blobs.kind === "noRoom") throw noRoomError(CATALOG_PATH);
   const isEmpty = blobs.kind === "missing" || (blobs.kind === "examined" && blobs.blobCount === 0);
   const damaged = blobs.kind === "examined" ? blobs.damaged : [];
-  // The examination has left its copy.
+  // This checks the copy of the catalog that `examineBlobStore` has left in the scratch directory.
   const isUnsound = blobs.kind === "examined" && !hasSoundPages(join(scratchDirectory, basename(CATALOG_PATH)));
   if (blobs.kind === "unreadable" || isUnsound || damaged.length > 0 || (isEmpty && content.length > 0)) {
     const staged = dataPaths(paths.staging).blobs;
@@ -101,7 +106,10 @@ export async function salvageFiles(
   return notes.length === 0 ? files : { ...files, linked: [...content, ...unlisted] };
 }
 
-/** For a state that has lost entries of documents. Each file has the keys of its document, but not its name or settings. */
+/**
+ * Rebuilds catalog rows for document files that a damaged state no longer lists. Each file holds its document's
+ * cryptographic keys, but not its name or settings.
+ */
 export async function listDocumentsAgain(
   { directory, copies, losses }: OldStateTask,
   known: readonly CatalogedDocument[],
@@ -140,7 +148,10 @@ function noRoomError(path: string): AspenError {
   });
 }
 
-/** The new cluster refuses old tickets and members anyway, so it can have a new secret. */
+/**
+ * Returns the secret files that are damaged. They can be dropped, because the new cluster refuses old tickets and
+ * members anyway.
+ */
 async function damagedSecrets({ ownSecret, secrets }: DataPaths, notes: string[]): Promise<string[]> {
   const damaged = (await secretFindings({ ownSecret, secrets })).map(({ path }) => basename(path));
   for (const name of damaged) {
@@ -149,7 +160,10 @@ async function damagedSecrets({ ownSecret, secrets }: DataPaths, notes: string[]
   return damaged;
 }
 
-/** A new cluster needs nothing of the old identity. Only the id of the node is kept, if it is known. */
+/**
+ * Makes a new identity for a node whose own is lost. Only the node id is kept, if it is known, since a new cluster
+ * needs nothing else.
+ */
 export async function salvageIdentity(directory: string): Promise<IdentityRecord> {
   const { log } = dataPaths(directory);
   const found = await examineNodeLog(undefined, { directory: log });

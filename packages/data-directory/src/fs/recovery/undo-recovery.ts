@@ -52,13 +52,16 @@ export async function undoRecovery(options: UndoRecoveryOptions): Promise<Undone
   }
 }
 
-/** If the folder has no identity, an operator has begun to move the files back, and that one is in place already. */
+/**
+ * Returns the identity from before the recovery, checked against the kept log. If the folder has none, an operator has
+ * already moved it back, so the current one is used.
+ */
 async function keptIdentity(kept: string, current: IdentityRecord): Promise<IdentityRecord> {
   const paths = dataPaths(kept);
   const text = await readPrivateFile(paths.identity);
   const record = text === undefined ? current : parseIdentityRecord(paths.identity, text);
   if (text !== undefined && record.storeId === current.storeId) {
-    // A log from an earlier moment would make the node forget votes and entries.
+    // The kept log is an older copy of the current one. Putting it back would make the node forget votes and entries.
     throw new AspenError(
       "not_found",
       `${kept} is left from a recovery that did not finish: nothing to undo; move it aside. ` +

@@ -19,13 +19,16 @@ export async function readSecretFile(path: string): Promise<ClusterSecret> {
   return ClusterSecret.parse(text);
 }
 
-/** Creates the file with a new secret if it is missing. @throws AspenError `forbidden`, `invalid_request` */
+/**
+ * Reads the cluster secret from a file, or creates the file with a new secret.
+ * @throws AspenError `forbidden`, `invalid_request`
+ */
 export async function readOrCreateSecretFile(path: string, random: Random): Promise<ClusterSecret> {
   assertNoTicket(path);
   const text = await readPrivateFile(path);
   if (text !== undefined) return ClusterSecret.parse(text);
   const secret = ClusterSecret.generate(random);
-  // Another process may have created it in the meantime.
+  // If another process has created the file in the meantime, its secret is used.
   const isCreated = await createFile(path, `${secret.format()}\n`);
   return isCreated ? secret : readSecretFile(path);
 }

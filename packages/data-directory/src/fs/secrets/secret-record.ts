@@ -12,7 +12,10 @@ export function formatSecretRecord({ secrets, retired }: HeldSecrets): string {
   return `${JSON.stringify(withChecksum(record), undefined, 2)}\n`;
 }
 
-/** @throws AspenError `corrupt`, or `unsupported` for another version; the message reveals nothing of a secret */
+/**
+ * Parses and validates `secrets.json`. No error message reveals a secret.
+ * @throws AspenError `corrupt`, or `unsupported` for an unknown version
+ */
 export function parseSecretRecord(path: string, text: string): HeldSecrets {
   const value = parseJson(text);
   if (typeof value !== "object" || value === null) throw new AspenError("corrupt", `${path} holds no record`);
@@ -34,7 +37,10 @@ export function parseSecretRecord(path: string, text: string): HeldSecrets {
   }
 }
 
-/** Drops the error of the parser, which quotes the text. */
+/**
+ * Returns `undefined` for invalid JSON. The parser's error is dropped, because it would quote the text with its
+ * secrets.
+ */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -36,9 +36,9 @@ export class SecretStoreFile implements SecretStore {
   }
 
   /**
-   * A given secret that was retired is ignored (KS2). One that the node has not stored replaces all stored ones: an
-   * operator has decided so.
-   * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized`: the node has no valid secret
+   * Loads the stored secrets. The given secret is ignored if it was retired, because a retired secret is never accepted
+   * again (KS2). If it is unknown, it replaces all stored ones, because an operator has chosen it.
+   * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized` if the node has no valid secret
    */
   static async open({ directory, secret, logger }: SecretStoreFileOptions): Promise<SecretStoreFile> {
     const paths = dataPaths(directory);
@@ -74,7 +74,10 @@ export class SecretStoreFile implements SecretStore {
     }
   }
 
-  /** Replaces a retired secret in the file that `aspen-node` created for itself. @returns whether there was one */
+  /**
+   * Replaces a retired secret in `cluster.secret`, the file that `aspen-node` created for itself.
+   * @returns whether it held a retired one
+   */
   async #updateOwnSecret(): Promise<boolean> {
     const { secrets, retired } = this.#held;
     const [present] = secrets;
@@ -87,9 +90,9 @@ export class SecretStoreFile implements SecretStore {
 }
 
 /**
- * The secret of a node that is given none: the one in its own file, else the current one of its cluster, else a new
- * one, which is stored in its own file.
- * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized`: the node has no valid secret
+ * Returns the secret for a node that was given none. It is the one in `cluster.secret`, or else the current one in
+ * `secrets.json`, or else a new one, which is stored in `cluster.secret`.
+ * @throws AspenError `corrupt`, `forbidden`, `unsupported`; `unauthorized` if the node has no valid secret
  */
 export async function readOrCreateOwnSecret(directory: string, random: Random): Promise<ClusterSecret> {
   const paths = dataPaths(directory);

@@ -40,7 +40,10 @@ import type { UpgradeChanges, UpgradeStep } from "./upgrade-step.ts";
 
 const FIRST_VERSION = 1;
 
-/** From version 2 to 3. Earlier releases would take the new formats for damage, instead of refusing the directory. */
+/**
+ * The step from version 2 to 3. It only raises the number, so that earlier releases refuse the directory instead of
+ * reporting the new formats as damage.
+ */
 const CHECKED_STORES: UpgradeStep = {
   name: "the state, the documents and the catalog of blobs get new formats",
   isVersionOnly: true,
@@ -48,8 +51,9 @@ const CHECKED_STORES: UpgradeStep = {
 };
 
 /**
- * From version 3 to 4. Release 0.4.0 would take a batch of writes in the log for damage. A running node takes this step when its
- * cluster reaches the write level of batches (`IdentityFile.recordBatches`), so that it can go back until then.
+ * The step from version 3 to 4. It only raises the number, because release 0.4.0 would report a batch of writes in the
+ * log as damage. A running node takes this step only when its cluster begins to write batches
+ * (`IdentityFile.recordBatches`), so that it can be downgraded until then.
  */
 const BATCHES_IN_LOG: UpgradeStep = {
   name: "the log may hold batches of writes",
@@ -57,7 +61,10 @@ const BATCHES_IN_LOG: UpgradeStep = {
   prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
 };
 
-/** The first step makes version 2. Each change that an older release would misread needs a step. */
+/**
+ * All upgrade steps, starting with the one to version 2. Each format change that an older release would misread needs a
+ * step.
+ */
 const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES, BATCHES_IN_LOG];
 
 /** The latest format version that this release knows. New data directories get it. */
@@ -71,9 +78,10 @@ export function isUpgradeNeeded(version: number, steps: readonly UpgradeStep[] =
 }
 
 /**
- * Call it before `upgradeDirectory`, so that a refused start changes nothing.
- * @param setting what the user has chosen the store with
- * @throws AspenError `invalid_request`: the directory has its log in another store
+ * Checks that the directory uses the wanted log store. Call it before `upgradeDirectory`, so that a refused start
+ * changes nothing.
+ * @param setting how the error message names the user's option
+ * @throws AspenError `invalid_request` if the directory has its log in another store
  */
 export async function assertLogStore(
   directory: string,
@@ -93,14 +101,14 @@ export async function assertLogStore(
   throw new AspenError("invalid_request", `${problem}; remove the setting. To change the store, ${change}`);
 }
 
-/** `undefined` for a new directory. @throws AspenError `corrupt` */
+/** Returns the log store of a data directory, or `undefined` if the directory is new. @throws AspenError `corrupt` */
 export async function readLogStore(directory: string): Promise<LogStoreKind | undefined> {
   const record = await readDirectoryRecord(directory);
   return record && logStoreOf({ ...record.fields, version: record.version });
 }
 
 /**
- * Also takes the optional steps. Call it after `upgradeDirectory`.
+ * Upgrades the directory to the newest version, including the optional steps. Call it after `upgradeDirectory`.
  * @param logStore "lmdb" leaves the log of version 1 where it is, and records that choice
  * @throws AspenError
  */
@@ -116,7 +124,8 @@ export async function completeUpgrade(directory: string, logger: Logger, logStor
 }
 
 /**
- * Call it while this process has the directory locked. A directory without an identity is not changed.
+ * Completes an interrupted step, and takes the upgrade steps that this release needs. The caller must hold the
+ * directory's lock. A directory without an identity is not changed.
  * @throws AspenError `unsupported`: a later release wrote the directory; `corrupt`, `forbidden`
  */
 export async function upgradeDirectory(
@@ -143,7 +152,10 @@ export async function upgradeDirectory(
   }
 }
 
-/** Removes what an upgrade, a restore or a recovery has staged. Those of root must not keep a node from starting. */
+/**
+ * Removes what an upgrade, a restore or a recovery has staged. Files that root has left only cause a warning, so that
+ * the node still starts.
+ */
 async function removeLeftovers(staging: string, logger: Logger): Promise<void> {
   try {
     await rm(staging, { recursive: true, force: true });
@@ -163,7 +175,7 @@ export async function discardStaged(directory: string, isIdentityLost = false): 
   await rm(dataPaths(directory).staging, { recursive: true, force: true });
 }
 
-/** @returns the staging directory, which is empty */
+/** Creates an empty staging directory, and returns its path. */
 export async function makeStaging(directory: string): Promise<string> {
   const { staging } = dataPaths(directory);
   await rm(staging, { recursive: true, force: true });
@@ -172,7 +184,7 @@ export async function makeStaging(directory: string): Promise<string> {
   return staging;
 }
 
-/** Atomic. The new file and all other staged ones get their owners first. */
+/** Replaces `identity.json` atomically. The new file and all other staged files get their owners first. */
 async function replaceIdentity(directory: string, record: DirectoryRecord): Promise<void> {
   const { identity, staging } = dataPaths(directory);
   const staged = dataPaths(staging).identity;
@@ -193,13 +205,17 @@ async function commitStep(directory: string, step: UpgradeStep, { version, field
   try {
     await commitStaged(directory, version + 1, await step.prepare({ directory, stagingDirectory, fields }));
   } catch (error) {
-    // The first error says why. The next start removes what could not be removed here.
+    // An error of the cleanup is dropped, so that the caller sees the original one. The next start removes any
+    // leftovers.
     await discardStaged(directory).catch(() => {});
     throw error;
   }
 }
 
-/** (KD1) Makes what is in the staging directory the content of the data directory. `upgradeDirectory` puts it in place. */
+/**
+ * Syncs the staged files, and commits them by listing them in a new `identity.json`. Until then only the staging
+ * directory has changed (KD1). `upgradeDirectory` moves the files afterwards.
+ */
 export async function commitStaged(directory: string, version: number, changes: UpgradeChanges): Promise<void> {
   const { staging } = dataPaths(directory);
   const { replaced, removed, fields } = changes;
@@ -210,7 +226,7 @@ export async function commitStaged(directory: string, version: number, changes: 
   await replaceIdentity(directory, { version, pending: { replaced, removed }, fields });
 }
 
-/** A whole directory is durable inside already. */
+/** Syncs a staged file or directory. The content of a staged directory was already synced when it was written. */
 async function syncStaged(path: string): Promise<void> {
   await ((await stat(path)).isDirectory() ? syncDirectory(path) : syncFile(path));
 }
@@ -222,7 +238,10 @@ function assertChanges({ replaced, removed }: PendingChanges): void {
   assert(!replaced.some(isRemoved), "a step replaces a file or removes it, not both");
 }
 
-/** (KD2) Removes files first, durably: a database must never be opened with the WAL of its predecessor. */
+/**
+ * Carries out a committed step, before any store is opened (KD2). Removals come first and are synced, because a
+ * database must never be opened with the WAL of its predecessor.
+ */
 async function putInPlace(directory: string, { replaced, removed }: PendingChanges): Promise<void> {
   const { staging } = dataPaths(directory);
   for (const path of removed) await rm(join(directory, path), { recursive: true, force: true });
@@ -230,13 +249,15 @@ async function putInPlace(directory: string, { replaced, removed }: PendingChang
   for (const path of replaced) {
     const target = join(directory, path);
     await mkdir(dirname(target), { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
-    // It is missing if it was moved before an interruption.
+    // The staged file is missing if an earlier, interrupted run has already moved it.
     await ifPresent(move(directory, join(staging, path), target));
   }
   await syncFolders(directory, replaced);
 }
 
-/** The log or the state may be on a disk of its own. */
+/**
+ * Moves a staged file into place. It is copied if the target is on another file system, as the log or the state may be.
+ */
 async function move(directory: string, staged: string, target: string): Promise<void> {
   try {
     await renameOver(staged, target);

@@ -1,4 +1,7 @@
-/** From version 1 to 2: the log moves from LMDB to segment files, which need less time for a write. */
+/**
+ * The upgrade from directory version 1 to 2, which moves the log from LMDB to segment files, because those are faster
+ * to write.
+ */
 import type { LogStore } from "@aspenjs/api";
 import { assertDone, faultError } from "../../fault-error.ts";
 import { dataPaths } from "../../data-paths.ts";
@@ -29,7 +32,8 @@ export const LOG_IN_SEGMENTS: UpgradeStep = {
     } finally {
       await source.close();
     }
-    // The new log has a text under the name of the old one, which replaces it.
+    // The segment log has a placeholder file under the name of the LMDB file, so that file is replaced instead of
+    // removed.
     const newNames = await logFileNames(to);
     const removed = oldNames.flatMap((name) => (newNames.includes(name) ? [`${name}-lock`] : [name, `${name}-lock`]));
     return { fields, replaced: newNames.map(inLog), removed: removed.map(inLog) };
@@ -40,7 +44,7 @@ function inLog(name: string): string {
   return `log/${name}`;
 }
 
-/** @throws AspenError */
+/** Copies the hard state and all entries of one log into another, empty one. @throws AspenError */
 async function copyLog(source: LogStore, target: LogStore): Promise<void> {
   const { hardState, purged, last, committed } = source.state;
   assertDone(await target.append({ hardState, entries: [] }));

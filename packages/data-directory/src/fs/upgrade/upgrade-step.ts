@@ -3,7 +3,7 @@ import type { PendingChanges } from "../directory/directory-record.ts";
 export interface UpgradeSource {
   /** The data directory. The step only reads it. */
   readonly directory: string;
-  /** Empty at first. The new content of `log/a` goes to `log/a` in here. */
+  /** An empty directory for the step's output. The new content of `log/a` goes to `log/a` in here. */
   readonly stagingDirectory: string;
   /** The fields of `identity.json`. */
   readonly fields: Readonly<Record<string, unknown>>;
@@ -16,15 +16,21 @@ export interface UpgradeChanges extends PendingChanges {
 
 /** Upgrades a directory from one version to the next. */
 export interface UpgradeStep {
-  /** What changes, in a few words, for the log. */
+  /** A few words on what the step changes, for the log message. */
   readonly name: string;
-  /** This release can also use the directory as it is. The step waits until it is asked for, or until a later one needs it. */
+  /**
+   * Whether this release can also use the directory without the step. It then runs only on request, or if a later step
+   * needs it.
+   */
   readonly isOptional?: boolean;
   /**
    * The step only upgrades the format version, because the stores upgrade their own files when they are opened. It does
    * not force an optional step before it, and the directory can be examined without it.
    */
   readonly isVersionOnly?: boolean;
-  /** If it is interrupted, the next start calls it again. It need not sync the files that it writes. */
+  /**
+   * Writes the changed files into the staging directory, without syncing them. If it is interrupted, the next start
+   * calls it again.
+   */
   prepare(source: UpgradeSource): Promise<UpgradeChanges>;
 }
