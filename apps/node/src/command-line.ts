@@ -16,13 +16,13 @@ export type PrintFormat = "toml" | "json";
 export type NodeCommand =
   | { readonly kind: "run" }
   | RelayCommand
-  /** Gives free disk space back, and ends. */
+  /** Returns the free space in a stopped node's files to the file system, and exits. */
   | { readonly kind: "compact"; readonly isUpgrading: boolean }
-  /** Makes the first node of a new cluster from a backup, and ends. */
+  /** Creates the first node of a new cluster from a backup, and exits. */
   | { readonly kind: "restore"; readonly file: string }
-  /** Makes a node whose cluster has lost its majority the first of a new cluster, and ends. */
+  /** Turns a node whose cluster has lost its majority into the first node of a new cluster, and exits. */
   | { readonly kind: "recover"; readonly isConfirmed: boolean }
-  /** Makes a recovered node a member of its old cluster again, and ends. */
+  /** Makes a recovered node a member of its old cluster again, and exits. */
   | { readonly kind: "undoRecovery" };
 
 export interface CommandLine {
@@ -42,14 +42,18 @@ interface OtherOptions {
   readonly printConfigSchema?: true;
 }
 
-/** The program with all its commands. Parsing reports the one that is named. */
+/**
+ * Defines the command line with all its subcommands. While parsing, it reports the chosen subcommand through the
+ * callbacks.
+ */
 export function defineProgram(
   choose: (command: NodeCommand) => void,
   chooseSupervisor: (supervisor: Supervisor) => void,
 ): Command {
   const program = createProgram();
   program.action(() => {});
-  // Its options are those of the program, which commander also accepts after the command.
+  // The subcommands define no settings of their own, because commander also accepts the program's options after a
+  // subcommand.
   program
     .command("compact")
     .description("give free space in the data directory of a stopped node back to the file system")
@@ -93,7 +97,7 @@ export function defineProgram(
   return program;
 }
 
-/** @throws CommanderError for unknown options, and after `--help` */
+/** Parses the arguments of the process. @throws CommanderError for unknown options, and after `--help` */
 export function readCommandLine(argv: readonly string[]): CommandLine {
   let command: NodeCommand = { kind: "run" };
   let chosen: Supervisor | undefined;

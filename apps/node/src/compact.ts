@@ -9,7 +9,10 @@ import type { OfflineCommand } from "./offline-command.ts";
 
 const MEGABYTE = 1_000_000;
 
-/** Gives free disk space of a stopped node back. @throws AspenError if the directory cannot be used */
+/**
+ * Returns the free space in a stopped node's files to the file system.
+ * @throws AspenError if the directory cannot be used
+ */
 export async function compact({ options, logger, write }: OfflineCommand, isUpgrading: boolean): Promise<void> {
   const { dataDirectory, config, logStore } = options;
   const { state, log } = await asOwnerOfDataDirectory(dataDirectory, () =>

@@ -3,10 +3,16 @@ import { join, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { isMissingFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
-/** What a node writes, besides the files of its log. A part of it belongs to another user if the node once ran as that user. */
+/**
+ * The paths that a node writes, besides its log files. Some may belong to another user, if the node once ran as that
+ * user.
+ */
 const WRITTEN_PATHS = ["", "log", "state", "state/state.sqlite"];
 
-/** @throws AspenError `forbidden` for data that this process cannot write, before the databases fail in their own words */
+/**
+ * Checks the permissions of the data directory first, because the databases' own errors would be hard to understand.
+ * @throws AspenError `forbidden` if this process cannot write the data
+ */
 export async function assertWritable(dataDirectory: string, checkAccess = access): Promise<void> {
   const root = resolve(dataDirectory);
   const logFiles = await readdir(join(root, "log")).catch(() => []);

@@ -7,7 +7,10 @@ import { replaceFile } from "@aspenjs/runtime/internal/fs";
 
 const POLL_MS = 100;
 
-/** Nodes behind routers have no address that could be typed, so the first one writes the tickets that lead to it. */
+/**
+ * Writes a join ticket and an admin ticket into the data directory of a cluster's first node. A node behind a NAT has
+ * no address that an operator could type, so other nodes and clients find it through these tickets.
+ */
 export async function writeFirstTickets(node: AspenNode, directory: string, logger: Logger): Promise<void> {
   const [joinFile, adminFile] = [join(directory, "join.ticket"), join(directory, TICKET_FILE_NAME)];
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
@@ -15,7 +18,7 @@ export async function writeFirstTickets(node: AspenNode, directory: string, logg
     file: joinFile,
   });
   while (!node.isInitialized) await delay(POLL_MS, undefined, { ref: false });
-  // Now they name all members.
+  // The tickets are written now that the cluster is initialized, so that they name all members.
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
   await replaceFile(adminFile, `${node.issueTicket({ access: "admin" })}\n`);
   logger.log("info", "wrote an admin ticket for clients", { file: adminFile });

@@ -1,6 +1,9 @@
 import { AspenError } from "@aspenjs/api";
 
-/** Aborted by Ctrl-C, so that an offline command can remove what it has staged. A second signal ends the process at once. */
+/**
+ * Returns a signal that Ctrl-C aborts, so that an offline command can remove its staged files. A second Ctrl-C ends the
+ * process at once.
+ */
 export function interruptionSignal(outcome: string): AbortSignal {
   const interruption = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

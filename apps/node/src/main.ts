@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-// Imports nothing else before the check, because older versions of Node.js cannot load the rest.
+// The rest of the program is imported only after the version check, because older versions of Node.js cannot load it.
 import { nodeVersionProblem } from "@aspenjs/runtime/internal/node-version";
 import { limitMemory } from "./process-memory.ts";
 

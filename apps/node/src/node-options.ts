@@ -18,7 +18,7 @@ import { originText } from "./configuration/parsed-settings.ts";
 import { keyOf } from "./settings/setting-name.ts";
 import { SETTING_NAMES, settingOf, type SettingName, type SettingValues } from "./settings/settings.ts";
 
-/** The node takes some settings as they are. */
+/** Settings that pass into `NodeOptions` without conversion. */
 type FileSettings = Pick<SettingValues, "secretFile" | "joinTicketFile" | "readyFile">;
 type PlainSettings = Pick<
   SettingValues,
@@ -29,7 +29,7 @@ export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
   readonly listen: readonly string[];
   readonly isListenDefault: boolean;
-  /** Addresses to listen on as well. */
+  /** The addresses of iroh relays, through which the node listens too. */
   readonly irohRelays: readonly string[] | undefined;
   readonly isRelay: boolean;
   readonly isPortMapped: boolean;
@@ -39,7 +39,9 @@ export interface NodeOptions extends FileSettings, PlainSettings {
   readonly config: NodeConfig;
   readonly discovery: DiscoveryOptions;
   readonly driftBounds: DriftBounds;
-  /** Whether a new node searches for its cluster, and how many new nodes initialize one. */
+  /**
+   * Set if a new node searches for its cluster. `foundingNodeCount` is how many new nodes together may initialize one.
+   */
   readonly bootstrap: { readonly foundingNodeCount: number | undefined } | undefined;
 }
 
@@ -53,7 +55,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   const listen = withOrigin(configuration, "listen", () => values.listen.map(listenAddressOf));
   const peers = withOrigin(configuration, "peers", () => values.peers?.flatMap(peerAddressesOf));
   withOrigin(configuration, "listen", () => assertListenAddresses(listen));
-  // One flag may have the whole list, as a variable does.
+  // One flag may hold a comma-separated list, as an environment variable does.
   const allowedOrigins = values.allowedOrigins?.flatMap((text) => text.split(","));
   withOrigin(configuration, "allowedOrigins", () => parseAllowedOrigins(allowedOrigins ?? []));
   withOrigin(configuration, "announce", () => announce?.map(addressOfUrl).map(peerIdOfAddress));
@@ -87,7 +89,10 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   };
 }
 
-/** The transport explains best what is wrong with a multiaddr. */
+/**
+ * Converts `HOST:PORT` to a multiaddr. A multiaddr is passed on unchecked, because the transport explains its faults
+ * best.
+ */
 function listenAddressOf(text: string): string {
   return text.startsWith("/") ? text : parseListenAddress(text);
 }
@@ -96,10 +101,11 @@ function dhtPeerAddressOf(text: string): string {
   return text.startsWith("/") ? text : parseNodeAddress(text);
 }
 
-/** One flag may have the whole list, as a variable does. */
+/** Parses one value of `peers`, which may be a comma-separated list, as in an environment variable. */
 function peerAddressesOf(text: string): string[] {
   const addresses = text.split(",").map((address) => address.trim());
-  // Earlier releases have taken every multiaddr with a peer id, also of a kind that `parseNodeAddress` does not know.
+  // Any multiaddr with a peer id is accepted as it is, because earlier releases accepted kinds that `parseNodeAddress`
+  // does not know.
   return addresses.map((address) => (/^\/.*\/p2p\/\w+$/.test(address) ? address : parseNodeAddress(address)));
 }
 
@@ -115,7 +121,7 @@ function bootstrapOf(values: SettingValues): NodeOptions["bootstrap"] {
 
 function nodeConfigOf(values: SettingValues): NodeConfig {
   const leaseDriftMs = values.leaseDriftMs === "off" ? undefined : values.leaseDriftMs;
-  // This does not compile if a field has no setting of its name.
+  // The type annotation makes this fail to compile if a field of `NodeConfig` has no setting of the same name.
   const all: NodeConfig = {
     ...values,
     leaseDriftMs,
@@ -126,7 +132,7 @@ function nodeConfigOf(values: SettingValues): NodeConfig {
   return { ...NODE_CONFIG_DEFAULTS, ...Object.fromEntries(fields) };
 }
 
-/** Adds the origin of the setting to an error of its check. */
+/** Runs the check of a setting, and prefixes its error with the place where the setting was given. */
 function withOrigin<Result>({ origins }: Configuration, name: SettingName, check: () => Result): Result {
   try {
     return check();
@@ -148,12 +154,12 @@ function assertDhtAddress({ values, origins }: Configuration): void {
   throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires an address in dht`);
 }
 
-/** Checks settings that depend on each other. The error lists the ones that were set. */
+/** Checks the settings that depend on each other. The error lists those of them that the user has set. */
 function assertConsistent({ values, origins }: Configuration): void {
   const problem = inconsistencyOf(values);
   if (problem === undefined) return;
   const lines = SETTING_NAMES.filter((name) => origins[name].kind !== "default")
-    // A setting is involved if its default would change the problem.
+    // A setting is listed if resetting it to its default would change the problem.
     .filter((name) => inconsistencyOf({ ...values, [name]: settingOf(name).default }) !== problem)
     .map((name) => `\n  ${keyOf(name)} = ${String(values[name])} (${originText(origins[name])})`);
   throw new AspenError("invalid_request", `${problem}${lines.join("")}`);

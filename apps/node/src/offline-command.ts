@@ -1,7 +1,7 @@
 import type { Logger } from "@aspenjs/api";
 import type { NodeOptions } from "./node-options.ts";
 
-/** What the commands get that work on the data directory of a stopped node. */
+/** The input of the commands that work on the data directory of a stopped node. */
 export interface OfflineCommand {
   readonly options: NodeOptions;
   readonly logger: Logger;

@@ -1,7 +1,7 @@
 import { isJoint, isVoter, type NodeId } from "@aspenjs/api";
 import type { RecoveryPreview } from "@aspenjs/data-directory/fs";
 
-/** What the old cluster needs to work again without a recovery. */
+/** Tells the operator, before a recovery, what the old cluster would need to work again without one. */
 export function oldClusterText(
   preview: Pick<RecoveryPreview, "nodeId" | "clusterId" | "membership">,
   isDamaged = false,

@@ -4,11 +4,12 @@ import { isProcessAlive } from "@aspenjs/runtime/internal/fs";
 const POLL_MS = 500;
 
 /**
- * Calls the listener when the process that has started this one is gone. A pipe to standard input ends then, even if the
- * parent was killed. A file says nothing about the parent, so its process ID is observed instead.
+ * Calls the listener when the parent process has exited. If standard input is a pipe, its end shows that, even if the
+ * parent was killed. If it is a file, the parent's process id is polled instead.
  */
 export function onParentExit(listener: (reason: string) => void): void {
-  // A pipe, a socket or a terminal. `fstat` does not recognise pipes on Windows.
+  // Standard input is a `Socket` if it is a pipe, a socket or a terminal. `fstat` would not recognise a pipe on
+  // Windows.
   if (process.stdin instanceof Socket) {
     onStandardInputEnd(() => listener("standard input has ended"));
     return;
@@ -22,7 +23,10 @@ export function onParentExit(listener: (reason: string) => void): void {
   timer.unref();
 }
 
-/** An orphan gets another parent, except on Windows. */
+/**
+ * Whether the parent still runs. On Unix an orphan gets a new parent id. On Windows it does not, so the process is
+ * looked up.
+ */
 function isStillParent(parent: number): boolean {
   return process.platform === "win32" ? isProcessAlive(parent) : process.ppid === parent;
 }
@@ -30,7 +34,7 @@ function isStillParent(parent: number): boolean {
 function onStandardInputEnd(listener: () => void): void {
   const { stdin } = process;
   stdin.once("end", listener);
-  // A broken pipe may report several errors.
+  // The error listener stays registered, because a broken pipe may report several errors.
   stdin.on("error", listener);
   stdin.resume();
   // An open pipe must not keep the process running.

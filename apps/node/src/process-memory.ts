@@ -7,14 +7,15 @@ const YOUNG_GENERATION_FLAG = "--max-semi-space-size";
 export const memorySettings = {
   engineFlags: [
     /**
-     * Without a limit, V8 lets the garbage of a busy node take 128 MiB before it looks for what is still in use, and the
-     * buffers that belong to this garbage take as much again. A smaller young generation costs no time: it fits better into
-     * the CPU caches.
+     * Limits the young generation. Otherwise V8 lets the garbage of a busy node reach 128 MiB before it collects, and
+     * the buffers that belong to this garbage take as much again. A smaller young generation costs no time, because it
+     * fits better into the CPU caches.
      */
     `${YOUNG_GENERATION_FLAG}=16`,
     /**
-     * The long-lived objects of a busy node take 30 MiB. V8 would scan them again after each 5 MiB of later garbage, two
-     * to four times a second, which took 7 % of the CPU time of a write.
+     * Makes collections of the old generation rarer. The long-lived objects of a busy node take 30 MiB, and V8 would
+     * scan them again after each 5 MiB of garbage, two to four times a second, which took 7 % of the CPU time of a
+     * write.
      */
     "--initial-old-space-size=64",
   ],
@@ -32,8 +33,9 @@ export const memorySettings = {
 } as const;
 
 /**
- * V8 and the allocator read these limits only when the process starts. So the process starts itself again, under the same id
- * and with the same input and output, unless the flag is given (NM1 of SPEC.md). Windows cannot do that.
+ * Restarts the process with `memorySettings`, because V8 and the allocator read them only at the start. `execve` keeps
+ * the process id and the standard streams. Nothing happens if the young generation's flag is already given (NM1 in
+ * SPEC.md), or on Windows, which has no `execve`.
  */
 export function limitMemory(): void {
   const flags = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ").replaceAll("_", "-");
@@ -43,13 +45,13 @@ export function limitMemory(): void {
 }
 
 /**
- * Loading the program makes the young generation grow, and V8 keeps it that large while the process has little to do. With
- * a full collection V8 begins to give unused memory back. The young generation grows again under load.
+ * Forces one full garbage collection, after which V8 begins to return unused memory. Loading the program makes the
+ * young generation grow, and V8 would keep it that large while the process is idle. It grows again under load.
  */
 export function shrinkYoungGeneration(): void {
   setFlagsFromString("--expose-gc");
   const collect = runInNewContext("gc") as () => void;
-  // With changed flags, V8 would not use the code that it has cached.
+  // The flag is reset, because V8 rejects cached compiled code if the flags have changed.
   setFlagsFromString("--no-expose-gc");
   collect();
 }

@@ -34,7 +34,7 @@ export async function runProgram(): Promise<void> {
   const errors = takeOverStderr();
   errors.hideSecretsOf([...process.argv, ...SETTING_VARIABLES.map((name) => process.env[name] ?? "")]);
   process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-    // The reader of a pipe has closed it, as in `aspen-node --print-config | head`: not an error.
+    // The reader of the pipe has closed it, as in `aspen-node --print-config | head`. That is not a failure.
     if (error.code === "EPIPE") process.exit();
     errors.write(`aspen-node: cannot write to standard output: ${error.message}\n`);
     process.exit(EXIT_FAILED);
@@ -51,11 +51,11 @@ export async function runProgram(): Promise<void> {
     errors.write(errorMessage(error));
     process.exitCode = AspenError.isCode(error, "invalid_request") ? EXIT_USAGE : EXIT_FAILED;
   }
-  // Output that nothing reads must not keep the process running.
+  // The process exits explicitly, so that buffered output without a reader cannot keep it running.
   process.exit();
 }
 
-/** Commander has printed the message, or the help. */
+/** Whether the error comes from commander, which has then already printed its message or the help. */
 function isUsageMessage(error: unknown): error is Error & { readonly exitCode: unknown } {
   return (
     error instanceof Error && "exitCode" in error && "code" in error && String(error.code).startsWith("commander.")
@@ -66,11 +66,17 @@ interface Task {
   readonly command: NodeCommand;
   readonly options: NodeOptions;
   readonly configuration: Configuration;
-  /** Reads all sources again. @throws AspenError `invalid_request` */
+  /**
+   * Reads the configuration again from the environment, the file and the flags.
+   * @throws AspenError `invalid_request`
+   */
   readonly reread: () => Promise<Configuration>;
 }
 
-/** Returns `undefined` if the command line asks for a text, which is printed then. */
+/**
+ * Reads the command line and the configuration. If the user only asks for a text, it prints that and returns
+ * `undefined`.
+ */
 async function readTask(errors: LogOutput): Promise<Task | undefined> {
   const changed = findChangedArgument(process.argv);
   if (changed !== undefined) throw new AspenError("invalid_request", `the argument "${changed}" is not valid UTF-8`);
@@ -127,7 +133,7 @@ async function run({ options, configuration, reread }: Task, errors: LogOutput):
       const next = await reread();
       const changed = changedSettings(present, next);
       logger.log("info", "settings were read again", { ...changed });
-      // The others keep the values with which the node has started.
+      // Only the log level is applied. All other settings keep the values with which the node started.
       present = { ...present, values: { ...present.values, logLevel: next.values.logLevel } };
     } catch (error) {
       logger.log("error", "the settings stay as they were", { reason: errorMessage(error).trim() });
@@ -140,9 +146,9 @@ async function run({ options, configuration, reread }: Task, errors: LogOutput):
     process.on(signal, () => {
       if (signal === "SIGHUP" && isService) return void reload();
       if (stopping.signal.aborted) {
-        // The system and the shell both report a closed terminal.
+        // A second SIGHUP is ignored, because the kernel and the shell each send one when a terminal is closed.
         if (signal === "SIGHUP") return;
-        // A second signal ends the process at once. Committed writes are durable.
+        // A second signal ends the process at once. That is safe, because committed writes are durable.
         process.exit(EXIT_FAILED);
       }
       logger.log("info", "stopping", { signal });
@@ -159,7 +165,7 @@ async function run({ options, configuration, reread }: Task, errors: LogOutput):
   return exit === "failed" ? EXIT_FAILED : 0;
 }
 
-/** @returns the exit code */
+/** Runs the chosen command, and returns the exit code of the process. */
 async function perform(task: Task, errors: LogOutput): Promise<number> {
   const { command, options } = task;
   if (command.kind === "run") return run(task, errors);

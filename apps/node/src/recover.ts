@@ -20,7 +20,7 @@ export const IGNORED_CLUSTER_ID =
 
 /**
  * Says what may be lost, asks, and makes the node the first of a new cluster.
- * @returns whether it was done
+ * @returns whether the node was recovered, which it is not if the user declines
  * @throws AspenError
  */
 export async function recover({ options, logger, write }: OfflineCommand, isConfirmed: boolean): Promise<boolean> {
@@ -123,7 +123,7 @@ async function isAgreed(stop: AbortSignal): Promise<boolean> {
   try {
     return (await terminal.question('Type "yes" to go on: ', { signal })).trim().toLowerCase() === "yes";
   } catch (error) {
-    // Ctrl-C or Ctrl-D.
+    // The user has pressed Ctrl-C or Ctrl-D, which counts as "no".
     if (signal.aborted) return false;
     throw error;
   } finally {

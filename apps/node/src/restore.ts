@@ -9,7 +9,7 @@ import { interruptionSignal } from "./interruption.ts";
 const PROGRESS_MS = 2_000;
 const READ_BYTES = 1_048_576;
 
-/** Restores a backup. Ctrl-C and errors leave nothing behind. @throws AspenError */
+/** Restores a backup into the data directory. After Ctrl-C or an error, no files are left behind. @throws AspenError */
 export async function restore({ options, logger, write }: OfflineCommand, file: string): Promise<void> {
   const { dataDirectory, secretFile, clusterId, nodeId, logStore } = options;
   const secret = options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
@@ -47,7 +47,7 @@ function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode
   ];
 }
 
-/** Ctrl-C ends the restore, even while it waits for a pipe, and what it has written is removed. */
+/** Yields the chunks of the source, but throws as soon as the signal aborts, even while it waits for a pipe. */
 async function* interruptible(
   source: AsyncIterable<Uint8Array>,
   signal: AbortSignal,

@@ -26,7 +26,7 @@ export type NodeExit = "stopped" | "failed";
 const JOIN_RETRY_MS = 1_000;
 const CLUSTER_ID_POLL_MS = 50;
 const REMOVAL_POLL_MS = 1_000;
-/** By then the node has loaded its code, and found its cluster. */
+/** The delay before unused memory is released. By then the node has loaded its code, and found its cluster. */
 const STARTED_MS = 5_000;
 
 /**
@@ -40,7 +40,7 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   const ticket = await readJoinTicket(options.joinTicketFile);
   await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
-  // The setting may be left from the cluster before a restore or a recovery.
+  // The ticket's cluster id wins, because the setting may be left over from the cluster before a restore or a recovery.
   const clusterId = ticket?.clusterId ?? options.clusterId;
   const failed = Promise.withResolvers<NodeExit>();
   let fault: AspenError | undefined;
@@ -75,7 +75,8 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   if (!node.isInitialized) watchForClusterId(node, options.dataDirectory, logger);
   if (options.discovery.members !== undefined && ticket === undefined && !mayInitialize(options)) {
     node.formCluster().catch((error: unknown) => {
-      // A removed node keeps running, and `watchForRemoval` says so.
+      // These errors are no failure: the node is stopping, or was removed. A removed node keeps running, and
+      // `watchForRemoval` logs that.
       if (AspenError.isCode(error, "shutting_down") || AspenError.isCode(error, "forbidden")) return;
       fault ??= error instanceof AspenError ? error : new AspenError("internal", String(error), { cause: error });
       failed.resolve("failed");
@@ -115,14 +116,14 @@ function warnOfOtherClusterId(setting: string | undefined, clusterId: string, lo
   logger.log("warn", message, { setting, clusterId });
 }
 
-/** What a node without a cluster waits for, and what an operator can do. */
+/** Returns the log message of a node that has no cluster yet: what it waits for, and what an operator can do. */
 function waitingText({ bootstrap, dataDirectory, secretFile }: NodeOptions, hasTicket: boolean): string {
   if (bootstrap?.foundingNodeCount !== undefined) {
     return `waiting until ${bootstrap.foundingNodeCount} new nodes have found each other, or one of an existing cluster`;
   }
   if (hasTicket) return "waiting for the cluster of the join ticket to add this node";
   if (bootstrap !== undefined) return "searching for a cluster with the same secret";
-  // The commands are typed in a different folder.
+  // The paths in the suggested commands are absolute, because the operator may run them in another directory.
   const file = resolve(dataDirectory, "node.json");
   const secret = secretFile === undefined ? "FILE" : resolve(secretFile);
   return (
@@ -131,7 +132,10 @@ function waitingText({ bootstrap, dataDirectory, secretFile }: NodeOptions, hasT
   );
 }
 
-/** A new node may learn the id of its cluster from a member. Tickets are signed for the id in `node.json`. */
+/**
+ * Rewrites `node.json` when a new node learns its cluster's id from a member, because tickets are signed for the id in
+ * that file.
+ */
 function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logger): void {
   const { clusterId } = node.identity;
   const timer = setInterval(() => {
@@ -145,7 +149,9 @@ function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logge
   timer.unref();
 }
 
-/** A removed node keeps running, and would be silent. */
+/**
+ * Logs a warning when the node is removed from its cluster, because it keeps running and would otherwise give no sign.
+ */
 function watchForRemoval(node: AspenNode, logger: Logger): void {
   let wasRemoved = false;
   const timer = setInterval(() => {
@@ -159,7 +165,10 @@ function watchForRemoval(node: AspenNode, logger: Logger): void {
   timer.unref();
 }
 
-/** Whether the node may initialize a new cluster. It then searches for an existing one first, also with its ticket. */
+/**
+ * Whether the node may initialize a new cluster. Such a node first searches for an existing one, also at its join
+ * ticket's addresses.
+ */
 function mayInitialize({ bootstrap }: NodeOptions): boolean {
   return bootstrap?.foundingNodeCount !== undefined;
 }
@@ -184,7 +193,7 @@ async function readJoinTicket(path: string | undefined): Promise<JoinTicket | un
 async function readTicketFile(path: string): Promise<string> {
   const environment = {
     variables: process.env,
-    // An absolute path needs no working directory.
+    // This is a getter, because `process.cwd()` can throw, and an absolute path does not need it.
     get workingDirectory() {
       return process.cwd();
     },
@@ -207,7 +216,7 @@ async function loadSecret(options: NodeOptions, ticket: JoinTicket | undefined):
   return readOrCreateOwnSecret(options.dataDirectory, createSystemRandom());
 }
 
-/** Repeats the request until the node is a member, or the cluster has rejected it. */
+/** Asks to join the ticket's cluster, and retries until the node is a member or the cluster has refused it. */
 async function joinCluster(node: AspenNode, ticket: JoinTicket, logger: Logger, stop: AbortSignal): Promise<void> {
   while (!stop.aborted && !node.isInitialized) {
     try {

@@ -39,7 +39,7 @@ export function addRelayCommand(program: Command, choose: (command: RelayCommand
     .action((url: string, options: Omit<RelayCommand, "kind" | "url">) => choose({ ...options, kind: "relay", url }));
 }
 
-/** Runs until a signal. */
+/** Runs a relay until the process gets SIGINT or SIGTERM. */
 export async function runRelay(command: RelayCommand, logger: Logger): Promise<void> {
   irohAddressOf(command.url);
   const { protocol, host, hostname, port, username } = new URL(command.url);

@@ -1,8 +1,8 @@
 import type { DefaultNodeOptions } from "@aspenjs/cluster/default";
 
 /**
- * Makes a span of each step on the path of writes. The node calls it in the context of the step's parent. Without an SDK of
- * OpenTelemetry in this process, its interface does nothing.
+ * Returns a function that wraps each step of a write in an OpenTelemetry span. The node calls it in the context of the
+ * parent step. Without an OpenTelemetry SDK in this process, no spans are recorded.
  */
 export async function createStepTracer(): Promise<NonNullable<DefaultNodeOptions["traceStep"]>> {
   const { SpanStatusCode, trace } = await import("@opentelemetry/api");

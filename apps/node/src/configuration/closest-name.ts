@@ -13,7 +13,10 @@ export function closestName(input: string, names: readonly string[]): string | u
   return closest ?? names.find((name) => isContained(name.split("-"), inputWords));
 }
 
-/** A single word would match too many names. */
+/**
+ * Whether each word of a name begins a word of the input. A name of one word never matches, because it would match too
+ * often.
+ */
 function isContained(words: readonly string[], inputWords: readonly string[]): boolean {
   return words.length > 1 && words.every((word) => inputWords.some((inputWord) => inputWord.startsWith(word)));
 }

@@ -8,7 +8,9 @@ import { closestName } from "./closest-name.ts";
 import { combineSettings, invalidSettings, NO_SETTINGS, type ParsedSettings } from "./parsed-settings.ts";
 import { parseToml, type Position, type TomlContent, type TomlPair } from "./toml-entries.ts";
 
-/** Lists have another form in a file than in a variable. */
+/**
+ * Examples for error messages about lists, which are written differently in the file than in an environment variable.
+ */
 const LIST_EXAMPLES: Partial<Record<Setting["kind"], string>> = {
   addresses: 'a list such as ["/ip4/0.0.0.0/tcp/7600"]',
   names: 'a list such as ["cluster.example.org"]',
@@ -18,7 +20,7 @@ const LIST_EXAMPLES: Partial<Record<Setting["kind"], string>> = {
 const KEYS = PUBLIC_SETTING_NAMES.map(keyOf);
 const SECTION_NAMES = Object.keys(SECTIONS).filter((section) => section !== "top");
 
-/** More than a valid file can have. It bounds the number of errors. */
+/** How many entries of a file are checked. It is more than a valid file can have, and bounds the number of errors. */
 const ENTRIES_READ_MAX = 2 * (KEYS.length + SECTION_NAMES.length);
 
 /** Reads the configuration file. `source` is the flag or variable that names it. */
@@ -37,7 +39,7 @@ export async function readConfigFile(path: string, source: string): Promise<Pars
     : parseConfigFile(path, text);
 }
 
-/** The path is used in error messages. */
+/** Parses the text of a configuration file. The path is used only in error messages. */
 export function parseConfigFile(path: string, text: string): ParsedSettings {
   const outcome = parseToml(text);
   if (outcome.kind === "malformed") return errorAt(path, outcome.position, outcome.message);

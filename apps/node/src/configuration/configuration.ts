@@ -25,7 +25,7 @@ export function mergeSettings(sources: readonly ParsedSettings[]): Configuration
     origins.set(name, origin);
   }
   return {
-    // Each value was checked against its setting when it was parsed.
+    // The casts are safe, because each value was checked against its setting when it was parsed.
     values: Object.fromEntries(values) as unknown as SettingValues,
     origins: Object.fromEntries(origins) as Configuration["origins"],
   };

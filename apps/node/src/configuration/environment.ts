@@ -7,7 +7,7 @@ import { checkSetting, combineSettings, type ParsedSettings } from "./parsed-set
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 const PREFIX = "ASPEN_";
-/** Names the configuration file. */
+/** The environment variable that holds the path of the configuration file. */
 export const FILE_VARIABLE = `${PREFIX}CONFIG`;
 
 export const SETTING_VARIABLES: readonly string[] = [FILE_VARIABLE, ...SETTING_NAMES.map(variableOf)];

@@ -19,7 +19,7 @@ export interface ParsedSetting {
 /** The settings of one source. Errors are collected, so that all of them can be reported at once. */
 export interface ParsedSettings {
   readonly settings: readonly ParsedSetting[];
-  /** Each message starts with its origin. */
+  /** The error messages. Each starts with the flag, variable or place in the file that caused it. */
   readonly errors: readonly string[];
 }
 
@@ -40,12 +40,15 @@ export function combineSettings(parts: readonly ParsedSettings[]): ParsedSetting
 export function checkSetting(name: SettingName, value: unknown, text: string, origin: Origin): ParsedSettings {
   const setting = settingOf(name);
   if (isValueOf(setting, value)) return { settings: [{ name, value, origin }], errors: [] };
-  // Never repeat a secret.
+  // The wrong value is quoted in the message, unless it is a secret.
   const found = setting.kind === "secret" ? "" : `, not "${excerpt(text)}"`;
   return invalidSettings(`${originText(origin)} must be ${expectedValue(setting)}${found}`);
 }
 
-/** Editors and terminals recognise `path:line:column` as a link. */
+/**
+ * Describes where a value was set. For a file it is `path:line:column`, which editors and terminals recognise as a
+ * link.
+ */
 export function originText(origin: Origin): string {
   switch (origin.kind) {
     case "default":

@@ -4,14 +4,14 @@
  */
 import { ParseError, parseTOML, type AST } from "toml-eslint-parser";
 
-/** Both numbers start at 1. */
+/** A place in the file. Lines and columns are counted from 1. */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
 export interface TomlEntry {
-  /** With the names of the tables: `["raft", "heartbeat-ms"]`. */
+  /** The path of the key, including the names of its tables: `["raft", "heartbeat-ms"]`. */
   readonly keys: readonly string[];
   readonly position: Position;
   readonly content: TomlContent;
@@ -19,7 +19,7 @@ export interface TomlEntry {
 
 export type TomlContent =
   | { readonly kind: "table" }
-  /** `[a.b]` or `[[a]]`, whose content is skipped. */
+  /** A nested table (`[a.b]`) or an array of tables (`[[a]]`), whose content is skipped. */
   | { readonly kind: "skipped" }
   | TomlPair;
 
@@ -31,7 +31,7 @@ export interface TomlPair {
   readonly text: string;
 }
 
-/** `undefined` stands for other types of TOML, such as dates and floats. */
+/** A parsed value. `undefined` stands for the TOML types that no setting has, such as dates and floats. */
 export type TomlValue = number | string | boolean | undefined | readonly TomlValue[];
 
 export type TomlOutcome =
@@ -44,7 +44,8 @@ export function parseToml(text: string): TomlOutcome {
     return { kind: "entries", entries: document.body.flatMap((node) => entriesOf(node, text)) };
   } catch (error) {
     if (error instanceof ParseError) return malformed(text, error);
-    // The parser is recursive, and the file is too small for any other stack overflow.
+    // A `RangeError` is a stack overflow of the recursive parser. In a file this small, only deep nesting can cause
+    // one.
     if (error instanceof RangeError) {
       return { kind: "malformed", position: { line: 1, column: 1 }, message: "lists or tables are nested too deeply" };
     }
@@ -52,7 +53,10 @@ export function parseToml(text: string): TomlOutcome {
   }
 }
 
-/** Nested tables have no settings. Skipping them avoids a copy of a long table name for each of its keys. */
+/**
+ * Flattens a table or a pair. Nested tables hold no settings, and are skipped so that a long table name is not copied
+ * for each key.
+ */
 function entriesOf(node: AST.TOMLTable | AST.TOMLKeyValue, text: string): TomlEntry[] {
   if (node.type === "TOMLKeyValue") return pairsOf(node, [], text);
   const keys = keysOf(node.key);

@@ -20,7 +20,7 @@ export function errorMessage(error: unknown): string {
   return lines.map((line, position) => `${position === 0 ? "aspen-node: " : ""}${line}\n`).join("");
 }
 
-/** An error of the operating system, whose message names the call and the path. */
+/** Whether the error comes from the operating system. The message of such an error names the call and the path. */
 function isSystemError(error: unknown): error is Error {
   return error instanceof Error && "syscall" in error && systemErrorCode(error) !== "";
 }

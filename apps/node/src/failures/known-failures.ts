@@ -1,12 +1,12 @@
 /** Failures that operators meet, and what to do. docs/reference/errors.md has them as a table. */
 export interface KnownFailure {
-  /** The text that the node prints or logs; `…` stands for what differs. */
+  /** The text that the node prints or logs. `…` is a wildcard for the parts that vary. */
   readonly message: string;
   readonly meaning: string;
   readonly remedy: string;
-  /** Other words for the same, from libraries. */
+  /** A pattern to match instead of `message`, because libraries word the same failure in different ways. */
   readonly pattern?: RegExp;
-  /** The message says the same already. */
+  /** Whether the error's message already contains the remedy, so that it is not printed again. */
   readonly isSaid?: boolean;
 }
 
@@ -96,7 +96,7 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   },
 ];
 
-/** @param text the whole message, with its causes */
+/** Finds the known failure that matches an error. @param text the whole message, with its causes */
 export function knownFailureOf(text: string): KnownFailure | undefined {
   const line = text.replaceAll("\n", " ");
   return KNOWN_FAILURES.find(({ message, pattern }) => pattern?.test(line) ?? matches(message, line));

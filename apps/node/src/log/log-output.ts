@@ -14,21 +14,24 @@ import { secretsIn, withoutSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 
 export interface LogOutputOptions {
-  /** Returns the number of bytes written, like `fs.writeSync`. @throws an error of the system */
+  /**
+   * Writes without blocking, and returns the number of bytes written, like `fs.writeSync`.
+   * @throws an error of the system
+   */
   readonly writeBytes: (bytes: Uint8Array) => number;
-  /** The line that reports lost lines. */
+  /** Formats the log line that reports how many lines were dropped, and why. */
   readonly lostLinesText: (lostLines: number, reason: string) => string;
 }
 
-/** The reader of a pipe or terminal has not caught up. */
+/** The error code of a write when the reader of a pipe or terminal has not caught up. */
 const BUSY_ERROR = "EAGAIN";
 const BUSY_REASON = "the reader is too slow";
 
 export class LogOutput {
   readonly #options: LogOutputOptions;
-  /** The rest of a line of which a part is written. */
+  /** The unwritten remainder of a line that was written only in part. */
   #rest: Uint8Array = new Uint8Array();
-  /** Lines that came before the waiting ones. */
+  /** How many lines were dropped before those in `#waiting`, and are not reported yet. */
   #lostLines = 0;
   readonly #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
@@ -46,7 +49,9 @@ export class LogOutput {
     return this.#reason === BUSY_REASON;
   }
 
-  /** From now on, no line repeats a secret that these texts of the user contain. Tickets are always hidden. */
+  /**
+   * Remembers the secrets in these inputs of the user, and masks them in all later lines. Tickets are always masked.
+   */
   hideSecretsOf(inputs: readonly string[]): void {
     for (const secret of secretsIn(inputs)) this.#secrets.add(secret);
   }
@@ -59,11 +64,11 @@ export class LogOutput {
       this.#removeOldest();
       this.#lostLines += 1;
     }
-    // After an error, only the timer tries again: each attempt costs a system call.
+    // After an error, only the timer retries, because each attempt costs a system call.
     if (this.#retryTimer === undefined) this.flush();
   }
 
-  /** Writes what can be written without waiting. @returns whether nothing is left */
+  /** Writes as much as is possible without waiting. @returns whether everything has been written */
   flush(): boolean {
     clearTimeout(this.#retryTimer);
     this.#retryTimer = undefined;
@@ -74,7 +79,8 @@ export class LogOutput {
   }
 
   #writeAll(): boolean {
-    // A short write is followed by one that fails and says why.
+    // The loop continues after a partial write, so that the next write either completes the line or fails with the
+    // reason.
     for (;;) {
       if (this.#rest.byteLength > 0) {
         if (!this.#startLine(this.#rest)) return false;
@@ -90,7 +96,10 @@ export class LogOutput {
     }
   }
 
-  /** Keeps the rest of the line. @returns false if nothing can be written now */
+  /**
+   * Writes as much of the line as possible, and keeps the remainder in `#rest`.
+   * @returns false if nothing can be written now
+   */
   #startLine(line: Uint8Array): boolean {
     try {
       const written = this.#options.writeBytes(line);

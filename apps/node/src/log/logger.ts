@@ -5,7 +5,10 @@ import type { LogOutput } from "./log-output.ts";
 
 const TIMESTAMP = pino.stdTimeFunctions.isoTime;
 
-/** Writes lines of JSON. The level may change at any time. */
+/**
+ * Creates a logger that writes lines of JSON. It asks `levelOf` for each line, so the level can change while the node
+ * runs.
+ */
 export function createLevelLogger(output: Pick<LogOutput, "write">, levelOf: () => LogLevel): Logger {
   const isShown = (level: pino.Level): boolean => {
     const shown = levelOf();

@@ -10,8 +10,8 @@ const POLL_MS = 10;
 const EXIT_CRASHED = 1;
 
 /**
- * Everything that this program writes to standard error, also its crash and the warnings of Node.js. However the program
- * exits, a slow reader gets a moment to take the last lines.
+ * Routes all output to standard error through a non-blocking writer, including crashes and the warnings of Node.js.
+ * However the program exits, a slow reader gets a moment to take the last lines.
  */
 export function takeOverStderr(): LogOutput {
   const output = new LogOutput({ writeBytes: nonBlockingWriter(), lostLinesText });
@@ -20,7 +20,7 @@ export function takeOverStderr(): LogOutput {
     output.write(`aspen-node: internal: ${inspect(error)}\n`);
     process.exit(EXIT_CRASHED);
   });
-  // With --no-warnings there is no listener.
+  // The default listener for warnings is replaced. With `--no-warnings` there is none, and warnings stay off.
   if (process.listenerCount("warning") > 0) {
     process.removeAllListeners("warning");
     process.on("warning", ({ name, message }) => output.write(`(node:${process.pid}) ${name}: ${message}\n`));
@@ -29,15 +29,17 @@ export function takeOverStderr(): LogOutput {
 }
 
 /**
- * Opening `process.stderr` makes a pipe or socket non-blocking, but all processes that have it share that mode, and
- * Node.js makes it blocking for each child that inherits it.
+ * Returns a function that writes to standard error without blocking. Node.js makes a pipe or socket non-blocking when
+ * `process.stderr` is opened, but that is not enough: all processes that hold the descriptor share the mode, and
+ * Node.js sets it back to blocking for each child that inherits it.
  */
 function nonBlockingWriter(): (bytes: Uint8Array) => number {
   const { stderr } = process;
   stderr.on("error", () => {});
   const descriptor = ownDescriptor() ?? STANDARD_ERROR;
-  // A socket, as of journald, cannot be opened again, and macOS shares the mode of a pipe even then. A shell expects its
-  // terminal to block, and on Windows the mode has no effect on `writeSync`.
+  // The mode is set again before each write, because a socket (as of journald) cannot be reopened, and macOS shares the
+  // mode even of a reopened pipe. Terminals are left alone, because a shell expects them to block. On Windows the mode
+  // has no effect on `writeSync`.
   const isModeSet = !stderr.isTTY && process.platform !== "win32";
   const { _handle: handle } = stderr as { readonly _handle?: { setBlocking?(isBlocking: boolean): number } };
   return (bytes) => {
@@ -46,7 +48,10 @@ function nonBlockingWriter(): (bytes: Uint8Array) => number {
   };
 }
 
-/** For a pipe, and for a terminal, which Ctrl-S stops. */
+/**
+ * Reopens standard error as a non-blocking descriptor of this process alone, if it is a pipe or a terminal (which
+ * Ctrl-S can stop).
+ */
 function ownDescriptor(): number | undefined {
   try {
     if (!process.stderr.isTTY && !fstatSync(STANDARD_ERROR).isFIFO()) return undefined;

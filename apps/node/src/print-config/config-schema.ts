@@ -5,7 +5,7 @@ import { settingOf } from "../settings/settings.ts";
 
 type Schema = Readonly<Record<string, unknown>>;
 
-/** The JSON Schema of the configuration file. TOML editors support draft 7. */
+/** Returns the JSON Schema of the configuration file. It uses draft 7, because TOML editors support that. */
 export function configurationSchema(): Schema {
   const { top: _top, ...sections } = SECTIONS;
   const tables = (Object.keys(sections) as (keyof typeof sections)[]).map((section) => {

@@ -12,7 +12,7 @@ interface Line {
   readonly isDefault: boolean;
 }
 
-/** Comments are aligned. Longer lines are ignored for the alignment. */
+/** Comments are aligned in one column after the longest line. Lines longer than this do not count for that. */
 const CODE_WIDTH_MAX = 56;
 const KEY_WIDTH = Math.max(...SETTING_NAMES.map((name) => keyOf(name).length));
 
@@ -65,7 +65,10 @@ function tomlText(value: SettingValue): string {
   return typeof value === "object" ? `[${value.map(quotedText).join(", ")}]` : String(value);
 }
 
-/** TOML has the strings of JSON, but does not allow some control characters that JSON does. */
+/**
+ * Quotes a TOML string. That is a JSON string, except that TOML also requires escapes for some further control
+ * characters.
+ */
 function quotedText(text: string): string {
   const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return JSON.stringify(text).replaceAll(/\p{Cc}/gu, escaped);

@@ -1,4 +1,7 @@
-/** A file that tells a supervisor whether the next node may be stopped. A probe reads its age, and needs no ticket. */
+/**
+ * Maintains the ready-file, which tells a supervisor during a rolling update that this node is ready, so that the next
+ * one may be stopped. A readiness probe only checks the file's age, and so needs no ticket.
+ */
 import { lstat, rm, writeFile } from "node:fs/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { AspenError, type KeyValueStore, type Logger, type NodeMetrics } from "@aspenjs/api";
@@ -14,7 +17,7 @@ export interface WatchedNode {
 const ANY_KEY = { range: { kind: "prefix", prefix: "" }, limit: 1, keysOnly: true } as const;
 
 /**
- * Removes the file of an earlier process.
+ * Removes the ready-file of an earlier process, and checks that the path can be written.
  * @throws AspenError `invalid_request` if it cannot be written, or the path names something that a node did not write
  */
 export async function resetReadyFile(path: string): Promise<void> {
@@ -35,7 +38,10 @@ export async function resetReadyFile(path: string): Promise<void> {
   }
 }
 
-/** Returns a check of whether the node has caught up with the log and the content, and votes unless no vote is free. */
+/**
+ * Returns a readiness check. The node is ready if it has caught up with the log and the stored content, and is a voter
+ * unless all voters' places are taken.
+ */
 export function readinessCheck(node: WatchedNode, signal: AbortSignal): () => Promise<boolean> {
   let earlierIndex: number | undefined;
   return async () => {
@@ -43,10 +49,11 @@ export function readinessCheck(node: WatchedNode, signal: AbortSignal): () => Pr
     earlierIndex = undefined;
     if (node.metrics().leader === undefined || !node.isDependable()) return false;
     try {
-      // A quorum confirms a linearizable read, so its index includes all that was committed.
+      // A quorum confirms a linearizable read, so the index of its answer covers everything that was committed before.
       const { appliedIndex } = await node.store.scan(ANY_KEY, { deadlineMs: limits.readyReadMsMax, signal });
       earlierIndex = appliedIndex;
-      // Another node may have answered. During writes, this one is then always a moment behind.
+      // The node is compared with the index of the previous check. Another node may have answered the read, and under a
+      // constant load this node would always be slightly behind the newest index.
       return node.metrics().appliedIndex >= (before ?? appliedIndex);
     } catch (error) {
       if (error instanceof AspenError) return false;
@@ -55,7 +62,10 @@ export function readinessCheck(node: WatchedNode, signal: AbortSignal): () => Pr
   };
 }
 
-/** Renews the file while the node is ready, and removes it otherwise. Resolves after the signal, without the file. */
+/**
+ * Touches the ready-file periodically while the node is ready, and removes it otherwise. When the signal aborts, it
+ * removes the file and resolves.
+ */
 export async function keepReadyFile(path: string, node: WatchedNode, logger: Logger, stop: AbortSignal): Promise<void> {
   const check = readinessCheck(node, stop);
   let state = "the node is not ready";

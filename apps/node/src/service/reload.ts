@@ -4,7 +4,7 @@ import type { Configuration } from "../configuration/configuration.ts";
 import { keyOf } from "../settings/setting-name.ts";
 import { SETTING_NAMES, type SettingName } from "../settings/settings.ts";
 
-/** These take effect while the node runs. */
+/** The settings whose changes take effect without a restart. */
 const RELOADED: ReadonlySet<SettingName> = new Set(["logLevel"]);
 
 export interface ChangedSettings {
@@ -20,7 +20,10 @@ export function changedSettings(before: Configuration, after: Configuration): Ch
   };
 }
 
-/** With a terminal, SIGHUP means that it was closed. Without one, it asks a service to read its settings again. */
+/**
+ * Whether the process has a controlling terminal. If so, SIGHUP means that the terminal was closed. If not, it asks the
+ * node to reload its settings.
+ */
 export function hasTerminal(): boolean {
   // Windows sends SIGHUP only when a console is closed.
   if (process.platform === "win32") return true;

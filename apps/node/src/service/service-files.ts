@@ -5,13 +5,16 @@ export const SUPERVISORS = ["systemd", "docker", "kubernetes"] as const;
 export type Supervisor = (typeof SUPERVISORS)[number];
 
 export interface ProgramPlace {
-  /** The program of Node.js. */
+  /** The path of the Node.js executable. */
   readonly node: string;
   readonly script: string;
   readonly version: string;
 }
 
-/** A node hands its leadership over and completes its requests within seconds. This is for a slow disk. */
+/**
+ * How long the supervisor waits for a node to stop. A node needs only seconds, and the rest is a margin for a slow
+ * disk.
+ */
 const STOP_SECONDS = 60;
 const PORT = 7_600;
 const READY_FILE = "/tmp/ready";
@@ -96,7 +99,7 @@ WantedBy=multi-user.target
 `;
 }
 
-/** As systemd reads it: a percent sign starts a specifier, and a dollar sign a variable. */
+/** Quotes a word for a systemd unit, in which a percent sign starts a specifier, and a dollar sign a variable. */
 function quotedWord(word: string): string {
   const escaped = word.replaceAll("\\", "\\\\").replaceAll('"', '\\"').replaceAll("%", "%%").replaceAll("$", "$$$$");
   return /[\s"'\\]/.test(word) ? `"${escaped}"` : escaped;
@@ -106,7 +109,10 @@ function imageName(version: string): string {
   return `aspen-node:${version}`;
 }
 
-/** Aspen is in no registry, where anyone could publish its name. So the image is built from the user's own tarball. */
+/**
+ * Returns a Dockerfile that installs Aspen from the user's own tarball. Aspen is in no registry, so a package of that
+ * name there could be from anyone.
+ */
 function dockerfile({ version }: ProgramPlace): string {
   const tarball = `aspen-${version}.tgz`;
   return `# Save this as Dockerfile in an empty directory, and run there, with the URL from which you installed Aspen:

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import type { Logger } from "@aspenjs/api";
 
 /**
- * Tells systemd that the node listens, if systemd has started this process and waits for that. Node.js has no Unix datagram
- * sockets, so a program of systemd sends the message.
+ * Tells systemd that the node listens, if systemd has started this process and waits for that. Node.js has no Unix
+ * datagram sockets, so the program `systemd-notify` sends the message.
  */
 export function notifyReady(logger: Logger): void {
   if (process.env["NOTIFY_SOCKET"] === undefined) return;

@@ -9,12 +9,12 @@ export function flagOf(name: SettingName): string {
   return `--${keyOf(name)}`;
 }
 
-/** Switches off what the configuration file or a variable has switched on. */
+/** Returns the `--no-…` flag, which switches off what the configuration file or a variable has switched on. */
 export function negatedFlagOf(name: SettingName): string {
   return `--no-${keyOf(name)}`;
 }
 
-/** The environment variable: `ASPEN_DATA_DIR`. */
+/** Returns the name of a setting's environment variable, such as `ASPEN_DATA_DIR`. */
 export function variableOf(name: SettingName): string {
   return `ASPEN_${keyOf(name).replaceAll("-", "_").toUpperCase()}`;
 }

@@ -2,7 +2,10 @@ import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Setting, SettingValue } from "./setting.ts";
 
-/** Text from the environment or the command line must be converted with `valueOfText` first. */
+/**
+ * Whether the value is valid for the setting. Text from the environment or a flag must be converted with `valueOfText`
+ * first.
+ */
 export function isValueOf(setting: Setting, value: unknown): value is SettingValue {
   switch (setting.kind) {
     case "number":
@@ -23,7 +26,7 @@ export function isValueOf(setting: Setting, value: unknown): value is SettingVal
   }
 }
 
-/** System calls throw for text with a NUL character. */
+/** Whether the value is a non-empty string without NUL characters, for which system calls would throw. */
 function isWord(value: unknown): boolean {
   return typeof value === "string" && value !== "" && !value.includes("\0");
 }
@@ -50,7 +53,7 @@ export function valueOfText(setting: Setting, text: string): SettingValue {
   }
 }
 
-/** Completes the sentence "heartbeat-ms must be …". */
+/** Describes the valid values of a setting, in words that complete a sentence such as "heartbeat-ms must be …". */
 export function expectedValue(setting: Setting): string {
   switch (setting.kind) {
     case "number": {

@@ -15,7 +15,7 @@ export type SectionName = keyof typeof SECTIONS;
 interface Described {
   readonly section: SectionName;
   readonly help: string;
-  /** What happens without a value; only for settings without a default. */
+  /** The help text for what happens if the setting has no value. Only settings without a default have it. */
   readonly unset?: string;
 }
 
