@@ -12,7 +12,8 @@ const POLL_MS = 100;
  * no address that an operator could type, so other nodes and clients find it through these tickets.
  */
 export async function writeFirstTickets(node: AspenNode, directory: string, logger: Logger): Promise<void> {
-  const [joinFile, adminFile] = [join(directory, "join.ticket"), join(directory, TICKET_FILE_NAME)];
+  const joinFile = join(directory, "join.ticket");
+  const adminFile = join(directory, TICKET_FILE_NAME);
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
   logger.log("info", "start the other nodes with this file as --join-ticket-file; it holds the secret", {
     file: joinFile,

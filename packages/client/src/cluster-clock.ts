@@ -36,7 +36,8 @@ export class ClusterClock {
     }
     const { wallMs, atMs } = this.#reading;
     if (wallMs === undefined) return undefined;
-    const [ownMs, clusterMs] = [clock.wallMs(), wallMs + clock.nowMs() - atMs];
+    const ownMs = clock.wallMs();
+    const clusterMs = wallMs + clock.nowMs() - atMs;
     return Math.floor(Math.abs(ownMs - clusterMs) < OWN_CLOCK_MS ? ownMs : clusterMs);
   }
 

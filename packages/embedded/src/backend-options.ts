@@ -60,7 +60,12 @@ export const BACKEND_SHAPES: Record<Exclude<keyof Backends, "foundingNodes">, ty
 export function backendsOf(options: Pick<OpenOptions, keyof Backends>): Backends {
   const { logStore, foundingNodes, mdns, libp2pMdns, dhtGossip, documentGossip } = options;
   return {
-    ...{ logStore, foundingNodes, mdns, libp2pMdns, dhtGossip, documentGossip },
+    logStore,
+    foundingNodes,
+    mdns,
+    libp2pMdns,
+    dhtGossip,
+    documentGossip,
     dnsNames: unlessEmpty(options.dnsNames),
     dnsServices: unlessEmpty(options.dnsServices),
     dnsServers: unlessEmpty(options.dnsServers),

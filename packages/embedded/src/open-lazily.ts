@@ -43,7 +43,7 @@ export function openLazily(
     const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;
     const startNode = starterOf(checked);
-    ({ logger } = checked);
+    logger = checked.logger;
     return {
       ...(logger && { logger: logger.child({ part: "client" }) }),
       ...(deadlineMs === undefined ? {} : { deadlineMs }),

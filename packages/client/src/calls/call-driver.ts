@@ -29,8 +29,8 @@ import {
 import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
 import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
-import type { ConnectionGate } from "../connections/connection-gate.ts";
-import { crowdBackOffMs, crowdPatienceMs } from "../connections/crowd-pace.ts";
+import { startAfter, type ConnectionGate } from "../connections/connection-gate.ts";
+import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-pacing.ts";
 import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
@@ -38,7 +38,7 @@ import { CallSlots, type Slot } from "./call-slots.ts";
 import { explainRefusal } from "./earlier-node.ts";
 import { LargeRequests } from "./large-requests.ts";
 import { MemberRefresh } from "./member-refresh.ts";
-import { deadlineOf, PendingCall, type SharedCall } from "./pending-call.ts";
+import { deadlineOf, PendingCall, sharedCallOf } from "./pending-call.ts";
 import { readAnswer } from "./read-answer.ts";
 import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
 
@@ -362,8 +362,8 @@ export class CallDriver {
     const remainingMs = Math.max(1, Math.ceil(call.expiresAtMs - sentMs));
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
     const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
-    const crowdMs = connections.isOneOfMany ? crowdPatienceMs(remainingMs, call.policy.isRedirected) : 0;
-    const deadlineMs = Math.max(patienceMs, crowdMs);
+    const pacedMs = connections.hasManyClients ? pacedTimeoutMs(remainingMs, call.policy.isRedirected) : 0;
+    const deadlineMs = Math.max(patienceMs, pacedMs);
     this.#countBytes(connection.peerId, body.byteLength);
     try {
       const sending = signal === undefined ? { deadlineMs, isUrgent } : { deadlineMs, signal };
@@ -453,8 +453,8 @@ export class CallDriver {
       case "tryNext":
         return this.#choose(call);
       case "backOff": {
-        const crowdMs = connections.isOneOfMany ? crowdBackOffMs(call.remainingMs(), random) : 0;
-        await call.wait(call.policy.nextBackOffMs(random) + crowdMs);
+        const pacedMs = connections.hasManyClients ? pacedBackOffMs(call.remainingMs(), random) : 0;
+        await call.wait(call.policy.nextBackOffMs(random) + pacedMs);
         return this.#choose(call);
       }
     }
@@ -488,26 +488,4 @@ export class CallDriver {
     if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
     return endpoint;
   }
-}
-
-function startAfter<Answer>(
-  gate: ConnectionGate | undefined,
-  call: PendingCall<Answer>,
-  start: (call: PendingCall<Answer>) => void,
-): void {
-  if (gate === undefined || gate.isOpen) return start(call);
-  call.blockedBy = gate;
-  call.onEnd = gate.wait(() => {
-    call.blockedBy = undefined;
-    call.onEnd = undefined;
-    start(call);
-  });
-}
-
-/** Exposes the errors of the given calls, so that a call that times out while waiting for them can say why. */
-function sharedCallOf(calls: readonly PendingCall[]): SharedCall {
-  return {
-    lastError: () => calls.find(({ policy }) => policy.lastError !== undefined)?.policy.lastError,
-    lastRefusal: () => calls.find(({ policy }) => policy.lastRefusal !== undefined)?.policy.lastRefusal,
-  };
 }

@@ -42,7 +42,9 @@ const nullableText = is.nullable(is.string);
 const nullableAmount = is.nullable(is.number);
 const texts = is.optional(is.listOf(is.string));
 const handler = is.optional(is.callback);
-const [name, hash, key] = [is.string, is.string, is.string];
+const name = is.string;
+const hash = is.string;
+const key = is.string;
 const transfer = callOptions(TRANSFER_FIELDS);
 const page = is.optional(request({ prefix: text, after: text, limit: amount }, SELECTION, PAGING));
 

@@ -35,7 +35,7 @@ export class MemberRefresh {
     this.#dueMs = nowMs + limits.membersPeriodMs;
     // No refresh is needed by a client that is tied to one node, or by one that stays connected to all members because
     // the cluster has many clients.
-    if (endpoints.isPinned || endpoints.hasNearest || connections.isOneOfMany) return;
+    if (endpoints.isPinned || endpoints.hasNearest || connections.hasManyClients) return;
     void this.refresh(connection);
   }
 

@@ -177,3 +177,11 @@ export class PendingCall<Answer = never> {
     return this.policy.mayHaveTakenEffect ? "unknown" : "not_applied";
   }
 }
+
+/** Exposes the errors of the given calls, so that a call that times out while waiting for them can say why. */
+export function sharedCallOf(calls: readonly PendingCall[]): SharedCall {
+  return {
+    lastError: () => calls.find(({ policy }) => policy.lastError !== undefined)?.policy.lastError,
+    lastRefusal: () => calls.find(({ policy }) => policy.lastRefusal !== undefined)?.policy.lastRefusal,
+  };
+}

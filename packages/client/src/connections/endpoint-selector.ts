@@ -201,7 +201,7 @@ export class EndpointSelector {
    * Returns the addresses to dial in parallel with this one. All addresses of a node that has an iroh address are
    * dialed together, because behind a NAT its direct addresses may lead nowhere, and each would cost a timeout.
    */
-  rivalsOf(endpoint: Endpoint, address: string): readonly string[] {
+  parallelAddressesOf(endpoint: Endpoint, address: string): readonly string[] {
     const peer = address.slice(address.lastIndexOf("/"));
     const all = endpoint.node ? endpoint.addresses : this.#addresses.filter((other) => other.endsWith(peer));
     return all.some(isIrohAddress) ? all : [address];
@@ -317,7 +317,8 @@ function shuffled<Item>(items: readonly Item[], random: Random): Item[] {
   const shuffledItems = [...items];
   for (let last = shuffledItems.length - 1; last > 0; last -= 1) {
     const chosen = random.below(last + 1);
-    const [left, right] = [shuffledItems[last], shuffledItems[chosen]];
+    const left = shuffledItems[last];
+    const right = shuffledItems[chosen];
     if (left === undefined || right === undefined) continue;
     shuffledItems[last] = right;
     shuffledItems[chosen] = left;

@@ -27,7 +27,7 @@ import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
 import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
-import { Strangers } from "./strangers.ts";
+import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
 
 export interface NodeConnection {
   readonly kind: "open";
@@ -54,7 +54,7 @@ export interface NodeConnectionsOptions {
   /** The ticket for a new connection. */
   readonly ticket: () => Uint8Array;
   /** Called when a node that is not a known member answers at an address, while no member is connected. */
-  readonly onStranger?: () => void;
+  readonly onForeignNode?: () => void;
   readonly clusterId: () => string;
 }
 
@@ -69,8 +69,8 @@ export class NodeConnections {
   readonly #ownPeers = new Set<PeerId>();
   readonly #stopListening: () => void;
   readonly #standby: StandbyConnections;
-  readonly #strangers = new Strangers();
-  #isOneOfMany = false;
+  readonly #replacedCluster = new ReplacedClusterDetector();
+  #hasManyClients = false;
   /**
    * When the client last asked a node for its features. It is infinite before that, and after a node has refused the
    * request.
@@ -99,8 +99,8 @@ export class NodeConnections {
   /**
    * Whether a node has reported that it has many clients. This client then spreads out its retries and reconnections.
    */
-  get isOneOfMany(): boolean {
-    return this.#isOneOfMany;
+  get hasManyClients(): boolean {
+    return this.#hasManyClients;
   }
 
   find(endpoint: Endpoint): NodeConnection | undefined {
@@ -113,7 +113,7 @@ export class NodeConnections {
    * random, so the streams of all clients spread over the nodes, and only some of them move when a node fails.
    */
   homeEndpoint(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
-    if (!this.#isOneOfMany) return undefined;
+    if (!this.#hasManyClients) return undefined;
     const { endpoints } = this.#options;
     return Array.from(this.#byNode.keys(), (nodeId) => endpoints.nodeEndpoint(nodeId)).find(
       (endpoint) => endpoint !== undefined && !tried.has(endpoint.key) && !endpoints.isCoolingDown(endpoint, nowMs),
@@ -123,15 +123,15 @@ export class NodeConnections {
   noteAnswer(connection: NodeConnection): void {
     const nowMs = this.#options.clock.nowMs();
     this.#answeredMs.set(connection.nodeId, nowMs);
-    this.checkCrowd(connection, nowMs);
+    this.checkManyClients(connection, nowMs);
   }
 
   /**
    * Periodically asks a node in use whether it has many clients, because a client that connected early would not learn
    * that otherwise. It then connects to all members in advance (CC4).
    */
-  checkCrowd({ peerId }: NodeConnection, nowMs: number): void {
-    if (this.#isOneOfMany || nowMs < this.#askedFeaturesMs + limits.crowdCheckMs) return;
+  checkManyClients({ peerId }: NodeConnection, nowMs: number): void {
+    if (this.#hasManyClients || nowMs < this.#askedFeaturesMs + limits.crowdCheckMs) return;
     this.#exchangeFeatures(peerId).catch((error: unknown) => {
       this.#options.logger.log("debug", "asking a node for its features failed", { peerId, error });
     });
@@ -188,11 +188,11 @@ export class NodeConnections {
     let failure: DialOutcome | undefined;
     for (const address of endpoint.addresses) {
       const outcome = await this.#dialAddress(endpoint, address);
-      if (this.#byNode.size > 0) this.#strangers.noteMember();
+      if (this.#byNode.size > 0) this.#replacedCluster.noteMember();
       if (outcome.kind === "open") return outcome;
-      const isStranger = this.#isStranger(outcome.error);
-      if (isStranger) this.#options.onStranger?.();
-      this.#strangers.noteFailure(address, isStranger, clock.nowMs());
+      const isForeignNode = this.#isForeignNode(outcome.error);
+      if (isForeignNode) this.#options.onForeignNode?.();
+      this.#replacedCluster.noteFailure(address, isForeignNode, clock.nowMs());
       logger.log("debug", "connecting to a node failed", {
         address: withoutToken(address),
         code: outcome.error.code,
@@ -206,7 +206,7 @@ export class NodeConnections {
     if (failure?.kind === "ticketRefused" && isNodeFull(failure.error)) endpoints.markFull(endpoint, clock.nowMs());
     endpoints.markUnreachable(endpoint, clock.nowMs());
     this.#standby.noteFailure();
-    const error = this.#strangers.verdict(clock.nowMs());
+    const error = this.#replacedCluster.verdict(clock.nowMs());
     if (error !== undefined) return { kind: "ticketRefused", error };
     return failure ?? unreachable("the node has no address that this client can dial; a page needs one with /ws");
   }
@@ -215,7 +215,7 @@ export class NodeConnections {
    * Whether the failed dial reached a node of another cluster. That is not assumed while a member is connected, or if
    * another known member answered, because members may have swapped addresses.
    */
-  #isStranger(error: AspenError): boolean {
+  #isForeignNode(error: AspenError): boolean {
     if (this.#byNode.size > 0) return false;
     const { answeredBy } = error.details;
     if (answeredBy === undefined) return isOfOtherCluster(error);
@@ -226,10 +226,10 @@ export class NodeConnections {
     try {
       const relay = relayNodeOf(address);
       if (relay !== undefined) await this.#greetRelay(relay);
-      const rivals = this.#options.endpoints.rivalsOf(endpoint, address);
-      const peerId = await Promise.any(rivals.map((rival) => this.#connect(rival))).catch(
+      const parallel = this.#options.endpoints.parallelAddressesOf(endpoint, address);
+      const peerId = await Promise.any(parallel.map((each) => this.#connect(each))).catch(
         ({ errors }: AggregateError) => {
-          throw errors[rivals.indexOf(address)] as Error;
+          throw errors[parallel.indexOf(address)] as Error;
         },
       );
       if (endpoint.node !== undefined && endpoint.node.peerId !== peerId) {
@@ -320,7 +320,7 @@ export class NodeConnections {
       this.inlineValueBytesMax = inlineValueBytesMax;
       const connection = this.#byPeer.get(peerId);
       if (connection !== undefined) connection.hasBatches = features.includes(WRITE_BATCHES);
-      this.#isOneOfMany ||= features.includes(MANY_CLIENTS);
+      this.#hasManyClients ||= features.includes(MANY_CLIENTS);
       this.#planStandby();
       return features;
     } catch (error) {
@@ -348,7 +348,7 @@ export class NodeConnections {
    * the process alive.
    */
   #planStandby(): void {
-    if (this.#isOneOfMany && !this.#isClosed && this.#byNode.size > 0) this.#standby.plan();
+    if (this.#hasManyClients && !this.#isClosed && this.#byNode.size > 0) this.#standby.plan();
     else this.#standby.cancel();
   }
 }

@@ -190,7 +190,7 @@ export class ReconnectingStream {
     if (this.#user.needsFeatures === true) await connection.features();
     if (!isWanted()) return;
     try {
-      const opening = { deadlineMs: connections.isOneOfMany ? limits.crowdStreamMs : limits.streamOpenMs };
+      const opening = { deadlineMs: connections.hasManyClients ? limits.crowdStreamMs : limits.streamOpenMs };
       const chosen = typeof protocol === "function" ? protocol(connection) : protocol;
       const stream = await transport.openStream(connection.peerId, chosen, header(), opening);
       await this.#listen(stream, endpoint, connection);
@@ -253,7 +253,7 @@ export class ReconnectingStream {
         await waitForRoom().finally(() => (this.#isWaitingForRoom = false));
       }
       this.#heardMs = clock.nowMs();
-      connections.checkCrowd(connection, this.#heardMs);
+      connections.checkManyClients(connection, this.#heardMs);
     }
   }
 
@@ -266,7 +266,7 @@ export class ReconnectingStream {
     this.#areAllOutside &&= isOutside;
     const wasServed = this.#isServed;
     this.#isServed = false;
-    if (wasServed && connections.isOneOfMany) {
+    if (wasServed && connections.hasManyClients) {
       await this.#pause(limits.streamMoveDelayMsMin + random.below(limits.streamMoveSpreadMs));
     }
     if (endpoints.hasUntried(this.#tried, clock.nowMs())) return;
@@ -310,7 +310,7 @@ export class ReconnectingStream {
       // because the client has then not read what the node sent.
       const wasBlocked = !isAfterBlock && clock.nowMs() - dueMs > limits.streamSilenceMs / 8;
       const isSilent =
-        clock.nowMs() - this.#heardMs >= (connections.isOneOfMany ? limits.crowdStreamMs : limits.streamSilenceMs);
+        clock.nowMs() - this.#heardMs >= (connections.hasManyClients ? limits.crowdStreamMs : limits.streamSilenceMs);
       if (wasBlocked || this.#isWaitingForRoom || !isSilent) {
         timer().cancel = this.#armSilenceTimer(stream, endpoint, timer, wasBlocked);
         return;

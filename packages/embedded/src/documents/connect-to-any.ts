@@ -40,14 +40,14 @@ export async function connectToAny(
     if (next !== undefined) void dial(next.peerId, next.address);
     await alarm.pause(waiting.length > 0 ? limits.addressHeadStartMs : limits.connectTimeoutMs);
   }
-  return connected[0] ?? mostTelling(failures) ?? noPeersError();
+  return connected[0] ?? mostInformative(failures) ?? noPeersError();
 }
 
 /**
  * Picks the most informative failure. Every ticket has TCP addresses that a browser cannot dial, so `unsupported`
  * errors come last.
  */
-function mostTelling(failures: readonly Failure[]): AspenError | undefined {
+function mostInformative(failures: readonly Failure[]): AspenError | undefined {
   const failure =
     failures.find(({ error }) => "answeredBy" in error.details) ??
     failures.find(({ error }) => error.code !== "unsupported") ??

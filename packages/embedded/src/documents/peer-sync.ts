@@ -28,11 +28,11 @@ export interface PeerSyncEnd {
 export class PeerSync {
   readonly peerId: PeerId;
   /** Whether a comparison of the two replicas has completed on this connection. */
-  hasMet = false;
+  hasCompared = false;
   readonly #deps: PeerSyncDeps;
   readonly #alarm: Alarm;
   readonly #values: ValueTransfers;
-  #isDoubted = true;
+  #isComparisonForced = true;
   /** Whether a requested comparison has not completed yet. The state is not `synced` until it has. */
   #isUnconfirmed = true;
   /** The local replica's last position when it was last seen to be synced and idle. */
@@ -67,8 +67,8 @@ export class PeerSync {
   /**
    * Forces a comparison although the replicas seem equal, because messages may have been lost, as while the page slept.
    */
-  doubt(): void {
-    this.#isDoubted = true;
+  forceComparison(): void {
+    this.#isComparisonForced = true;
     this.#isUnconfirmed = true;
     this.review();
     this.#deps.onChange();
@@ -81,7 +81,7 @@ export class PeerSync {
     try {
       while (this.#isConnected) {
         if (this.#isDue) await this.#compare();
-        this.hasMet = true;
+        this.hasCompared = true;
         transfers ??= this.#values.run(ending.signal);
         onChange();
         await (this.#isDue ? sleep(clock, limits.syncPauseMs) : this.#idle());
@@ -108,17 +108,17 @@ export class PeerSync {
   async #idle(): Promise<void> {
     const hasRung = await this.#alarm.pause(limits.syncCheckMs);
     if (hasRung || this.state.kind !== "synced") return;
-    this.#isDoubted = true;
+    this.#isComparisonForced = true;
     this.#idlePosition = this.#deps.document.replica.set.lastPosition;
   }
 
   async #compare(): Promise<void> {
     const { sync, document, clock } = this.#deps;
-    this.#isDoubted = false;
+    this.#isComparisonForced = false;
     for (let attempt = 1; ; attempt += 1) {
       try {
         await sync.synchronize(document, this.peerId);
-        this.#isUnconfirmed = this.#isDoubted;
+        this.#isUnconfirmed = this.#isComparisonForced;
         return this.#values.alarm.ring();
       } catch (error) {
         const mayPass = error instanceof AspenError && error.retryable && error.code !== "timeout";
@@ -133,7 +133,7 @@ export class PeerSync {
 
   get #isDue(): boolean {
     const status = this.#status;
-    if (this.#isDoubted || status === undefined) return true;
+    if (this.#isComparisonForced || status === undefined) return true;
     // Entries that were held back need no new comparison, because `DocumentSync` offers them again by itself.
     if (status.heldBack !== undefined) return !AspenError.isCode(status.problem, "conflict");
     return !status.isEqual || status.problem !== undefined;

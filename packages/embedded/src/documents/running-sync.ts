@@ -47,7 +47,7 @@ export interface RunningSyncDeps {
   readonly isOffline: () => boolean;
 }
 
-type Trouble = Extract<SyncState, { readonly error: AspenError }>;
+type ErrorState = Extract<SyncState, { readonly error: AspenError }>;
 
 export class RunningSync implements SyncHandle {
   static {
@@ -68,9 +68,9 @@ export class RunningSync implements SyncHandle {
    * The failure of the last round of attempts. It is still reported during the next round, so that the state does not
    * flicker.
    */
-  #trouble: Trouble | undefined;
+  #lastFailure: ErrorState | undefined;
   /** The last state, once the synchronization has ended. */
-  #end: Trouble | undefined;
+  #end: ErrorState | undefined;
   readonly #ended = Promise.withResolvers<void>();
   #ticket: { readonly author: string; readonly prefixes: readonly string[] };
   /**
@@ -80,7 +80,7 @@ export class RunningSync implements SyncHandle {
   #hasRetried = false;
   #failedRounds = 0;
   /** The failed round in which a new ticket was last requested. The requests get rarer as long as no ticket helps. */
-  #doubtedRound = 0;
+  #lastRenewalRound = 0;
   #cancelTicketCheck: CancelTimer | undefined;
   #running: Promise<void> = Promise.resolve();
 
@@ -101,7 +101,9 @@ export class RunningSync implements SyncHandle {
     this.#values = new ValueChannel({ document, transport, clock, mayRead });
     this.#retry = new Alarm(clock);
     this.#notifier = new Notifier(clock);
-    ({ subscribe: this.subscribe, getSnapshot: this.getSnapshot } = this.#notifier.subscribable(() => this.#snapshot));
+    const { subscribe, getSnapshot } = this.#notifier.subscribable(() => this.#snapshot);
+    this.subscribe = subscribe;
+    this.getSnapshot = getSnapshot;
   }
 
   async whenSynced(options: { readonly signal?: AbortSignal | undefined } = {}): Promise<void> {
@@ -126,7 +128,7 @@ export class RunningSync implements SyncHandle {
     const stopWaking = onWake(() => {
       document.replica.renewal?.wake();
       this.#retry.ring();
-      this.#peerSync?.doubt();
+      this.#peerSync?.forceComparison();
     });
     transport.onPeerEvent((event) => this.#onPeerEvent(event));
     try {
@@ -169,7 +171,7 @@ export class RunningSync implements SyncHandle {
     if (this.#deps.isOffline()) return Math.min(limits.syncOfflineRetryFactor * delayMs, limits.syncOfflineRetryMsMax);
     return Math.min(
       2 * delayMs,
-      this.#trouble?.kind === "failed" ? limits.syncRefusedRetryMsMax : limits.syncRetryMsMax,
+      this.#lastFailure?.kind === "failed" ? limits.syncRefusedRetryMsMax : limits.syncRetryMsMax,
     );
   }
 
@@ -192,8 +194,8 @@ export class RunningSync implements SyncHandle {
         break;
       }
       const startMs = clock.nowMs();
-      const { kind, error, hasMet } = await this.#stayWith(found);
-      if (hasMet && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
+      const { kind, error, hasCompared } = await this.#stayWith(found);
+      if (hasCompared && kind === "lost") return clock.nowMs() - startMs >= limits.syncRetryMsMax;
       // Any other refusal is preferred to `missing`, so that the document counts as deleted only if every refusing peer
       // says so.
       if (kind === "refused" && (refusal === undefined || error.details["reason"] !== "missing")) refusal = error;
@@ -214,7 +216,7 @@ export class RunningSync implements SyncHandle {
     const cause = renewal?.failure?.cause;
     if ("answeredBy" in failure.details && AspenError.isCode(cause, "conflict")) refusal ??= replacedError();
     const error = refusal === undefined ? failure : refusedError(refusal, renewal?.failure);
-    this.#trouble =
+    this.#lastFailure =
       refusal !== undefined || isHopeless
         ? { kind: "failed", error }
         : { kind: "offline", error: unreachableError(error) };
@@ -223,8 +225,9 @@ export class RunningSync implements SyncHandle {
 
   #noteFailedRound(isTicketSuspect: boolean): void {
     this.#failedRounds += 1;
-    if (this.#failedRounds < Math.max(4 * this.#doubtedRound, isTicketSuspect ? 0 : limits.syncSilentRoundsMax)) return;
-    this.#doubtedRound = this.#failedRounds;
+    if (this.#failedRounds < Math.max(4 * this.#lastRenewalRound, isTicketSuspect ? 0 : limits.syncSilentRoundsMax))
+      return;
+    this.#lastRenewalRound = this.#failedRounds;
     this.#deps.document.replica.renewal?.doubt();
   }
 
@@ -247,11 +250,11 @@ export class RunningSync implements SyncHandle {
     const hasSameKeys = prefixes.join("\0") === this.#ticket.prefixes.join("\0");
     this.#ticket = { author: membership.author.id, prefixes };
     if (this.#peerSync === undefined) this.#retry.ring();
-    else if (hasSameKeys) this.#peerSync.doubt();
+    else if (hasSameKeys) this.#peerSync.forceComparison();
     else void transport.disconnect(this.#peerSync.peerId);
   }
 
-  async #stayWith(peerId: PeerId): Promise<PeerSyncEnd & { readonly hasMet: boolean }> {
+  async #stayWith(peerId: PeerId): Promise<PeerSyncEnd & { readonly hasCompared: boolean }> {
     const onChange = (): void => this.#update();
     const peerSync = new PeerSync({ ...this.#deps, sync: this.#sync, values: this.#values, onChange }, peerId);
     this.#peerSync = peerSync;
@@ -259,13 +262,14 @@ export class RunningSync implements SyncHandle {
     this.#update();
     const end = await peerSync.run();
     this.#peerSync = undefined;
-    if (peerSync.hasMet) {
-      this.#trouble = undefined;
+    if (peerSync.hasCompared) {
+      this.#lastFailure = undefined;
       this.#hasRetried = false;
-      this.#failedRounds = this.#doubtedRound = 0;
+      this.#failedRounds = 0;
+      this.#lastRenewalRound = 0;
     }
     this.#update();
-    return { ...end, hasMet: peerSync.hasMet };
+    return { ...end, hasCompared: peerSync.hasCompared };
   }
 
   /**
@@ -275,7 +279,7 @@ export class RunningSync implements SyncHandle {
     try {
       await this.#values.findMissing();
     } catch (error) {
-      this.#trouble = { kind: "failed", error: asAspenError(error) };
+      this.#lastFailure = { kind: "failed", error: asAspenError(error) };
       this.#update();
     }
   }
@@ -303,7 +307,7 @@ export class RunningSync implements SyncHandle {
     }
   }
 
-  #finish(end: Trouble): void {
+  #finish(end: ErrorState): void {
     if (this.#end !== undefined) return;
     this.#end = end;
     this.#sync.close();
@@ -334,9 +338,9 @@ export class RunningSync implements SyncHandle {
       this.#finish(end);
       return end;
     }
-    if (this.#peerSync?.hasMet === true) return this.#withUnsaved(this.#peerSync.state);
-    if (this.#peerSync !== undefined && this.#trouble?.kind !== "failed") return { kind: "syncing" };
-    return this.#trouble ?? { kind: "connecting" };
+    if (this.#peerSync?.hasCompared === true) return this.#withUnsaved(this.#peerSync.state);
+    if (this.#peerSync !== undefined && this.#lastFailure?.kind !== "failed") return { kind: "syncing" };
+    return this.#lastFailure ?? { kind: "connecting" };
   }
 
   /**

@@ -55,7 +55,7 @@ export class ValueTransfers {
         this.problem = await this.#round(signal);
       } catch (error) {
         this.#settledMark = undefined;
-        this.problem = this.#judge(asAspenError(error));
+        this.problem = this.#errorToReport(asAspenError(error));
       }
       this.#deps.onChange();
       // With a full disk this pause cannot be interrupted, because each change of the replica would otherwise trigger
@@ -82,7 +82,7 @@ export class ValueTransfers {
     const [offered] = this.#offered.values();
     this.#settledMark = available.length === 0 && (lost ?? offered) === undefined ? mark : undefined;
     const failure = await this.#fetch(available, signal);
-    if (failure !== undefined) return this.#judge(failure);
+    if (failure !== undefined) return this.#errorToReport(failure);
     if (this.#quietMs() < limits.syncStallMs) return undefined;
     return (lost && lostError(lost)) ?? (offered && notFetchedError(offered));
   }
@@ -131,7 +131,7 @@ export class ValueTransfers {
    * Returns the error if it is to be reported. A retryable error is reported only after transfers have stalled for a
    * while.
    */
-  #judge(error: AspenError): AspenError | undefined {
+  #errorToReport(error: AspenError): AspenError | undefined {
     const mayPass = error.retryable && error.code !== "disk_full";
     return mayPass && this.#quietMs() < limits.syncStallMs ? undefined : error;
   }
@@ -152,14 +152,16 @@ export class ValueTransfers {
  * value is alone.
  */
 function* batchesOf(values: readonly LargeValue[]): Generator<readonly LargeValue[]> {
-  let [batch, byteLength] = [[] as LargeValue[], 0];
+  let batch: LargeValue[] = [];
+  let byteLength = 0;
   for (const value of values) {
     if (
       batch.length === limits.syncFetchesMax ||
       (batch.length > 0 && byteLength + value.byteLength > limits.syncFetchBytesMax)
     ) {
       yield batch;
-      [batch, byteLength] = [[], 0];
+      batch = [];
+      byteLength = 0;
     }
     batch.push(value);
     byteLength += value.byteLength;

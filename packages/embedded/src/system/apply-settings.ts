@@ -19,7 +19,7 @@ import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/in
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { wrongOpenCall } from "../open-options.ts";
-import { GUEST_MEMORY_BYTES } from "./node-memory.ts";
+import { EMBEDDED_MEMORY_BYTES } from "./node-memory.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 
 /**
@@ -48,7 +48,15 @@ export async function openWithSettings(
   // addresses.
   const isSearching = peers.length === 0 && discoverySourcesOf(settings).length > 0;
   const builder = new NodeBuilder({
-    ...{ dataDirectory: directory, listen, announce, allowedOrigins, config, logger, isTakeover, upgrades, logStore },
+    dataDirectory: directory,
+    listen,
+    announce,
+    allowedOrigins,
+    config,
+    logger,
+    isTakeover,
+    upgrades,
+    logStore,
     secret:
       secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),
     discovery: { ...discoveryOptionsOf(settings), members: peers },
@@ -102,7 +110,7 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
     const type = typeof (NODE_CONFIG_DEFAULTS[name as keyof NodeConfig] ?? 0);
     if (typeof value !== type || Number.isNaN(value)) throw wrongOpenCall(`options.config.${name} must be a ${type}`);
   }
-  return resolveNodeConfig(1, { memoryBytesMax: GUEST_MEMORY_BYTES, ...Object.fromEntries(entries) });
+  return resolveNodeConfig(1, { memoryBytesMax: EMBEDDED_MEMORY_BYTES, ...Object.fromEntries(entries) });
 }
 
 /**

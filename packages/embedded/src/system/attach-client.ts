@@ -32,7 +32,10 @@ export async function attachClient(
     const { nodeId, route } = await node.reach();
     const client = createClient({
       ...route,
-      ...{ clock, random: createSystemRandom(), failure, writeFile: writePrivateOutput },
+      clock,
+      random: createSystemRandom(),
+      failure,
+      writeFile: writePrivateOutput,
       ...(logger && { logger: logger.child({ nodeId, part: "client" }) }),
       ...(callDeadlineMs === undefined ? {} : { deadlineMs: callDeadlineMs }),
     });

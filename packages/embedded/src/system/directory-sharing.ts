@@ -49,7 +49,7 @@ export class DirectorySharing {
     const { isShared, isTakeover, directory } = this.#start;
     const { signal } = this.#stopping;
     for (let conflictMs = Infinity; ;) {
-      const other = isShared ? await this.#visit() : undefined;
+      const other = isShared ? await this.#joinRunningNode() : undefined;
       signal.throwIfAborted();
       if (other !== undefined) return other;
       this.#thread = new ThreadHandle(this.#start, this.#events, this.#isBackground);
@@ -65,7 +65,7 @@ export class DirectorySharing {
           throw new AspenError("conflict", `${error.message}. ${reason}`, { details: error.details });
         }
       }
-      const winner = await this.#visit();
+      const winner = await this.#joinRunningNode();
       if (winner !== undefined) return winner;
       this.#events.onWaiting(`another process has opened ${directory}, and does not answer yet`);
       await sleep(this.#clock, RETRY_MS, signal);
@@ -96,7 +96,7 @@ export class DirectorySharing {
    * Connects to the node of another caller, and waits until it is ready.
    * @returns `undefined` if no other caller runs the node
    */
-  async #visit(): Promise<Ready | undefined> {
+  async #joinRunningNode(): Promise<Ready | undefined> {
     const { signal } = this.#stopping;
     const stream = (this.#stream = await this.#dialPatiently(signal));
     if (stream === undefined) return undefined;
@@ -111,7 +111,7 @@ export class DirectorySharing {
       if (progress === undefined) return undefined;
       if (progress.kind === "waiting") this.#events.onWaiting((reason = progress.reason));
       else {
-        const ready = this.#join(progress);
+        const ready = this.#adoptSettings(progress);
         stream.on("data", () => stream.destroy());
         void closed.then(() => this.#takeOver());
         return ready;
@@ -154,7 +154,7 @@ export class DirectorySharing {
     }
   }
 
-  #join(ready: Ready): Ready {
+  #adoptSettings(ready: Ready): Ready {
     const { directory, settings, isTakeover } = this.#start;
     if (!ready.isShared && !isTakeover) {
       const details = { reason: "alreadyOpen" };

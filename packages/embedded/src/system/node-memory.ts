@@ -4,7 +4,7 @@ import type { NodeConfig } from "@aspenjs/cluster";
 const MIB = 1_048_576;
 
 /** The default of `memoryBytesMax` in `open`. */
-export const GUEST_MEMORY_BYTES = 160 * MIB;
+export const EMBEDDED_MEMORY_BYTES = 160 * MIB;
 
 /**
  * Returns the heap limits for the node's thread. By default V8 gives the garbage of a busy thread 128 MiB, and lets the
@@ -13,7 +13,7 @@ export const GUEST_MEMORY_BYTES = 160 * MIB;
  */
 export function heapLimitsOf({ memoryBytesMax }: Partial<NodeConfig>): ResourceLimits {
   // An invalid setting gets the default here, and the thread refuses it later.
-  const mebibytes = (Number.isSafeInteger(memoryBytesMax) ? Number(memoryBytesMax) : GUEST_MEMORY_BYTES) / MIB;
+  const mebibytes = (Number.isSafeInteger(memoryBytesMax) ? Number(memoryBytesMax) : EMBEDDED_MEMORY_BYTES) / MIB;
   return {
     maxYoungGenerationSizeMb: mebibytes < 512 ? 12 : 48,
     maxOldGenerationSizeMb: Math.max(1_024, 2 * mebibytes),

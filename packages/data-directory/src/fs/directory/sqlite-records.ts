@@ -20,9 +20,13 @@ interface Pages {
   read(number: number): Buffer;
 }
 
-const [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF] = [2, 5, 10, 13];
+const INNER_INDEX = 2;
+const INNER_TABLE = 5;
+const INDEX_LEAF = 10;
+const TABLE_LEAF = 13;
 const PAGE_KINDS = [INNER_INDEX, INNER_TABLE, INDEX_LEAF, TABLE_LEAF];
-const [SMALL_PAGE_BYTES, LARGE_PAGE_BYTES] = [4_096, 16_384];
+const SMALL_PAGE_BYTES = 4_096;
+const LARGE_PAGE_BYTES = 16_384;
 /**
  * The size of a value for each SQLite serial type below 12. Type 7 is a float, and types 8 and 9 are the constants 0
  * and 1.
@@ -149,7 +153,8 @@ function cellsOf(record: Buffer): readonly unknown[] {
     else if (type === 7) cells.push(bytes.readDoubleBE());
     else if (type === 0 || type >= 8) cells.push(type >= 8 ? type - 8 : null);
     else cells.push(type === 6 ? Number(bytes.readBigInt64BE()) : bytes.readIntBE(0, bytes.byteLength));
-    [at, start] = [next, start + bytes.byteLength];
+    at = next;
+    start += bytes.byteLength;
   }
   return cells;
 }

@@ -128,7 +128,9 @@ export async function examine(
     directory,
     nodeId: identity.record === undefined ? undefined : Number(identity.record.nodeId),
     version: identity.version,
-    ...{ blobs: undefined, documents: undefined, ...stores },
+    blobs: undefined,
+    documents: undefined,
+    ...stores,
     ...(findings.some(({ kind }) => kind === "stateDamaged") && { damagedMembership: readableMembership(directory) }),
     findings: SEVERITIES.flatMap((severity) => findings.filter((finding) => finding.severity === severity)),
   };

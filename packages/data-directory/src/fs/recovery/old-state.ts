@@ -120,7 +120,8 @@ export async function withOldState<Result>(
  * error.
  */
 async function openOldLog({ copies, record, losses }: OldStateTask): Promise<LogStore | undefined> {
-  const [directory, logStore] = [dataPaths(copies).log, logStoreOf(record)];
+  const directory = dataPaths(copies).log;
+  const logStore = logStoreOf(record);
   try {
     return await openNodeLog({ directory, logStore, storeId: record.storeId, mustExist: true });
   } catch (error) {
@@ -138,7 +139,9 @@ async function openOldLog({ copies, record, losses }: OldStateTask): Promise<Log
  * @returns whether the last applied log index survived
  */
 async function salvageCopy({ directory, copies, losses: { notes, keys } }: OldStateTask): Promise<boolean> {
-  const [path, salvaged, { state }] = [join(copies, STATE_PATH), join(copies, "salvaged"), dataPaths(copies)];
+  const path = join(copies, STATE_PATH);
+  const salvaged = join(copies, "salvaged");
+  const { state } = dataPaths(copies);
   foldWal(path);
   const [first] = stateRecords(copies);
   if (first === undefined) {

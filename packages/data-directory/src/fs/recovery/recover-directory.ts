@@ -143,7 +143,11 @@ async function prepare(
     isLogExpected: false,
   };
   const node = await FoundedNode.begin({
-    ...{ directory, clusterId: next.clusterId, nodeId: Number(record.nodeId), random, logger },
+    directory,
+    clusterId: next.clusterId,
+    nodeId: Number(record.nodeId),
+    random,
+    logger,
     prepare: (staging) => replaceFile(dataPaths(staging).identity, formatIdentityRecord(next)),
   });
   const fail = async (error: unknown): Promise<never> => {
@@ -221,8 +225,12 @@ async function takeOldState(task: OldStateTask, node: FoundedNode): Promise<Take
       const preview = {
         ...summary,
         ...(await findDocuments(paths.documents, documents)),
-        ...{ keyCount, leaseCount: leases.length, blobCount: blobs.length, missing: missing.values },
-        ...{ damage: [...new Set(losses.notes)], lostKeys: losses.keys },
+        keyCount,
+        leaseCount: leases.length,
+        blobCount: blobs.length,
+        missing: missing.values,
+        damage: [...new Set(losses.notes)],
+        lostKeys: losses.keys,
         isStateDamaged: await isPresent(join(paths.state, "state.damage")),
       };
       return { old: { ...reader.contents, leases, wallMs: summary.lastNewsMs }, preview, files };

@@ -170,7 +170,10 @@ export async function salvageIdentity(directory: string): Promise<IdentityRecord
   const membership = (found.kind === "intact" ? found.membership : undefined) ?? readableMembership(directory);
   const only = membership?.nodes.length === 1 ? membership.nodes[0]?.nodeId : undefined;
   return {
-    ...{ version: currentVersion(), clusterId: "(unknown)", founding: null, isLogExpected: true },
+    version: currentVersion(),
+    clusterId: "(unknown)",
+    founding: null,
+    isLogExpected: true,
     nodeId: String(only ?? randomNodeId(createSystemRandom())),
     storeId: found.kind === "intact" ? found.storeId : "(unknown)",
     privateKey: Buffer.from((await generateIdentity()).privateKey).toString("base64"),

@@ -18,10 +18,10 @@ const SHARES = 2;
  * @param isRedirected whether the call has followed a change of leader. It then uses all its remaining time, because
  * the new leader's queue is longest now
  */
-export function crowdPatienceMs(remainingMs: number, isRedirected: boolean): number {
+export function pacedTimeoutMs(remainingMs: number, isRedirected: boolean): number {
   return Math.ceil(Math.min(limits.crowdAttemptMs, isRedirected ? remainingMs : remainingMs / SHARES));
 }
 
-export function crowdBackOffMs(remainingMs: number, random: Random): number {
+export function pacedBackOffMs(remainingMs: number, random: Random): number {
   return random.below(Math.ceil(Math.min(limits.crowdBackOffMsMax, remainingMs / SHARES)) + 1);
 }

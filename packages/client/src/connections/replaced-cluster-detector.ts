@@ -7,7 +7,7 @@ import { limits } from "../limits.ts";
  * a foreign node keeps answering at a member's address. One such address is enough, because a restored cluster begins
  * with one node.
  */
-export class Strangers {
+export class ReplacedClusterDetector {
   /** For each address, the time since which a foreign node has answered every dial there. */
   readonly #sinceMs = new Map<string, number>();
 
@@ -15,8 +15,8 @@ export class Strangers {
     this.#sinceMs.clear();
   }
 
-  noteFailure(address: string, isStranger: boolean, nowMs: number): void {
-    if (isStranger) this.#sinceMs.set(address, this.#sinceMs.get(address) ?? nowMs);
+  noteFailure(address: string, isForeignNode: boolean, nowMs: number): void {
+    if (isForeignNode) this.#sinceMs.set(address, this.#sinceMs.get(address) ?? nowMs);
     else this.#sinceMs.delete(address);
   }
 
