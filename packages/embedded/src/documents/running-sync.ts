@@ -225,8 +225,9 @@ export class RunningSync implements SyncHandle {
 
   #noteFailedRound(isTicketSuspect: boolean): void {
     this.#failedRounds += 1;
-    if (this.#failedRounds < Math.max(4 * this.#lastRenewalRound, isTicketSuspect ? 0 : limits.syncSilentRoundsMax))
+    if (this.#failedRounds < Math.max(4 * this.#lastRenewalRound, isTicketSuspect ? 0 : limits.syncSilentRoundsMax)) {
       return;
+    }
     this.#lastRenewalRound = this.#failedRounds;
     this.#deps.document.replica.renewal?.doubt();
   }
