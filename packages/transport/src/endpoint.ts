@@ -1,10 +1,10 @@
 /**
  * The `Transport` of a node, over any `SessionBackend`. The backend makes links; sessions, dialling and limits are
- * here, and are the same for every backend.
+ * the same for every backend. `CallingEndpoint` has the part that a client needs too.
  */
 import {
-  AspenError,
   SILENT_LOGGER,
+  type AspenError,
   type Clock,
   type Logger,
   type PeerAddress,
@@ -18,18 +18,13 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
-import { assert, Ticker } from "@aspenjs/runtime/internal";
-import { PeerDialer } from "./dialing/peer-dialer.ts";
+import { assert } from "@aspenjs/runtime/internal";
+import { CallingEndpoint } from "./calling-endpoint.ts";
 import { PeerSupervisor } from "./dialing/peer-supervisor.ts";
-import { INSTANCE_BYTES } from "./frames/hello.ts";
 import { resolveLimits, type TransportLimits } from "./limits.ts";
-import { ByteBudget } from "./protocols/byte-budget.ts";
 import { ProtocolRegistry } from "./protocols/protocol-registry.ts";
-import { RefusalLog } from "./protocols/refusal-log.ts";
 import type { SessionBackend } from "./session-backend.ts";
-import { PeerSessions } from "./sessions/peer-sessions.ts";
-import type { SessionLoad } from "./sessions/session-traffic.ts";
-import { notConnected } from "./transport-error.ts";
+import { ServingTraffic, type SessionLoad } from "./sessions/serving-traffic.ts";
 
 /** Who may connect to an endpoint, and the clock and limits that it runs with. */
 export interface EndpointOptions {
@@ -53,53 +48,40 @@ export class Endpoint implements Transport {
   /** Returns the reason why this endpoint can never dial the address, or `undefined` if it can try. @internal */
   readonly refusalOf: (address: string) => AspenError | undefined;
   readonly #backend: SessionBackend;
-  readonly #limits: TransportLimits;
-  readonly #logger: Logger;
+  readonly #calling: CallingEndpoint;
   readonly #registry: ProtocolRegistry;
-  readonly #sessions: PeerSessions;
-  readonly #dialer: PeerDialer;
   readonly #supervisor: PeerSupervisor;
   readonly #relays: readonly PeerAddress[];
-  readonly #listeners = new Set<(event: PeerEvent) => void>();
-  #phase: "created" | "running" | "stopped" = "created";
-  #stopping: Promise<void> | undefined;
 
   constructor(backend: SessionBackend, options: EndpointOptions) {
-    const { gate, clock, random, logger = SILENT_LOGGER } = options;
+    const { gate, clock, random, logger = SILENT_LOGGER, refusalOf } = options;
+    const limits = resolveLimits(options.limits);
     this.localPeerId = backend.localPeerId;
-    this.refusalOf = options.refusalOf ?? (() => undefined);
     this.#backend = backend;
-    this.#limits = resolveLimits(options.limits);
-    this.#logger = logger;
-    this.#registry = new ProtocolRegistry(this.#limits);
-    const refusals = new RefusalLog(clock, logger, this.#limits.refusalLinesPerSecondMax, (peerId) =>
-      this.#registry.isAuthenticating(peerId),
-    );
-    this.#sessions = new PeerSessions(
+    this.#registry = new ProtocolRegistry(limits);
+    this.#calling = new CallingEndpoint(
+      backend,
+      { gate, clock, random, logger, limits, refusalOf },
       {
-        localPeerId: this.localPeerId,
-        hello: { instance: random.bytes(INSTANCE_BYTES) },
-        limits: this.#limits,
-        clock,
-        ticker: new Ticker(clock, this.#limits.sessionTickMs),
-        logger,
-        gate,
-        registry: this.#registry,
-        refusals,
-        incomingBytes: new ByteBudget(() => this.#limits.incomingBytesTotalMax),
+        createTraffic: (context) => new ServingTraffic(context, this.#registry),
         isDesired: (peerId) => this.isDesired(peerId),
+        isAuthenticating: (peerId) => this.#registry.isAuthenticating(peerId),
       },
-      (event) => this.#onPeerEvent(event),
     );
-    this.#dialer = new PeerDialer(backend, this.#sessions, clock, this.#limits);
+    this.refusalOf = this.#calling.refusalOf;
     this.#supervisor = new PeerSupervisor({
       localPeerId: this.localPeerId,
       clock,
       random,
       logger,
-      limits: this.#limits,
-      isConnected: (peerId) => this.#sessions.open(peerId) !== undefined,
-      connect: (address, peerId, signal) => this.#dialer.dial(address, peerId, signal),
+      limits,
+      isConnected: (peerId) => this.#calling.sessions.open(peerId) !== undefined,
+      connect: (address, peerId, signal) => this.#calling.dialer.dial(address, peerId, signal),
+    });
+    // The supervisor is the first listener, so its state is up to date when the others are called.
+    this.#calling.onPeerEvent(({ kind, peerId }) => {
+      if (kind === "connected") this.#supervisor.onConnected(peerId);
+      else this.#supervisor.onDisconnected(peerId);
     });
     this.#relays = options.relays ?? [];
     this.setDesiredPeers([]);
@@ -110,37 +92,30 @@ export class Endpoint implements Transport {
   }
 
   get connectedPeers(): readonly PeerId[] {
-    return this.#sessions.connectedPeers;
+    return this.#calling.connectedPeers;
   }
 
   async start(): Promise<void> {
-    assert(this.#phase === "created", "an endpoint is started once");
-    this.#phase = "running";
-    try {
-      await this.#backend.start((link) => this.#sessions.adopt(link));
-    } catch (cause) {
-      if (cause instanceof AspenError && !cause.retryable) throw cause;
-      throw new AspenError("unavailable", "cannot listen", { cause });
-    }
-    if (this.#phase === "running") this.#supervisor.start();
+    await this.#calling.start();
+    if (this.#calling.phase === "running") this.#supervisor.start();
   }
 
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
+    this.#supervisor.stop();
+    return this.#calling.stop();
   }
 
   handle(protocol: string, handlers: ProtocolHandlers): void {
-    assert(this.#phase === "created", "handlers are added before the endpoint starts");
+    assert(this.#calling.phase === "created", "handlers are added before the endpoint starts");
     this.#registry.add(protocol, handlers);
   }
 
-  async connect(address: string, options: RequestOptions): Promise<PeerId> {
-    return this.#dialer.connect(address, this.#expectedPeer(address), options);
+  connect(address: string, options: RequestOptions): Promise<PeerId> {
+    return this.#calling.connect(address, options);
   }
 
   async probe(address: string, options: RequestOptions): Promise<PeerId> {
-    return this.#dialer.probe(address, this.#expectedPeer(address), options);
+    return this.#calling.dialer.probe(address, this.#calling.expectedPeer(address), options);
   }
 
   setDesiredPeers(peers: readonly PeerAddress[]): void {
@@ -158,83 +133,42 @@ export class Endpoint implements Transport {
   }
 
   disconnect(peerId: PeerId): Promise<void> {
-    this.#sessions.open(peerId)?.end(new AspenError("unavailable", "disconnected"));
-    return Promise.resolve();
+    return this.#calling.disconnect(peerId);
   }
 
   linkTo(peerId: PeerId): "direct" | "relayed" | undefined {
-    return this.#sessions.open(peerId)?.path;
+    return this.#calling.sessions.open(peerId)?.path;
   }
 
   onPeerEvent(listener: (event: PeerEvent) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return this.#calling.onPeerEvent(listener);
   }
 
   send(peerId: PeerId, protocol: string, body: Uint8Array): SendOutcome {
-    const session = this.#sessions.open(peerId);
-    if (session === undefined) return "not_connected";
-    return session.traffic.send(protocol, body);
+    return this.#trafficWith(peerId)?.send(protocol, body) ?? "not_connected";
   }
 
   sendBulk(peerId: PeerId, protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
-    const session = this.#sessions.open(peerId);
-    if (session === undefined) return "not_connected";
-    return session.traffic.sendBulk(protocol, pieces);
+    return this.#trafficWith(peerId)?.sendBulk(protocol, pieces) ?? "not_connected";
   }
 
   request(peerId: PeerId, protocol: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
-    const session = this.#sessions.open(peerId);
-    if (session === undefined) return Promise.reject(this.#notConnectedError());
-    return session.traffic.request(protocol, body, options);
+    return this.#calling.request(peerId, protocol, body, options);
   }
 
   openStream(peerId: PeerId, protocol: string, header: Uint8Array, options: RequestOptions): Promise<TransportStream> {
-    const session = this.#sessions.open(peerId);
-    if (session === undefined) return Promise.reject(this.#notConnectedError());
-    return session.traffic.openStream(protocol, header, options);
+    return this.#calling.openStream(peerId, protocol, header, options);
   }
 
   /** Returns the current buffered bytes and open calls of the session with a peer, or `undefined` without a session. */
   sessionLoad(peerId: PeerId): SessionLoad | undefined {
-    return this.#sessions.open(peerId)?.traffic.load;
+    return this.#trafficWith(peerId)?.load;
   }
 
-  async #stop(): Promise<void> {
-    const wasRunning = this.#phase === "running";
-    this.#phase = "stopped";
-    this.#supervisor.stop();
-    this.#dialer.stop();
-    this.#sessions.stop();
-    if (wasRunning) await this.#backend.stop();
-  }
-
-  #onPeerEvent(event: PeerEvent): void {
-    if (event.kind === "connected") this.#supervisor.onConnected(event.peerId);
-    else this.#supervisor.onDisconnected(event.peerId);
-    for (const listener of [...this.#listeners]) {
-      try {
-        listener(event);
-      } catch (error) {
-        this.#logger.log("error", "a peer event listener threw", { error });
-      }
-    }
-  }
-
-  /** Returns the peer id in the address, if it has one. Throws if that is this endpoint's own id. */
-  #expectedPeer(address: string): PeerId | undefined {
-    this.#assertRunning();
-    const expected = this.#backend.peerIdOf(address);
-    if (expected !== this.localPeerId) return expected;
-    throw new AspenError("invalid_request", "an endpoint does not dial itself", { details: { isOwnAddress: true } });
-  }
-
-  #assertRunning(): void {
-    if (this.#phase !== "running") throw this.#notConnectedError();
-  }
-
-  #notConnectedError(): AspenError {
-    return this.#phase === "stopped" ? new AspenError("shutting_down", "shutting down") : notConnected();
+  #trafficWith(peerId: PeerId): ServingTraffic | undefined {
+    const traffic = this.#calling.sessions.open(peerId)?.traffic;
+    assert(traffic === undefined || traffic instanceof ServingTraffic, "every session of an endpoint serves");
+    return traffic;
   }
 }
 

@@ -10,6 +10,6 @@ export { Relay } from "./relay.ts";
 export type { EndpointOptions } from "./endpoint.ts";
 export type { LinkReceiver, SessionLink } from "./session-backend.ts";
 export type { SessionBackend } from "./session-backend.ts";
-export type { SessionLoad } from "./sessions/session-traffic.ts";
+export type { SessionLoad } from "./sessions/serving-traffic.ts";
 export type { TransportLimits } from "./limits.ts";
 export * from "./deprecated.ts";

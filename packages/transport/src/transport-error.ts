@@ -56,6 +56,10 @@ export function forbidden(): AspenError {
   return new AspenError("forbidden", "forbidden");
 }
 
+export function noHandler(): AspenError {
+  return new AspenError("unsupported", "this node has no handler for the protocol");
+}
+
 /**
  * Returns the error for a peer that has not authenticated, and exceeds the smaller memory limit that the gate sets for
  * it.

@@ -11,6 +11,7 @@ import { RefusalLog } from "../src/protocols/refusal-log.ts";
 import type { LinkReceiver, SessionLink } from "../src/session-backend.ts";
 import { PeerSessions } from "../src/sessions/peer-sessions.ts";
 import { createVirtualClock, type VirtualClock } from "@aspenjs/runtime/deterministic";
+import { ServingTraffic } from "../src/sessions/serving-traffic.ts";
 import type { Session } from "../src/sessions/session.ts";
 
 /** A link whose other end is the test. */
@@ -141,7 +142,7 @@ export function startScript(options: ScriptOptions = {}): Script {
       clock,
       logger,
       gate: options.gate ?? OPEN_GATE,
-      registry,
+      createTraffic: (context) => new ServingTraffic(context, registry),
       refusals: new RefusalLog(clock, logger, limits.refusalLinesPerSecondMax),
       ticker: new Ticker(clock, limits.sessionTickMs),
       incomingBytes: new ByteBudget(() => limits.incomingBytesTotalMax),

@@ -1,7 +1,8 @@
 import type { Clock } from "@aspenjs/api";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { createClientTransport, type ClientTransportOptions } from "@aspenjs/transport/client";
+import type { ClientTransportOptions } from "@aspenjs/transport/client";
+import { createCallingTransport } from "@aspenjs/transport/internal/client";
 import type { AspenClient } from "../aspen-client.ts";
 import type { WriteFile } from "../backup/remote-backup.ts";
 import { connectClient, type ConnectClientOptions } from "../connect-client.ts";
@@ -37,7 +38,7 @@ export async function startTransport(
   const { logger } = options;
   const logging = logger === undefined ? {} : { logger };
   const given = typeof ticket === "string" ? ticket : await RenewedTicket.fetch(ticket, clock, options);
-  const transport = await createClientTransport({ gate: GATE, clock, background, ...logging });
+  const transport = await createCallingTransport({ gate: GATE, clock, background, ...logging });
   await transport.start();
   return typeof given === "string"
     ? { ticket: given, transport }

@@ -1,8 +1,8 @@
-import { AspenError, type Clock, type Logger, type PeerGate, type PeerId, type ProtocolHandlers } from "@aspenjs/api";
+import type { AspenError, Clock, Logger, PeerGate, PeerId, ProtocolHandlers } from "@aspenjs/api";
 import type { OutgoingQueue } from "../frames/outgoing-queue.ts";
 import type { ByteCursor } from "../frames/varint.ts";
 import type { TransportLimits } from "../limits.ts";
-import { forbidden, violation, type ProtocolViolation } from "../transport-error.ts";
+import { forbidden, noHandler, violation, type ProtocolViolation } from "../transport-error.ts";
 import type { ByteBudget } from "./byte-budget.ts";
 import type { IncomingProtocolNames, OutgoingProtocolNames } from "./protocol-names.ts";
 import type { RefusalLog } from "./refusal-log.ts";
@@ -18,7 +18,6 @@ export interface SessionContext {
   readonly refusals: RefusalLog;
   readonly queue: OutgoingQueue;
   readonly outgoingNames: OutgoingProtocolNames;
-  readonly incomingNames: IncomingProtocolNames;
   /**
    * The memory budget for received bodies. A body counts from its first fragment until its handler has returned (TC7).
    */
@@ -31,6 +30,11 @@ export interface SessionContext {
   readonly keepCallBody: (body: Uint8Array) => Uint8Array;
 }
 
+/** The context of a session whose endpoint has handlers. */
+export interface ServingContext extends SessionContext {
+  readonly incomingNames: IncomingProtocolNames;
+}
+
 export type HandlerLookup<Handler> =
   | { readonly kind: "found"; readonly protocol: string; readonly handler: Handler }
   | { readonly kind: "refused"; readonly error: AspenError }
@@ -41,7 +45,7 @@ export type HandlerLookup<Handler> =
  * does not learn which protocols exist.
  */
 export function findHandler<Handler>(
-  context: SessionContext,
+  context: ServingContext,
   protocolNumber: number,
   what: string,
   handlerOf: (handlers: ProtocolHandlers) => Handler | undefined,
@@ -56,7 +60,7 @@ export function findHandler<Handler>(
   const handler = named.handlers === undefined ? undefined : handlerOf(named.handlers);
   if (handler === undefined) {
     context.refusals.refused(context.peerId, what, "unsupported", protocol);
-    return { kind: "refused", error: new AspenError("unsupported", "this node has no handler for the protocol") };
+    return { kind: "refused", error: noHandler() };
   }
   return { kind: "found", protocol, handler };
 }

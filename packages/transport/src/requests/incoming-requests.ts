@@ -5,7 +5,7 @@ import { BodyAssembly } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
 import { encodeWireError } from "../frames/wire-error.ts";
-import { findHandler, type SessionContext } from "../protocols/session-context.ts";
+import { findHandler, type ServingContext } from "../protocols/session-context.ts";
 import {
   bytesUnauthorized,
   deadlinePassed,
@@ -31,13 +31,13 @@ type RequestState = ReceivingRequest | RunningRequest;
 const requestHandlerOf = (handlers: ProtocolHandlers): RequestHandler | undefined => handlers.onRequest;
 
 export class IncomingRequests {
-  readonly #context: SessionContext;
+  readonly #context: ServingContext;
   readonly #requests = new NumberMap<RequestState>();
   readonly #deadlines: DeadlineTimer;
   #lastId = 0;
   #responseLane: OutgoingLane | undefined;
 
-  constructor(context: SessionContext) {
+  constructor(context: ServingContext) {
     this.#context = context;
     this.#deadlines = new DeadlineTimer(context.clock, (nowMs) => this.#expire(nowMs));
   }

@@ -3,7 +3,7 @@ import type { PeerId, ProtocolHandlers, SendOutcome } from "@aspenjs/api";
 import { BodyAssembly, copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import type { OutgoingLane } from "../frames/outgoing-lane.ts";
-import { findHandler, type SessionContext } from "../protocols/session-context.ts";
+import { findHandler, type ServingContext } from "../protocols/session-context.ts";
 import { tooLarge, violation, type ProtocolViolation } from "../transport-error.ts";
 
 type MessageHandler = (peerId: PeerId, body: Uint8Array) => void;
@@ -18,13 +18,13 @@ const SKIPPED: PartialMessage = { kind: "skipped" };
 const messageHandlerOf = (handlers: ProtocolHandlers): MessageHandler | undefined => handlers.onMessage;
 
 export class OneWayMessages {
-  readonly #context: SessionContext;
+  readonly #context: ServingContext;
   /** The queues of outgoing fragments, by protocol number. */
   readonly #lanes = new Map<number, OutgoingLane>();
   /** The incoming messages whose last fragment has not arrived yet, by protocol number. */
   readonly #partial = new Map<number, PartialMessage>();
 
-  constructor(context: SessionContext) {
+  constructor(context: ServingContext) {
     this.#context = context;
   }
 

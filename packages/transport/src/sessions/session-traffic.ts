@@ -1,118 +1,85 @@
-import type { AspenError, RequestOptions, SendOutcome, TransportStream } from "@aspenjs/api";
+import type { AspenError, RequestOptions, TransportStream } from "@aspenjs/api";
 import { FRAME_KINDS, type FrameKind } from "../frames/frame-kind.ts";
+import { encodeWireError } from "../frames/wire-error.ts";
 import type { SessionContext } from "../protocols/session-context.ts";
-import { IncomingRequests } from "../requests/incoming-requests.ts";
-import { OneWayMessages } from "../requests/one-way-messages.ts";
 import { OutgoingRequests } from "../requests/outgoing-requests.ts";
 import { StreamTable } from "../streams/stream-table.ts";
-import { violation, type ProtocolViolation } from "../transport-error.ts";
+import { noHandler, violation, type ProtocolViolation } from "../transport-error.ts";
 
-/** The buffered bytes and the open requests and streams of one session at this moment, for tests and diagnosis. */
-export interface SessionLoad {
-  readonly queuedBytes: number;
-  readonly incomingBytes: number;
-  readonly streamBytes: number;
-  readonly outgoingRequests: number;
-  readonly incomingRequests: number;
-  readonly streams: number;
-}
-
-/** The messages, requests and streams of an open session. Dispatches each frame to its owner. */
+/**
+ * The requests and streams that this side of an open session begins. Dispatches each frame to its owner. It answers the
+ * peer's calls as an endpoint without handlers does; `ServingTraffic` handles them instead.
+ */
 export class SessionTraffic {
+  protected readonly outgoingRequests: OutgoingRequests;
+  protected readonly streams: StreamTable;
   readonly #context: SessionContext;
-  readonly #messages: OneWayMessages;
-  readonly #outgoingRequests: OutgoingRequests;
-  readonly #incomingRequests: IncomingRequests;
-  readonly #streams: StreamTable;
+  #lastRefusedRequestId = 0;
 
   constructor(context: SessionContext) {
     this.#context = context;
-    this.#messages = new OneWayMessages(context);
-    this.#outgoingRequests = new OutgoingRequests(context);
-    this.#incomingRequests = new IncomingRequests(context);
-    this.#streams = new StreamTable(context);
-  }
-
-  get load(): SessionLoad {
-    return {
-      queuedBytes: this.#context.queue.queuedBytes,
-      incomingBytes: this.#context.incomingBytes.usedBytes,
-      streamBytes: this.#streams.heldBytes,
-      outgoingRequests: this.#outgoingRequests.size,
-      incomingRequests: this.#incomingRequests.size,
-      streams: this.#streams.size,
-    };
+    this.outgoingRequests = new OutgoingRequests(context);
+    this.streams = new StreamTable(context);
   }
 
   get awaitsAnswer(): boolean {
-    return this.#outgoingRequests.size > 0;
-  }
-
-  send(protocol: string, body: Uint8Array): SendOutcome {
-    return this.#messages.send(protocol, body);
-  }
-
-  sendBulk(protocol: string, pieces: readonly Uint8Array[]): SendOutcome {
-    return this.#messages.sendBulk(protocol, pieces);
+    return this.outgoingRequests.size > 0;
   }
 
   request(protocol: string, body: Uint8Array, options: RequestOptions): Promise<Uint8Array> {
-    return this.#outgoingRequests.request(protocol, body, options);
+    return this.outgoingRequests.request(protocol, body, options);
   }
 
   openStream(protocol: string, header: Uint8Array, options: RequestOptions): Promise<TransportStream> {
-    return this.#streams.open(protocol, header, options);
+    return this.streams.open(protocol, header, options);
   }
 
   onFrame(kind: FrameKind, id: number, body: Uint8Array): ProtocolViolation | undefined {
     switch (kind) {
-      case FRAME_KINDS.message:
-      case FRAME_KINDS.messagePart:
-        return this.#messages.onMessage(id, body, kind === FRAME_KINDS.message);
-      case FRAME_KINDS.request:
-      case FRAME_KINDS.requestPart:
-        return this.#incomingRequests.onRequest(id, body, kind === FRAME_KINDS.request);
       case FRAME_KINDS.response:
       case FRAME_KINDS.responsePart:
-        return this.#outgoingRequests.onResponse(id, body, kind === FRAME_KINDS.response);
+        return this.outgoingRequests.onResponse(id, body, kind === FRAME_KINDS.response);
       case FRAME_KINDS.error:
-        return this.#outgoingRequests.onError(id, body);
-      case FRAME_KINDS.cancel:
-        return body.byteLength === 0 ? this.#incomingRequests.onCancel(id) : violation("a cancel has no body");
-      case FRAME_KINDS.name:
-        return this.#context.incomingNames.declare(id, body);
-      default:
-        return this.#onStreamFrame(kind, id, body);
-    }
-  }
-
-  /** Whether the peer has begun a message and stopped sending it. */
-  isStalled(nowMs: number): boolean {
-    return this.#messages.isStalled(nowMs);
-  }
-
-  endAll(error: AspenError): void {
-    this.#outgoingRequests.endAll(error);
-    this.#incomingRequests.endAll(error);
-    this.#streams.endAll(error);
-    this.#messages.endAll();
-  }
-
-  #onStreamFrame(kind: FrameKind, id: number, body: Uint8Array): ProtocolViolation | undefined {
-    switch (kind) {
-      case FRAME_KINDS.open:
-        return this.#streams.onOpen(id, body);
+        return this.outgoingRequests.onError(id, body);
       case FRAME_KINDS.chunk:
       case FRAME_KINDS.chunkPart:
-        return this.#streams.onChunk(id, body, kind === FRAME_KINDS.chunk);
+        return this.streams.onChunk(id, body, kind === FRAME_KINDS.chunk);
       case FRAME_KINDS.credit:
-        return this.#streams.onCredit(id, body);
+        return this.streams.onCredit(id, body);
       case FRAME_KINDS.end:
-        return body.byteLength === 0 ? this.#streams.onEnd(id) : violation("an end has no body");
+        return body.byteLength === 0 ? this.streams.onEnd(id) : violation("an end has no body");
       case FRAME_KINDS.abort:
-        return this.#streams.onAbort(id, body);
+        return this.streams.onAbort(id, body);
+      case FRAME_KINDS.open:
+        return this.streams.onOpen(id) ?? this.#refuse(FRAME_KINDS.abort, id);
+      case FRAME_KINDS.request:
+      case FRAME_KINDS.requestPart:
+        // The later fragments of a request that has been refused are ignored (TC9).
+        if (id <= this.#lastRefusedRequestId) return undefined;
+        this.#lastRefusedRequestId = id;
+        return this.#refuse(FRAME_KINDS.error, id);
+      case FRAME_KINDS.name:
+      case FRAME_KINDS.message:
+      case FRAME_KINDS.messagePart:
+      case FRAME_KINDS.cancel:
+        return undefined;
       default:
         return violation("a misplaced frame");
     }
+  }
+
+  /** Whether the peer has begun a message and stopped sending it. Messages are not collected here, so none can stall. */
+  isStalled(_nowMs: number): boolean {
+    return false;
+  }
+
+  endAll(error: AspenError): void {
+    this.outgoingRequests.endAll(error);
+    this.streams.endAll(error);
+  }
+
+  #refuse(kind: FrameKind, id: number): undefined {
+    this.#context.queue.writeControl(kind, id, encodeWireError(noHandler()));
+    return undefined;
   }
 }

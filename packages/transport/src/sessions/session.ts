@@ -18,13 +18,13 @@ import { ByteCursor } from "../frames/varint.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";
 import type { TransportLimits } from "../limits.ts";
 import { ByteBudget } from "../protocols/byte-budget.ts";
-import { IncomingProtocolNames, OutgoingProtocolNames } from "../protocols/protocol-names.ts";
-import type { ProtocolRegistry } from "../protocols/protocol-registry.ts";
+import { OutgoingProtocolNames } from "../protocols/protocol-names.ts";
 import type { RefusalLog } from "../protocols/refusal-log.ts";
+import type { SessionContext } from "../protocols/session-context.ts";
 import type { SessionLink } from "../session-backend.ts";
 import { connectionLost, type ProtocolViolation, violation } from "../transport-error.ts";
 import { FEW_SESSIONS_MAX, Liveness, RELAXING_PING_ID } from "./liveness.ts";
-import { SessionTraffic } from "./session-traffic.ts";
+import type { SessionTraffic } from "./session-traffic.ts";
 
 /** What the sessions of one endpoint share. */
 export interface SessionEnvironment {
@@ -36,7 +36,7 @@ export interface SessionEnvironment {
   readonly ticker: Ticker;
   readonly logger: Logger;
   readonly gate: PeerGate;
-  readonly registry: ProtocolRegistry;
+  readonly createTraffic: (context: SessionContext) => SessionTraffic;
   readonly refusals: RefusalLog;
   /** The memory budget for the received bodies of all sessions together. */
   readonly incomingBytes: ByteBudget;
@@ -239,9 +239,9 @@ export class Session {
   }
 
   #createTraffic(): SessionTraffic {
-    const { limits, clock, logger, gate, refusals, registry, incomingBytes, isDesired } = this.#environment;
+    const { limits, clock, logger, gate, refusals, createTraffic, incomingBytes, isDesired } = this.#environment;
     const heldBytesMax = (): number => gate.heldBytesMax?.(this.peerId) ?? limits.incomingBytesMax;
-    return new SessionTraffic({
+    return createTraffic({
       peerId: this.peerId,
       isDialer: this.isDialer,
       limits,
@@ -251,7 +251,6 @@ export class Session {
       refusals,
       queue: this.#queue,
       outgoingNames: new OutgoingProtocolNames(this.#queue, limits),
-      incomingNames: new IncomingProtocolNames(registry, limits),
       incomingBytes: new ByteBudget(() => Math.min(heldBytesMax(), limits.incomingBytesMax), {
         budget: incomingBytes,
         // Cluster members (desired peers) get a reserve beyond the shared budget, so that the bodies of clients cannot

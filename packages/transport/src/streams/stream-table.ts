@@ -1,14 +1,12 @@
 /** The streams of one session, opened by this side or by the peer. Invariants TS1 to TS7 of SPEC.md. */
-import type { AspenError, CancelTimer, ProtocolHandlers, RequestOptions, TransportStream } from "@aspenjs/api";
+import type { AspenError, CancelTimer, RequestOptions, TransportStream } from "@aspenjs/api";
 import { DeadlineTimer } from "@aspenjs/runtime/internal";
-import { copyBytes } from "../frames/body-assembly.ts";
 import { FRAME_KINDS } from "../frames/frame-kind.ts";
 import { decodeWireError, encodeWireError } from "../frames/wire-error.ts";
-import { findHandler, type SessionContext } from "../protocols/session-context.ts";
+import type { SessionContext } from "../protocols/session-context.ts";
 import {
   callerGaveUp,
   deadlinePassed,
-  errorOfHandler,
   forbidden,
   type ProtocolViolation,
   queueFull,
@@ -16,8 +14,6 @@ import {
   violation,
 } from "../transport-error.ts";
 import { SessionStream } from "./session-stream.ts";
-
-type StreamHandler = (stream: TransportStream) => Promise<void>;
 
 /** A stream that this side has opened, and that the peer has not accepted yet. */
 interface OpeningStream {
@@ -36,8 +32,6 @@ type StreamState =
   | { readonly kind: "serving"; readonly stream: SessionStream }
   /** The handler has returned. The peer has until the timer fires to end its direction (TS6). */
   | { readonly kind: "lingering"; readonly stream: SessionStream; readonly cancelTimer: CancelTimer };
-
-const streamHandlerOf = (handlers: ProtocolHandlers): StreamHandler | undefined => handlers.onStream;
 
 export class StreamTable {
   readonly #context: SessionContext;
@@ -94,27 +88,31 @@ export class StreamTable {
     });
   }
 
-  onOpen(id: number, body: Uint8Array): ProtocolViolation | undefined {
+  /** Checks the id of a stream that the peer opens. The caller then accepts or refuses the stream. */
+  onOpen(id: number): ProtocolViolation | undefined {
     if (!this.#isPeersStream(id) || id <= this.#lastPeersId) return violation("a stream id is out of order");
     this.#lastPeersId = id;
-    const { cursor, limits } = this.#context;
-    cursor.reset(body);
-    const protocolNumber = cursor.varint();
-    const windowBytes = cursor.varint();
-    if (protocolNumber < 0 || windowBytes < 0) return violation("a stream's header is malformed");
-    const header = copyBytes(cursor.rest());
-    if (header.byteLength > limits.streamHeaderBytesMax) return violation("a stream's header is too large");
-    const lookup = findHandler(this.#context, protocolNumber, "stream", streamHandlerOf);
-    if (lookup.kind === "violation") return lookup;
-    if (lookup.kind === "refused") return this.#refuse(id, lookup.error);
-    if (this.#openedByPeer >= limits.streamsMax) return this.#refuse(id, queueFull("streams", limits.streamsMax));
+    return undefined;
+  }
+
+  /** Adds a stream that the peer has opened. Returns `undefined` if the peer has `streamsMax` streams already. */
+  accept(id: number, protocol: string, header: Uint8Array): SessionStream | undefined {
+    if (this.#openedByPeer >= this.#context.limits.streamsMax) return undefined;
     this.#openedByPeer += 1;
-    const stream = this.#createStream(id, lookup.protocol, header, true);
+    const stream = this.#createStream(id, protocol, header, true);
     this.#streams.set(id, { kind: "serving", stream });
-    const fault = stream.onCredit(windowBytes);
-    stream.grant(limits.streamWindowBytes);
-    this.#serve(stream, lookup.handler);
-    return fault;
+    return stream;
+  }
+
+  /** Keeps a stream whose handler has returned until it ends, and then cancels the timer. */
+  linger(stream: SessionStream, cancelTimer: CancelTimer): void {
+    this.#streams.set(stream.id, { kind: "lingering", stream, cancelTimer });
+  }
+
+  release(stream: SessionStream): void {
+    if (!this.#streams.delete(stream.id)) return;
+    if (stream.isOpenedByPeer) this.#openedByPeer -= 1;
+    else this.#openedLocally -= 1;
   }
 
   onChunk(id: number, fragment: Uint8Array, isLast: boolean): ProtocolViolation | undefined {
@@ -171,45 +169,11 @@ export class StreamTable {
     return new SessionStream(this.#context, { id, protocol, header, isOpenedByPeer, onEnded });
   }
 
-  #serve(stream: SessionStream, handler: StreamHandler): void {
-    let served: Promise<void>;
-    try {
-      served = handler(stream);
-    } catch (error) {
-      served = Promise.reject(error);
-    }
-    served.then(
-      () => this.#onServed(stream),
-      (error: unknown) => {
-        stream.abort(errorOfHandler(error, this.#context.logger, stream.protocol));
-        this.#release(stream);
-      },
-    );
-  }
-
-  /** A stream counts against `streamsMax` until its handler has returned and both directions have ended (TS6). */
-  #onServed(stream: SessionStream): void {
-    stream.finish();
-    if (stream.isEnded) {
-      this.#release(stream);
-      return;
-    }
-    const { clock, limits } = this.#context;
-    const cancelTimer = clock.setTimer(limits.streamLingerMs, () => stream.abort(deadlinePassed()));
-    this.#streams.set(stream.id, { kind: "lingering", stream, cancelTimer });
-  }
-
   #onEnded(stream: SessionStream): void {
     const state = this.#streams.get(stream.id);
     if (state === undefined || state.kind === "serving") return;
     if (state.kind === "lingering") state.cancelTimer();
-    this.#release(stream);
-  }
-
-  #release(stream: SessionStream): void {
-    if (!this.#streams.delete(stream.id)) return;
-    if (stream.isOpenedByPeer) this.#openedByPeer -= 1;
-    else this.#openedLocally -= 1;
+    this.release(stream);
   }
 
   #fail(state: StreamState, error: AspenError): void {
@@ -237,11 +201,6 @@ export class StreamTable {
       else if (nextMs === undefined || state.expiresAtMs < nextMs) nextMs = state.expiresAtMs;
     }
     return nextMs;
-  }
-
-  #refuse(id: number, error: AspenError): undefined {
-    this.#context.queue.writeControl(FRAME_KINDS.abort, id, encodeWireError(error));
-    return undefined;
   }
 
   #isPeersStream(id: number): boolean {

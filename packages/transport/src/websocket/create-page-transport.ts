@@ -1,21 +1,36 @@
 import { AspenError } from "@aspenjs/api";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { Endpoint } from "../endpoint.ts";
+import { CallingEndpoint } from "../calling-endpoint.ts";
+import { Endpoint, type EndpointOptions } from "../endpoint.ts";
+import { limits as defaultLimits } from "../limits.ts";
 import type { ClientTransportOptions } from "../links/transport-options.ts";
 import { createCredentials } from "./identity-proof.ts";
 import { globalPageScope } from "./page-events.ts";
 import { WebSocketBackend } from "./web-socket-backend.ts";
+
+type CallingOptions = Omit<ClientTransportOptions, "limits">;
 
 /**
  * An endpoint for a page or a worker. It listens nowhere, and dials only WebSocket addresses.
  * @throws AspenError `corrupt` for the private key, `unsupported` if the platform has no `WebSocket`
  */
 export async function createPageTransport(options: ClientTransportOptions): Promise<Endpoint> {
+  const { backend, ...ports } = createParts(options);
+  return new Endpoint(backend, { ...ports, limits: options.limits });
+}
+
+/** Like `createPageTransport`, for a page that only calls its peers and has the default limits. */
+export async function createCallingPageTransport(options: CallingOptions): Promise<CallingEndpoint> {
+  const { backend, ...ports } = createParts(options);
+  return new CallingEndpoint(backend, { ...ports, limits: defaultLimits });
+}
+
+function createParts(options: CallingOptions): EndpointOptions & { readonly backend: WebSocketBackend } {
   if (typeof WebSocket !== "function") {
     const remedy = 'on a server, do not select the export condition "browser"';
     throw new AspenError("unsupported", `this build of Aspen needs the global WebSocket; ${remedy}`);
   }
-  const { gate, clock = createSystemClock(), random = createSystemRandom(), logger, limits } = options;
+  const { gate, clock = createSystemClock(), random = createSystemRandom(), logger } = options;
   // Keys come from the system's random generator, because the caller's may be seeded, and so predictable.
   const secrets = createSystemRandom();
   const backend = new WebSocketBackend({
@@ -27,5 +42,5 @@ export async function createPageTransport(options: ClientTransportOptions): Prom
     openSocket: (url, protocols) => new WebSocket(url, protocols),
   });
   const refusalOf = (address: string): AspenError | undefined => backend.refusalOf(address);
-  return new Endpoint(backend, { gate, clock, random, logger, limits, refusalOf });
+  return { backend, gate, clock, random, logger, refusalOf };
 }
