@@ -20,6 +20,7 @@ import {
 } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { CallingEndpoint } from "./calling-endpoint.ts";
+import { PeerProbes } from "./dialing/peer-probes.ts";
 import { PeerSupervisor } from "./dialing/peer-supervisor.ts";
 import { resolveLimits, type TransportLimits } from "./limits.ts";
 import { ProtocolRegistry } from "./protocols/protocol-registry.ts";
@@ -50,6 +51,7 @@ export class Endpoint implements Transport {
   readonly #backend: SessionBackend;
   readonly #calling: CallingEndpoint;
   readonly #registry: ProtocolRegistry;
+  readonly #probes: PeerProbes;
   readonly #supervisor: PeerSupervisor;
   readonly #relays: readonly PeerAddress[];
 
@@ -69,6 +71,7 @@ export class Endpoint implements Transport {
       },
     );
     this.refusalOf = this.#calling.refusalOf;
+    this.#probes = new PeerProbes(backend, this.#calling.dialer, clock, limits);
     this.#supervisor = new PeerSupervisor({
       localPeerId: this.localPeerId,
       clock,
@@ -102,6 +105,7 @@ export class Endpoint implements Transport {
 
   stop(): Promise<void> {
     this.#supervisor.stop();
+    this.#probes.stop();
     return this.#calling.stop();
   }
 
@@ -115,7 +119,7 @@ export class Endpoint implements Transport {
   }
 
   async probe(address: string, options: RequestOptions): Promise<PeerId> {
-    return this.#calling.dialer.probe(address, this.#calling.expectedPeer(address), options);
+    return this.#probes.probe(address, this.#calling.expectedPeer(address), options);
   }
 
   setDesiredPeers(peers: readonly PeerAddress[]): void {

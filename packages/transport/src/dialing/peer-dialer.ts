@@ -7,12 +7,6 @@ import type { Session } from "../sessions/session.ts";
 import { callerGaveUp, deadlinePassed, queueFull } from "../transport-error.ts";
 import { AddressRace } from "./address-race.ts";
 
-/**
- * A backend's `dial` may return a link to a better address of the same peer, such as TCP instead of a WebSocket (TD7).
- * Such a backend also has `probe`, which dials exactly the given address.
- */
-type ProbingBackend = SessionBackend & { readonly probe?: SessionBackend["dial"] };
-
 /** A dial whose link is open. It waits until its session, or another one with the same peer, is open. */
 interface WaitingDial {
   readonly session: Session;
@@ -25,13 +19,12 @@ interface WaitingDial {
  * addresses of one peer are in one `AddressRace`, even when different callers gave them.
  */
 export class PeerDialer {
-  readonly #backend: ProbingBackend;
+  readonly #backend: SessionBackend;
   readonly #sessions: PeerSessions;
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
   /** The running address races, keyed by peer id, or by address if the address names no peer. */
   readonly #races = new Map<string, AddressRace>();
-  readonly #probes = new Set<AbortController>();
   readonly #waiting = new Set<WaitingDial>();
   /** Remembers which connected peer answered at an address, for addresses that contain no peer id. */
   readonly #peersByAddress = new Map<string, PeerId>();
@@ -77,29 +70,23 @@ export class PeerDialer {
     return race.dial(address, signal);
   }
 
-  /** Finds out which peer answers at an address. Closes the link without opening a session on it. */
-  async probe(address: string, expected: PeerId | undefined, options: RequestOptions): Promise<PeerId> {
-    const { signal, deadlineMs } = options;
-    if (signal?.aborted === true) throw callerGaveUp(signal);
-    const controller = new AbortController();
-    this.#probes.add(controller);
-    const timeoutMs = Math.min(deadlineMs, this.#limits.connectTimeoutMs);
-    const cancelTimer = this.#clock.setTimer(timeoutMs, () => controller.abort(deadlinePassed()));
+  /** Runs a dial of the backend, unless `dialsMax` dials are running already. */
+  async openLink(expected: PeerId | undefined, dial: () => Promise<SessionLink>): Promise<SessionLink> {
+    const { dialsMax } = this.#limits;
+    if (this.#dials >= dialsMax) throw queueFull("dials", dialsMax);
+    this.#dials += 1;
     try {
-      const signals = signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
-      const link = await this.#dial(address, expected, signals, "probe");
-      link.close();
-      return link.peerId;
+      const link = await dial();
+      assert(expected === undefined || link.peerId === expected, "a backend connects to the expected peer or rejects");
+      return link;
     } finally {
-      cancelTimer();
-      this.#probes.delete(controller);
+      this.#dials -= 1;
     }
   }
 
   stop(): void {
     const error = new AspenError("shutting_down", "shutting down");
     for (const race of [...this.#races.values()]) race.stop(error);
-    for (const controller of this.#probes) controller.abort(error);
   }
 
   onOpened(session: Session): void {
@@ -124,29 +111,10 @@ export class PeerDialer {
     return new AddressRace({
       clock: this.#clock,
       limits: this.#limits,
-      dial: (address, signal) => this.#dial(address, expected, signal),
+      dial: (address, signal) => this.openLink(expected, () => this.#backend.dial(address, expected, signal)),
       openSession: (address, link, signal) => this.#openSession(address, link, signal),
       onOver: () => this.#races.delete(key),
     });
-  }
-
-  async #dial(
-    address: string,
-    expected: PeerId | undefined,
-    signal: AbortSignal,
-    purpose: "session" | "probe" = "session",
-  ): Promise<SessionLink> {
-    const { dialsMax } = this.#limits;
-    if (this.#dials >= dialsMax) throw queueFull("dials", dialsMax);
-    this.#dials += 1;
-    try {
-      const probed = purpose === "probe" ? this.#backend.probe?.(address, expected, signal) : undefined;
-      const link = await (probed ?? this.#backend.dial(address, expected, signal));
-      assert(expected === undefined || link.peerId === expected, "a backend connects to the expected peer or rejects");
-      return link;
-    } finally {
-      this.#dials -= 1;
-    }
   }
 
   async #openSession(address: string, link: SessionLink, signal: AbortSignal): Promise<PeerId> {
