@@ -3,6 +3,7 @@
  * code does stays the same, except that a failed assertion in a page has a stack and no message of its own.
  *
  * - The message of an `assert` depends on a constant, which is true on Node.js and false in a page.
+ * - So do the details of an error about a malformed message: a page only says that it is malformed.
  * - Numeric constants and limits are replaced by their values.
  * - Functions become arrow functions, which a minifier can shorten. They keep their names in stacks.
  * - The copy of noble, which only pages use, loses the messages of its errors. Aspen catches those that input can cause.
@@ -12,6 +13,7 @@ import { relative, sep } from "node:path";
 import type { Plugin } from "esbuild";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { inlineNumbers } from "./inline-numbers.ts";
+import { withOptionalDetails } from "./malformed-messages.ts";
 
 const CLIENT_MODULE = /^packages\/(api|blobs|client|codec|coordination|protocol|runtime|transport)\/src\/.*\.ts$/;
 const NOBLE_MODULE = /node_modules\/@noble\/.*\.js$/;
@@ -33,7 +35,7 @@ export async function leanModule(path: string, text: string): Promise<string> {
   const source = relative(ROOT_DIRECTORY, path).replaceAll(sep, "/");
   if (NOBLE_MODULE.test(source)) return text.replaceAll(THROWN_MESSAGE, "");
   if (!CLIENT_MODULE.test(source)) return text;
-  const typeScript = withOptionalMessages(text) + (SWITCH_EXPORTS.get(source) ?? "");
+  const typeScript = withOptionalDetails(source, withOptionalMessages(text)) + (SWITCH_EXPORTS.get(source) ?? "");
   return withArrowFunctions(await inlineNumbers(path, typeScript));
 }
 

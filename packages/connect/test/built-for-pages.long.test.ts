@@ -17,6 +17,7 @@ import { readWorkspace, ROOT_DIRECTORY } from "@aspenjs/workspace";
 
 const PACKAGES = /^packages\/(api|blobs|client|codec|connect|coordination|protocol|runtime|transport)$/;
 const ASSERTION = "a write that is sent has a number";
+const DETAIL = "lease ids must ascend";
 
 const directory = mkdtempSync(join(tmpdir(), "aspen-page-"));
 writeFileSync(join(directory, "package.json"), '{ "type": "module" }');
@@ -71,8 +72,11 @@ test.each([
   await worker.close();
 });
 
-test("Node.js keeps the messages of assertions, and a page does not", async () => {
+test("Node.js keeps the messages of assertions and the details of malformed messages, and a page does not", async () => {
   const entry = "client/dist/index.js";
-  expect(readFileSync(await bundle(entry, { platform: "node" }), "utf8")).toContain(ASSERTION);
-  expect(readFileSync(await bundle(entry, { platform: "browser" }), "utf8")).not.toContain(ASSERTION);
+  const onNode = readFileSync(await bundle(entry, { platform: "node" }), "utf8");
+  const inPage = readFileSync(await bundle(entry, { platform: "browser" }), "utf8");
+  expect([onNode.includes(ASSERTION), onNode.includes(DETAIL)]).toEqual([true, true]);
+  expect([inPage.includes(ASSERTION), inPage.includes(DETAIL)]).toEqual([false, false]);
+  expect(inPage.includes("a message is malformed")).toBe(true);
 });

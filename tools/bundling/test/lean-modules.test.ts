@@ -39,6 +39,14 @@ refuse(kind, "a refusal");`);
   expect(code).toContain('assert(isOne(kind, "b"), problem); refuse(kind, "a refusal");');
 });
 
+test("the details of a malformed message depend on the platform, and those of a damaged backup do not", async () => {
+  const text = `if (row.integer("term", 1) > map.get("most")) throw new DecodeError("a term is too high");`;
+  const code = await lean(text, "packages/protocol/src/example.ts");
+  expect(code).toContain('row.integer(HAS_DETAILS ? "term" : "cell", 1) > map.get("most")');
+  expect(code).toContain('new DecodeError(HAS_DETAILS ? "a term is too high" : "a message is malformed")');
+  expect(await lean(text, "packages/protocol/src/backup/example.ts")).toBe(text);
+});
+
 test("a function can still be called before its line, and keeps its `this` and `arguments`", async () => {
   const code = await leanModule(
     join(ROOT_DIRECTORY, "packages/client/src/example.ts"),
