@@ -41,11 +41,11 @@ interface ExpectedNode {
 export class SliceVerifier {
   readonly #blake3: Blake3;
   readonly #byteLength: number;
-  readonly #selected: GroupRanges;
+  readonly #selected: Pick<GroupRanges, "touches">;
   readonly #waiting: ExpectedNode[] = [];
 
   /** @param byteLength the size that the sender claims. It is proved once the last group has been verified */
-  constructor(blake3: Blake3, hash: Uint8Array, byteLength: number, selected: GroupRanges) {
+  constructor(blake3: Blake3, hash: Uint8Array, byteLength: number, selected: Pick<GroupRanges, "touches">) {
     this.#blake3 = blake3;
     this.#byteLength = byteLength;
     this.#selected = selected;

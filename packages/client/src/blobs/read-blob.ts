@@ -1,5 +1,5 @@
 import { AspenError, type TransferOptions, type ValueBlob } from "@aspenjs/api";
-import { Blake3, GROUP_BYTES, GroupRanges, SliceVerifier } from "@aspenjs/blobs/internal";
+import { Blake3, GROUP_BYTES, SliceVerifier } from "@aspenjs/blobs/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeBlobStreamEvent } from "@aspenjs/protocol/internal";
 import { concatBytes, freeBytes, hexToBytes } from "@aspenjs/runtime/internal";
@@ -63,7 +63,9 @@ async function* verifiedGroups(
   groups: { readonly start: number; readonly end: number },
 ): AsyncGenerator<PlacedBytes, undefined> {
   const hashBytes = Uint8Array.from(hexToBytes(hash));
-  const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, GroupRanges.of(groups));
+  // A client reads one range. With a `GroupRanges` for it, every page would download that whole class.
+  const touches = ({ start, end }: typeof groups): boolean => Math.max(start, groups.start) < Math.min(end, groups.end);
+  const verifier = new SliceVerifier(new Blake3(), hashBytes, byteLength, { touches });
   while (!verifier.isComplete) {
     const chunk = await transfer.next();
     if (chunk === undefined) return;
