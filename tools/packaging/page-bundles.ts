@@ -8,8 +8,8 @@ import { record } from "./checks.ts";
  * Minified and gzipped. The aim for the client is 120 kB, but every client has all coordination primitives as methods, so
  * no bundler can drop them. Its limits only keep it from growing.
  */
-const CLIENT_BYTES_MAX = 186_000;
-const CLIENT_FIRST_BYTES_MAX = 160_000;
+const CLIENT_BYTES_MAX = 180_000;
+const CLIENT_FIRST_BYTES_MAX = 151_000;
 const DOCUMENTS_BYTES_MAX = 150_000;
 
 export async function checkClientSize(project: string, name: string): Promise<void> {
