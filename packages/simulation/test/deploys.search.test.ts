@@ -1,10 +1,17 @@
 import { searchSeeds } from "@aspenjs/search";
 import { expect, test } from "vitest";
-import { simulateDeploys } from "../src/deploys/simulate-deploys.ts";
+import { simulateDeploys, simulateDiscovery } from "../src/deploys/simulate-deploys.ts";
 
 test("copies that come and go stay one cluster, and lose nothing, with every seed", async () => {
   await searchSeeds(async (seed) => {
     const { violation } = await simulateDeploys(seed);
     expect(violation, `pnpm sim deploys --seed ${seed} --trace`).toBeUndefined();
+  });
+});
+
+test("so do copies that have no list, and find each other by discovery", async () => {
+  await searchSeeds(async (seed) => {
+    const { violation } = await simulateDiscovery(seed);
+    expect(violation, `pnpm sim discovery --seed ${seed} --trace`).toBeUndefined();
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { simulateDeploys } from "../src/deploys/simulate-deploys.ts";
+import { simulateDeploys, simulateDiscovery } from "../src/deploys/simulate-deploys.ts";
 
 test("copies that are all replaced lose nothing, and a seed repeats exactly", async () => {
   const first = await simulateDeploys(5);
@@ -18,4 +18,11 @@ test.each([
   [1082, "a ticket that is made right after all copies have moved has their new addresses"],
 ])("seed %i: %s", async (seed) => {
   expect((await simulateDeploys(seed)).violation).toBeUndefined();
+});
+
+test("copies without a list that find each other in two groups form one cluster, and a seed repeats exactly", async () => {
+  const first = await simulateDiscovery(7);
+  expect(first.violation).toBeUndefined();
+  expect(first.counts["first start: two groups"]).toBe(1);
+  expect(await simulateDiscovery(7)).toEqual(first);
 });

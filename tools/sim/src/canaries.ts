@@ -2,7 +2,7 @@ import type { Canary } from "@aspenjs/canary";
 import type { RunChoices } from "@aspenjs/simulation";
 import { BATCH_CANARIES } from "./batch-canaries.ts";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
-import { DEPLOY_CANARIES } from "./deploy-canaries.ts";
+import { DEPLOY_CANARIES, DISCOVERY_CANARIES } from "./deploy-canaries.ts";
 import { QUEUE_CANARIES } from "./queue-canaries.ts";
 import type { StateKind } from "./state-directory.ts";
 import { STORED_STATE_CANARIES } from "./stored-state-canaries.ts";
@@ -481,5 +481,6 @@ export const CANARIES: readonly SimulationCanary[] = [
   ...BATCH_CANARIES,
   ...STORED_STATE_CANARIES.map((canary) => ({ ...canary, stateKind: "sqlite" as const })),
   ...DEPLOY_CANARIES.map((canary) => ({ ...canary, suite: "deploys" as const })),
+  ...DISCOVERY_CANARIES.map((canary) => ({ ...canary, suite: "discovery" as const })),
   ...[...COORDINATION_CANARIES, ...QUEUE_CANARIES].map((canary) => ({ ...canary, suite: "coordination" as const })),
 ];

@@ -124,3 +124,21 @@ export const DEPLOY_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "gapMs: Math.max(...known)",
   },
 ];
+
+/** Bugs that show only if the instances have no list of members. */
+export const DISCOVERY_CANARIES: readonly (Canary & { readonly why: string })[] = [
+  {
+    name: "search-does-not-settle",
+    why: "copies found a cluster with the first few that they find, and the rest found another one",
+    file: `${CLUSTER}/formation/member-search.ts`,
+    find: ">= timing.searchSettleMs",
+    replace: ">= 0",
+  },
+  {
+    name: "silent-member-is-not-awaited",
+    why: "new copies found a cluster although they have heard of members that do not answer yet",
+    file: `${CLUSTER}/formation/timing.ts`,
+    find: "searchPatienceMs: 10_000",
+    replace: "searchPatienceMs: 0",
+  },
+];

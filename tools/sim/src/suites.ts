@@ -1,4 +1,4 @@
-import { simulateCoordination, simulateDeploys } from "@aspenjs/simulation/internal";
+import { simulateCoordination, simulateDeploys, simulateDiscovery } from "@aspenjs/simulation/internal";
 import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
 
 /** The simulations other than the general one (`simulateRun`). A seed is their only option. */
@@ -10,6 +10,10 @@ export const SUITES = {
   deploys: {
     simulate: simulateDeploys,
     description: "simulate copies of a service that are started, replaced, cloned and scaled",
+  },
+  discovery: {
+    simulate: simulateDiscovery,
+    description: "simulate deploys of copies that have no list of members, and find each other by discovery",
   },
   texts: { simulate: simulateTexts, description: "simulate peers that edit and compact a shared text" },
 };

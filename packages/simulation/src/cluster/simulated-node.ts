@@ -62,6 +62,8 @@ export interface NodeEnvironment {
   readonly transportLimits: TransportLimits;
   /** The highest write level that the state machines support. Default: that of this release. */
   readonly writeLevel?: number | undefined;
+  /** What precedes the node id in a peer id. Default: `peer-`. @internal */
+  readonly peerIdPrefix?: string | undefined;
   /** Receives errors that no correct program has, such as an uncaught exception. */
   readonly onBug: (who: string, error: unknown) => void;
   /** Called when a node has stopped by itself, or refused to start. */
@@ -96,7 +98,7 @@ export interface LostWrites {
 /** What the simulation of deploys supplies to a node's process: its address, discovery, settings and callbacks. */
 export interface Placement {
   readonly ipAddress: string;
-  readonly discovery: Pick<NodeDiscovery, "members" | "resolve">;
+  readonly discoveryOf: (process: SimulatedProcess) => Partial<NodeDiscovery>;
   readonly config: Partial<NodeConfig>;
   readonly onStarted: (node: AspenNode, process: SimulatedProcess) => void;
   readonly onRefused: (error: AspenError) => void;
@@ -145,7 +147,7 @@ export class SimulatedNode {
   ) {
     this.#environment = environment;
     this.nodeId = nodeId;
-    this.peerId = `peer-${nodeId}`;
+    this.peerId = `${environment.peerIdPrefix ?? "peer-"}${nodeId}`;
     this.#random = random;
     this.#diskRandom = random.child("disk");
     this.machineClock = new MachineClock(random.below(1_000_000_000), 0);
@@ -254,7 +256,7 @@ export class SimulatedNode {
     const created = await createAspenNode(
       {
         ...parts,
-        discovery: { ...parts.discovery, ...placement?.discovery },
+        discovery: { ...parts.discovery, ...placement?.discoveryOf(process) },
         transport: this.#createLossyTransport(process, directory, endpoint),
         logStore: observeLogStore(opened.store, this.nodeId, this.#environment.observer, () => process.isAlive),
         stateMachine: this.#observeStateMachine(process, stateMachine),

@@ -33,6 +33,8 @@ export interface WorldOptions {
   readonly stateLimits?: Partial<StateLimits> | undefined;
   /** The highest write level that the state machines support. Default: that of this release. */
   readonly writeLevel?: number | undefined;
+  /** What precedes the node id in a peer id. Default: `peer-`. @internal */
+  readonly peerIdPrefix?: string | undefined;
   /** Creates the disk for a node's state machine. Default: a virtual disk in memory. */
   readonly createStateDisk?: ((nodeId: NodeId) => StateDisk) | undefined;
   readonly onTraceLine?: ((line: TraceLine) => void) | undefined;
@@ -106,6 +108,7 @@ export class World {
       processSettings: options.processSettings ?? [],
       transportLimits: this.transportLimits,
       writeLevel: options.writeLevel,
+      peerIdPrefix: options.peerIdPrefix,
       onBug: (who, error) => this.failWith("uncaught", error, `${who}: `),
       onFailed: (node) => this.time.after(RESTART_US, () => this.startAgain(node)),
     };

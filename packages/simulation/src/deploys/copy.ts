@@ -1,12 +1,13 @@
 import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
-import type { AspenNode, NodeConfig } from "@aspenjs/cluster";
+import type { AspenNode, NodeConfig, NodeDiscovery } from "@aspenjs/cluster";
 import { assert } from "@aspenjs/runtime/internal";
 import type { MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import type { CrashKind, SimulatedNode } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
 import { VirtualStateDisk } from "../disk/state-disk.ts";
 import type { SimulatedProcess } from "../machine/simulated-process.ts";
+import type { VirtualDiscovery } from "../network/virtual-discovery.ts";
 
 /** The time that orchestrators allow between `SIGTERM` and `SIGKILL`. */
 const GRACE_MS = 30_000;
@@ -62,13 +63,25 @@ export class Copy {
     return this.machine.stateDisk.disk;
   }
 
-  /** Starts the instance. After a crash that a fault causes, it restarts with the same members and settings. */
+  /** Starts the instance with a list of members. After a crash that a fault causes, it restarts in the same way. */
   open(members: readonly string[], config: Partial<NodeConfig>): void {
+    this.#start(config, () => ({ members, resolve: async (member) => this.#resolve(member) }));
+  }
+
+  /** Starts the instance without a list. As with `open` of the library, it only joins a cluster unless `voters` is set. */
+  openWithDiscovery(discovery: VirtualDiscovery, config: Partial<NodeConfig>): void {
+    this.#start(config, (process) => ({
+      sources: [discovery.createSource(process, this.machine.peerId)],
+      search: { foundingNodeCount: config.voters },
+    }));
+  }
+
+  #start(config: Partial<NodeConfig>, discoveryOf: (process: SimulatedProcess) => Partial<NodeDiscovery>): void {
     this.refusal = undefined;
     this.warnings = [];
     this.machine.placement = {
       ipAddress: `10.0.0.${this.host}`,
-      discovery: { members, resolve: async (member) => this.#resolve(member) },
+      discoveryOf,
       config,
       onStarted: (node, process) => void this.#form(node, process),
       onRefused: (error) => this.#refuse(error),

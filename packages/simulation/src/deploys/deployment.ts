@@ -6,6 +6,7 @@ import { assert, sleep } from "@aspenjs/runtime/internal";
 import { ignoreAspenErrors } from "../cluster/simulated-client.ts";
 import type { CrashKind } from "../cluster/simulated-node.ts";
 import type { World } from "../cluster/world.ts";
+import type { VirtualDiscovery } from "../network/virtual-discovery.ts";
 import { Copy, type CopyEvents, type Running } from "./copy.ts";
 import { ServiceLoad } from "./service-load.ts";
 
@@ -22,7 +23,12 @@ export class Deployment implements CopyEvents {
   readonly random: SeededRandom;
   readonly load: ServiceLoad;
   readonly counts: Record<string, number> = {};
-  /** Whether all instances share one DNS name. Otherwise each gets a list of the instances' names at its start. */
+  /** The discovery by which the instances find each other, if they get no list of members. */
+  readonly discovery: VirtualDiscovery | undefined;
+  /**
+   * Whether all instances have the same settings: one DNS name, or discovery. Otherwise each gets a list of the
+   * instances' names at its start.
+   */
   readonly hasOneName: boolean;
   readonly voterCount: number;
   /** The instances of the service that should run. */
@@ -31,14 +37,17 @@ export class Deployment implements CopyEvents {
   readonly retired: Copy[] = [];
   /** Whether a majority of the voters runs and can be reached. No instance may be advised to recover then. */
   isHealthy = false;
+  /** Whether the first start is over. */
+  hasFormed = false;
   secret: ClusterSecret | undefined;
   #copyCount = 0;
   #hostCount = 0;
 
-  constructor(world: World) {
+  constructor(world: World, discovery?: VirtualDiscovery) {
     this.world = world;
+    this.discovery = discovery;
     this.random = world.random.child("deploys");
-    this.hasOneName = this.random.below(2) === 0;
+    this.hasOneName = discovery !== undefined || this.random.below(2) === 0;
     this.voterCount = this.random.pick([3, 3, 3, 3, 5]);
     this.load = new ServiceLoad(world, (event) => this.count(event));
   }
@@ -84,11 +93,13 @@ export class Deployment implements CopyEvents {
     return copy;
   }
 
-  start(copy: Copy, { listed = this.copies, hasNumber = this.hasOneName } = {}): void {
+  start(copy: Copy, { listed = this.copies, hasNumber = this.#mayHaveNumber() } = {}): void {
+    const config = hasNumber ? { voters: this.voterCount } : {};
+    if (this.discovery !== undefined) return copy.openWithDiscovery(this.discovery, config);
     const names = this.hasOneName ? ["app"] : listed.map(({ host }) => `copy-${host}`);
     copy.open(
       names.map((name) => `/dns/${name}/tcp/7600`),
-      hasNumber ? { voters: this.voterCount } : {},
+      config,
     );
     this.#updateNames();
   }
@@ -174,6 +185,18 @@ export class Deployment implements CopyEvents {
   async pass(durationMs: number): Promise<void> {
     if (this.world.violation !== undefined) throw new RunOver();
     await this.world.time.pass(durationMs * 1_000);
+  }
+
+  /**
+   * Whether an instance that starts now gets the setting `voters`. With discovery, that many empty instances found a
+   * second cluster if they reach no member. So they start without it when faults may cut them off, as the guide advises.
+   */
+  #mayHaveNumber(): boolean {
+    if (this.discovery === undefined) return this.hasOneName;
+    const emptyCount = this.copies.filter(({ machine }) => machine.membership === undefined).length;
+    if (!this.hasFormed || this.isHealthy || emptyCount < this.voterCount) return true;
+    this.count("starts that may only join");
+    return false;
   }
 
   #unlist(copies: readonly Copy[]): void {

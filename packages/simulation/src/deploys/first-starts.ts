@@ -2,7 +2,7 @@ import type { Copy } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
 
 /** The ways in which a service starts for the first time. Each ends with instances that should become ready. */
-export const FIRST_STARTS: Readonly<Record<string, Step>> = {
+export const COMMON_FIRST_STARTS: Readonly<Record<string, Step>> = {
   "empty directories": (deployment) => startAll(deployment),
 
   async interrupted(deployment) {
@@ -21,6 +21,11 @@ export const FIRST_STARTS: Readonly<Record<string, Step>> = {
     await runAlone(deployment);
     await startAll(deployment, true);
   },
+};
+
+/** The first starts with a list of members. Only a list lets instances refuse clones, or a missing number, at once. */
+export const FIRST_STARTS: Readonly<Record<string, Step>> = {
+  ...COMMON_FIRST_STARTS,
 
   async "cloned directories"(deployment) {
     const original = await runAlone(deployment);
@@ -50,7 +55,11 @@ async function startAll(deployment: Deployment, hasNumber = deployment.hasOneNam
   const count = voterCount + (hasOneName ? random.pick([0, 0, 1, 3]) : 0);
   while (deployment.copies.length < count) deployment.add();
   const pauseMsMax = random.pick([1, 300, 2_000]);
-  for (const copy of random.shuffled(deployment.copies)) {
+  const order = [...random.shuffled(deployment.copies)];
+  // Discovery finds only running instances. One with data must start before the empty ones are enough for a cluster.
+  const position = order.findIndex(({ machine }) => machine.membership !== undefined);
+  if (deployment.discovery !== undefined && position >= voterCount) order.unshift(...order.splice(position, 1));
+  for (const copy of order) {
     await deployment.pass(random.below(pauseMsMax));
     deployment.start(copy, { hasNumber });
   }

@@ -118,7 +118,7 @@ function sparesOf({ copies, voters }: Deployment): Copy[] {
   return copies.filter(({ machine }) => !voters.includes(machine.nodeId));
 }
 
-async function removeSpares(deployment: Deployment): Promise<void> {
+export async function removeSpares(deployment: Deployment): Promise<void> {
   await deployment.remove(sparesOf(deployment), "close");
   await deployment.votersRun();
 }

@@ -4,12 +4,14 @@ import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { compileHashFunctions, World, type WorldOptions } from "../cluster/world.ts";
 import type { SuiteReport } from "../coordination/simulate-coordination.ts";
 import { watchRejections } from "../event-loop/rejections.ts";
+import { VirtualDiscovery } from "../network/virtual-discovery.ts";
 import type { ClusterObserver } from "../observation/cluster-observer.ts";
 import type { TraceLine } from "../observation/trace.ts";
 import { drawWriteLevel } from "../options/draw-write-level.ts";
 import { expectEntries, expectValues } from "./acknowledged.ts";
 import { DEPLOY_STEPS, expectMembers } from "./deploy-steps.ts";
 import { Deployment, RunOver, type Step } from "./deployment.ts";
+import { DISCOVERY_FIRST_STARTS, DISCOVERY_STEPS } from "./discovery-steps.ts";
 import { passDowntime } from "./downtime.ts";
 import { FEATURE_STEPS } from "./feature-steps.ts";
 import { FIRST_STARTS } from "./first-starts.ts";
@@ -22,22 +24,53 @@ const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
 const LAST_STEPS = { ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
 const STEP_COUNT = 4;
 
+/** How the instances of a run find each other, and what may happen to them. */
+interface Profile {
+  readonly hasDiscovery: boolean;
+  readonly firstStarts: Readonly<Record<string, Step>>;
+  readonly steps: Readonly<Record<string, Step>>;
+}
+
+type OnTraceLine = (line: TraceLine) => void;
+
 /** Simulates deploys: instances of a service embed nodes, and come and go under load, without any operator. */
-export async function simulateDeploys(seed: number, onTraceLine?: (line: TraceLine) => void): Promise<SuiteReport> {
+export function simulateDeploys(seed: number, onTraceLine?: OnTraceLine): Promise<SuiteReport> {
+  return simulate({ hasDiscovery: false, firstStarts: FIRST_STARTS, steps: STEPS }, seed, onTraceLine);
+}
+
+/** Simulates deploys in which the instances have no list of members, and find each other by discovery. */
+export function simulateDiscovery(seed: number, onTraceLine?: OnTraceLine): Promise<SuiteReport> {
+  const steps = { ...DISCOVERY_STEPS, ...STEPS };
+  return simulate({ hasDiscovery: true, firstStarts: DISCOVERY_FIRST_STARTS, steps }, seed, onTraceLine);
+}
+
+async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine | undefined): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
   const batches = new BatchCounter();
+  // A node ignores a discovered peer unless its id has only letters and digits.
+  const peerIdPrefix = profile.hasDiscovery ? "peer" : undefined;
   // The checkers of consensus are left out, because they assume that no data directory is cloned or rolled back.
-  const world = new World({ ...cluster, seed, writeLevel: drawWriteLevel(seed), observers: [batches], onTraceLine });
-  const deployment = new Deployment(world);
+  const world = new World({
+    ...cluster,
+    seed,
+    writeLevel: drawWriteLevel(seed),
+    observers: [batches],
+    peerIdPrefix,
+    onTraceLine,
+  });
+  const discovery = profile.hasDiscovery
+    ? new VirtualDiscovery(world.time, world.network.conditions, world.random.child("discovery"))
+    : undefined;
+  const deployment = new Deployment(world, discovery);
   const { counts } = deployment;
-  for (const name of Object.keys(FIRST_STARTS)) counts[`first start: ${name}`] = 0;
-  for (const name of Object.keys({ ...STEPS, ...LAST_STEPS })) counts[`step: ${name}`] = 0;
+  for (const name of Object.keys(profile.firstStarts)) counts[`first start: ${name}`] = 0;
+  for (const name of Object.keys({ ...profile.steps, ...LAST_STEPS })) counts[`step: ${name}`] = 0;
   counts["changes watched"] = 0;
   await watchRejections(
     (error) => world.failWith("uncaught", error, "unhandled rejection: "),
     () =>
-      run(deployment, seed).catch((error: unknown) => {
+      run(deployment, profile, seed).catch((error: unknown) => {
         if (!(error instanceof RunOver)) throw error;
       }),
   );
@@ -55,7 +88,7 @@ class BatchCounter implements ClusterObserver {
   }
 }
 
-async function run(deployment: Deployment, seed: number): Promise<void> {
+async function run(deployment: Deployment, profile: Profile, seed: number): Promise<void> {
   const { world, random } = deployment;
   const take = async (kind: string, [name, step]: readonly [string, Step]): Promise<void> => {
     world.trace.note("operator", kind, name);
@@ -65,10 +98,11 @@ async function run(deployment: Deployment, seed: number): Promise<void> {
     deployment.isHealthy = true;
     await deployment.pass(random.below(2_000));
   };
-  await take("first start", random.pick(Object.entries(FIRST_STARTS)));
+  await take("first start", random.pick(Object.entries(profile.firstStarts)));
+  deployment.hasFormed = true;
   // The first and the last step rotate with the seed, so that a few consecutive seeds cover every step.
   const inTurn = (all: readonly [string, Step][]) => all.slice(seed % all.length).slice(0, 1);
-  const steps = Object.entries(STEPS);
+  const steps = Object.entries(profile.steps);
   const drawn = [...inTurn(steps), ...random.shuffled(steps)].slice(0, STEP_COUNT);
   for (const step of [...drawn, ...inTurn(Object.entries(LAST_STEPS))]) await take("step", step);
   deployment.load.isPaused = true;
