@@ -20,9 +20,15 @@ test.each([
   expect((await simulateDeploys(seed)).violation).toBeUndefined();
 });
 
-test("copies without a list that find each other in two groups form one cluster, and a seed repeats exactly", async () => {
+test("two groups of copies without a list form one cluster, and a seed repeats exactly", async () => {
   const first = await simulateDiscovery(7);
   expect(first.violation).toBeUndefined();
   expect(first.counts["first start: two groups"]).toBe(1);
   expect(await simulateDiscovery(7)).toEqual(first);
+});
+
+test("a copy without a list is refused as a clone, although its original has moved since it joined", async () => {
+  const { violation, counts } = await simulateDiscovery(84);
+  expect(violation).toBeUndefined();
+  expect(counts).toMatchObject({ "step: restart all at other addresses": 1, "step: clone a member": 1 });
 });

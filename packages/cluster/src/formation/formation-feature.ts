@@ -91,7 +91,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
       },
     },
   } satisfies Feature;
-  const cloneCheck = { name: "clone check", start: () => assertNoClone(node, survey) };
+  const cloneCheck = { name: "clone check", start: () => assertNoClone(node, uses, survey) };
   return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
 }
 
@@ -144,13 +144,16 @@ function viewOf(
  * the original, and vote a second time.
  * @throws AspenError `conflict`
  */
-async function assertNoClone(node: FormationNeeds, survey: MemberSurvey): Promise<void> {
+async function assertNoClone(node: FormationNeeds, { registry }: Uses, survey: MemberSurvey): Promise<void> {
   if (!isInitialized(node)) return;
   const { nodes } = node.directory.withLatestAddresses(node.raft.view.membership.membership);
   // The recorded address of a single-node cluster is not probed, because a clone of such a node is simply a cluster of
   // its own. Listed addresses are still probed.
   const former = nodes.length > 1 ? (nodes.find(({ nodeId }) => nodeId === node.nodeId)?.addresses ?? []) : [];
-  const address = await survey.findClone(former.map(withoutPeerId));
+  // The membership has the address at which the node joined. If no list leads to an original that has moved since, only
+  // the registry does.
+  const latest = nodes.length > 1 && node.knownPeers?.search !== undefined ? registry.storedOwnAddresses() : [];
+  const address = await survey.findClone([...new Set([...former, ...latest].map(withoutPeerId))]);
   if (address !== undefined) throw cloneError(address);
 }
 

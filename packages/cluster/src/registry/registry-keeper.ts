@@ -98,13 +98,8 @@ export class RegistryKeeper {
   constructor(deps: RegistryKeeperDeps) {
     this.#deps = deps;
     const { state, directory, logger, onAddressesChanged } = deps;
-    this.#registry = new SystemValue(state, {
-      key: NODE_REGISTRY_KEY,
-      decode: (bytes) => decodeOrIgnore(bytes, logger),
-      encode: encodeNodeRegistry,
-      onChange: () => {
-        if (directory.noteAddresses(this.#registry.value?.nodes ?? [])) onAddressesChanged();
-      },
+    this.#registry = createRegistryValue(state, logger, () => {
+      if (directory.noteAddresses(this.#registry.value?.nodes ?? [])) onAddressesChanged();
     });
   }
 
@@ -133,9 +128,17 @@ export class RegistryKeeper {
     return this.#isRemoved;
   }
 
-  #refreshIfReadable(): void {
+  /** This node's addresses in the registry on its disk. Unlike `list`, reading them makes the node dial no member. */
+  storedOwnAddresses(): readonly string[] {
+    const { state, nodeId, logger } = this.#deps;
+    const registry = createRegistryValue(state, logger, () => {});
+    this.#refreshIfReadable(registry);
+    return registry.value?.nodes.find((node) => node.nodeId === nodeId)?.addresses ?? [];
+  }
+
+  #refreshIfReadable(registry = this.#registry): void {
     try {
-      this.#registry.refresh();
+      registry.refresh();
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       // The state is damaged. The registry as it was last read is good enough until a snapshot has repaired the state.
@@ -320,4 +323,9 @@ function decodeOrIgnore(bytes: Uint8Array, logger: Logger): NodeRegistry | undef
     logger.log("warn", "the node registry has a form that this release does not know", { reason: error.message });
     return undefined;
   }
+}
+
+function createRegistryValue(state: ConsensusGateway, logger: Logger, onChange: () => void): SystemValue<NodeRegistry> {
+  const decode = (bytes: Uint8Array) => decodeOrIgnore(bytes, logger);
+  return new SystemValue(state, { key: NODE_REGISTRY_KEY, decode, encode: encodeNodeRegistry, onChange });
 }

@@ -68,7 +68,7 @@ export class Copy {
     this.#start(config, () => ({ members, resolve: async (member) => this.#resolve(member) }));
   }
 
-  /** Starts the instance without a list. As with `open` of the library, it only joins a cluster unless `voters` is set. */
+  /** Starts the instance without a list. As in production, it only joins a cluster unless `voters` is set. */
   openWithDiscovery(discovery: VirtualDiscovery, config: Partial<NodeConfig>): void {
     this.#start(config, (process) => ({
       sources: [discovery.createSource(process, this.machine.peerId)],

@@ -189,7 +189,7 @@ export class Deployment implements CopyEvents {
 
   /**
    * Whether an instance that starts now gets the setting `voters`. With discovery, that many empty instances found a
-   * second cluster if they reach no member. So they start without it when faults may cut them off, as the guide advises.
+   * second cluster if they reach no member. So they start without it when faults may cut them off.
    */
   #mayHaveNumber(): boolean {
     if (this.discovery === undefined) return this.hasOneName;
