@@ -14,7 +14,7 @@ test.each(Array.from({ length: 12 }, (_, steps) => steps))(
     const sources = { catalog, holds: [], references: () => [], childrenOf: async () => ["child"], removeFiles() {} };
     const collection = new GarbageCollection(sources);
     const running = collection.run({ isDryRun: false, mayRemove: () => true });
-    for (let step = 0; step < steps; step += 1) await undefined;
+    for (let step = 0; step < steps; step += 1) await Promise.resolve();
     collection.mark({ hash: "sequence", format: "sequence" });
     events.push("protected");
     await running;
