@@ -40,7 +40,7 @@ import type { AspenNode } from "../node/aspen-node.ts";
 import { createAspenNode } from "../node/add-consensus.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
 import type { ObservationParts } from "../observation/node-observer.ts";
-import type { CopySearch, DiscoveryWithSettings } from "../peers/known-peers.ts";
+import type { InstanceSearch, DiscoveryWithSettings } from "../peers/known-peers.ts";
 import type { TraceStep } from "../replication/trace-step.ts";
 import { openDiscovery, ownSettingsOf, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
@@ -110,7 +110,7 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   /** A source of sockets that another HTTP server has accepted, which the transport serves as WebSockets. @internal */
   readonly upgrades?: Libp2pTransportOptions["upgrades"];
   /** How an instance without a list of members searches for the other instances. @internal */
-  readonly search?: CopySearch | undefined;
+  readonly search?: InstanceSearch | undefined;
 }
 
 /** What a node tells a log store of your own when it opens it. */

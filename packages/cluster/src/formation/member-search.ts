@@ -17,11 +17,11 @@ import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
 import { sleep } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
-import type { CopySearch } from "../peers/known-peers.ts";
+import type { InstanceSearch } from "../peers/known-peers.ts";
 import { rootMessageOf, type AddressReport } from "./member-survey.ts";
 import { timing } from "./timing.ts";
 
-export interface SearchView extends CopySearch {
+export interface SearchView extends InstanceSearch {
   /**
    * Whether the search counts as complete: no new instance was found for a while, and each discovered peer has answered
    * or timed out (MF10).
@@ -32,7 +32,7 @@ export interface SearchView extends CopySearch {
 }
 
 export interface MemberSearchDeps extends Needs<"transport" | "directory" | "peers" | "clock"> {
-  readonly settings: CopySearch;
+  readonly settings: InstanceSearch;
   readonly hints: () => readonly PeerAddress[];
   /** Whether this instance is not ready yet, so that peers are asked more often. */
   readonly isUrgent: () => boolean;

@@ -43,7 +43,7 @@ export interface NodeDiscovery {
 }
 
 /** Makes `formCluster` take the nodes that discovery finds in place of a list of members. */
-export interface CopySearch {
+export interface InstanceSearch {
   /** How many new instances the first start waits for. `undefined` means that this instance only joins a cluster. */
   readonly foundingNodeCount: number | undefined;
 }
@@ -56,7 +56,7 @@ export interface DiscoveryWithSettings extends NodeDiscovery {
    */
   readonly ownSettings?: OwnSettings | undefined;
   /** Set if `formCluster` uses discovery in place of a list of members. @internal */
-  readonly search?: CopySearch | undefined;
+  readonly search?: InstanceSearch | undefined;
 }
 
 export interface KnownPeersDeps extends DiscoveryWithSettings {
@@ -121,7 +121,7 @@ export class KnownPeers {
     return ownSettings && { ...ownSettings, ...trouble, addresses: this.#ownAddresses };
   }
 
-  get search(): CopySearch | undefined {
+  get search(): InstanceSearch | undefined {
     return this.#deps.search;
   }
 
