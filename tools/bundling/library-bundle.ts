@@ -65,8 +65,17 @@ function withClassNames(code: string): string {
 }
 
 /** @param path where to write the chunk, without the extension */
+/**
+ * Restores the comments that keep the bundlers of frameworks from following two kinds of import, and which the minifier has removed.
+ * They fail at the native code of QUIC, and cannot follow a computed name such as that of iroh.
+ */
+function withBundlerHints(code: string): string {
+  const imports = /\bimport\((?=\s*"@chainsafe\/libp2p-quic")|(?<=\bawait\s+)import\((?=\s*\w+\s*\))/g;
+  return code.replaceAll(imports, "import(/* webpackIgnore: true */ /* @vite-ignore */ ");
+}
+
 async function writeBothFormats(path: string, text: string, names: ReadonlyMap<string, string>): Promise<void> {
-  writeFileSync(`${path}.js`, withChunkNames(text, names, "js"));
+  writeFileSync(`${path}.js`, withBundlerHints(withChunkNames(text, names, "js")));
   const { code } = await transform(withChunkNames(text, names, "cjs"), {
     ...COMPACT,
     format: "cjs",

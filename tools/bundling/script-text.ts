@@ -37,8 +37,10 @@ export const withScriptTexts: Plugin = {
   setup(context) {
     context.onLoad({ filter: SCRIPT_MODULE }, async ({ path }) => {
       const { code, metafiles } = await textOf(sourceOf(path));
-      // Next.js and Nitro copy only the packages that some module imports, and cannot read the text. This function is never called.
-      const imports = tracedBy(metafiles).map((name) => `import(/* webpackIgnore: true */ "${name}")`);
+      // Next.js and Nitro copy only the packages that some module imports, and cannot read the text. So the module gets a
+      // function that imports them, and is never called. Next.js knows that SQLite is native, but would try to bundle QUIC.
+      const hintOf = (name: string): string => (name === "better-sqlite3" ? "" : "/* webpackIgnore: true */ ");
+      const imports = tracedBy(metafiles).map((name) => `import(${hintOf(name)}"${name}")`);
       return { contents: scriptModule(JSON.stringify(code), `forFileTracers: () => [${imports.join(", ")}]`) };
     });
   },

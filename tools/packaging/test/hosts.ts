@@ -57,7 +57,8 @@ export const VISIT = `
     await queue.untilEmpty();
     await worker.close();
     const { rows } = await aspen.sql.query({ sql: "select substr(key, 10) from kv where key like 'editions/%' order by key" });
-    await aspen.backup(process.env.HOME + "/" + Math.random() + ".backup");
+    // A store in memory, which has a clock, writes no files.
+    if (!("clock" in aspen)) await aspen.backup(process.env.HOME + "/" + Math.random() + ".backup");
     return rows.join();
   }`;
 
