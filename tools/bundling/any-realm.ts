@@ -27,6 +27,9 @@ export const anyRealm = {
 // chunks therefore use the real functions.
 const mainRealm = process.getBuiltinModule("node:vm").runInThisContext("globalThis") as typeof globalThis;
 export const queueMicrotask = mainRealm.queueMicrotask.bind(mainRealm);
-export const { setImmediate, clearImmediate } = process.getBuiltinModule("node:timers");
+// Turbopack would take these exports for `undefined` if a destructuring assignment set them.
+const timers = process.getBuiltinModule("node:timers");
+export const setImmediate = timers.setImmediate;
+export const clearImmediate = timers.clearImmediate;
 const nextTick = mainRealm.process.nextTick.bind(mainRealm.process);
 export { nextTick as "process.nextTick" };
