@@ -56,7 +56,7 @@ export const stateMachineLimits = {
   /** One row of the state file holds the changes of at most this many revisions, and of about this many bytes. */
   chunkRevisionsMax: 1_024,
   chunkBytesMax: 262_144,
-  /** Short values share buffers of this size, so this is the most memory that one stored value can keep alive. */
+  /** Short values share buffers of this size, so one short value keeps at most this much memory alive. */
   valueSlabBytes: 4_096,
   membershipRowBytesMax: 4 * 1_048_576,
   membershipNodesMax: 1_024,

@@ -93,8 +93,8 @@ export class MemberContent {
       ({ nodeId, peerId }) => !isMember(next, nodeId) && [localPeerId, ...connectedPeers].includes(peerId),
     );
     if ((added.length === 0 && !isRemoving) || !this.isShared) return;
-    // The existing voters may have to store more values after the change. Unless a member is removed, they fetch those
-    // later, and do not delay the change.
+    // The existing voters may have to store more values after the change. Unless a running member is removed, they
+    // fetch those later, and do not delay the change.
     const nodes = next.nodes.filter(({ nodeId }) => isRemoving || added.includes(nodeId));
     for (const { nodeId, cause, isAway } of await this.#askVoters({ ...next, nodes }, deadlineMs)) {
       // An existing voter that is unreachable is skipped, so that its absence does not keep the cluster from replacing

@@ -9,7 +9,7 @@ import { numberAt, numberBytes, Table } from "../rows/table.ts";
 
 export class PeerPositions {
   readonly #rows: Table;
-  /** The position of each peer. The peer that was updated longest ago comes first. */
+  /** For each peer, the local position up to which that peer had all entries. The least recently updated comes first. */
   #positions = new Map<string, number>();
   readonly #unsaved = new Set<string>();
 

@@ -270,8 +270,8 @@ export class WatchSender {
       this.#leaderWatchdog.check();
       // Look for new revisions on each tick too, because Raft does not report that it has installed a snapshot.
       hub.noteApplied();
-      // A node with many streams skips every second progress notice. That is safe because clients wait four periods
-      // before they leave a silent node.
+      // A node with many streams skips every second progress notice. That is safe because clients wait at least four
+      // periods before they leave a silent node.
       this.#wasProgressSkipped = isOneOfMany() && !this.#wasProgressSkipped;
       if (this.#wasProgressSkipped) return;
       if (this.#behind.size === 0 && this.#queuedBytes === 0) this.#send({ kind: "progress", revision: hub.offered });
