@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
 import { installedName } from "../workspace/installed-names.ts";
-import { entryPoints, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
+import { entryPoints, readManifest, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../workspace/workspace.ts";
 
 export interface Installation {
   /** The project's directory. Programs in and below it can import `aspen`, and each package by its own name. */
@@ -52,16 +52,20 @@ const ADDITIONS = {
   "@aspenjs/canary": ".",
   "@aspenjs/fuzz": ".",
 };
-/** Packages that programs may import because npm installs them next to `aspen`, which depends on them. */
-const LIBP2P_PACKAGES = ["libp2p", "@libp2p/identify", "@libp2p/noise", "@libp2p/tcp", "@libp2p/yamux"];
 
 /**
  * Prepares a project for the manual's programs, which then run on the oldest supported Node.js.
  * @param directory a project in which `aspen` was installed from git
  */
 export function useInstallation(directory: string): Installation {
-  for (const { manifest } of readWorkspace()) {
-    link(directory, manifest.name ?? "", join(directory, "node_modules/aspen/dist/node_modules", manifest.name ?? ""));
+  const dist = join(directory, "node_modules/aspen/dist");
+  const bundled = new Set(Object.keys(readManifest(ROOT_DIRECTORY).devDependencies ?? {}));
+  for (const { directory: source, manifest } of readWorkspace()) {
+    link(directory, manifest.name ?? "", join(dist, "node_modules", manifest.name ?? ""));
+    // `aspen` has libp2p only inside its bundles, whereas a single package brings it along as a dependency.
+    for (const name of Object.keys(manifest.dependencies ?? {})) {
+      if (bundled.delete(name)) link(dist, name, join(source, "node_modules", name));
+    }
   }
   linkAdditions(directory);
   const node = join(oldestNodeDirectory() ?? dirname(process.execPath), "node");
@@ -86,9 +90,6 @@ export function linkSources(directory: string): Installation {
   }
   writeFileSync(join(aspen, "package.json"), JSON.stringify({ name: "aspen", type: "module", exports }));
   linkAdditions(directory);
-  for (const name of LIBP2P_PACKAGES) {
-    link(directory, name, join(ROOT_DIRECTORY, "packages/docs-crdt/node_modules", name));
-  }
   const main = join(ROOT_DIRECTORY, "apps/cli/src/main.ts");
   return {
     directory,
