@@ -69,8 +69,13 @@ function declarationFile(source: string): string {
 /** Writes the declaration files with the native TypeScript compiler, which is much faster than the one with an API. */
 async function emitDeclarations(root: string, entries: readonly Omit<Entry, "names">[], outDir: string): Promise<void> {
   const compilerOptions = {
-    ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
-    ...{ rootDir: root, outDir, typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")] },
+    noEmit: false,
+    noCheck: true,
+    declaration: true,
+    emitDeclarationOnly: true,
+    rootDir: root,
+    outDir,
+    typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")],
     // Packages are mapped to their sources, because the compiler emits nothing for files found through `node_modules`.
     paths: Object.fromEntries(entries.map(({ specifier, source }) => [specifier, [join(root, source)]])),
   };

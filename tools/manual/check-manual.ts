@@ -84,9 +84,17 @@ async function writePrograms(pages: readonly string[], directory: string, { node
  */
 async function checkTypes(directory: string, programCount: number, installation: Installation): Promise<void> {
   const compilerOptions = {
-    ...{ strict: true, module: "nodenext", noEmit: true, allowJs: true, checkJs: true, skipLibCheck: true },
-    ...{ types: ["node"], typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")] },
-    ...{ customConditions: [SOURCE_CONDITION], allowImportingTsExtensions: true, moduleDetection: "force" },
+    strict: true,
+    module: "nodenext",
+    noEmit: true,
+    allowJs: true,
+    checkJs: true,
+    skipLibCheck: true,
+    types: ["node"],
+    typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")],
+    customConditions: [SOURCE_CONDITION],
+    allowImportingTsExtensions: true,
+    moduleDetection: "force",
     ...installation.compilerOptions,
   };
   writeFileSync(join(directory, "tsconfig.json"), JSON.stringify({ compilerOptions }));

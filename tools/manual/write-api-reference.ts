@@ -44,13 +44,19 @@ async function createApplication(): Promise<Application> {
     JSON.stringify({ extends: join(ROOT_DIRECTORY, "tsconfig.base.json"), compilerOptions, files }),
   );
   const options = {
-    ...{ name: "Aspen", entryPoints: files, tsconfig, readme: "none", disableSources: true, excludeInternal: true },
+    name: "Aspen",
+    entryPoints: files,
+    tsconfig,
+    readme: "none",
+    disableSources: true,
+    excludeInternal: true,
     navigationLinks: FOLDER_IN_SITE === undefined ? {} : { Manual: "/" },
     // The sources are not type-checked again, because `pnpm verify` does that with a faster compiler.
     skipErrorChecking: true,
     // Types that a public signature names without exporting them get a page too.
     plugin: ["typedoc-plugin-missing-exports"],
-    ...{ excludeExternals: true, externalPattern: ["**/node_modules/**"] },
+    excludeExternals: true,
+    externalPattern: ["**/node_modules/**"],
   };
   return Application.bootstrapWithPlugins(options, [new TSConfigReader()]);
 }

@@ -28,7 +28,10 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
   let client: AspenClient | undefined;
   try {
     node = await openDefaultNode({
-      ...{ dataDirectory, secret: sample.secret, listen: ["/ip4/127.0.0.1/tcp/0"], config: CONFIG },
+      dataDirectory,
+      secret: sample.secret,
+      listen: ["/ip4/127.0.0.1/tcp/0"],
+      config: CONFIG,
       onFailed: () => failed.abort(),
     });
     await within(STEP_MS_MAX, "the node starts", node.start());
