@@ -11,7 +11,6 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "a command of another user was interrupted; delete the files",
     "a wrong clock has moved the schedule",
     "aspen cluster remove$",
-    "aspen-node recover$",
     "bind the key to this lease",
     "cannot read the peer book",
     "cannot replace …, because it is not a regular file",

@@ -9,7 +9,9 @@ import { connect, coordinate, open, openMemory, replicate, syncDocument } from "
 type Methods = Record<string, (...given: unknown[]) => unknown>;
 
 /** They take no arguments, or are not public. */
-const UNCHECKED = new Set("constructor close text bytes coder keyValueStore connect disconnect reconnect".split(" "));
+const UNCHECKED = new Set(
+  "constructor close text bytes coder keyValueStore lifetimeSetterFor connect disconnect reconnect".split(" "),
+);
 
 function methodsOf(target: object): string[] {
   const inherited = Object.getPrototypeOf(target) as object;

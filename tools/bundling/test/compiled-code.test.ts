@@ -32,7 +32,7 @@ const compile = (source: string) => compileScript(Buffer.from(source), "script.j
 /** Writes a valid file for a source that says "text", with code that says "code". So the result shows which of them has run. */
 function keptCode(): { source: string; file: string } {
   const source = sourceOf("text");
-  const identity = crc32(source, crc32(`${process.version} ${process.arch}`));
+  const identity = crc32(source, crc32(`${process.version} ${process.arch} script.js`));
   const code = new Script(sourceOf("code")).createCachedData();
   const checksum = Buffer.alloc(4);
   checksum.writeUInt32LE(crc32(code, identity));
