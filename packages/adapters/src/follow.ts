@@ -1,4 +1,4 @@
-import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
+import { BACKGROUND_CLOCK, PLATFORM_CLOCK } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 
@@ -15,9 +15,13 @@ export async function follow<Item>(
   onError: (error: unknown) => void,
   signal: AbortSignal,
 ): Promise<void> {
+  // A program may wait for the first opening before it listens. Until then, the pauses must keep its process alive.
+  let clock: Parameters<typeof sleep>[0] = PLATFORM_CLOCK;
   for (;;) {
     try {
-      for await (const item of await open()) {
+      const items = await open();
+      clock = BACKGROUND_CLOCK;
+      for await (const item of items) {
         try {
           onItem(item);
         } catch (error) {
@@ -29,7 +33,8 @@ export async function follow<Item>(
       if (signal.aborted || AspenError.isCode(error, "shutting_down")) return;
       onError(error);
       if (!AspenError.isCode(error, "lagged")) {
-        await sleep(BACKGROUND_CLOCK, RETRY_MS, signal);
+        await sleep(clock, RETRY_MS, signal);
+        if (signal.aborted) return;
       }
     }
   }

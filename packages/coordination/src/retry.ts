@@ -2,6 +2,9 @@ import { isOutage, pauseMs } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 
+const FAILED_START_PAUSE_MS_MIN = 500;
+const FAILED_START_PAUSE_MS_MAX = 30_000;
+
 export interface Timing {
   readonly retryClock: Clock;
   readonly random: Random;
@@ -54,4 +57,25 @@ export function retryLoading<Code>(
       throw error;
     }),
   );
+}
+
+/**
+ * Runs long-lived work again while a lazy client fails to start, and reports each failure. The cause may pass, as when the
+ * previous process still has the directory, and no caller is there to try again.
+ */
+export async function retryFailedStarts(
+  timing: Timing,
+  signal: AbortSignal,
+  report: (error: unknown) => void,
+  work: () => Promise<void>,
+): Promise<void> {
+  for (let delayMs = FAILED_START_PAUSE_MS_MIN; !signal.aborted; delayMs *= 2) {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof AspenError) || error.details["isFailedStart"] !== true) throw error;
+      report(error);
+    }
+    await sleep(timing.retryClock, Math.min(delayMs, FAILED_START_PAUSE_MS_MAX), signal);
+  }
 }

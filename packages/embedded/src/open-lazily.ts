@@ -42,7 +42,8 @@ export function openLazily(
     // This function runs at once, in the context of `openLazily`. Only its error is deferred to the first call.
     const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;
-    const startNode = starterOf(checked);
+    // The program may change its working directory before the first call.
+    const startNode = starterOf({ ...checked, directory: resolve(checked.directory) });
     logger = checked.logger;
     return {
       ...(logger && { logger: logger.child({ part: "client" }) }),
@@ -69,12 +70,9 @@ export function openLazily(
 }
 
 function starterOf(options: CheckedOptions): (context: StartContext) => Promise<BackgroundNode> {
-  let directory: string | undefined;
   return async (context) => {
-    // The path is resolved only once, because the program may change its working directory between two starts.
-    directory ??= resolve(options.directory);
     context.onWaiting("the node is starting");
     const { attachLazyClient } = await loadNodeCode();
-    return attachLazyClient({ ...options, directory }, context);
+    return attachLazyClient(options, context);
   };
 }

@@ -206,3 +206,26 @@ test("a WebSocket for handleUpgrade starts the node", async () => {
   await page.put("a", "1");
   expect(await aspen.get("a")).toBe("1");
 });
+
+test("a worker outlasts a failed start, as when the previous process still has the directory", async () => {
+  const directory = await scratchDirectory();
+  const previous = await openForTest({ directory });
+  await previous.queue("mails").add("hello");
+  const [failure, job] = [Promise.withResolvers<unknown>(), Promise.withResolvers<unknown>()];
+  lazily({ directory })
+    .queue("mails")
+    .work((mail) => job.resolve(mail), { onError: failure.resolve });
+  expect(await failure.promise).toMatchObject({ code: "conflict", details: { reason: "alreadyOpen" } });
+  await previous.close();
+  expect(await job.promise).toBe("hello");
+});
+
+test("a relative directory is the one at the time of openLazily", async () => {
+  const [first, second, original] = [await scratchDirectory(), await scratchDirectory(), process.cwd()];
+  onTestFinished(() => process.chdir(original));
+  process.chdir(first);
+  const aspen = lazily({ directory: "data" });
+  process.chdir(second);
+  await aspen.put("a", "1");
+  expect([first, second].map((folder) => existsSync(join(folder, "data")))).toEqual([true, false]);
+});

@@ -188,9 +188,10 @@ export class Lifecycle {
     this.#resume();
   }
 
-  #onStartFailed(error: AspenError): void {
+  #onStartFailed({ code, message, retryable, details, cause }: AspenError): void {
     this.#becomeStopped();
-    this.#fail(error);
+    // The mark tells a worker to try again, although the same code from a running cluster would end it.
+    this.#fail(new AspenError(code, message, { retryable, cause, details: { ...details, isFailedStart: true } }));
   }
 
   #fail(error: AspenError): void {

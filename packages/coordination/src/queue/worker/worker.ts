@@ -5,7 +5,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions, wholeMs } from "../../arguments.ts";
 import { bucketsOf } from "../../numbers/rate-limit.ts";
-import { retryLoading } from "../../retry.ts";
+import { retryFailedStarts, retryLoading } from "../../retry.ts";
 import { AnySignal, settledWithin } from "../../signals.ts";
 import { asError, warnOf } from "../problems.ts";
 import type { QueueParts } from "../queue-parts.ts";
@@ -160,12 +160,14 @@ class QueueWorker<Job> implements Worker {
         report,
         loadOnDemand,
       );
-      useScheduler(queue, this, report);
-      try {
-        await new WorkerLoop(this.#parts, signals).run();
-      } finally {
-        await releaseScheduler(queue, this);
-      }
+      await retryFailedStarts(queue.context, stopping, report, async () => {
+        useScheduler(queue, this, report);
+        try {
+          await new WorkerLoop(this.#parts, signals).run();
+        } finally {
+          await releaseScheduler(queue, this);
+        }
+      });
     } catch (error) {
       if (!this.#closing.signal.aborted && !queue.context.closing.aborted && error !== stopping.reason) {
         this.#failure = { error };
