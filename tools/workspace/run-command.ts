@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { ROOT_DIRECTORY } from "./workspace.ts";
 
@@ -67,6 +67,8 @@ function windowsProgram(command: string): readonly [string, ...string[]] {
   const { devDependencies, checkout } = readToolManifest(ROOT_DIRECTORY);
   for (const name of Object.keys({ ...devDependencies, ...checkout?.devDependencies })) {
     const directory = join(ROOT_DIRECTORY, "node_modules", name);
+    // A checkout installs one of the two lists, and an installation from git the other.
+    if (!existsSync(directory)) continue;
     const { bin } = readToolManifest(directory);
     const script = (typeof bin === "string" ? { [basename(name)]: bin } : bin)?.[command];
     if (script !== undefined) return [process.execPath, join(directory, script)];
