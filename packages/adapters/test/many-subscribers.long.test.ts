@@ -11,7 +11,9 @@ const numbers = (count) => [...Array(count).keys()];
 /** Two clients of one node, of which the second uses a socket, as in another process. */
 async function twoClients() {
   const directory = await mkdtemp(join(tmpdir(), "aspen-subscribers-"));
-  const clients = [await open({ directory, shared: true }), await open({ directory, shared: true })];
+  // Both servers and their sockets share this thread, so on a busy machine a burst can hold up a call for many seconds.
+  const options = { directory, shared: true, callDeadlineMs: PATIENT.timeout };
+  const clients = [await open(options), await open(options)];
   onTestFinished(async () => {
     for (const client of clients.toReversed()) await client.close();
     await rm(directory, { recursive: true });
