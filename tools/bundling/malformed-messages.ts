@@ -1,6 +1,6 @@
 /**
  * Replaces, in a page only, the details of the errors about malformed messages between a client and a node. Only a defect
- * can cause these errors, and their details help nobody but a developer of Aspen, who gets them on Node.js. The errors keep
+ * can cause these errors, and their details help only a developer of Aspen, who gets them on Node.js. The errors keep
  * their class and code. Tickets of blobs, backups and the codec itself keep their details, because users read those.
  */
 const WIRE_MODULE = /^packages\/(protocol\/src\/(?!backup\/)|transport\/src\/)/;

@@ -1,7 +1,7 @@
 /**
- * Becomes the body of the function that `script-text.ts` makes of a script. It unpacks and runs the parts of the script when they are
- * required, and finds the packages that are not among them. In the thread of a node, each part starts from the compiled code
- * that an earlier start has kept.
+ * Becomes the body of the function that `script-text.ts` makes of a script. It unpacks and runs the parts of the script
+ * when they are required, and finds the packages that are not among them. In the thread of a node, each part starts
+ * from the compiled code that an earlier start has kept.
  */
 import { statSync } from "node:fs";
 import { createRequire, Module } from "node:module";
@@ -60,7 +60,10 @@ function requireInstalled(name: string): unknown {
   }
 }
 
-/** `import()` fails in code that `node:vm` has compiled, and in evaluated code it looks from the working directory. A module does neither. */
+/**
+ * `import()` fails in code that `node:vm` has compiled, and in evaluated code it looks from the working directory. A
+ * module does neither.
+ */
 function importInstalled(name: string): Promise<unknown> {
   const importer = new Module(hostFile) as Module & { _compile(code: string, file: string): void };
   importer._compile("module.exports = (name) => import(name);", join(dirname(hostFile), "aspen-import.cjs"));

@@ -1,10 +1,11 @@
 /**
- * Replaces each module `NAME.script.ts` with one that has the script `NAME.ts` as text. `packages/runtime/src/fs/scripts.ts` says why.
+ * Replaces each module `NAME.script.ts` with one that has the script `NAME.ts` as text.
+ * `packages/runtime/src/fs/scripts.ts` says why.
  *
- * The text is a function: `script-loader.ts`, with the parts of the script. One part has all that the script always needs. The
- * others, such as libp2p, are unpacked when it asks for them. The parts are CommonJS, because only such code can start from what V8 has
- * compiled in an earlier run. They are compressed, which makes them a quarter as large in every bundle and in memory, and
- * keeps the plugins of a user's bundler from replacing words in them.
+ * The text is a function: `script-loader.ts`, with the parts of the script. One part has all that the script always
+ * needs. The others, such as libp2p, are unpacked when it asks for them. The parts are CommonJS, because only such code
+ * can start from what V8 has compiled in an earlier run. They are compressed, which makes them a quarter as large in
+ * every bundle and in memory, and keeps the plugins of a user's bundler from replacing words in them.
  */
 import { basename, join, relative, sep } from "node:path";
 import { deflateRawSync } from "node:zlib";
@@ -17,7 +18,7 @@ import { reachedOutputs } from "./reached-outputs.ts";
 
 interface ScriptText {
   readonly code: string;
-  /** Of the script, and of those that it starts. */
+  /** The metafiles of esbuild for this script and for the scripts that it starts. */
   readonly metafiles: readonly Metafile[];
 }
 
@@ -27,7 +28,10 @@ const FOLDER = "parts";
 const NODE_THREAD = "packages/embedded/src/system/node-thread.ts";
 /** An import of a package, or of a computed name. */
 const INSTALLED_IMPORT = /(?<![.\w$#])import\(\s*(?:\/\*.*?\*\/\s*)*("[^".][^"]*"|\w+)\s*\)(?!\s*\{)/g;
-/** Stands for the text of a script, whose path it has in hexadecimal. It is a name, because the limit on lines would break a string. */
+/**
+ * Stands for the text of a script, whose path it has in hexadecimal. It is a name, because the limit on lines would
+ * break a string.
+ */
 const PLACEHOLDER = /\bSCRIPT_TEXT_([\da-f]+)\(\s*\)/g;
 
 const texts = new Map<string, Promise<ScriptText>>();
@@ -110,8 +114,8 @@ async function buildText(source: string): Promise<ScriptText> {
 }
 
 /**
- * A script may import the module of another script, or its own, through an index without using it. So the texts are filled in
- * afterwards, for the placeholders that the bundler has not dropped.
+ * A script may import the module of another script, or its own, through an index without using it. So the texts are
+ * filled in afterwards, for the placeholders that the bundler has not dropped.
  */
 const withPlaceholders: Plugin = {
   name: "script-placeholders",
@@ -146,8 +150,8 @@ async function toPart(text: string): Promise<string> {
 }
 
 /**
- * Modules share a part if the same entry points reach them, which would cut the node into 15 parts that call each other through
- * getters. So each module that is loaded on demand is made to reach all of the script.
+ * Modules share a part if the same entry points reach them, which would cut the node into 15 parts that call each other
+ * through getters. So each module that is loaded on demand is made to reach all of the script.
  */
 function inOnePart(source: string): Plugin {
   return {

@@ -183,10 +183,10 @@ test("callbacks run in the context of their call, and listeners in none", async 
   await using aspen = await openMemory();
   const request = new AsyncLocalStorage();
   const [one, two] = await request.run("start", () => twoServers(aspen));
-  two.io.on("who", (answer) => answer(request.getStore() ?? "nobody"));
+  two.io.on("who", (answer) => answer(request.getStore() ?? "no context"));
   const calledBack = (user, call) =>
     request.run(user, () => new Promise((resolve) => call((_, answers) => resolve([request.getStore(), answers]))));
-  expect(await calledBack("ada", (done) => one.io.serverSideEmit("who", done))).toEqual(["ada", ["nobody"]]);
+  expect(await calledBack("ada", (done) => one.io.serverSideEmit("who", done))).toEqual(["ada", ["no context"]]);
   expect(await calledBack("bob", (done) => one.io.timeout(60_000).emit("ask", done))).toEqual(["bob", ["yes", "yes"]]);
 });
 

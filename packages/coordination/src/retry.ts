@@ -60,8 +60,8 @@ export function retryLoading<Code>(
 }
 
 /**
- * Runs long-lived work again while a lazy client fails to start, and reports each failure. The cause may pass, as when the
- * previous process still has the directory, and no caller is there to try again.
+ * Runs long-lived work again while a lazy client fails to start, and reports each failure. The cause may pass, as when
+ * the previous process still has the directory, and no caller is there to try again.
  */
 export async function retryFailedStarts(
   timing: Timing,

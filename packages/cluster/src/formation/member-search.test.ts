@@ -109,7 +109,7 @@ test("a hint that has outlasted its node is named, and holds up a first start on
   await expectVoters(1, 2, 3);
 });
 
-test("a copy that hears of nobody is found by those that dial it", async () => {
+test("an instance that discovers no other is found by those that dial it", async () => {
   delayMsOf = (hearer) => (hearer === 1 ? Infinity : 50);
   await seekAll([1, 2, 3]);
 });

@@ -15,7 +15,9 @@ export function assertSqliteCanRun(): void {
   }
 }
 
-/** Whether the program may read and write everything below the directory. It may, unless it runs with `--permission`. */
+/**
+ * Whether the program may read and write everything below the directory. It may, unless it runs with `--permission`.
+ */
 export function mayUseDirectory(directory: string): boolean {
   return missingDirectoryFlags(directory).length === 0;
 }

@@ -1,10 +1,10 @@
 /**
  * Starts the scripts of threads and processes.
  *
- * A bundler does not see a script that is started by its path, and the program may be moved after it was built. So no built package
- * starts a file. Each script `NAME.ts` has a module `NAME.script.ts` that its starter imports, and the build replaces that module with
- * one that holds the whole script as text (`tools/bundling/script-text.ts`). Any bundler takes it in like other code. Only a checkout,
- * which runs from its sources, starts files.
+ * A bundler does not see a script that is started by its path, and the program may be moved after it was built. So no
+ * built package starts a file. Each script `NAME.ts` has a module `NAME.script.ts` that its starter imports, and the
+ * build replaces that module with one that holds the whole script as text (`tools/bundling/script-text.ts`). Any
+ * bundler takes it in like other code. Only a checkout, which runs from its sources, starts files.
  */
 import { existsSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";

@@ -166,8 +166,8 @@ export class MemberDifferences {
       if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
       return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
     }
-    // The order is random because several members compare with a returning member at once. Each then finds part of the
-    // work done by the others.
+    // The order is random because several members compare with a returning member at once. Each of them then finds
+    // that the others have already synchronized some of the documents.
     return [...new Set([...ours.keys(), ...theirs.keys()])]
       .filter((next) => next.length > prefix.length && ours.get(next) !== theirs.get(next))
       .map((next) => ({ next, order: random.below(2 ** 30) }))
