@@ -37,27 +37,27 @@ export const limits = {
   /** How many values of a document one call lists. */
   documentPageValues: 1_000,
   /** How long a command waits for the file of a document while another command has it open. */
-  copyPatienceMs: 10_000,
+  replicaPatienceMs: 10_000,
   /**
    * While a document's file is kept synchronized: the deadline for connecting to a peer, and the pause between two
    * rounds.
    */
-  copyDialMs: 3_000,
-  copyPauseMs: 500,
+  replicaDialMs: 3_000,
+  replicaPauseMs: 500,
   /** The pause between two attempts to open the file of a document. */
-  copyRetryMs: 50,
+  replicaRetryMs: 50,
   /**
-   * A synchronization closes the document's file after `copyLingerMs` without work. Even when it is busy, it closes the
-   * file briefly after `copyTurnMs`, so that other commands can open it.
+   * A synchronization closes the document's file after `replicaLingerMs` without work. Even when it is busy, it closes
+   * the file briefly after `replicaTurnMs`, so that other commands can open it.
    */
-  copyLingerMs: 20,
-  copyTurnMs: 1_000,
+  replicaLingerMs: 20,
+  replicaTurnMs: 1_000,
   /** How long to wait for a peer whose replica differs to start an exchange of its own. */
-  copyAskedBackMs: 1_500,
+  replicaAskedBackMs: 1_500,
   /** How many commands may synchronize one document's file at the same time. */
-  copySynchronizationsMax: 8,
+  replicaSynchronizationsMax: 8,
   /** How many keys a message about missing content names. */
-  copyKeysNamed: 5,
+  replicaKeysNamed: 5,
   /** The most keys that `lease ttl --keys` lists. */
   leaseKeysMax: apiLimits.scanLimitMax,
   holdTtlMsDefault: 10_000,

@@ -15,11 +15,11 @@ beforeEach(async () => {
   await client.blobs.list();
   await client.store.write({ kind: "set", key: "film", value: VALUE });
   ({ hash = "" } = (await client.store.get({ key: "film" })).entry?.blob ?? {});
-  await expectWholeCopies();
+  await expectWholeReplicas();
 });
 afterEach(() => cluster.close());
 
-async function expectWholeCopies(): Promise<void> {
+async function expectWholeReplicas(): Promise<void> {
   await cluster.eventually(async () => {
     for (const nodeId of cluster.nodes.keys()) {
       const value = await cluster.blobStoreOf(nodeId).read(hash);
@@ -30,12 +30,12 @@ async function expectWholeCopies(): Promise<void> {
 
 const messages = (): readonly string[] => cluster.lines.map(({ message }) => message);
 
-test("KU3: a read of a damaged copy gets the whole value, and the copy is repaired", async () => {
+test("KU3: a read of a damaged replica gets the whole value, and the replica is repaired", async () => {
   await damageContent(cluster.blobStoreOf(3), hash, 40);
   const reader = await cluster.connectTo(3);
   const { entry } = await reader.store.get({ key: "film" });
   expect(Buffer.compare(entry?.value ?? new Uint8Array(), VALUE)).toBe(0);
-  await expectWholeCopies();
+  await expectWholeReplicas();
   expect(messages()).toContain("a large value was damaged on the disk, and is fetched again");
   await cluster.eventually(() => expect(messages()).toContain("a damaged large value is whole again"));
 });
@@ -45,7 +45,7 @@ test("KJ1: a node finds damage that no client has met", async () => {
   await damageContent(cluster.blobStoreOf(3), hash, 40);
   await cluster.startNode(3, { config: CONFIG, keepsDisks: true });
   await cluster.eventually(() => expect(messages()).toContain("a damaged large value is whole again"));
-  await expectWholeCopies();
+  await expectWholeReplicas();
 });
 
 test("KJ3: a client has all members compare their blobs, and learns what was damaged and repaired", async () => {
@@ -70,7 +70,7 @@ test("KJ3: a client has all members compare their blobs, and learns what was dam
   await damageContent(cluster.blobStoreOf(3), hash, 40);
   await client.blobs.startVerification();
   await expectResult(1);
-  await expectWholeCopies();
+  await expectWholeReplicas();
   const pinned = await cluster.connectTo(3);
   await cluster.eventually(async () => {
     expect(await pinned.checkState()).toMatchObject({ damagedBlobs: 1, repairedBlobs: 1 });
@@ -82,5 +82,5 @@ test("KJ1: a member that sends wrong content learns of it", async () => {
   await damageContent(cluster.blobStoreOf(1), hash, 61);
   await cluster.node(3).stop();
   await cluster.startNode(3, { config: CONFIG, keepsDisks: true, losesBlobs: true });
-  await expectWholeCopies();
+  await expectWholeReplicas();
 });

@@ -44,7 +44,7 @@ async function createPeer(name: string, document: SharedDocument, mayUse: PeerGa
   return { name, document, transport, sync };
 }
 
-const newCopy = (grants?: GrantTerms[]) =>
+const newReplica = (grants?: GrantTerms[]) =>
   createMemoryDocument({ wallMs: () => clock.wallMs(), ticket: owned.createTicket(grants && { grants }) });
 
 async function connect({ transport }: Pick<Peer, "transport">): Promise<void> {
@@ -64,13 +64,13 @@ function edit(document: SharedDocument, name: string, key = "text") {
 }
 
 async function join(name: string, grants?: GrantTerms[], key?: string) {
-  const peer = await createPeer(name, newCopy(grants));
+  const peer = await createPeer(name, newReplica(grants));
   const editor = edit(peer.document, name, key);
   await connect(peer);
   return { ...peer, ...editor };
 }
 
-/** Sends what a test gives it, with the proof of this copy. */
+/** Sends what a test gives it, with the proof of this replica. */
 async function rawPeer(document: SharedDocument, name = "raw") {
   const transport = network.createTransport(name, { gate: { mayConnect: () => true, mayUse: () => true } });
   const received: Uint8Array[] = [];
@@ -168,7 +168,7 @@ test("DW1: a peer neither gets nor sends the states of keys that it may not read
   const a = await join("a", undefined, "private/text");
   const grants: GrantTerms[] = [{ access: "write", prefix: "public/" }];
   const b = await join("b", grants, "private/text");
-  const raw = await rawPeer(newCopy(grants));
+  const raw = await rawPeer(newReplica(grants));
   expect(await clock.settle(raw.send({ key: "private/text", state: '{"name":"raw"}' }))).toBe("taken");
   const [inside] = [edit(b.document, "b", "public"), edit(a.document, "a", "public")];
   await clock.advance(200);
@@ -189,7 +189,7 @@ test("DW1: a peer without a ticket for the document gets nothing, and one whose 
 test("DW1: a peer without the protocol is asked once and gets the edits; without participants none is asked", async () => {
   const protocols: string[] = [];
   const mayUse = (_: string, protocol: string) => protocols.push(protocol) > 0 && protocol === DOCUMENTS_PROTOCOL;
-  const old = await createPeer("old", newCopy(), mayUse);
+  const old = await createPeer("old", newReplica(), mayUse);
   await connect(old);
   await clock.advance(2 * limits.roundMs);
   expect(protocols).not.toContain(PRESENCE_PROTOCOL);
@@ -210,7 +210,7 @@ test.each([
   ["resource_exhausted", true],
   ["timeout", true],
 ] as const)("DW1: a peer that answers with %s is asked again: %s", async (code, isAskedAgain) => {
-  const peer = await createPeer("a", newCopy());
+  const peer = await createPeer("a", newReplica());
   const request = peer.transport.request.bind(peer.transport);
   let askedCount = 0;
   vi.spyOn(peer.transport, "request").mockImplementation((peerId, protocol, ...rest) => {
@@ -226,7 +226,7 @@ test.each([
 
 test("DW4: a peer that does not answer delays no other, and 1,000 moves in a second take 40 messages", async () => {
   const [a, b] = [await join("a"), await join("b")];
-  const stalled = await rawPeer(newCopy());
+  const stalled = await rawPeer(newReplica());
   await clock.settle(stalled.send());
   const request = vi.spyOn(a.transport, "request");
   for (let cursor = 1; cursor <= 1_000; cursor += 1) {
@@ -239,7 +239,7 @@ test("DW4: a peer that does not answer delays no other, and 1,000 moves in a sec
 });
 
 test("DW4: messages beyond the rate are refused, and a refused one is sent again", async () => {
-  const raw = await rawPeer(newCopy());
+  const raw = await rawPeer(newReplica());
   const outcomes: string[] = [];
   for (let count = 0; count < 7; count += 1) {
     outcomes.push(...(await clock.settle(Promise.all(Array.from({ length: 10 }, () => raw.send())))));
@@ -255,7 +255,7 @@ test("DW4: messages beyond the rate are refused, and a refused one is sent again
 test("DW6: malformed states are ignored, a failing listener is reported, and the local state stays", async () => {
   const [a, b] = [await join("a"), await join("b")];
   a.awareness.once("change", () => JSON.parse("{"));
-  const raw = await rawPeer(newCopy());
+  const raw = await rawPeer(newReplica());
   const malformed = ["{", "null", "[]", "7", "", `{"a":${"[".repeat(5_000)}${"]".repeat(5_000)}}`];
   const reports = malformed.map((state, client) => ({ client, state }));
   const forged = { client: a.doc.clientID, clock: 1_000, state: '{"name":"forged"}' };

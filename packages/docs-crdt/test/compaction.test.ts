@@ -16,7 +16,7 @@ import { newSessionPrefix, segmentWrites } from "../src/yjs/session-log.ts";
 import { YjsProvider, type YjsProviderOptions } from "../src/yjs/yjs-provider.ts";
 
 const LONG = "trees ".repeat(2_000);
-const copyOf = (owner: SharedDocument) => createMemoryDocument({ ticket: owner.createTicket() });
+const replicaOf = (owner: SharedDocument) => createMemoryDocument({ ticket: owner.createTicket() });
 const entriesOf = ({ replica }: SharedDocument) => Array.from(replica.set.entriesAfter(0), ({ signed }) => signed);
 const bytesOf = (document: SharedDocument) => entriesOf(document).map(({ bytes }) => bytes);
 const storedIn = (document: SharedDocument) => Buffer.concat(bytesOf(document));
@@ -45,13 +45,13 @@ const textOf = async (document: SharedDocument) => (await open(document)).text.t
 
 test("DM1: a keystroke sends a few hundred bytes, however much was typed before", async () => {
   const owner = createMemoryDocument();
-  const copy = copyOf(owner);
-  const { type } = await open(copy);
+  const document = replicaOf(owner);
+  const { type } = await open(document);
   await type((text) => text.insert(0, "x".repeat(3_000)));
-  await synchronize(copy, owner);
+  await synchronize(document, owner);
   for (let count = 0; count < 30; count += 1) {
     await type((text) => text.insert(text.length, "y"));
-    expect((await synchronize(copy, owner)).byteLength).toBeLessThan(520);
+    expect((await synchronize(document, owner)).byteLength).toBeLessThan(520);
   }
 });
 
@@ -61,7 +61,7 @@ test("DM8: visitors with a ticket each leave less than twice the state, and no d
   const view = viewPrefix(owner, "page/", { codec: { encode: () => new Uint8Array(0), decode: () => 0 } });
   await append(owner, "trees ".repeat(800));
   for (let visit = 0; visit < 40; visit += 1) {
-    const visitor = copyOf(owner);
+    const visitor = replicaOf(owner);
     await synchronize(visitor, owner);
     const { type, doc } = await open(visitor);
     await type((text) => text.insert(0, visit === 3 ? "a secret" : "a visit "));
@@ -96,9 +96,9 @@ test("DM8: a Yjs document without garbage collection keeps its history", async (
   expect(createDocFromSnapshot(later.doc, version).getText().toJSON()).toBe("trees");
 });
 
-test("DM7: a copy that missed several compactions brings its edits, and no deleted words", async () => {
+test("DM7: a replica that missed several compactions brings its edits, and no deleted words", async () => {
   const owner = createMemoryDocument();
-  const away = copyOf(owner);
+  const away = replicaOf(owner);
   const here = await open(owner);
   await here.type((text) => text.insert(0, "secret trees"));
   await synchronize(owner, away);
@@ -115,7 +115,7 @@ test("DM7: a copy that missed several compactions brings its edits, and no delet
 
 test("DM7: a snapshot replaces nothing until its last part has come", async () => {
   const owner = createMemoryDocument();
-  const visitor = copyOf(owner);
+  const visitor = replicaOf(owner);
   await append(owner, LONG);
   await synchronize(owner, visitor);
   await compact(visitor);
@@ -128,7 +128,7 @@ test("DM7: a snapshot replaces nothing until its last part has come", async () =
 
 test("DM7: a snapshot spares a later version of an entry, even if that only deletes more", async () => {
   const owner = createMemoryDocument();
-  const visitor = copyOf(owner);
+  const visitor = replicaOf(owner);
   const { type } = await open(owner);
   await type((text) => text.insert(0, "trees!!"));
   await type((text) => text.delete(6, 1));
@@ -145,10 +145,10 @@ test.each([1, 2, 3, 4, 5, 6])(
   async (seed) => {
     const random = new SeededRandom(seed);
     const owner = createMemoryDocument({ random });
-    const copies = [owner, ...[1, 2, 3].map(() => createMemoryDocument({ ticket: owner.createTicket(), random }))];
+    const documents = [owner, ...[1, 2, 3].map(() => createMemoryDocument({ ticket: owner.createTicket(), random }))];
     if (seed % 2 === 0) ignoreSnapshots(owner);
     const editors = await Promise.all(
-      copies.map((copy, clientID) => open(copy, Object.assign(new Doc(), { clientID }))),
+      documents.map((document, clientID) => open(document, Object.assign(new Doc(), { clientID }))),
     );
     const expected = new Set<string>();
     for (let step = 0; step < 200; step += 1) {
@@ -162,15 +162,15 @@ test.each([1, 2, 3, 4, 5, 6])(
         expected.delete(text.toJSON().charAt(index));
         text.delete(index, 1);
       } else if (action === 4) await provider.compact();
-      else if (action === 5) await synchronize(random.pick(copies), random.pick(copies));
+      else if (action === 5) await synchronize(random.pick(documents), random.pick(documents));
       else {
-        const { replica } = random.pick(copies);
-        await replica.commit(() => replica.accept(bytesOf(random.pick(copies)).filter(() => random.below(2) === 0)));
+        const { replica } = random.pick(documents);
+        await replica.commit(() => replica.accept(bytesOf(random.pick(documents)).filter(() => random.below(2) === 0)));
       }
       await provider.flush();
     }
-    for (const copy of [...copies, ...copies]) await synchronize(copy, owner);
-    for (const copy of copies) expect(Array.from(await textOf(copy)).toSorted()).toEqual([...expected]);
+    for (const document of [...documents, ...documents]) await synchronize(document, owner);
+    for (const document of documents) expect(Array.from(await textOf(document)).toSorted()).toEqual([...expected]);
   },
 );
 
@@ -203,21 +203,21 @@ test("DM8: a snapshot does not bring back a Yjs document that was deleted meanwh
 
 test("DM10: the text of others stays when the author of a snapshot is revoked", async () => {
   const owner = createMemoryDocument();
-  const visitor = copyOf(owner);
+  const visitor = replicaOf(owner);
   const reader = createMemoryDocument({ ticket: owner.createTicket({ grants: [{ access: "read" }] }) });
   await append(owner, LONG);
   await synchronize(owner, visitor);
   await compact(visitor);
   await append(visitor, "spam");
-  for (const copy of [visitor, reader]) await synchronize(owner, copy);
+  for (const document of [visitor, reader]) await synchronize(owner, document);
   await owner.revoke(visitor.author, { keepUntilMs: 0 });
   await synchronize(reader, owner);
   expect([await textOf(owner), await textOf(reader)]).toEqual([LONG, LONG]);
 });
 
-test("DX8: a copy of an earlier release is found equal in both directions, and shrinks after its upgrade", async () => {
+test("DX8: a replica of an earlier release is found equal in both directions, and shrinks after its upgrade", async () => {
   const owner = createMemoryDocument();
-  const old = copyOf(owner);
+  const old = replicaOf(owner);
   const release = ignoreSnapshots(old);
   const { type, text, provider } = await open(owner);
   for (let count = 1; count <= 200; count += 1) {
@@ -238,10 +238,10 @@ test("DX8: a copy of an earlier release is found equal in both directions, and s
 });
 
 test.each([1, 2, 3])(
-  "DX8: such a copy reports nothing as held back if a compaction precedes message %d",
+  "DX8: such a replica reports nothing as held back if a compaction precedes message %d",
   async (number) => {
     const owner = createMemoryDocument();
-    const old = copyOf(owner);
+    const old = replicaOf(owner);
     ignoreSnapshots(old);
     await Promise.all([append(owner, "All"), append(old, "trees")]);
     const reconciler = new Reconciler(owner.replica, [""], new RemoteProgress(owner.replica, "old"));
@@ -272,7 +272,7 @@ test("DM8: entries of earlier releases are compacted, except those that refer to
 test("DM9: initial content appears once, and stays deleted", async () => {
   const owner = createMemoryDocument();
   const visit = async (change: (text: Text) => void): Promise<void> => {
-    const visitor = copyOf(owner);
+    const visitor = replicaOf(owner);
     const { type, provider } = await open(visitor, new Doc(), {
       initialContent: (doc) => doc.getText().insert(0, "Welcome"),
     });

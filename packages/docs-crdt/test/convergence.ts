@@ -41,43 +41,45 @@ export async function convergeAfterHistory(seed: number): Promise<void> {
   const random = new SeededRandom(seed);
   const keys = random.child("keys");
   let nowMs = START_MS;
-  const copyAt = (ticket?: string): SharedDocument => {
+  const replicaAt = (ticket?: string): SharedDocument => {
     const skewMs = random.below(SKEW_MS);
     const options = { wallMs: () => nowMs + skewMs, random: keys };
-    const copy = createMemoryDocument(ticket === undefined ? options : { ...options, ticket });
-    Object.assign(copy.replica, { checker });
-    return copy;
+    const document = createMemoryDocument(ticket === undefined ? options : { ...options, ticket });
+    Object.assign(document.replica, { checker });
+    return document;
   };
-  const owner = copyAt();
-  const copies = [owner, ...Array.from({ length: 1 + random.below(4) }, () => copyAt(owner.createTicket()))];
+  const owner = replicaAt();
+  const documents = [owner, ...Array.from({ length: 1 + random.below(4) }, () => replicaAt(owner.createTicket()))];
   const written: SignedEntry[] = [];
   const seen: SyncMessage[] = [];
   let isRevoked = false;
   for (let step = 8 + random.below(12); step > 0; step -= 1) {
     nowMs += random.below(2_000);
-    const copy = random.pick(copies);
+    const document = random.pick(documents);
     if (random.below(3) === 0) {
-      await meetOverBadNetwork(random, copy, random.pick(copies), seen);
+      await meetOverBadNetwork(random, document, random.pick(documents), seen);
     } else if (random.below(20) === 0) {
       isRevoked = true;
-      await owner.revoke(random.pick(copies.slice(1)).author, { keepUntilMs: nowMs - random.below(5_000) });
+      await owner.revoke(random.pick(documents.slice(1)).author, { keepUntilMs: nowMs - random.below(5_000) });
     } else {
-      await change(random, copy, step).catch((error: unknown) => expect(error).toMatchObject({ code: "forbidden" }));
-      const [last] = Array.from(copy.replica.set.entriesAfter(copy.replica.set.lastPosition - 1));
+      await change(random, document, step).catch((error: unknown) =>
+        expect(error).toMatchObject({ code: "forbidden" }),
+      );
+      const [last] = Array.from(document.replica.set.entriesAfter(document.replica.set.lastPosition - 1));
       if (last !== undefined) written.push(last.signed);
     }
   }
-  await meetAll(copies);
+  await meetAll(documents);
   const state = stateOf(owner);
-  for (const copy of copies) expect(stateOf(copy), `seed ${seed}`).toEqual(state);
+  for (const document of documents) expect(stateOf(document), `seed ${seed}`).toEqual(state);
   if (!isRevoked) expect(valuesOf(owner), `seed ${seed}`).toEqual(expectedValues(written));
 }
 
-async function change(random: SeededRandom, copy: SharedDocument, step: number): Promise<void> {
+async function change(random: SeededRandom, document: SharedDocument, step: number): Promise<void> {
   const action = random.below(8);
-  if (action === 0) await copy.deletePrefix(random.pick(PREFIXES));
-  else if (action === 1) await copy.delete(random.pick(KEYS));
-  else await copy.put(random.pick(KEYS), String(step));
+  if (action === 0) await document.deletePrefix(random.pick(PREFIXES));
+  else if (action === 1) await document.delete(random.pick(KEYS));
+  else await document.put(random.pick(KEYS), String(step));
 }
 
 async function meetOverBadNetwork(
@@ -102,24 +104,24 @@ async function meetOverBadNetwork(
 }
 
 /** A revocation that arrives late makes one more meeting necessary. */
-async function meetAll(copies: readonly SharedDocument[]): Promise<void> {
+async function meetAll(documents: readonly SharedDocument[]): Promise<void> {
   for (let meeting = 0; meeting < MEETINGS_MAX; meeting += 1) {
-    for (const [index, left] of copies.entries()) {
-      for (const right of copies.slice(index + 1)) await synchronize(left, right);
+    for (const [index, left] of documents.entries()) {
+      for (const right of documents.slice(index + 1)) await synchronize(left, right);
     }
-    if (new Set(copies.map(({ fingerprint }) => fingerprint)).size === 1) return;
+    if (new Set(documents.map(({ fingerprint }) => fingerprint)).size === 1) return;
   }
 }
 
-function stateOf(copy: SharedDocument): unknown {
-  const entries = Array.from(copy.replica.set.entriesAfter(0), ({ signed }) =>
+function stateOf(document: SharedDocument): unknown {
+  const entries = Array.from(document.replica.set.entriesAfter(0), ({ signed }) =>
     Buffer.from(signed.bytes).toString("hex"),
   );
-  return { fingerprint: copy.fingerprint, entries: entries.toSorted(), values: valuesOf(copy) };
+  return { fingerprint: document.fingerprint, entries: entries.toSorted(), values: valuesOf(document) };
 }
 
-function valuesOf(copy: SharedDocument): Readonly<Record<string, string>> {
-  const values = copy.list().map(({ key, content }) => [key, content.kind === "put" ? textOf(content.value) : ""]);
+function valuesOf(document: SharedDocument): Readonly<Record<string, string>> {
+  const values = document.list().map(({ key, content }) => [key, content.kind === "put" ? textOf(content.value) : ""]);
   return Object.fromEntries(values) as Record<string, string>;
 }
 

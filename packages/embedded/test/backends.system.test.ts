@@ -147,10 +147,10 @@ test("backup, restore, doctor, compact and recover work on a directory with LMDB
   }
 });
 
-test("two copies and aspen-node form a cluster by the DHT, and a caller that takes over keeps the options", async () => {
+test("two instances and aspen-node form a cluster by the DHT, and a caller that takes over keeps the options", async () => {
   const [root, ports] = [await scratchDirectory(), await freePorts(3)];
   const dhtOf = (index: number): string => `localhost:${ports[index]}`;
-  const copy = (index: number) =>
+  const instance = (index: number) =>
     openForTest({
       ...{ directory: join(root, String(index)), shared: true, listen: "127.0.0.1:0", secret: "5a".repeat(32) },
       ...{ dht: dhtOf(index), dhtPeers: [dhtOf(0)], foundingNodes: 3, documentGossip: true },
@@ -169,7 +169,7 @@ test("two copies and aspen-node form a cluster by the DHT, and a caller that tak
   const child = spawn(process.execPath, words, { env, stdio: ["pipe", "ignore", "ignore"] });
   const ended = once(child, "close");
   onTestFinished(async () => void (child.kill("SIGKILL"), await ended));
-  const [first, second] = await Promise.all([copy(0), copy(1)]);
+  const [first, second] = await Promise.all([instance(0), instance(1)]);
   expect((await first.cluster.currentState()).membership.voters).toHaveLength(3);
   const script = await openForTest({ directory: join(root, "0"), shared: true });
   await first.close();
@@ -178,11 +178,11 @@ test("two copies and aspen-node form a cluster by the DHT, and a caller that tak
   await expect(once(createServer().listen(ports[0], "127.0.0.1"), "listening")).rejects.toMatchObject({
     code: "EADDRINUSE",
   });
-  // A copy waits for a successor while a member stays that needs it.
+  // An instance waits for a successor while a member stays that needs it.
   child.kill("SIGKILL");
 });
 
-test("a copy says that the port of its DHT is taken", async () => {
+test("an instance says that the port of its DHT is taken", async () => {
   const [port] = await freePorts(1);
   const server = createServer().listen(port, "127.0.0.1");
   onTestFinished(() => void server.close());

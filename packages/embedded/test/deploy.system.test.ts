@@ -6,19 +6,19 @@ import { createInterface } from "node:readline";
 import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { freePorts, scratchDirectory, SECRET } from "./places.ts";
 
-const PROGRAM = join(import.meta.dirname, "programs/deployed-copy.ts");
+const PROGRAM = join(import.meta.dirname, "programs/deployed-instance.ts");
 
 test(
-  "under load, 3 copies grow to 8, shrink to 3, and are all replaced in both orders",
+  "under load, 3 instances grow to 8, shrink to 3, and are all replaced in both orders",
   { timeout: 600_000 },
   async () => {
     const root = await scratchDirectory();
     const addresses = (await freePorts(14)).map((port) => `127.0.0.1:${port}`);
-    const [acknowledged, reasons, copies] = [[], [], []];
+    const [acknowledged, reasons, instances] = [[], [], []];
     const history = [];
     const note = (number: number, event: string) => {
       history.push(
-        `${Math.round(performance.now() / 1_000)} s, ${acknowledged.length} writes, copy ${number}: ${event}`,
+        `${Math.round(performance.now() / 1_000)} s, ${acknowledged.length} writes, instance ${number}: ${event}`,
       );
     };
     // A timeout does not say which step hangs.
@@ -44,8 +44,10 @@ test(
         else child.emit(kind, JSON.parse(rest.join(" ")));
       });
       const next = async (kind: string) =>
-        (await Promise.race([once(child, kind), ended.then(() => expect.unreachable(`copy ${number} has ended`))]))[0];
-      copies[number] = {
+        (
+          await Promise.race([once(child, kind), ended.then(() => expect.unreachable(`instance ${number} has ended`))])
+        )[0];
+      instances[number] = {
         nodeId: await next("ready"),
         ask: (written) => (child.stdin.write(`${JSON.stringify(written)}\n`), next("answer")),
         async remove() {
@@ -61,22 +63,22 @@ test(
     await Promise.all([0, 1, 2].map((number) => start(number, [0, 1, 2])));
     await Promise.all([3, 4, 5, 6, 7].map((number) => start(number, [0, 1, 2, 3, 4, 5, 6, 7])));
     // All three voters are among those that go.
-    await Promise.all([0, 1, 2, 3, 4].map((number) => copies[number].remove()));
+    await Promise.all([0, 1, 2, 3, 4].map((number) => instances[number].remove()));
     for (const old of [5, 6, 7]) {
       await start(old + 3, [old + 1, old + 2, old + 3]);
-      await copies[old].remove();
+      await instances[old].remove();
     }
     for (const old of [8, 9, 10]) {
-      await copies[old].remove();
+      await instances[old].remove();
       await start(old + 3, [old + 1, old + 2, old + 3]);
     }
 
-    const last = copies.slice(11);
-    await Promise.all(last.map((copy) => copy.ask([])));
+    const last = instances.slice(11);
+    await Promise.all(last.map((instance) => instance.ask([])));
     const voters = last.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right);
-    for (const copy of last) {
+    for (const instance of last) {
       let missing = acknowledged;
-      const askAgain = async () => ({ missing } = await copy.ask(missing));
+      const askAgain = async () => ({ missing } = await instance.ask(missing));
       await expect.poll(askAgain, { timeout: 120_000, interval: 500 }).toEqual({ missing: [], voters, learners: [] });
     }
     expect(new Set(acknowledged.map(([kind]) => kind))).toEqual(new Set(["key", "large", "entry", "job"]));

@@ -95,12 +95,16 @@ test("the owner of a shared directory exits, and another process takes over", as
 test("a voter that runs out of work hands its vote over", async () => {
   const root = await scratchDirectory();
   const peers = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
-  const copy = (index: number) => ({
+  const instance = (index: number) => ({
     ...{ directory: join(root, String(index)), secret: SECRET, voters: 3, ...PATIENT },
     ...{ listen: peers[index], peers: peers.slice(0, 3) },
   });
-  const [end, first, second] = await Promise.all([serve(copy(0)), openForTest(copy(1)), openForTest(copy(2))]);
-  const spare = await openForTest(copy(3));
+  const [end, first, second] = await Promise.all([
+    serve(instance(0)),
+    openForTest(instance(1)),
+    openForTest(instance(2)),
+  ]);
+  const spare = await openForTest(instance(3));
   const voters = async () => new Set((await first.cluster.currentState()).membership.voters);
   expect(await voters()).not.toContain(spare.nodeId);
   await end();

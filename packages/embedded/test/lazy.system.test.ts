@@ -31,8 +31,8 @@ function everyKindOfCall(aspen: ReturnType<typeof connectLazily>): Promise<unkno
   return [aspen.put("a", "1"), aspen.get("a"), aspen.put("large", LARGE), aspen.ready(), ...streams];
 }
 
-/** The options of a copy that waits for another one, which does not run. */
-async function waitingCopy(): Promise<OpenOptions> {
+/** The options of an instance that waits for another one, which does not run. */
+async function waitingInstance(): Promise<OpenOptions> {
   const [port] = await freePorts(1);
   return { directory: await scratchDirectory(), listen: "127.0.0.1:0", peers: [`127.0.0.1:${port}`], secret: SECRET };
 }
@@ -122,7 +122,7 @@ test("close works before the start, and during it", async () => {
   expect(new Set(await codesOf(everyKindOfCall(unused)))).toEqual(new Set(["shutting_down"]));
   expect(existsSync(directory)).toBe(false);
 
-  const options = await waitingCopy();
+  const options = await waitingInstance();
   const waiting = Promise.withResolvers<unknown>();
   const aspen = lazily({ ...options, onWaiting: waiting.resolve });
   const codes = codesOf(everyKindOfCall(aspen));

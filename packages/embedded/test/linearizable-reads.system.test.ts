@@ -19,7 +19,7 @@ async function judge(canary?: Canary) {
 }
 
 test(
-  "ECR1: hits are linearizable beside transactions, expiry, eviction, and a copy that takes over",
+  "ECR1: hits are linearizable beside transactions, expiry, eviction, and an instance that takes over",
   TIMEOUT,
   async () => {
     const { counts, ...outcome } = await judge();

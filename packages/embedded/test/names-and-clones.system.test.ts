@@ -11,7 +11,7 @@ import { freePorts, openForTest, scratchDirectory, SECRET as secret } from "./pl
 const HOSTS = ["127.0.0.1", "127.0.0.2", "127.0.0.3"];
 const COUNTER = { initial: 0, apply: (count: number) => ({ state: count + 1, result: count }) };
 
-/** @returns the options of a copy, for a name that has these addresses */
+/** @returns the options of an instance, for a name that has these addresses */
 async function shareName(addresses: readonly string[]) {
   const found = addresses.map((address) => ({ address, family: address.includes(":") ? 6 : 4 }));
   const { lookup } = dns;
@@ -38,7 +38,7 @@ const NAMESPACE = ["--map-root-user", "--mount"];
 const hasNamespaces = spawnSync("unshare", [...NAMESPACE, "true"]).status === 0;
 
 test.skipIf(!hasNamespaces)(
-  "one name and a number make one cluster, although no copy listens on its IPv6 address",
+  "one name and a number make one cluster, although no instance listens on its IPv6 address",
   async () => {
     const [cwd, [port]] = [await scratchDirectory(), await freePorts(1)];
     await writeFile(join(cwd, "hosts"), [...HOSTS, "::1"].map((host) => `${host} app.test\n`).join(""));
@@ -50,9 +50,9 @@ test.skipIf(!hasNamespaces)(
       voters: 3,
     }));
     const program = `import { open } from "${new URL("../src/index.ts", import.meta.url).href}";
-    const copies = await Promise.all(${JSON.stringify(all)}.map((options) => open(options)));
-    console.log(String((await Promise.all(copies.map((copy) => copy.counter("invoices").add(1)))).sort()));
-    await Promise.all(copies.map((copy) => copy.close()));`;
+    const instances = await Promise.all(${JSON.stringify(all)}.map((options) => open(options)));
+    console.log(String((await Promise.all(instances.map((instance) => instance.counter("invoices").add(1)))).sort()));
+    await Promise.all(instances.map((instance) => instance.close()));`;
     const script =
       'mount --bind hosts /etc/hosts && RESOLV_MULTI=on exec "$0" --conditions=@aspenjs/source --input-type=module -e "$1"';
     const words = [...NAMESPACE, "sh", "-c", script, process.execPath, program];
@@ -60,7 +60,7 @@ test.skipIf(!hasNamespaces)(
   },
 );
 
-test("a copy recognises itself at an address that it does not announce, also after a restart", async () => {
+test("an instance recognises itself at an address that it does not announce, also after a restart", async () => {
   const [directory, [port]] = [await scratchDirectory(), await freePorts(1)];
   const options = { directory, listen: port, peers: [`127.0.0.2:${port}`], secret };
   await (await openForTest(options)).close();
@@ -78,8 +78,8 @@ test("the clone of a member is refused, also if its list leaves out the original
   const names = peers.map((peer) => peer.replace("127.0.0.1", "localhost"));
   const start = (index: number) =>
     openForTest({ directory: join(root, String(index)), listen: peers[index], peers: names, secret });
-  const copies = await Promise.all([0, 1, 2].map(start));
-  await copies[0].close();
+  const instances = await Promise.all([0, 1, 2].map(start));
+  await instances[0].close();
   await cp(join(root, "0"), join(root, "clone"), { recursive: true });
   const original = await start(0);
   const clone = openForTest({ directory: join(root, "clone"), listen: added, peers: peers.with(0, added), secret });

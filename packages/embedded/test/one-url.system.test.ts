@@ -11,53 +11,53 @@ import { expect, onTestFinished, test } from "vitest";
 import { connect, syncDocument } from "../src/index.ts";
 import { freePorts, openForTest, scratchDirectory, SECRET } from "./places.ts";
 
-type Copy = Awaited<ReturnType<typeof openForTest>>;
+type Instance = Awaited<ReturnType<typeof openForTest>>;
 const ports = { clock: createSystemClock(), random: createSystemRandom() };
 const gate = { mayConnect: () => true, mayUse: () => true };
 const PATIENT = { deadlineMs: 20_000 };
 
-async function serve(choose: () => Copy | undefined): Promise<string> {
+async function serve(choose: () => Instance | undefined): Promise<string> {
   const server = createServer().on("upgrade", (request, socket, head) => {
-    const copy = request.url === "/app/aspen" ? choose() : undefined;
-    if (copy === undefined) socket.destroy();
+    const instance = request.url === "/app/aspen" ? choose() : undefined;
+    if (instance === undefined) socket.destroy();
     // Twice, as after a module was loaded again.
-    else for (const each of [copy, copy]) each.handleUpgrade(request, socket, head);
+    else for (const each of [instance, instance]) each.handleUpgrade(request, socket, head);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  // Ends only if `close` of each copy has ended its sockets.
+  // Ends only if `close` of each instance has ended its sockets.
   onTestFinished(() => server[Symbol.asyncDispose]());
   return `ws://127.0.0.1:${(server.address() as AddressInfo).port}/app/aspen`;
 }
 
-async function writeAsPage(copy: Copy, value: string): Promise<void> {
+async function writeAsPage(instance: Instance, value: string): Promise<void> {
   const refusalOf = (address: string) =>
     address.includes("/ws/") ? undefined : new AspenError("unsupported", "not for a page");
   const transport = Object.assign(await createClientTransport({ gate }), { refusalOf });
   await transport.start();
-  const ticket = await copy.issueTicket({ access: "write" });
+  const ticket = await instance.issueTicket({ access: "write" });
   await using page = await connectClient({ ...ports, ...PATIENT, ticket, transport, ownsTransport: true });
   await page.put("key", value);
   expect(await page.get("key")).toBe(value);
 }
 
-async function peersOf(copy: Copy) {
-  return decodeDocumentTicket(await copy.documents.open("notes").createTicket()).peers;
+async function peersOf(instance: Instance) {
+  return decodeDocumentTicket(await instance.documents.open("notes").createTicket()).peers;
 }
 
-test("TO2: every node is reached at one URL, whichever copy the balancer sticks to", async () => {
-  let chosen: Copy | undefined;
+test("TO2: every node is reached at one URL, whichever instance the balancer sticks to", async () => {
+  let chosen: Instance | undefined;
   const announce = await serve(() => chosen);
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const start = async (listen: string) =>
     openForTest({ directory: await scratchDirectory(), listen, peers, announce, secret: SECRET });
-  const copies = await Promise.all(peers.map(start));
-  for (chosen of copies) await writeAsPage(chosen, String(chosen.nodeId).padEnd(900_000));
+  const instances = await Promise.all(peers.map(start));
+  for (chosen of instances) await writeAsPage(chosen, String(chosen.nodeId).padEnd(900_000));
 
   const program = await createClientTransport({ gate });
   await program.start();
   onTestFinished(() => program.stop());
-  await copies[0].documents.create("notes");
-  for (const { peerId, addresses } of await peersOf(copies[0])) {
+  await instances[0].documents.create("notes");
+  for (const { peerId, addresses } of await peersOf(instances[0])) {
     expect(addresses).toEqual([expect.stringMatching(/tcp\/\d+$/), expect.stringMatching(/app%2Faspen$/)]);
     expect(await program.connect(`${addresses[1]}/p2p/${peerId}`, PATIENT)).toBe(peerId);
   }
@@ -80,14 +80,14 @@ test("a lone node needs no port, also for a caller that only shares it, survives
 });
 
 test("without a URL, or with wrong arguments, handleUpgrade says what to do", async () => {
-  const url = await serve(() => copy);
-  const copy = await openForTest({ directory: await scratchDirectory() });
+  const url = await serve(() => instance);
+  const instance = await openForTest({ directory: await scratchDirectory() });
   const warned = once(process, "warning");
   const request = get(url.replace("ws", "http"), { headers: { connection: "upgrade", upgrade: "websocket" } });
   const [response] = (await once(request, "response")) as IncomingMessage[];
   expect(response.resume().statusCode).toBe(503);
   expect(String(await warned)).toContain("announce:");
-  expect(copy.handleUpgrade).toThrow('server.on("upgrade"');
+  expect(instance.handleUpgrade).toThrow('server.on("upgrade"');
 });
 
 test("tickets name no address that a node announced before its restart", async () => {
@@ -100,18 +100,18 @@ test("tickets name no address that a node announced before its restart", async (
   expect(await peersOf(await openForTest({ ...options, announce }))).toMatchObject([{ addresses: announce }]);
 });
 
-test("clients and copies ask their functions again when no node of their tickets is behind the URL any more", async () => {
-  const announce = await serve(() => copy);
+test("clients and replicas ask their functions again when no node of their tickets is behind the URL any more", async () => {
+  const announce = await serve(() => instance);
   const start = async () => openForTest({ directory: await scratchDirectory(), announce, secret: SECRET });
-  const [former, copy] = await Promise.all([start(), start()]);
+  const [former, instance] = await Promise.all([start(), start()]);
   const outdated = [await former.issueTicket({ access: "write" })];
   const notes = createMemoryDocument({ ticket: await (await former.documents.ensure("notes")).createTicket() });
   await former.close();
-  await using client = await connect(() => outdated.pop() ?? copy.issueTicket({ access: "write" }), PATIENT);
+  await using client = await connect(() => outdated.pop() ?? instance.issueTicket({ access: "write" }), PATIENT);
   await client.put("key", "value");
-  expect(await copy.get("key")).toBe("value");
+  expect(await instance.get("key")).toBe("value");
   await using sync = await syncDocument(notes, {
-    ticket: async () => (await copy.documents.ensure("notes")).createTicket(),
+    ticket: async () => (await instance.documents.ensure("notes")).createTicket(),
   });
   await expect(sync.whenSynced()).rejects.toHaveProperty("details.reason", "deleted");
 });

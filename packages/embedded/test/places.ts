@@ -17,8 +17,8 @@ export async function scratchDirectory(): Promise<string> {
 const closers: (() => Promise<void>)[] = [];
 
 /**
- * Closed when the test ends, before its directory is removed. All copies close together: one by one, a voter would wait for a
- * successor.
+ * Closed when the test ends, before its directory is removed. All instances close together: one by one, a voter would
+ * wait for a successor.
  */
 export function openForTest(options: OpenOptions): ReturnType<typeof open> {
   const ending = new AbortController();

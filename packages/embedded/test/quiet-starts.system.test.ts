@@ -36,16 +36,16 @@ async function goThroughLife(start: Start, log: { step: string }, isDeployed: bo
   await Promise.all(stops.map((stop) => stop()));
   stops.splice(0, 3, ...(await Promise.all(first.map((index) => start(index, first)))));
   for (const index of isDeployed ? [3, 4, 5] : [3]) {
-    log.step = `copy ${index} joins`;
+    log.step = `instance ${index} joins`;
     stops.push(await start(index, [index - 2, index - 1, index]));
-    log.step = `copy ${index - 3} leaves`;
+    log.step = `instance ${index - 3} leaves`;
     await stops.shift()?.();
   }
   log.step = "stop of all";
   await Promise.all(stops.map((stop) => stop()));
 }
 
-test("copies that start, restart and are replaced one by one log no warning", { timeout: 400_000 }, async () => {
+test("instances that start, restart and are replaced one by one log no warning", { timeout: 400_000 }, async () => {
   const { root, log, addressOf } = await place();
   const onWarning = (warning: Error) => log.note(-1, warning.message);
   process.on("warning", onWarning);

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { syncDocument } from "../src/index.ts";
 import { openForTest, scratchDirectory } from "./places.ts";
 
-test("a copy and a node exchange small and large values, until the ticket is revoked", async () => {
+test("a replica and a node exchange small and large values, until the ticket is revoked", async () => {
   const aspen = await openForTest({ directory: await scratchDirectory(), listen: "/ip4/127.0.0.1/tcp/0" });
   await aspen.documents.create("notes");
   const remote = aspen.documents.open("notes");
@@ -44,7 +44,7 @@ test("wrong arguments are refused with an example", async () => {
   await expect(syncDocument(notes)).rejects.toMatchObject({ code: "shutting_down" });
 });
 
-test("only a new copy waits for its function, and a document that was made again counts as deleted", async () => {
+test("only a new replica waits for its function, and a document that was made again counts as deleted", async () => {
   const aspen = await openForTest({ directory: await scratchDirectory(), listen: "127.0.0.1:0" });
   const path = `${await scratchDirectory()}/notes.sqlite`;
   let count = 0;

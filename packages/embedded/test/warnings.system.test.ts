@@ -27,10 +27,10 @@ test(
   async () => {
     const { start, warnings } = await places(3);
     const all = [0, 1, 2];
-    const copies = await Promise.all(all.map((index) => start(index, all, { shared: true })));
+    const instances = await Promise.all(all.map((index) => start(index, all, { shared: true })));
     const guest = await start(1, all, { shared: true });
-    await copies[2].close();
-    const closing = copies[1].close();
+    await instances[2].close();
+    const closing = instances[1].close();
     await expect.poll(() => warnings.length, { timeout: 20_000 }).toBe(1);
     await guest.put("meanwhile", "written");
     await guest.close();
@@ -41,12 +41,12 @@ test(
     ]);
     const again = await start(1, all);
     expect(await again.get("meanwhile")).toBe("written");
-    await Promise.all([again.close(), copies[0].close()]);
+    await Promise.all([again.close(), instances[0].close()]);
   },
 );
 
 test(
-  "a copy that meets a second cluster does not open, and the copies of that cluster warn",
+  "an instance that meets a second cluster does not open, and the instances of that cluster warn",
   { timeout: 180_000 },
   async () => {
     const { start, warnings } = await places(4);
@@ -55,7 +55,7 @@ test(
       ...[1, 2, 3].map((index) => start(index, [1, 2, 3])),
     ]);
     await other.close();
-    // A supervisor starts the copy again and again.
+    // A supervisor starts the instance again and again.
     for (let starts = 0; starts < 5 && warnings.length === 0; starts += 1) {
       await expect(start(1, [0, 1, 2, 3])).rejects.toMatchObject({
         code: "conflict",
@@ -67,6 +67,6 @@ test(
     ]);
     const { details } = await running.checkState({ withDetails: true });
     expect(details.failingTasks).toHaveLength(1);
-    await Promise.all(rest.map((copy) => copy.close()));
+    await Promise.all(rest.map((instance) => instance.close()));
   },
 );

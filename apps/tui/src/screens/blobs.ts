@@ -49,7 +49,7 @@ const COLUMNS: readonly TableColumn[] = [
 ];
 const HASH_DIGITS_SHOWN = 12;
 const LIST_SHARE = 0.6;
-const COPY_TONES = { complete: "good", partial: "warning", absent: "faint" } as const satisfies Record<string, Tone>;
+const REPLICA_TONES = { complete: "good", partial: "warning", absent: "faint" } as const satisfies Record<string, Tone>;
 const blobAction = rowActions<BlobsState, BlobRow>(selectedIn);
 
 export const blobsScreen: Screen<BlobsState> = {
@@ -176,12 +176,12 @@ function blobLines(state: BlobsState, context: ScreenContext): readonly Line[] {
 }
 
 function blobCells({ hash, byteLength, keyCount, tags }: BlobRow, statuses: Statuses): readonly Part[] {
-  const copies = statuses.get(hash)?.copies.filter(({ state }) => state === "complete").length;
+  const replicaCount = statuses.get(hash)?.copies.filter(({ state }) => state === "complete").length;
   return [
     hash.slice(0, HASH_DIGITS_SHOWN),
     shortBytes(byteLength),
     keyCount === 0 ? toned("warning", "0") : shortCount(keyCount),
-    copies === undefined ? "-" : String(copies),
+    replicaCount === undefined ? "-" : String(replicaCount),
     tags.join(", "),
   ];
 }
@@ -197,12 +197,15 @@ function detailLines(
     [`${formatBytes(byteLength)}, ${keyCount === 1 ? "1 key" : `${keyCount} keys`}`],
     ...(keyCount === 0 ? [[toned("warning", "no key names it: it will be removed")]] : []),
     [],
-    ...(status?.copies ?? []).map(copyLine),
+    ...(status?.copies ?? []).map(replicaLine),
     [],
     ...tags.map((tag): Line => [toned("faint", "tag "), tag]),
   ];
 }
 
-function copyLine({ nodeId, state }: BlobCopy): Line {
-  return [`node ${nodeId}  `, state === undefined ? toned("bad", "does not answer") : toned(COPY_TONES[state], state)];
+function replicaLine({ nodeId, state }: BlobCopy): Line {
+  return [
+    `node ${nodeId}  `,
+    state === undefined ? toned("bad", "does not answer") : toned(REPLICA_TONES[state], state),
+  ];
 }

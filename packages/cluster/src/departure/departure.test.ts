@@ -10,7 +10,7 @@ import {
   states,
   useNewCluster,
   warnings,
-} from "../../test/copies.ts";
+} from "../../test/instances.ts";
 
 let cluster;
 useNewCluster((created) => (cluster = created));
@@ -65,7 +65,7 @@ test("MF8: a voter that waits leaves when the other one has restarted on its dis
   expect(warnings).toEqual([]);
 });
 
-test("MF6: of three copies that are stopped one by one, the second waits, and is told to keep its disk", async () => {
+test("MF6: of three instances that are stopped one by one, the second waits, and is told to keep its disk", async () => {
   await formThree();
   await addValues(1, 3);
   expect(await close(3)).toBeLessThan(3_000);
@@ -80,7 +80,7 @@ test("MF6: of three copies that are stopped one by one, the second waits, and is
   ]);
 });
 
-test("MF6: a voter that waits leaves at once when the last copy closes too", async () => {
+test("MF6: a voter that waits leaves at once when the last instance closes too", async () => {
   await formThree();
   await close(3);
   const closing = close(2);
@@ -109,7 +109,7 @@ test.each(["stall", "reset"])("MF6: a hand-over continues after an outage of 10 
   expect(warnings).toEqual([]);
 });
 
-test("MF6: a copy that stays cut off names what only its disk may have", async () => {
+test("MF6: an instance that stays cut off names what only its disk may have", async () => {
   await formThree();
   await addValues(3, 7);
   await cluster.node(3).documents.create("notes");
@@ -135,7 +135,7 @@ test("KMC2: a voter that leaves with its vote first hands over the values that o
   expect(await client.get("ready")).toBeUndefined();
 });
 
-test("KZ2: next to five voters, a new copy is ready only with every large value", async () => {
+test("KZ2: next to five voters, a new instance is ready only with every large value", async () => {
   await Promise.all(FIVE.map((name, position) => start(position + 1, name, FIVE)));
   await expectVoters(1, 2, 3, 4, 5);
   await addValues(1, 20);
@@ -143,7 +143,7 @@ test("KZ2: next to five voters, a new copy is ready only with every large value"
   expect(blobCountOf(6)).toBe(20);
 });
 
-test("no vote moves if the copies without one close within a moment", async () => {
+test("no vote moves if the instances without one close within a moment", async () => {
   await formThree();
   await addSpare(4);
   await addSpare(5);
@@ -155,7 +155,7 @@ test("no vote moves if the copies without one close within a moment", async () =
   expect(warnings).toEqual([]);
 });
 
-test("if votes have moved to the copies that stopped last, the next start names those", async () => {
+test("if votes have moved to the instances that stopped last, the next start names those", async () => {
   await formThree();
   await addSpare(4);
   await addSpare(5);
@@ -169,7 +169,7 @@ test("if votes have moved to the copies that stopped last, the next start names 
   for (const nodeId of [1, 2, 3, 4]) await reach(nodeId, /^ready$/);
 });
 
-test("a copy that has found no leader stops at once", async () => {
+test("an instance that has found no leader stops at once", async () => {
   await formThree();
   await Promise.all([1, 2, 3].map(close));
   await start(1, "a", LIST, { keepsDisks: true });
@@ -178,7 +178,7 @@ test("a copy that has found no leader stops at once", async () => {
   expect(warnings).toEqual([]);
 });
 
-test.each([3, 5])("MF9: of %i voters, a majority is replaced by copies that cannot fetch in time", async (count) => {
+test.each([3, 5])("MF9: of %i voters, a majority is replaced by instances that cannot fetch in time", async (count) => {
   const names = FIVE.slice(0, count);
   const all = names.map((_name, position) => position + 1);
   await Promise.all(all.map((nodeId) => start(nodeId, names[nodeId - 1], names)));

@@ -12,7 +12,7 @@ import {
   start,
   states,
   useNewCluster,
-} from "../../test/copies.ts";
+} from "../../test/instances.ts";
 
 let cluster;
 useNewCluster((created) => (cluster = created));
@@ -129,7 +129,7 @@ test("MF4: a first start goes on after a founder was replaced, but only when the
   await expectVoters(1, 3, 4);
 });
 
-test("two copies that list each other get a warning, and three do not", async () => {
+test("two instances that list each other get a warning, and three do not", async () => {
   await Promise.all([start(1, "a", ["b"]), start(2, "b", ["a"])]);
   await expectVoters(1, 2);
   await start(3, "c");
@@ -148,14 +148,14 @@ test("MF3: a voter hands its vote over when it stops, and gets it back after a r
   expect(await membershipAt(1)).toMatchObject({ voters: [1, 2, 3], learners: [4] });
 });
 
-test("MF3: a voter keeps its vote if no copy can replace it", async () => {
+test("MF3: a voter keeps its vote if no instance can replace it", async () => {
   await formThree();
   await cluster.node(3).stop();
   await cluster.pass(60_000);
   expect(await membershipAt(1)).toMatchObject({ voters: [1, 2, 3] });
 });
 
-test("MF5: a new copy is not ready before it has the vote of a voter that has just gone silent", async () => {
+test("MF5: a new instance is not ready before it has the vote of a voter that has just gone silent", async () => {
   await formThree();
   for (const other of [1, 2, 4]) {
     cluster.network.partition("peer-3", `peer-${other}`, { how: "stall", direction: "both" });
@@ -164,7 +164,7 @@ test("MF5: a new copy is not ready before it has the vote of a voter that has ju
   expect((await membershipAt(4)).voters).toEqual([1, 2, 4]);
 });
 
-test("the setting raises the number of voters, and lowers it only when all copies have it", async () => {
+test("the setting raises the number of voters, and lowers it only when all instances have it", async () => {
   await formThree();
   for (const nodeId of [4, 5]) await addSpare(nodeId, { config: { voters: 5 } });
   for (const [position, name] of [...LIST, "d", "e"].entries()) {
@@ -177,7 +177,7 @@ test("the setting raises the number of voters, and lowers it only when all copie
   expect((await membershipAt(1)).voters).toHaveLength(3);
 });
 
-test("a single voter is replaced by a copy that starts first", async () => {
+test("a single voter is replaced by an instance that starts first", async () => {
   await start(1, "a", [APP], { config: { voters: 1 } });
   await expectVoters(1);
   await start(2, "b", [APP], { config: { voters: 1 } });
@@ -186,7 +186,7 @@ test("a single voter is replaced by a copy that starts first", async () => {
   await expectVoters(2);
 });
 
-test("a copy that was forgotten joins again, and one that an operator has removed does not", async () => {
+test("an instance that was forgotten joins again, and one that an operator has removed does not", async () => {
   await formThree();
   await addSpare(4);
   await cluster.node(4).stop();

@@ -10,7 +10,7 @@ import {
   states,
   useNewCluster,
   warnings,
-} from "../../test/copies.ts";
+} from "../../test/instances.ts";
 import type { MemoryCluster, NodeOverrides } from "../../test/memory-cluster.ts";
 
 let cluster: MemoryCluster;
@@ -75,7 +75,7 @@ function cut(nodeId: NodeId, others: readonly NodeId[]): void {
   }
 }
 
-test("copies without a list wait for their number, and say how many they have found", async () => {
+test("instances without a list wait for their number, and say how many they have found", async () => {
   await Promise.all([seek(3), seek(2)]);
   await cluster.pass(20_000);
   for (const nodeId of [2, 3]) expect(states.get(nodeId)).toContain("needs 3 copies, and discovery has found 2");
@@ -83,14 +83,14 @@ test("copies without a list wait for their number, and say how many they have fo
   await expectVoters(1, 2, 3);
 });
 
-test("MF10: six copies that find each other in two groups at first found one cluster", async () => {
+test("MF10: six instances that find each other in two groups at first found one cluster", async () => {
   delayMsOf = (hearer, nodeId) => (hearer % 2 === nodeId % 2 ? 50 : 2_500);
   await seekAll([1, 2, 3, 4, 5, 6]);
   expect(await membershipAt(6)).toMatchObject({ voters: [1, 2, 3], learners: [4, 5, 6] });
   expect(foundingCount()).toBe(1);
 });
 
-test("MF10: new copies found no cluster while a member that they have found is slow to answer", async () => {
+test("MF10: new instances found no cluster while a member that they have found is slow to answer", async () => {
   await seekAll([1, 2, 3]);
   for (const nodeId of [4, 5, 6]) cut(nodeId, [1, 2, 3]);
   await Promise.all([4, 5, 6].map((nodeId) => seek(nodeId)));
@@ -123,7 +123,7 @@ test("clusters with different secrets stay apart, and do not keep asking each ot
   expect(cluster.lines.filter(({ level }) => level === "warn")).toEqual([]);
 });
 
-test("without a number, copies found nothing, and join a cluster that appears", async () => {
+test("without a number, instances found nothing, and join a cluster that appears", async () => {
   for (const nodeId of [4, 5, 6]) await seek(nodeId, { config: {} }, { foundingNodeCount: undefined });
   await cluster.pass(20_000);
   expect(states.get(4)).toContain('"voters: 3"');
@@ -143,7 +143,7 @@ test("a majority that has lost its directories founds no second cluster", async 
   expect(foundingCount()).toBe(1);
 });
 
-test("a deploy replaces every copy, and the data stays", async () => {
+test("a deploy replaces every instance, and the data stays", async () => {
   await seekAll([1, 2, 3]);
   await cluster.node(1).store.write({ kind: "set", key: "kept", value: Uint8Array.of(1) });
   for (const old of [1, 2, 3]) {

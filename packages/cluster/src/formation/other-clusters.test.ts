@@ -9,7 +9,7 @@ import {
   states,
   useNewCluster,
   warnings,
-} from "../../test/copies.ts";
+} from "../../test/instances.ts";
 import { planFormation } from "./formation-plan.ts";
 
 let cluster, aliases;
@@ -51,7 +51,7 @@ test("MF7: running members of both clusters tell their programs once, and the he
   expect(await failingTasksAt(1)).toBeUndefined();
 });
 
-test("MF7: neither a member nor an empty copy opens while its list leads to two clusters", async () => {
+test("MF7: neither a member nor an empty instance opens while its list leads to two clusters", async () => {
   await formThree();
   await formSecond();
   await cluster.node(3).stop();
@@ -92,7 +92,7 @@ test("MF7: a cluster from before founding ids gets one", async () => {
   await cluster.eventually(() => expect(warnings).toHaveLength(6));
 });
 
-test("MF7: copies that join, are forgotten and return are no other cluster", async () => {
+test("MF7: instances that join, are forgotten and return are no other cluster", async () => {
   await formThree();
   await addSpare(4);
   await cluster.node(4).stop();

@@ -19,7 +19,7 @@ test.each([
   ["present", "wait"],
   ["silent", "wait"],
   ["away", "agreed"],
-])("a voter that closes waits for a spare copy unless it is away: %s", (presence, kind) => {
+])("a voter that closes waits for a spare instance unless it is away: %s", (presence, kind) => {
   const members = [member(1, LEAVING), member(2), member(3), member(4, { isVoter: false, presence })];
   expect(verdictOn(members[0], members, 0).kind).toBe(kind);
 });
@@ -41,7 +41,7 @@ test.each([
   ["three of five", 3, ["fetching", "fetching"], { promoted: [6], demoted: [1], isUrgent: true }],
   ["three of five", 3, ["fetching", "complete", "complete"], { promoted: [7, 8], demoted: [1, 2], isUrgent: true }],
   ["four of five", 4, ["fetching", "fetching", "complete"], { promoted: [8, 6], demoted: [1, 2], isUrgent: true }],
-])("MF9: %s voters close (%i), and the copies without a vote are %j", (_name, leavingCount, phases, change) => {
+])("MF9: %s voters close (%i), and the instances without a vote are %j", (_name, leavingCount, phases, change) => {
   const voters = [1, 2, 3, 4, 5].map((nodeId) => member(nodeId, nodeId <= leavingCount ? LEAVING : {}));
   const spares = phases.map((phase, position) =>
     member(6 + position, { isVoter: false, announced: { phase, unlisted: [] } }),

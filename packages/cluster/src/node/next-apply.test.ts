@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reach, start, useNewCluster } from "../../test/copies.ts";
+import { reach, start, useNewCluster } from "../../test/instances.ts";
 import type { MemoryCluster } from "../../test/memory-cluster.ts";
 import { limits } from "../limits.ts";
 

@@ -6,7 +6,7 @@ import { createMemoryDocument } from "../memory/create-memory-document.ts";
 const LARGE = "x".repeat(limits.inlineBytesMax + 1);
 
 /** Its large values wait for a lock, as those of a page do. */
-function createCopy() {
+function createReplica() {
   const blobs = createMemoryBlobStore();
   const lock = Promise.withResolvers<void>();
   const document = createMemoryDocument({
@@ -24,14 +24,14 @@ test.each([
   { name: "a deletion", later: { kind: "delete", key: "k" }, expected: undefined },
   { name: "a deletion of a prefix", later: { kind: "deletePrefix", key: "" }, expected: undefined },
 ] as const)("$name does not overtake an earlier large value", async ({ later, expected }) => {
-  const { document, unlock } = createCopy();
+  const { document, unlock } = createReplica();
   unlock();
   await Promise.all([document.put("k", LARGE), document.write([later]), document.put("last", "1")]);
   expect([await document.readText("k"), await document.readText("last")]).toEqual([expected, "1"]);
 });
 
 test("other keys and inline texts do not wait, and a refused write keeps the order of the others", async () => {
-  const { document, unlock } = createCopy();
+  const { document, unlock } = createReplica();
   const first = document.put("k", LARGE);
   await document.put("other", "x".repeat(limits.inlineBytesMax));
   const refused = document.write([

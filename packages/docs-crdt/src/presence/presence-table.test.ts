@@ -4,7 +4,7 @@ import { limits } from "../limits.ts";
 import type { ReportBatch } from "./presence-message.ts";
 import { PresenceTable, type Link, type Member } from "./presence-table.ts";
 
-class Copy {
+class Replica {
   readonly table = new PresenceTable();
   readonly seen = new Map<number, string>();
   readonly member: Member;
@@ -30,7 +30,7 @@ class Copy {
 
 /** One side of a connection, which may notice its loss much later than the other side. */
 interface End {
-  readonly copy: Copy;
+  readonly replica: Replica;
   readonly link: Link;
   readonly inbox: ReportBatch[];
   other?: End;
@@ -41,9 +41,9 @@ class Network {
   readonly ends = new Set<End>();
   messageCount = 0;
 
-  connect(...copies: [Copy, Copy]): End {
-    const endAt = (copy: Copy): End => ({ copy, link: copy.table.link(() => {}), inbox: [], isCut: false });
-    const [left, right] = [endAt(copies[0]), endAt(copies[1])];
+  connect(...replicas: [Replica, Replica]): End {
+    const endAt = (replica: Replica): End => ({ replica, link: replica.table.link(() => {}), inbox: [], isCut: false });
+    const [left, right] = [endAt(replicas[0]), endAt(replicas[1])];
     [left.other, right.other] = [right, left];
     this.ends.add(left).add(right);
     return left;
@@ -58,15 +58,15 @@ class Network {
   }
 
   step(end: End, prefersSending: boolean): void {
-    const { copy, link, inbox, other } = end;
+    const { replica, link, inbox, other } = end;
     if (end.isCut) {
       this.ends.delete(end);
-      copy.table.unlink(link);
+      replica.table.unlink(link);
     } else if (link.due.size > 0 && (prefersSending || inbox.length === 0)) {
-      other?.inbox.push(copy.table.take(link, () => true));
+      other?.inbox.push(replica.table.take(link, () => true));
       this.messageCount += 1;
     } else {
-      for (const batch of inbox.splice(0, 1)) copy.table.receive(link, batch);
+      for (const batch of inbox.splice(0, 1)) replica.table.receive(link, batch);
     }
   }
 
@@ -79,23 +79,23 @@ class Network {
     }
   }
 
-  reachableFrom(copy: Copy): Set<Copy> {
-    const reached = new Set([copy]);
+  reachableFrom(replica: Replica): Set<Replica> {
+    const reached = new Set([replica]);
     for (const each of reached) {
-      for (const end of this.ends) if (end.copy === each) reached.add(end.other?.copy ?? each);
+      for (const end of this.ends) if (end.replica === each) reached.add(end.other?.replica ?? each);
     }
     return reached;
   }
 }
 
-test("DW2, DW3: in any network, messages end, and each copy sees exactly those that it can reach", () => {
+test("DW2, DW3: in any network, messages end, and each replica sees exactly those that it can reach", () => {
   for (let seed = 1; seed <= 300; seed += 1) {
     const random = new SeededRandom(seed);
     const pick = <Item>(items: readonly Item[]) => items[random.below(Math.max(1, items.length))];
-    const copies = Array.from({ length: 3 + random.below(4) }, (_, client) => new Copy(client));
+    const replicas = Array.from({ length: 3 + random.below(4) }, (_, client) => new Replica(client));
     const network = new Network();
     for (let step = 0; step < 60; step += 1) {
-      const [one, other, end, choice] = [pick(copies), pick(copies), pick([...network.ends]), random.below(10)];
+      const [one, other, end, choice] = [pick(replicas), pick(replicas), pick([...network.ends]), random.below(10)];
       if (choice < 3 && one && other && one !== other) network.connect(one, other);
       else if (choice < 6 && end) network.cut(end);
       else one?.set(choice === 9 ? undefined : `${step}`);
@@ -103,17 +103,21 @@ test("DW2, DW3: in any network, messages end, and each copy sees exactly those t
       if (step % 10 !== 9) continue;
       network.run(random);
       expect(network.busy.length, `seed ${seed}`).toBe(0);
-      for (const copy of copies) {
-        const others = [...network.reachableFrom(copy)].filter((each) => each !== copy && each.state !== undefined);
-        expect(copy.seen, `seed ${seed}`).toEqual(new Map(others.map(({ member, state }) => [member.client, state])));
+      for (const replica of replicas) {
+        const others = [...network.reachableFrom(replica)].filter(
+          (each) => each !== replica && each.state !== undefined,
+        );
+        expect(replica.seen, `seed ${seed}`).toEqual(
+          new Map(others.map(({ member, state }) => [member.client, state])),
+        );
       }
     }
   }
 });
 
-test("DW3: a copy that loses one of two paths removes no participant from the others", () => {
+test("DW3: a replica that loses one of two paths removes no participant from the others", () => {
   const random = new SeededRandom(1);
-  const [page, node, tab, otherTab] = [new Copy(0), new Copy(1), new Copy(2), new Copy(3)];
+  const [page, node, tab, otherTab] = [new Replica(0), new Replica(1), new Replica(2), new Replica(3)];
   const network = new Network();
   network.connect(page, node);
   network.connect(node, otherTab);
@@ -133,7 +137,7 @@ const crowd = (first: number, count: number, state: string | undefined): ReportB
 });
 
 test("DW4: a peer that fills the document with participants does not keep others out", () => {
-  const { table, seen } = new Copy(0);
+  const { table, seen } = new Replica(0);
   const [greedy, other] = [table.link(() => {}), table.link(() => {})];
   table.receive(greedy, crowd(10, 2 * limits.presenceStatesMax, "{}"));
   table.receive(other, crowd(1, 3, "{}"));
@@ -142,7 +146,7 @@ test("DW4: a peer that fills the document with participants does not keep others
 });
 
 test("DW4: what waits for a peer that takes nothing is bounded, and the peer starts again", () => {
-  const { table } = new Copy(0);
+  const { table } = new Replica(0);
   const [busy, stalled] = [table.link(() => {}), table.link(() => {})];
   table.take(stalled, () => true);
   for (let round = 1; round <= 20; round += 1) {

@@ -52,7 +52,7 @@ function createScene() {
     return { document, values, transport, sync };
   };
   const device = { isOffline: false };
-  const startCopy = async (
+  const startReplica = async (
     {
       store = new MemoryStore(),
       source,
@@ -87,7 +87,7 @@ function createScene() {
     if (server.isDown) throw new Error("signed out");
     return owner.createTicket(forMinute(server.prefix));
   };
-  return { clock, owner, device, forMinute, server, source, startMember, startCopy };
+  return { clock, owner, device, forMinute, server, source, startMember, startReplica };
 }
 
 const failure = (code: string, text: RegExp) => ({
@@ -96,39 +96,39 @@ const failure = (code: string, text: RegExp) => ({
 });
 
 test("it starts offline, keeps one snapshot meanwhile, and connects at once when it is woken", async () => {
-  const { clock, startMember, startCopy } = createScene();
-  const copy = await startCopy();
-  await copy.document.put("title", "Trees");
+  const { clock, startMember, startReplica } = createScene();
+  const replica = await startReplica();
+  await replica.document.put("title", "Trees");
   await clock.advance(10_000);
-  const offline = copy.sync.getSnapshot();
+  const offline = replica.sync.getSnapshot();
   expect(offline).toMatchObject({ kind: "offline", error: { code: "unavailable" } });
   await clock.advance(60_000);
-  expect(copy.sync.getSnapshot()).toBe(offline);
+  expect(replica.sync.getSnapshot()).toBe(offline);
   const member = await startMember("b");
-  for (const wake of copy.wakers) wake();
-  await copy.synced(limits.syncRetryMsMin);
+  for (const wake of replica.wakers) wake();
+  await replica.synced(limits.syncRetryMsMin);
   expect(await member.document.readText("title")).toBe("Trees");
-  expect(copy.seen).toEqual(["connecting", "offline", "syncing", "synced"]);
+  expect(replica.seen).toEqual(["connecting", "offline", "syncing", "synced"]);
 });
 
 test.each([false, true])(
   "after a long time without peers, it returns without an event (offline: %s)",
   async (isOffline) => {
-    const { clock, device, startMember, startCopy } = createScene();
+    const { clock, device, startMember, startReplica } = createScene();
     device.isOffline = isOffline;
-    const copy = await startCopy();
+    const replica = await startReplica();
     await clock.advance(600_000);
     device.isOffline = false;
     await startMember("b");
-    await copy.synced(3_000);
+    await replica.synced(3_000);
   },
 );
 
 test("a device that is offline dials too seldom to be slowed down by its browser, and still finds a local peer", async () => {
-  const { clock, device, startMember, startCopy } = createScene();
+  const { clock, device, startMember, startReplica } = createScene();
   device.isOffline = true;
   let dialCount = 0;
-  const copy = await startCopy({}, {}, (transport) => {
+  const replica = await startReplica({}, {}, (transport) => {
     const connect = transport.connect.bind(transport);
     transport.connect = (...parameters) => ((dialCount += 1), connect(...parameters));
   });
@@ -138,201 +138,201 @@ test("a device that is offline dials too seldom to be slowed down by its browser
     expect(dialCount).toBeLessThanOrEqual(12);
   }
   await startMember("b");
-  await copy.synced(limits.syncOfflineRetryMsMax + 1_000);
+  await replica.synced(limits.syncOfflineRetryMsMax + 1_000);
 });
 
 test("it is synced only when the peer has the change, and moves to another peer when that one dies", async () => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   const members = await Promise.all(NAMES.map((name) => startMember(name)));
-  const copy = await startCopy({ values: plainValues() });
-  await copy.synced();
+  const replica = await startReplica({ values: plainValues() });
+  await replica.synced();
   for (const byte of [0, 1, 2]) {
     const [used, ...others] = members.filter(({ transport }) => transport.connectedPeers.length > 0);
     expect(others).toEqual([]);
-    await copy.document.put(`${byte}`, large(byte));
-    expect(copy.sync.getSnapshot().kind).toBe("syncing");
-    await copy.synced();
+    await replica.document.put(`${byte}`, large(byte));
+    expect(replica.sync.getSnapshot().kind).toBe("syncing");
+    await replica.synced();
     for (let each = 0; each <= byte; each += 1) expect(await used?.document.readText(`${each}`)).toBe(large(each));
     await used?.transport.stop();
     await clock.advance(5_000);
   }
-  expect(copy.sync.getSnapshot().kind).toBe("offline");
+  expect(replica.sync.getSnapshot().kind).toBe("offline");
 });
 
 test.each([plainValues, createMemoryBlobStore])("large values of the peer arrive: %o", async (createValues) => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   const member = await startMember("a");
   for (let byte = 0; byte < 6; byte += 1) await member.document.put(`${byte}`, large(byte % 5));
-  const copy = await startCopy({ values: createValues() });
-  await copy.synced();
-  expect([copy.document.missingContentCount, await copy.document.readText("5")]).toEqual([0, large(0)]);
+  const replica = await startReplica({ values: createValues() });
+  await replica.synced();
+  expect([replica.document.missingContentCount, await replica.document.readText("5")]).toEqual([0, large(0)]);
 
   // The peer has an entry whose content it gets much later.
   const other = createMemoryDocument({ keys: member.document.keys, values: createMemoryBlobStore() });
   await other.put("late", large(9));
   await synchronize(member.document, other);
   await clock.advance(2 * limits.syncStallMs);
-  expect([copy.sync.getSnapshot().kind, copy.document.missingContentCount]).toEqual(["synced", 1]);
+  expect([replica.sync.getSnapshot().kind, replica.document.missingContentCount]).toEqual(["synced", 1]);
   await member.document.put("same content", large(9));
-  await clock.settle(copy.document.waitForContent("late"), limits.syncCheckMs);
+  await clock.settle(replica.document.waitForContent("late"), limits.syncCheckMs);
 });
 
 test("a peer that does not fetch a large value is a failure after a while", async () => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   await startMember("a", { fetches: false });
-  const copy = await startCopy({ values: plainValues() });
-  await copy.document.put("film", large(0));
-  await expect(copy.synced(2 * limits.syncStallMs)).rejects.toThrow(/does not fetch the content of "film"/);
-  expect(copy.seen).not.toContain("synced");
-  await copy.document.delete("film");
+  const replica = await startReplica({ values: plainValues() });
+  await replica.document.put("film", large(0));
+  await expect(replica.synced(2 * limits.syncStallMs)).rejects.toThrow(/does not fetch the content of "film"/);
+  expect(replica.seen).not.toContain("synced");
+  await replica.document.delete("film");
   await clock.advance(1_000);
-  expect(copy.sync.getSnapshot().kind).toBe("synced");
+  expect(replica.sync.getSnapshot().kind).toBe("synced");
 });
 
 test("own content that the storage has lost before a peer got it is a failure", async () => {
-  const { startMember, startCopy } = createScene();
+  const { startMember, startReplica } = createScene();
   const values = plainValues();
-  const copy = await startCopy({ values });
-  await copy.document.put("film", large(0));
+  const replica = await startReplica({ values });
+  await replica.document.put("film", large(0));
   await values.blobs.collectGarbage();
-  await expect(copy.document.read("film")).rejects.toMatchObject({ code: "not_found" });
+  await expect(replica.document.read("film")).rejects.toMatchObject({ code: "not_found" });
   await startMember("a");
-  await expect(copy.synced(2 * limits.syncStallMs)).rejects.toThrow(/neither this copy nor its peer .* "film"/);
+  await expect(replica.synced(2 * limits.syncStallMs)).rejects.toThrow(/neither this copy nor its peer .* "film"/);
 });
 
 test("a full storage is a failure until there is room", async () => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   await (await startMember("a")).document.put("film", large(0));
   const values = Object.assign(plainValues(), { isFull: true }) satisfies ValueStore;
-  const copy = await startCopy({ values });
-  await expect(copy.synced()).rejects.toMatchObject({ code: "disk_full" });
+  const replica = await startReplica({ values });
+  await expect(replica.synced()).rejects.toMatchObject({ code: "disk_full" });
   values.isFull = false;
   await clock.advance(limits.syncCheckMs);
-  expect([copy.sync.getSnapshot().kind, await copy.document.readText("film")]).toEqual(["synced", large(0)]);
+  expect([replica.sync.getSnapshot().kind, await replica.document.readText("film")]).toEqual(["synced", large(0)]);
 });
 
-test("a copy without a store for large values says so", async () => {
-  const { startMember, startCopy } = createScene();
+test("a replica without a store for large values says so", async () => {
+  const { startMember, startReplica } = createScene();
   await (await startMember("a")).document.put("film", large(0));
-  await expect((await startCopy()).synced()).rejects.toThrow(/"film" .* as `values`/);
+  await expect((await startReplica()).synced()).rejects.toThrow(/"film" .* as `values`/);
 });
 
 test("one peer that lacks the document is passed over, and all of them are a failure that can end", async () => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   const members = await Promise.all(NAMES.map((name) => startMember(name)));
-  const copy = await startCopy();
+  const replica = await startReplica();
   for (const { sync, document } of members) {
-    await copy.synced();
-    expect(copy.seen).not.toContain("failed");
+    await replica.synced();
+    expect(replica.seen).not.toContain("failed");
     sync.remove(document);
-    await copy.document.put("title", "Trees");
+    await replica.document.put("title", "Trees");
     await clock.advance(2_000);
   }
-  expect(copy.sync.getSnapshot()).toMatchObject(failure("not_found", /document was deleted/));
-  const seenCount = copy.seen.length;
+  expect(replica.sync.getSnapshot()).toMatchObject(failure("not_found", /document was deleted/));
+  const seenCount = replica.seen.length;
   await clock.advance(120_000);
-  expect(copy.seen).toHaveLength(seenCount);
+  expect(replica.seen).toHaveLength(seenCount);
   for (const { sync, document } of members.slice(2)) sync.add(document);
   await clock.advance(limits.syncRefusedRetryMsMax + 1_000);
-  expect(copy.sync.getSnapshot().kind).toBe("synced");
+  expect(replica.sync.getSnapshot().kind).toBe("synced");
 });
 
 test.each([
   ["an expired ticket", "not_found", /ticket of this copy expired at/],
   ["a revoked ticket", "forbidden", /revoked.*new ticket/],
   ["a deleted document", "not_found", /document was deleted/],
-] as const)("an idle copy stays synced, and learns of %s within seconds", async (event, code, text) => {
-  const { clock, startMember, startCopy } = createScene();
+] as const)("an idle replica stays synced, and learns of %s within seconds", async (event, code, text) => {
+  const { clock, startMember, startReplica } = createScene();
   const member = await startMember("a");
   const endMs = clock.wallMs() + 18_000;
   const expiry = event === "an expired ticket" && { expiresAtMs: endMs };
-  const copy = await startCopy({}, { grants: [{ access: "write", ...expiry }] });
-  await copy.synced();
+  const replica = await startReplica({}, { grants: [{ access: "write", ...expiry }] });
+  await replica.synced();
   await clock.advance(endMs - clock.wallMs());
-  expect(copy.seen).toEqual(["connecting", "syncing", "synced"]);
-  if (event === "a revoked ticket") await member.document.revoke(copy.document.author);
+  expect(replica.seen).toEqual(["connecting", "syncing", "synced"]);
+  if (event === "a revoked ticket") await member.document.revoke(replica.document.author);
   if (event === "a deleted document") member.sync.remove(member.document);
   await clock.advance(limits.syncCheckMs + 1_000);
-  expect(copy.sync.getSnapshot()).toMatchObject(failure(code, text));
-  expect(copy.sync.getSnapshot()).toHaveProperty("error.details.reason", event.split(" ")[1]);
+  expect(replica.sync.getSnapshot()).toMatchObject(failure(code, text));
+  expect(replica.sync.getSnapshot()).toHaveProperty("error.details.reason", event.split(" ")[1]);
 });
 
 test.each(["write", "read"] as const)(
   "a new ticket to %s is synced only when older changes have arrived",
   async (access) => {
-    const { clock, owner, startMember, startCopy } = createScene();
+    const { clock, owner, startMember, startReplica } = createScene();
     const [member, store] = [await startMember("a"), new MemoryStore()];
     const before = new SharedDocument(store, { ticket: owner.createTicket(), wallMs: () => clock.wallMs() + 1 });
     await member.document.revoke(before.author);
     await before.put("card", "made offline");
-    const copy = await startCopy({ store }, { grants: [{ access }] });
-    if (access === "write") await copy.synced();
-    else await expect(copy.synced()).rejects.toThrow("keeps 1 change that its ticket does not allow");
+    const replica = await startReplica({ store }, { grants: [{ access }] });
+    if (access === "write") await replica.synced();
+    else await expect(replica.synced()).rejects.toThrow("keeps 1 change that its ticket does not allow");
     expect(member.document.get("card") !== undefined).toBe(access === "write");
     await member.document.put("title", "Trees");
     await clock.advance(120_000);
-    expect([copy.seen.includes("synced"), await copy.document.readText("title")]).toEqual([
+    expect([replica.seen.includes("synced"), await replica.document.readText("title")]).toEqual([
       access === "write",
       "Trees",
     ]);
   },
 );
 
-test("a busy peer is no failure for an idle copy, but it is for one with changes", async () => {
-  const { clock, startMember, startCopy } = createScene();
+test("a busy peer is no failure for an idle replica, but it is for one with changes", async () => {
+  const { clock, startMember, startReplica } = createScene();
   await startMember("a");
   let isBusy = false;
-  const copy = await startCopy({}, {}, (transport) => {
+  const replica = await startReplica({}, {}, (transport) => {
     const request = transport.request.bind(transport);
     const refuse = () => Promise.reject(new AspenError("resource_exhausted", "busy"));
     transport.request = (...call) => (isBusy ? refuse() : request(...call));
   });
-  await copy.synced();
+  await replica.synced();
   isBusy = true;
   await clock.advance(30_000);
   isBusy = false;
-  await copy.synced();
-  expect(new Set(copy.seen)).toEqual(new Set(["connecting", "syncing", "synced"]));
+  await replica.synced();
+  expect(new Set(replica.seen)).toEqual(new Set(["connecting", "syncing", "synced"]));
   isBusy = true;
-  await copy.document.put("title", "Trees");
-  await expect(copy.synced()).rejects.toThrow(/busy/);
+  await replica.document.put("title", "Trees");
+  await expect(replica.synced()).rejects.toThrow(/busy/);
 });
 
 test("changes that the peer holds back are a failure", async () => {
-  const { clock, startMember, startCopy } = createScene();
-  const copy = await startCopy({ wallMs: () => clock.wallMs() + 20 * 60_000 });
-  await copy.document.put("title", "Trees");
+  const { clock, startMember, startReplica } = createScene();
+  const replica = await startReplica({ wallMs: () => clock.wallMs() + 20 * 60_000 });
+  await replica.document.put("title", "Trees");
   await startMember("a");
-  await expect(copy.synced()).rejects.toThrow(/the peer holds back 1 change/);
-  expect(copy.seen).not.toContain("synced");
+  await expect(replica.synced()).rejects.toThrow(/the peer holds back 1 change/);
+  expect(replica.seen).not.toContain("synced");
 });
 
 test("a ticket without an address that can be dialled is a failure", async () => {
-  const none = await createScene().startCopy({}, { peers: [] });
+  const none = await createScene().startReplica({}, { peers: [] });
   await expect(none.synced()).rejects.toThrow(/knows no address/);
   const refusal = new AspenError("unsupported", "no WebSocket address");
-  const copy = await createScene().startCopy(
+  const replica = await createScene().startReplica(
     {},
     {},
     (transport) => (transport.connect = () => Promise.reject(refusal)),
   );
-  await expect(copy.synced()).rejects.toBe(refusal);
+  await expect(replica.synced()).rejects.toBe(refusal);
 });
 
 test.each(["sync", "document"] as const)(
   "closing the %s ends the waiting, the connection and all timers",
   async (closed) => {
-    const { clock, startMember, startCopy } = createScene();
+    const { clock, startMember, startReplica } = createScene();
     const member = await startMember("a", { fetches: false });
-    const copy = await startCopy({ values: plainValues() });
-    await copy.document.put("film", large(0));
-    const waiting = copy.sync.whenSynced().catch((error: unknown) => error);
-    await expect(copy.sync.whenSynced({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "timeout" });
+    const replica = await startReplica({ values: plainValues() });
+    await replica.document.put("film", large(0));
+    const waiting = replica.sync.whenSynced().catch((error: unknown) => error);
+    await expect(replica.sync.whenSynced({ signal: AbortSignal.abort() })).rejects.toMatchObject({ code: "timeout" });
     await clock.advance(2_000);
-    await clock.settle(copy[closed].close());
+    await clock.settle(replica[closed].close());
     expect(await clock.settle(waiting)).toMatchObject({ code: "shutting_down" });
     await clock.advance(100);
-    expect([member.transport.connectedPeers, copy.wakers.size, copy.sync.getSnapshot().kind]).toEqual([
+    expect([member.transport.connectedPeers, replica.wakers.size, replica.sync.getSnapshot().kind]).toEqual([
       [],
       0,
       "offline",
@@ -345,60 +345,60 @@ test.each(["sync", "document"] as const)(
 );
 
 test("after a wake-up it is synced only when the peer has answered again", async () => {
-  const { clock, startMember, startCopy } = createScene();
+  const { clock, startMember, startReplica } = createScene();
   await startMember("a");
   let answering: Promise<void> = Promise.resolve();
-  const copy = await startCopy({}, {}, (transport) => {
+  const replica = await startReplica({}, {}, (transport) => {
     const request = transport.request.bind(transport);
     transport.request = (...parameters) => answering.then(() => request(...parameters));
   });
-  await copy.synced();
+  await replica.synced();
   const network = Promise.withResolvers<void>();
   answering = network.promise;
-  for (const wake of copy.wakers) wake();
-  expect(copy.sync.getSnapshot().kind).toBe("syncing");
+  for (const wake of replica.wakers) wake();
+  expect(replica.sync.getSnapshot().kind).toBe("syncing");
   await clock.advance(5_000);
-  expect(copy.sync.getSnapshot().kind).toBe("syncing");
+  expect(replica.sync.getSnapshot().kind).toBe("syncing");
   network.resolve();
-  await copy.synced();
+  await replica.synced();
 });
 
 test.each([0, -600_000])("a function replaces tickets without a failure (clock off by %i ms)", async (offMs) => {
-  const { clock, forMinute, server, source, startMember, startCopy } = createScene();
+  const { clock, forMinute, server, source, startMember, startReplica } = createScene();
   const member = await startMember("a");
-  const copy = await startCopy({ source, wallMs: () => clock.wallMs() + offMs }, forMinute());
+  const replica = await startReplica({ source, wallMs: () => clock.wallMs() + offMs }, forMinute());
   for (let step = 0; step < 10; step += 1) {
     await clock.advance(20_000);
-    await copy.document.put("step", String(step));
-    await copy.synced();
+    await replica.document.put("step", String(step));
+    await replica.synced();
   }
   expect(await member.document.readText("step")).toBe("9");
-  expect(copy.seen).not.toContain("failed");
-  expect(copy.seen.lastIndexOf("connecting") === 0).toBe(offMs === 0);
+  expect(replica.seen).not.toContain("failed");
+  expect(replica.seen.lastIndexOf("connecting") === 0).toBe(offMs === 0);
   expect(server.count).toBeLessThanOrEqual(7);
 });
 
 test("while the function fails, the state and writes say why, and both recover by themselves", async () => {
-  const { clock, forMinute, server, source, startMember, startCopy } = createScene();
+  const { clock, forMinute, server, source, startMember, startReplica } = createScene();
   server.isDown = true;
-  const copy = await startCopy({ source }, forMinute());
-  await copy.document.put("early", "kept");
+  const replica = await startReplica({ source }, forMinute());
+  await replica.document.put("early", "kept");
   await clock.advance(70_000);
   const member = await startMember("a");
   await clock.advance(50_000);
   const expired = { details: { reason: "expired" }, cause: { message: "signed out" } };
-  expect(copy.sync.getSnapshot()).toMatchObject({ kind: "failed", error: expired });
-  await expect(copy.document.put("late", "")).rejects.toMatchObject({ code: "unavailable", ...expired });
+  expect(replica.sync.getSnapshot()).toMatchObject({ kind: "failed", error: expired });
+  await expect(replica.document.put("late", "")).rejects.toMatchObject({ code: "unavailable", ...expired });
   expect(server.count).toBeLessThan(15);
   server.isDown = false;
   await clock.advance(20_000);
-  await copy.synced();
+  await replica.synced();
   expect(await member.document.readText("early")).toBe("kept");
 });
 
 test("writes after a sleep wait for the next ticket, in their order", async () => {
-  const { clock, forMinute, source, startCopy } = createScene();
-  const { document, sync } = await startCopy({ source }, forMinute());
+  const { clock, forMinute, source, startReplica } = createScene();
+  const { document, sync } = await startReplica({ source }, forMinute());
   await clock.settle(sync.close(), 10_000);
   await clock.advance(600_000);
   const writes = [];
@@ -408,35 +408,35 @@ test("writes after a sleep wait for the next ticket, in their order", async () =
 });
 
 test("a new ticket brings its peers and its keys, and replaces a revoked one", async () => {
-  const { clock, server, source, startMember, startCopy } = createScene();
+  const { clock, server, source, startMember, startReplica } = createScene();
   const member = await startMember("a");
   await member.document.put("b/1", "hidden");
   server.prefix = "a/";
-  const copy = await startCopy({ source }, { peers: [], grants: [{ access: "read", prefix: "a/" }] });
+  const replica = await startReplica({ source }, { peers: [], grants: [{ access: "read", prefix: "a/" }] });
   await clock.advance(5_000);
-  await copy.synced();
-  expect(copy.document.get("b/1")).toBeUndefined();
+  await replica.synced();
+  expect(replica.document.get("b/1")).toBeUndefined();
   server.prefix = "";
   await clock.advance(35_000);
-  expect(await copy.document.readText("b/1")).toBe("hidden");
-  await member.document.revoke(copy.document.author);
-  await copy.document.put("title", "Trees");
+  expect(await replica.document.readText("b/1")).toBe("hidden");
+  await member.document.revoke(replica.document.author);
+  await replica.document.put("title", "Trees");
   await clock.advance(8_000);
   expect(await member.document.readText("title")).toBe("Trees");
 });
 
 test("a function that never answers does not hold up close", async () => {
-  const { clock, forMinute, startMember, startCopy } = createScene();
+  const { clock, forMinute, startMember, startReplica } = createScene();
   await startMember("a");
-  const copy = await startCopy({ source: () => new Promise(() => {}) }, forMinute());
+  const replica = await startReplica({ source: () => new Promise(() => {}) }, forMinute());
   await clock.advance(66_000);
-  await expect(clock.settle(copy.sync.close(), 500)).resolves.toBeUndefined();
+  await expect(clock.settle(replica.sync.close(), 500)).resolves.toBeUndefined();
 });
 
-test("it is not synced while a provider has edits that the copy lacks", async () => {
-  const { clock, startMember, startCopy } = createScene();
+test("it is not synced while a provider has edits that the replica lacks", async () => {
+  const { clock, startMember, startReplica } = createScene();
   await startMember("a");
-  const { document, sync, synced, seen } = await startCopy();
+  const { document, sync, synced, seen } = await startReplica();
   await synced();
   const provider = {};
   document.unsaved.note(provider, { kind: "saving" });

@@ -1,6 +1,7 @@
 /**
- * Records what callers write and read while a lone node gets a second copy, which becomes the leader and then stays alone. Prints
- * the verdict of the linearizability checker after the first phase that has a violation, or after the last one.
+ * Records what callers write and read while a lone node gets a second instance, which becomes the leader and then
+ * stays alone. Prints the verdict of the linearizability checker after the first phase that has a violation, or after
+ * the last one.
  *
  *     node judged-reads.ts DIRECTORY PORT PORT
  */
@@ -142,16 +143,16 @@ async function runPhase(name: string, writer: AspenClient, reader: AspenClient, 
 
 const [directory = "", ...ports] = process.argv.slice(2);
 const peers = ports.map((port) => `127.0.0.1:${port}`);
-const openCopy = (number: number) =>
+const openInstance = (number: number) =>
   open({
     ...{ directory: join(directory, String(number)), listen: peers[number], peers: peers.slice(0, number + 1) },
     ...{ secret: "ab".repeat(32), config: { cacheBytesMax: CACHE_BYTES }, callDeadlineMs: 60_000, onWaiting() {} },
   });
 
-const first = await openCopy(0);
+const first = await openInstance(0);
 await runPhase("alone", first, first);
-const joining = Promise.withResolvers<Awaited<ReturnType<typeof openCopy>>>();
-await runPhase("joining", first, first, () => openCopy(1).then(joining.resolve));
+const joining = Promise.withResolvers<Awaited<ReturnType<typeof openInstance>>>();
+await runPhase("joining", first, first, () => openInstance(1).then(joining.resolve));
 const second = await joining.promise;
 await runPhase("transfer", second, first, () => first.cluster.transferLeadership(second.nodeId));
 await runPhase("following", second, first);

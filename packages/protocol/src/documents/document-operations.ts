@@ -34,7 +34,7 @@ const TICKET = text(protocolLimits.documentTicketBytesMax);
  * The routing of requests that any node answers from its own replica of a document. The client tries another node if
  * this replica is damaged or this disk is full.
  */
-const OWN_COPY: Routing = {
+const OWN_REPLICA: Routing = {
   ...ROUTING.member,
   prefers: "documentNode",
   failsOverOn: ["corrupt", "internal", "disk_full"],
@@ -178,7 +178,7 @@ export const DOCUMENT_OPERATIONS = [
     access: "read",
     scope: ({ name, key }) => scopeOfKeys([documentScopeKey(name, key)]),
     transferScope: ({ key }, copied) => scopeOfPrefixes(copied(key).filter((prefix) => prefix === key)),
-    routing: OWN_COPY,
+    routing: OWN_REPLICA,
     retry: "repeatable",
   }),
   // Values come in the order of their keys. `after` is the last key of the page before.
@@ -194,7 +194,7 @@ export const DOCUMENT_OPERATIONS = [
     access: "read",
     scope: ({ name, prefix }) => scopeOfPrefixes([documentScopeKey(name, prefix)]),
     transferScope: ({ prefix }, copied) => scopeOfPrefixes(copied(prefix)),
-    routing: OWN_COPY,
+    routing: OWN_REPLICA,
     retry: "repeatable",
   }),
   documentOperation({
@@ -206,7 +206,7 @@ export const DOCUMENT_OPERATIONS = [
     // The ticket must cover every written key, even outside the prefixes that this cluster exports or imports, because
     // other clusters may import all keys of the document.
     transferScope: ({ changes }) => scopeOfPrefixes(changes.map(({ key }) => key)),
-    routing: OWN_COPY,
+    routing: OWN_REPLICA,
     retry: "repeatable",
   }),
   // Asks for the changes after a position, and waits for one if there is none yet. The answer has the position of its
@@ -222,7 +222,7 @@ export const DOCUMENT_OPERATIONS = [
     access: "read",
     scope: scopeOfDocument,
     transferScope: (_request, copied) => scopeOfPrefixes(copied("")),
-    routing: OWN_COPY,
+    routing: OWN_REPLICA,
     retry: "repeatable",
   }),
   // Makes the answering node sync its replica with all connected peers, and the leader compare all exported or imported

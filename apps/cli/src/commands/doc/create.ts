@@ -5,7 +5,7 @@ import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { copyPath, DOCUMENT_ARGUMENT, openCopy, type DocumentArgument } from "./document-argument.ts";
+import { replicaPath, DOCUMENT_ARGUMENT, openReplica, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
 export function docCreateCommand(): AspenCommand {
@@ -35,7 +35,7 @@ export function docCreateCommand(): AspenCommand {
         return invocation.print(createdReport(document.name, documentId, "is created"));
       }
       if (exportedPrefixes !== undefined) throw new UsageError("only a document of the cluster can export its keys");
-      const documentId = await createCopy(invocation, document.path, undefined);
+      const documentId = await createReplica(invocation, document.path, undefined);
       return invocation.print(createdReport(document.path, documentId, "is created"));
     });
 }
@@ -62,18 +62,18 @@ export function docJoinCommand(): AspenCommand {
         );
         return invocation.print(createdReport(document.name, documentId, "is a copy of the document now"));
       }
-      const documentId = await createCopy(invocation, document.path, ticket);
+      const documentId = await createReplica(invocation, document.path, ticket);
       await invocation.print(createdReport(document.path, documentId, "is a copy of the document now"));
       return synchronizeIfPossible(invocation, document);
     });
 }
 
 /** Creates a replica in a file, of a new document or of the ticket's document, and returns the document's ID. */
-async function createCopy(invocation: Invocation, path: string, ticket: string | undefined): Promise<string> {
-  const { copyExists, withNewCopy } = await import("./copies/copy-file.ts");
-  const file = copyPath(invocation, { path });
-  if (ticket === undefined && (await copyExists(file))) throw new AspenError("conflict", `${path} exists already`);
-  return withNewCopy(file, ticket === undefined ? {} : { ticket }, (copy) => Promise.resolve(copy.id));
+async function createReplica(invocation: Invocation, path: string, ticket: string | undefined): Promise<string> {
+  const { replicaExists, withNewReplica } = await import("./replicas/replica-file.ts");
+  const file = replicaPath(invocation, { path });
+  if (ticket === undefined && (await replicaExists(file))) throw new AspenError("conflict", `${path} exists already`);
+  return withNewReplica(file, ticket === undefined ? {} : { ticket }, (replica) => Promise.resolve(replica.id));
 }
 
 /**
@@ -81,10 +81,10 @@ async function createCopy(invocation: Invocation, path: string, ticket: string |
  */
 async function synchronizeIfPossible(
   invocation: Invocation,
-  { path }: { readonly kind: "copy"; readonly path: string },
+  { path }: { readonly kind: "file"; readonly path: string },
 ): Promise<void> {
   try {
-    const { heldBack = [] } = await (await openCopy(invocation, { path })).synchronize();
+    const { heldBack = [] } = await (await openReplica(invocation, { path })).synchronize();
     if (heldBack.length > 0) invocation.hint(`it differs from its peer: ${heldBack.join("; ")}`);
   } catch (error) {
     if (!(error instanceof AspenError)) throw error;

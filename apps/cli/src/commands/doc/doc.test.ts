@@ -40,7 +40,7 @@ describe("documents of the cluster", () => {
   });
 });
 
-describe("a copy in a file", () => {
+describe("a replica in a file", () => {
   const inDirectory = (...words: readonly string[]) => new MemoryHost({ workingDirectory: directory }).run(...words);
 
   test("is changed offline, by several commands at a time", async () => {

@@ -20,7 +20,7 @@ export function docExportCommand(): AspenCommand {
         prefixes: readonly string[],
         { stop = false }: { readonly stop?: boolean },
       ) => {
-        if (document.kind === "copy") throw new UsageError("only a document of the cluster can export its keys");
+        if (document.kind === "file") throw new UsageError("only a document of the cluster can export its keys");
         if (stop === prefixes.length > 0) throw new UsageError("specify prefixes or --stop");
         if (prefixes.includes("")) throw new UsageError("an empty prefix matches every key; name the keys to export");
         const { name } = document;

@@ -1,6 +1,6 @@
 import { printable } from "@aspenjs/operator/internal";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
-import { copyPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
+import { replicaPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
 
 export function docRemoveCommand(): AspenCommand {
   return new AspenCommand("rm")
@@ -14,7 +14,7 @@ export function docRemoveCommand(): AspenCommand {
     .run(async (invocation, document: DocumentArgument) => {
       const name = document.kind === "cluster" ? document.name : document.path;
       if (document.kind === "cluster") await invocation.withClient(({ documents }) => documents.remove(name));
-      else await (await import("./copies/copy-file.ts")).removeCopy(copyPath(invocation, document));
+      else await (await import("./replicas/replica-file.ts")).removeReplica(replicaPath(invocation, document));
       await invocation.printDone({ document: name, removed: true }, `${printable(name)} is removed`);
     });
 }

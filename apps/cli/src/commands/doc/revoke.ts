@@ -4,7 +4,7 @@ import { TICKET_FORMS } from "../../arguments/ticket-argument.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import type { Report } from "../../output/report.ts";
-import { copyPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
+import { replicaPath, DOCUMENT_ARGUMENT, type DocumentArgument } from "./document-argument.ts";
 import { readTicketArgument } from "./ticket-argument.ts";
 
 export function docRevokeCommand(): AspenCommand {
@@ -24,8 +24,8 @@ export function docRevokeCommand(): AspenCommand {
         await invocation.withClient(({ documents }) => documents.revokeTicket(document.name, ticket));
         return invocation.print(revokedReport(document.name));
       }
-      const { withCopy } = await import("./copies/copy-file.ts");
-      await withCopy(copyPath(invocation, document), (copy) => copy.revokeTicket(ticket));
+      const { withReplica } = await import("./replicas/replica-file.ts");
+      await withReplica(replicaPath(invocation, document), (replica) => replica.revokeTicket(ticket));
       await invocation.print(revokedReport(document.path));
       return invocation.hint("Other copies accept the ticket until they are synchronized with this one.");
     });

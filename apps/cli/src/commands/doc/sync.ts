@@ -4,7 +4,7 @@ import { repeatableArgParser } from "../../arguments/arg-parser.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
 import { runUntilInterrupted } from "../../terminal/interruption.ts";
-import { DOCUMENT_ARGUMENT, openCopy, withDocument, type DocumentArgument } from "./document-argument.ts";
+import { DOCUMENT_ARGUMENT, openReplica, withDocument, type DocumentArgument } from "./document-argument.ts";
 
 interface SyncOptions {
   readonly watch?: boolean;
@@ -62,10 +62,10 @@ async function synchronize(
       "the nodes of the cluster synchronize their documents anyway; --watch, --listen and --peer are for a copy in a file",
     );
   }
-  const copy = await openCopy(invocation, document);
-  if (!isKept) return report(invocation, await copy.synchronizeWith({ peers }));
+  const replica = await openReplica(invocation, document);
+  if (!isKept) return report(invocation, await replica.synchronizeWith({ peers }));
   return runUntilInterrupted(invocation.host, (signal) =>
-    copy.keepSynchronized(signal, { listen, peers }, ({ text }) =>
+    replica.keepSynchronized(signal, { listen, peers }, ({ text }) =>
       invocation.hint(`${printable(document.path)}: ${text}`),
     ),
   );

@@ -14,7 +14,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-function createCopy() {
+function createReplica() {
   const records = new Map<string, Uint8Array | "unreadable">();
   const objectStore = {
     put: (bytes: Uint8Array, hash: string) => records.set(hash, bytes),
@@ -44,7 +44,7 @@ function createCopy() {
 }
 
 test("DV1: no entry is written without its value, and a view is stored as it was at the call", async () => {
-  const { records, transact, values, document } = createCopy();
+  const { records, transact, values, document } = createReplica();
   transact.mockRejectedValueOnce(new AspenError("disk_full", "the storage is full"));
   await expect(document.put("photo", new Uint8Array(5_000))).rejects.toMatchObject({ code: "disk_full" });
   expect(document.get("photo")).toBeUndefined();
@@ -59,7 +59,7 @@ test("DV1: no entry is written without its value, and a view is stored as it was
 test.each([new Uint8Array(5_000).fill(1), "unreadable" as const])(
   "DV1: a damaged value becomes a missing one (%#)",
   async (damaged) => {
-    const { records, document } = createCopy();
+    const { records, document } = createReplica();
     await document.put("photo", new Uint8Array(5_000));
     for (const hash of records.keys()) records.set(hash, damaged);
     await expect(document.read("photo")).rejects.toThrow(/it was damaged/);
@@ -68,7 +68,7 @@ test.each([new Uint8Array(5_000).fill(1), "unreadable" as const])(
 );
 
 test("DV2: values that no entry names are removed, but not while a write is under way", async () => {
-  const { records, values, document } = createCopy();
+  const { records, values, document } = createReplica();
   const clock = createVirtualClock();
   const collecting = collectValueGarbage(values, document, clock);
   await document.put("photo", new Uint8Array(5_000));
@@ -88,7 +88,7 @@ test("DV2: values that no entry names are removed, but not while a write is unde
 });
 
 test("DI5: writes and deletions give up when a frozen tab holds the lock of the values", async () => {
-  const { document } = createCopy();
+  const { document } = createReplica();
   vi.useFakeTimers();
   const request = (_name: string, { signal }: LockOptions) =>
     new Promise((_resolve, reject) => signal?.addEventListener("abort", () => reject(signal.reason as Error)));

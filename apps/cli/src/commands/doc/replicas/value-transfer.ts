@@ -8,8 +8,8 @@ import { BlobExchange, type BlobStatus, type BlobStore } from "@aspenjs/blobs";
 import { formatCount } from "@aspenjs/operator/internal";
 import { SerialQueue } from "@aspenjs/runtime/internal";
 import { limits } from "../../../limits.ts";
-import { openTransferStore } from "./copy-file.ts";
-import type { CopyLender } from "./copy-lender.ts";
+import { openTransferStore } from "./replica-file.ts";
+import type { ReplicaLender } from "./replica-lender.ts";
 
 const POLL_MS = 100;
 /** How many hashes one request asks a peer about. */
@@ -19,7 +19,7 @@ const PROVIDERS_MAX = 8;
 
 interface TransferDeps {
   readonly path: string;
-  readonly lender: CopyLender;
+  readonly lender: ReplicaLender;
   readonly transport: Transport;
   readonly clock: Clock;
   readonly mayRead: (peerId: PeerId, hash: string) => Promise<boolean>;
@@ -39,7 +39,7 @@ export interface Lacking {
 }
 
 export class ValueTransfer {
-  readonly #lender: CopyLender;
+  readonly #lender: ReplicaLender;
   readonly #arriving: BlobStore;
   /**
    * The hashes being downloaded. Garbage collection of `#arriving` keeps them, so that an interrupted download can
@@ -55,9 +55,9 @@ export class ValueTransfer {
     this.#arriving = arriving;
     this.#wanted = wanted;
     const served = {
-      status: (hash: string) => lender.borrow(async (_copy, values) => (await values.open()).status(hash)),
+      status: (hash: string) => lender.borrow(async (_document, values) => (await values.open()).status(hash)),
       openShared: (hash: string) =>
-        lender.borrow(async (_copy, values) => {
+        lender.borrow(async (_document, values) => {
           // The content is returned out of the borrowed step, because its files stay readable after the store is
           // closed.
           const content = await (await values.open()).openContent(hash);
@@ -87,12 +87,12 @@ export class ValueTransfer {
    * needs.
    */
   async survey(peerId: PeerId | undefined): Promise<Lacking> {
-    const { here, offered, hidden } = await this.#lender.borrow(async (copy, values) => {
-      const { replica } = copy;
+    const { here, offered, hidden } = await this.#lender.borrow(async (document, values) => {
+      const { replica } = document;
       const found = { here: [] as Value[], offered: [] as Value[], hidden: [] as Value[] };
       // A value that another author has replaced is hidden, and is needed again only if that author is revoked. The
       // owner's replica, which the ticket names, keeps such values, so this replica may drop those that the owner has.
-      const isKeptThere = !copy.isOwner && copy.peers.some((peer) => peer.peerId === peerId);
+      const isKeptThere = !document.isOwner && document.peers.some((peer) => peer.peerId === peerId);
       for (const value of Array.from(replica.set.largeValues())) {
         const isHere = (await values.open()).status(value.hash).kind === "complete";
         if (replica.set.blobs.isMissing(value.position) === isHere) {
@@ -222,7 +222,7 @@ export function lackingTexts({ here, there }: Lacking): readonly string[] {
 }
 
 function keysText(values: readonly Value[]): string {
-  const named = values.slice(0, limits.copyKeysNamed).map(({ key }) => JSON.stringify(key));
+  const named = values.slice(0, limits.replicaKeysNamed).map(({ key }) => JSON.stringify(key));
   const more = values.length > named.length ? ` and ${formatCount(values.length - named.length)} more` : "";
   return named.join(", ") + more;
 }

@@ -9,7 +9,7 @@ import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { MemoryHost, MemoryStream, type ProgramRun } from "../../../../test/memory-host.ts";
 import { runProgram } from "../../../program.ts";
-import { withCopy } from "./copy-file.ts";
+import { withReplica } from "./replica-file.ts";
 
 const WAIT = { timeout: 60_000 };
 const HOUR_MS = 3_600_000;
@@ -47,7 +47,7 @@ async function joinAs(file: string, flags = ""): Promise<ProgramRun> {
   return ok(`join ${file} -`, (await ok(`share ${OWNER} -o raw${flags}`)).outputBytes);
 }
 
-/** How many photos the directory of a copy holds. */
+/** How many photos the directory of a replica holds. */
 async function photosOf(file: string): Promise<number> {
   const values = join(directory, `${file}-values`);
   const names = (await readdir(values, { recursive: true })).filter((name) => name.endsWith(".data"));
@@ -56,9 +56,9 @@ async function photosOf(file: string): Promise<number> {
 }
 
 async function setWithClockAhead(file: string, key: string, aheadMs: number): Promise<void> {
-  const copy = await openDocument({ path: join(directory, file), wallMs: () => Date.now() + aheadMs });
-  await copy.put(key, "Oaks");
-  await copy.close();
+  const document = await openDocument({ path: join(directory, file), wallMs: () => Date.now() + aheadMs });
+  await document.put(key, "Oaks");
+  await document.close();
 }
 
 beforeAll(async () => {
@@ -72,7 +72,7 @@ afterAll(async () => {
   await rm(directory, { recursive: true, maxRetries: 5 });
 });
 
-test("two copies exchange large values without a cluster, and keep no replaced ones", async () => {
+test("two replicas exchange large values without a cluster, and keep no replaced ones", async () => {
   const [theirs, ours] = [randomBytes(PHOTO_BYTES), randomBytes(PHOTO_BYTES)];
   await ok(`set ${OWNER} theirs`, theirs);
   expect((await joinAs("a.aspendoc")).errors).toBe("");
@@ -87,7 +87,7 @@ test("two copies exchange large values without a cluster, and keep no replaced o
   expect([await photosOf("a.aspendoc"), await photosOf(OWNER)]).toEqual([0, 1]);
 });
 
-test("content that no copy has is named, and not waited for once its key is deleted", async () => {
+test("content that no replica has is named, and not waited for once its key is deleted", async () => {
   await joinAs("lost.aspendoc");
   await ok("set lost.aspendoc lost", randomBytes(5_000));
   await rm(join(directory, "lost.aspendoc-values"), { recursive: true });
@@ -117,8 +117,8 @@ test("a change from the future is held back, and arrives when its clock is right
 test("a revoked ticket is named, and replaced in place by one that has not expired", async () => {
   await joinAs("old.aspendoc");
   await ok("set old.aspendoc offline 1");
-  const author = await withCopy(join(directory, "old.aspendoc"), (copy) => Promise.resolve(copy.author));
-  await withCopy(join(directory, OWNER), (copy) => copy.revoke(author));
+  const author = await withReplica(join(directory, "old.aspendoc"), (document) => Promise.resolve(document.author));
+  await withReplica(join(directory, OWNER), (document) => document.revoke(author));
   expect((await doc("sync old.aspendoc")).errors).toMatch(/revoked.*aspen doc join old.aspendoc TICKET/);
   const expired = await ok(`share ${OWNER} -o raw --ttl 1ms`);
   const joinExpired = async (): Promise<string> => (await doc("join old.aspendoc -", expired.outputBytes)).errors;
@@ -127,7 +127,7 @@ test("a revoked ticket is named, and replaced in place by one that has not expir
   expect((await ok(`get ${OWNER} offline`)).output).toBe("1\n");
 });
 
-test("a copy can be written while its synchronization waits for the answer of a peer", async () => {
+test("a replica can be written while its synchronization waits for the answer of a peer", async () => {
   const gate = { mayConnect: () => true, mayUse: () => true };
   const peer = await createLibp2pTransport({ listen: ["/ip4/127.0.0.1/tcp/0"], gate });
   const [asked, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<Uint8Array>()];

@@ -21,9 +21,9 @@ import { limits } from "../../../limits.ts";
  */
 const NO_GRACE_MS = Number.NEGATIVE_INFINITY;
 
-type Work<Result> = (copy: SharedDocument, values: CopyValues) => Promise<Result>;
+type Work<Result> = (document: SharedDocument, values: ReplicaValues) => Promise<Result>;
 
-export async function copyExists(path: string): Promise<boolean> {
+export async function replicaExists(path: string): Promise<boolean> {
   return (await ifPresent(stat(path)))?.isFile() === true;
 }
 
@@ -31,16 +31,16 @@ export async function copyExists(path: string): Promise<boolean> {
  * Opens the replica in the file, runs `work`, and closes it.
  * @throws AspenError `not_found` if there is no such file
  */
-export async function withCopy<Result>(path: string, work: Work<Result>): Promise<Result> {
-  if (!(await copyExists(path))) {
+export async function withReplica<Result>(path: string, work: Work<Result>): Promise<Result> {
+  if (!(await replicaExists(path))) {
     const file = basename(path);
     throw new AspenError("not_found", `there is no document in ${path}; get one with: aspen doc join ${file} TICKET`);
   }
-  return withNewCopy(path, {}, work);
+  return withNewReplica(path, {}, work);
 }
 
 /** Opens the replica in the file, runs `work`, and closes it. The file is created if it is missing. */
-export async function withNewCopy<Result>(
+export async function withNewReplica<Result>(
   path: string,
   options: { readonly ticket?: string },
   work: Work<Result>,
@@ -48,21 +48,21 @@ export async function withNewCopy<Result>(
   // The ticket is decoded before the file is opened, so that an invalid ticket leaves no file behind.
   const { grants = [] } = options.ticket === undefined ? {} : decodeDocumentTicket(options.ticket);
   const endMs = Math.max(...grants.map(({ expiresAtMs }) => expiresAtMs ?? Number.POSITIVE_INFINITY));
-  if (grants.length > 0 && endMs < Date.now() && (await copyExists(path))) {
+  if (grants.length > 0 && endMs < Date.now() && (await replicaExists(path))) {
     const problem = `this ticket expired at ${new Date(endMs).toISOString()}`;
     throw new AspenError("forbidden", `${problem}, so the copy keeps the one that it has. Ask for a new ticket`);
   }
-  const values = new CopyValues(path, () => copy);
-  const copy: SharedDocument = await whenFree(() => openDocument({ path, values, ...options }));
+  const values = new ReplicaValues(path, () => document);
+  const document: SharedDocument = await whenFree(() => openDocument({ path, values, ...options }));
   try {
-    const result = await work(copy, values);
-    if (copy.replica.set.blobs.removedCount > 0) await values.collectGarbage();
+    const result = await work(document, values);
+    if (document.replica.set.blobs.removedCount > 0) await values.collectGarbage();
     return result;
   } finally {
     try {
       await values.close();
     } finally {
-      await copy.close();
+      await document.close();
     }
   }
 }
@@ -74,7 +74,7 @@ export async function withNewCopy<Result>(
  */
 export async function openTransferStore(path: string, wanted: ReadonlySet<string>): Promise<BlobStore> {
   const references = () => Array.from(wanted, (hash) => ({ hash, format: "raw" as const }));
-  for (let number = 0; number < limits.copySynchronizationsMax; number += 1) {
+  for (let number = 0; number < limits.replicaSynchronizationsMax; number += 1) {
     try {
       const directory = join(`${path}-values`, `arriving-${number}`);
       return await openBlobStore({ directory, graceMs: NO_GRACE_MS, references });
@@ -82,7 +82,7 @@ export async function openTransferStore(path: string, wanted: ReadonlySet<string
       if (!isBusy(error)) throw error;
     }
   }
-  throw new AspenError("conflict", `${limits.copySynchronizationsMax} commands synchronize ${path} already`);
+  throw new AspenError("conflict", `${limits.replicaSynchronizationsMax} commands synchronize ${path} already`);
 }
 
 /** Extends the error about a refused ticket with the command that gives the replica a new ticket. */
@@ -91,9 +91,9 @@ export function withTicketRemedy(path: string, cause: AspenError, introduction =
   return new AspenError(cause.code, `${introduction}${cause.message}. ${remedy}`, { cause });
 }
 
-export async function removeCopy(path: string): Promise<void> {
+export async function removeReplica(path: string): Promise<void> {
   // The file is opened first, so that the removal fails while another command keeps it open.
-  await withCopy(path, () => Promise.resolve()).catch((error: unknown) => {
+  await withReplica(path, () => Promise.resolve()).catch((error: unknown) => {
     // A damaged file cannot be opened, but may still be removed.
     if (!AspenError.isCode(error, "corrupt")) throw error;
   });
@@ -104,17 +104,17 @@ export async function removeCopy(path: string): Promise<void> {
 
 /**
  * Retries `open` while another command has the file or store open.
- * @throws AspenError `conflict` if it is still in use after `copyPatienceMs`
+ * @throws AspenError `conflict` if it is still in use after `replicaPatienceMs`
  */
 async function whenFree<Result>(open: () => Promise<Result>): Promise<Result> {
-  const endMs = performance.now() + limits.copyPatienceMs;
+  const endMs = performance.now() + limits.replicaPatienceMs;
   for (;;) {
     try {
       return await open();
     } catch (error) {
       if (!isBusy(error) || performance.now() > endMs) throw error;
     }
-    await delay(limits.copyRetryMs);
+    await delay(limits.replicaRetryMs);
   }
 }
 
@@ -131,14 +131,14 @@ function isLocked(cause: unknown): boolean {
  * Stores the large values of a replica in a directory next to its file. The directory is created only on first use,
  * because most documents have no large values.
  */
-export class CopyValues implements ValueStore {
+export class ReplicaValues implements ValueStore {
   readonly #directory: string;
-  readonly #copy: () => SharedDocument;
+  readonly #document: () => SharedDocument;
   #store: Promise<BlobStore> | undefined;
 
-  constructor(path: string, copy: () => SharedDocument) {
+  constructor(path: string, document: () => SharedDocument) {
     this.#directory = `${path}-values`;
-    this.#copy = copy;
+    this.#document = document;
   }
 
   async add(bytes: Uint8Array): Promise<{ readonly hash: string }> {
@@ -159,7 +159,7 @@ export class CopyValues implements ValueStore {
   async collectGarbage(): Promise<void> {
     if (!existsSync(this.#directory)) return;
     try {
-      await this.#copy().replica.flush();
+      await this.#document().replica.flush();
       await (await this.open()).collectGarbage();
     } catch (cause) {
       if (!(cause instanceof AspenError)) throw cause;
@@ -175,7 +175,7 @@ export class CopyValues implements ValueStore {
   }
 
   *#references(): Generator<{ readonly hash: string; readonly format: "raw" }> {
-    const { set } = this.#copy().replica;
+    const { set } = this.#document().replica;
     for (const { hash, position, isHidden } of set.largeValues()) {
       if (!isHidden || !set.blobs.isMissing(position)) yield { hash, format: "raw" };
     }

@@ -8,8 +8,8 @@ import { connectToPeer, OnDemandSync } from "@aspenjs/docs-crdt";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { createLibp2pTransport, generateIdentity } from "@aspenjs/transport/libp2p";
 import { limits } from "../../../limits.ts";
-import { withTicketRemedy } from "./copy-file.ts";
-import { CopyLender } from "./copy-lender.ts";
+import { withTicketRemedy } from "./replica-file.ts";
+import { ReplicaLender } from "./replica-lender.ts";
 import { lackingTexts, ValueTransfer, type Lacking } from "./value-transfer.ts";
 
 const GATE = { mayConnect: () => true, mayUse: () => true };
@@ -34,14 +34,14 @@ export interface SyncResult {
 
 interface Parts {
   readonly path: string;
-  readonly lender: CopyLender;
+  readonly lender: ReplicaLender;
   readonly transport: Transport;
   readonly sync: OnDemandSync;
   readonly values: ValueTransfer;
   readonly peerAddresses: readonly string[];
 }
 
-export class CopyLink {
+export class ReplicaLink {
   readonly #parts: Parts;
   /**
    * Caches which large values were missing after the last round. `name` identifies the peer and the state of the
@@ -59,8 +59,8 @@ export class CopyLink {
     this.#parts = parts;
   }
 
-  static async open(path: string, { listen = [], peers = [] }: LinkOptions): Promise<CopyLink> {
-    const lender = new CopyLender(path);
+  static async open(path: string, { listen = [], peers = [] }: LinkOptions): Promise<ReplicaLink> {
+    const lender = new ReplicaLender(path);
     const known = await lender.borrow(({ replica }) => Promise.resolve(replica.listener));
     // A replica that listens reuses its stored key, because tickets name its peer ID, which must not change.
     const { privateKey } = (listen.length > 0 ? known : undefined) ?? (await generateIdentity());
@@ -69,7 +69,7 @@ export class CopyLink {
     const sync = new OnDemandSync({ transport, clock, withDocument: (work) => lender.borrow(work) });
     const mayRead = (peerId: PeerId, hash: string): Promise<boolean> => sync.mayRead(peerId, hash);
     const values = await ValueTransfer.open({ path, lender, transport, clock, mayRead });
-    const link = new CopyLink({ path, lender, transport, sync, values, peerAddresses: peers });
+    const link = new ReplicaLink({ path, lender, transport, sync, values, peerAddresses: peers });
     try {
       await transport.start();
       const address = { peerId: transport.localPeerId, addresses: link.addresses };
@@ -133,7 +133,7 @@ export class CopyLink {
    * left.
    */
   collectGarbage(): Promise<void> {
-    return this.#parts.lender.borrow((_copy, values) => values.collectGarbage());
+    return this.#parts.lender.borrow((_document, values) => values.collectGarbage());
   }
 
   /**
@@ -167,8 +167,11 @@ export class CopyLink {
    */
   async #peers(): Promise<readonly (PeerAddress | string)[]> {
     const { lender, transport, peerAddresses } = this.#parts;
-    const { peers, ownId } = await lender.borrow((copy) =>
-      Promise.resolve({ peers: copy.peers, ownId: copy.isOwner ? copy.replica.listener?.address.peerId : undefined }),
+    const { peers, ownId } = await lender.borrow((document) =>
+      Promise.resolve({
+        peers: document.peers,
+        ownId: document.isOwner ? document.replica.listener?.address.peerId : undefined,
+      }),
     );
     if (peerAddresses.length > 0) return peerAddresses;
     const rank = ({ peerId }: PeerAddress): number => (transport.connectedPeers.includes(peerId) ? 0 : 1);
@@ -192,7 +195,7 @@ export class CopyLink {
     if (heldBack.length > 0 && (await isWaiting())) {
       // Some of the peer's entries are held back because they are dated in the future. The peer starts its own exchange
       // in a moment, and corrects their times if its clock is right again, so a second exchange may get them.
-      await delay(limits.copyAskedBackMs);
+      await delay(limits.replicaAskedBackMs);
       heldBack = (await this.#exchangeEntries(peerId)).heldBack ?? [];
     }
     const name = await lender.borrow(({ replica }) =>

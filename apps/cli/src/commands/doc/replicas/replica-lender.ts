@@ -1,11 +1,11 @@
 import { setTimeout as delay } from "node:timers/promises";
 import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { limits } from "../../../limits.ts";
-import { withCopy, type CopyValues } from "./copy-file.ts";
+import { withReplica, type ReplicaValues } from "./replica-file.ts";
 
 interface Step {
   /** Runs the step and settles its caller's promise. Resolves with whether the step has succeeded. */
-  readonly run: (copy: SharedDocument, values: CopyValues) => Promise<boolean>;
+  readonly run: (document: SharedDocument, values: ReplicaValues) => Promise<boolean>;
   readonly reject: (error: unknown) => void;
 }
 
@@ -14,9 +14,9 @@ interface Step {
  *
  * Only one process can have the file open. Keeping it open for a whole synchronization would block other commands, and
  * opening it for each step would be slow. So steps that follow each other closely share one opening, and the file is
- * closed when no step is waiting, and briefly after `copyTurnMs`, so that other commands get their turn.
+ * closed when no step is waiting, and briefly after `replicaTurnMs`, so that other commands get their turn.
  */
-export class CopyLender {
+export class ReplicaLender {
   readonly #path: string;
   readonly #steps: Step[] = [];
   #running: Promise<void> | undefined;
@@ -34,12 +34,12 @@ export class CopyLender {
    * Runs `work` with the open replica, after the steps that are already queued.
    * @param work must not wait for the network or for another step, because it keeps the file open
    */
-  async borrow<Result>(work: (copy: SharedDocument, values: CopyValues) => Promise<Result>): Promise<Result> {
+  async borrow<Result>(work: (document: SharedDocument, values: ReplicaValues) => Promise<Result>): Promise<Result> {
     this.#report();
     const { promise, resolve, reject } = Promise.withResolvers<Result>();
-    const run = async (copy: SharedDocument, values: CopyValues): Promise<boolean> => {
+    const run = async (document: SharedDocument, values: ReplicaValues): Promise<boolean> => {
       try {
-        resolve(await work(copy, values));
+        resolve(await work(document, values));
         return true;
       } catch (error) {
         reject(error);
@@ -71,8 +71,8 @@ export class CopyLender {
   async #run(): Promise<void> {
     while (this.#steps.length > 0) {
       try {
-        const isTurnOver = await withCopy(this.#path, (copy, values) => this.#runSteps(copy, values));
-        if (isTurnOver) await delay(2 * limits.copyRetryMs);
+        const isTurnOver = await withReplica(this.#path, (document, values) => this.#runSteps(document, values));
+        if (isTurnOver) await delay(2 * limits.replicaRetryMs);
       } catch (error) {
         this.#fault = error;
         if (this.#steps.length === 0) this.#unreported = { error };
@@ -82,19 +82,19 @@ export class CopyLender {
     this.#running = undefined;
   }
 
-  /** Runs queued steps while the file is open. Returns true if it stopped because `copyTurnMs` has passed. */
-  async #runSteps(copy: SharedDocument, values: CopyValues): Promise<boolean> {
-    for (const endMs = performance.now() + limits.copyTurnMs; performance.now() < endMs;) {
+  /** Runs queued steps while the file is open. Returns true if it stopped because `replicaTurnMs` has passed. */
+  async #runSteps(document: SharedDocument, values: ReplicaValues): Promise<boolean> {
+    for (const endMs = performance.now() + limits.replicaTurnMs; performance.now() < endMs;) {
       if (this.#steps.length === 0) await this.#linger();
       // A failed step may have left the replica unusable, so the file is closed and opened again for the next step.
-      if ((await this.#steps.shift()?.run(copy, values)) !== true) return false;
+      if ((await this.#steps.shift()?.run(document, values)) !== true) return false;
     }
     return true;
   }
 
   async #linger(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = setTimeout(resolve, limits.copyLingerMs);
+    const timer = setTimeout(resolve, limits.replicaLingerMs);
     this.#wake = resolve;
     await promise;
     clearTimeout(timer);

@@ -1,4 +1,4 @@
-/** Copies in a `MemoryCluster`. */
+/** Instances in a `MemoryCluster`. */
 import type { NodeId } from "@aspenjs/api";
 import { afterEach, beforeEach, expect } from "vitest";
 import { createAliases, type Aliases } from "./address-aliases.ts";

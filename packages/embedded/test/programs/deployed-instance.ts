@@ -1,4 +1,4 @@
-/** One copy of a service under load. It prints a line for each acknowledgement, and closes at SIGTERM. */
+/** One instance of a service under load. It prints a line for each acknowledgement, and closes at SIGTERM. */
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { open } from "../../src/index.ts";
@@ -42,7 +42,8 @@ const writers = Object.entries(KINDS).map(async ([kind, { pauseMs, write }]) => 
   for (let count = 0; isWriting; count += 1) {
     await write(`${name}-${count}`);
     console.log(`acknowledged ${kind} ${name}-${count}`);
-    // Each new copy fetches all data. At a steady rate, every step of a slow deploy would take longer than the last.
+    // Each new instance fetches all data. At a steady rate, every step of a slow deploy would take longer than the
+    // last.
     await Promise.race([sleep(pauseMs * (1 + performance.now() / 20_000), undefined, { ref: false }), woken.promise]);
   }
 });

@@ -19,14 +19,14 @@ function startProcess(...words: readonly string[]) {
   return { child, ended, kill };
 }
 
-function startCopy(options: OpenOptions) {
-  const copy = startProcess(join(import.meta.dirname, "programs/copy.ts"), JSON.stringify(options));
-  const lines = createInterface(copy.child.stdout)[Symbol.asyncIterator]();
+function startInstance(options: OpenOptions) {
+  const instance = startProcess(join(import.meta.dirname, "programs/instance.ts"), JSON.stringify(options));
+  const lines = createInterface(instance.child.stdout)[Symbol.asyncIterator]();
   const write = async (key: string) => {
-    copy.child.stdin.write(`${key}\n`);
+    instance.child.stdin.write(`${key}\n`);
     return JSON.parse(String((await lines.next()).value)) as { keys: number; voters: number; leader: string };
   };
-  return { ...copy, write };
+  return { ...instance, write };
 }
 
 async function threePlaces() {
@@ -42,22 +42,22 @@ async function threePlaces() {
   return { ports, peers, optionsOf };
 }
 
-test("three copies survive kill -9 of the leader, the loss of its directory, and a restart of two", async () => {
+test("three instances survive kill -9 of the leader, the loss of its directory, and a restart of two", async () => {
   const { ports, optionsOf } = await threePlaces();
-  const copies = ports.map((_port, index) => startCopy(optionsOf(index)));
-  const [first] = await Promise.all(copies.map((copy, index) => copy.write(`first ${index}`)));
+  const instances = ports.map((_port, index) => startInstance(optionsOf(index)));
+  const [first] = await Promise.all(instances.map((instance, index) => instance.write(`first ${index}`)));
   const leader = ports.findIndex((port) => first?.leader.includes(`/tcp/${port}/`));
   const others = [0, 1, 2].filter((index) => index !== leader);
-  await copies[leader]?.kill();
-  for (const index of others) await copies[index]?.write(`second ${index}`);
+  await instances[leader]?.kill();
+  for (const index of others) await instances[index]?.write(`second ${index}`);
 
   await rm(optionsOf(leader).directory, { recursive: true });
-  copies[leader] = startCopy(optionsOf(leader));
-  expect(await copies[leader].write("third")).toMatchObject({ keys: 6, voters: 3 });
+  instances[leader] = startInstance(optionsOf(leader));
+  expect(await instances[leader].write("third")).toMatchObject({ keys: 6, voters: 3 });
 
-  await Promise.all(copies.map((copy) => copy.kill()));
-  const restarted = [leader, others[0] ?? 0].map((index) => startCopy(optionsOf(index)));
-  for (const copy of restarted) expect(await copy.write("fourth")).toMatchObject({ keys: 7, voters: 3 });
+  await Promise.all(instances.map((instance) => instance.kill()));
+  const restarted = [leader, others[0] ?? 0].map((index) => startInstance(optionsOf(index)));
+  for (const instance of restarted) expect(await instance.write("fourth")).toMatchObject({ keys: 7, voters: 3 });
   for (const { child } of restarted) child.stdin.end();
   for (const { ended } of restarted) expect(await ended).toEqual([0, null]);
 });

@@ -1,4 +1,4 @@
-/** One copy of a service. It writes the key that each line of its input names, and prints who leads. */
+/** One instance of a service. It writes the key that each line of its input names, and prints who leads. */
 import { createInterface } from "node:readline";
 import { open, type OpenOptions } from "../../src/index.ts";
 

@@ -15,21 +15,21 @@ import { visibleChanges, visibleValue } from "@aspenjs/docs-crdt/internal";
 import { withoutToken } from "@aspenjs/runtime/internal";
 import { commandWord } from "../../../terminal/command-word.ts";
 import { limits } from "../../../limits.ts";
-import { withCopy, withTicketRemedy } from "./copy-file.ts";
-import { CopyLink, type LinkOptions, type SyncResult } from "./copy-link.ts";
+import { withReplica, withTicketRemedy } from "./replica-file.ts";
+import { ReplicaLink, type LinkOptions, type SyncResult } from "./replica-link.ts";
 
-interface CopyState {
+interface ReplicaState {
   readonly kind: "listening" | "equal" | "different" | "failed";
   readonly text: string;
 }
 
-type OnState = (state: CopyState) => void;
+type OnState = (state: ReplicaState) => void;
 
 /**
  * A replica of a document in a local file, with the same methods as a document of a cluster. Only the methods that
  * synchronize, and `changes`, use the network.
  */
-export class DocumentCopy implements ClusterDocument {
+export class DocumentReplica implements ClusterDocument {
   readonly name: string;
   readonly #path: string;
   readonly #deadlineMs: number;
@@ -44,10 +44,10 @@ export class DocumentCopy implements ClusterDocument {
   }
 
   get(key: string): Promise<DocumentValue | undefined> {
-    return withCopy(this.#path, async (copy) => {
-      const entry = copy.get(key);
+    return withReplica(this.#path, async (document) => {
+      const entry = document.get(key);
       try {
-        return entry && { ...visibleValue(entry), value: await copy.read(key) };
+        return entry && { ...visibleValue(entry), value: await document.read(key) };
       } catch (cause) {
         if (!AspenError.isCode(cause, "not_found")) throw cause;
         const problem = `this copy lacks the content of ${JSON.stringify(key)}`;
@@ -59,21 +59,21 @@ export class DocumentCopy implements ClusterDocument {
   }
 
   put(key: string, value: string | Uint8Array): Promise<void> {
-    return this.#write((copy) => copy.put(key, value));
+    return this.#write((document) => document.put(key, value));
   }
 
   delete(key: string): Promise<void> {
-    return this.#write((copy) => copy.delete(key));
+    return this.#write((document) => document.delete(key));
   }
 
   write(changes: readonly DocumentWrite[]): Promise<void> {
-    return this.#write((copy) => copy.write(changes));
+    return this.#write((document) => document.write(changes));
   }
 
   list({ limit = limits.documentPageValues, ...request }: DocumentListRequest = {}): Promise<DocumentList> {
-    return withCopy(this.#path, (copy) => {
-      if (request.after === undefined) for (const reason of copy.heldBack) this.#onNotice(reason);
-      const values = copy.list({ ...request, limit }).map(visibleValue);
+    return withReplica(this.#path, (document) => {
+      if (request.after === undefined) for (const reason of document.heldBack) this.#onNotice(reason);
+      const values = document.list({ ...request, limit }).map(visibleValue);
       return Promise.resolve({ values, isTruncated: values.length === limit });
     });
   }
@@ -92,12 +92,12 @@ export class DocumentCopy implements ClusterDocument {
     try {
       // The first synchronization is awaited, because the entries that it brings are old and should not be reported.
       // The wait is bounded, so that changes by other local commands are shown even if no peer answers.
-      await Promise.race([firstRound.promise, pause(limits.copyDialMs, ended)]);
-      let position = await withCopy(this.#path, ({ replica }) => Promise.resolve(replica.durablePosition));
+      await Promise.race([firstRound.promise, pause(limits.replicaDialMs, ended)]);
+      let position = await withReplica(this.#path, ({ replica }) => Promise.resolve(replica.durablePosition));
       while (!ended.aborted) {
-        await pause(limits.copyPauseMs, ended);
+        await pause(limits.replicaPauseMs, ended);
         const after = position;
-        const news = await withCopy(this.#path, (copy) => Promise.resolve(visibleChanges(copy, after)));
+        const news = await withReplica(this.#path, (document) => Promise.resolve(visibleChanges(document, after)));
         position = news.position;
         yield* news.changes;
       }
@@ -109,11 +109,11 @@ export class DocumentCopy implements ClusterDocument {
 
   createTicket({ grants = [{ access: "write", prefix: "" }], ttlMs }: ShareOptions = {}): Promise<string> {
     const expiry = ttlMs === undefined ? {} : { expiresAtMs: Date.now() + ttlMs };
-    return withCopy(this.#path, (copy) => {
-      const own = copy.replica.listener?.address;
-      const others = copy.peers.filter(({ peerId }) => peerId !== own?.peerId);
+    return withReplica(this.#path, (document) => {
+      const own = document.replica.listener?.address;
+      const others = document.peers.filter(({ peerId }) => peerId !== own?.peerId);
       const peers = own === undefined ? others : [own, ...others].slice(0, documentLimits.ticketPeersMax);
-      const ticket = copy.createTicket({ grants: grants.map((grant) => ({ ...grant, ...expiry })), peers });
+      const ticket = document.createTicket({ grants: grants.map((grant) => ({ ...grant, ...expiry })), peers });
       if (peers.length === 0) {
         const listen = `aspen doc sync ${commandWord(this.name)} --listen HOST:PORT`;
         this.#onNotice(`this ticket names no peer, so its holder needs --peer. Or run "${listen}" and share again`);
@@ -127,7 +127,7 @@ export class DocumentCopy implements ClusterDocument {
   }
 
   async synchronizeWith(options: LinkOptions): Promise<DocumentSynchronization> {
-    const link = await CopyLink.open(this.#path, options);
+    const link = await ReplicaLink.open(this.#path, options);
     try {
       const { heldBack, lacking } = this.#noteRedating(await link.synchronize(this.#deadlineMs, this.#deadlineMs));
       await link.collectGarbage();
@@ -140,7 +140,7 @@ export class DocumentCopy implements ClusterDocument {
 
   /** Synchronizes again and again until the signal is aborted. Other commands can use the file meanwhile. */
   async keepSynchronized(signal: AbortSignal, options: LinkOptions, onState: OnState): Promise<void> {
-    const link = await CopyLink.open(this.#path, options);
+    const link = await ReplicaLink.open(this.#path, options);
     const ending = new AbortController();
     const ended = AbortSignal.any([signal, ending.signal]);
     const isListening = (options.listen ?? []).length > 0;
@@ -161,11 +161,11 @@ export class DocumentCopy implements ClusterDocument {
     }
   }
 
-  async #dial(link: CopyLink, signal: AbortSignal, isListening: boolean, onState: OnState): Promise<void> {
-    for (let isFirst = true; !signal.aborted; await pause(limits.copyPauseMs, signal)) {
+  async #dial(link: ReplicaLink, signal: AbortSignal, isListening: boolean, onState: OnState): Promise<void> {
+    for (let isFirst = true; !signal.aborted; await pause(limits.replicaPauseMs, signal)) {
       try {
         if (!isListening || (await link.hasPeers())) {
-          onState(stateOf(this.#noteRedating(await link.synchronize(limits.copyDialMs, 0))));
+          onState(stateOf(this.#noteRedating(await link.synchronize(limits.replicaDialMs, 0))));
         }
         if (isFirst) await link.collectGarbage();
         isFirst = false;
@@ -176,7 +176,7 @@ export class DocumentCopy implements ClusterDocument {
     }
   }
 
-  async #serve(link: CopyLink, signal: AbortSignal, onState: OnState): Promise<void> {
+  async #serve(link: ReplicaLink, signal: AbortSignal, onState: OnState): Promise<void> {
     const failures: unknown[] = [];
     const onFailure = (error: unknown): void => {
       if (!(error instanceof AspenError) || link.isOwnFault(error)) failures.push(error);
@@ -186,7 +186,7 @@ export class DocumentCopy implements ClusterDocument {
     const onResult = (result: SyncResult): void => {
       if (this.#noteRedating(result).heldBack.length > 0) onState(stateOf(result));
     };
-    for (; !signal.aborted; await pause(limits.copyPauseMs, signal)) {
+    for (; !signal.aborted; await pause(limits.replicaPauseMs, signal)) {
       await link.serveInboundPeers(onResult, onFailure).catch(onFailure);
       if (failures.length > 0) throw failures[0];
     }
@@ -199,16 +199,16 @@ export class DocumentCopy implements ClusterDocument {
     return result;
   }
 
-  async #write(write: (copy: SharedDocument) => Promise<void>): Promise<void> {
+  async #write(write: (document: SharedDocument) => Promise<void>): Promise<void> {
     try {
-      await withCopy(this.#path, write);
+      await withReplica(this.#path, write);
     } catch (error) {
       throw AspenError.isCode(error, "forbidden") ? withTicketRemedy(this.#path, error) : error;
     }
   }
 }
 
-function stateOf({ heldBack, lacking }: SyncResult): CopyState {
+function stateOf({ heldBack, lacking }: SyncResult): ReplicaState {
   const reasons = [...heldBack, ...lacking];
   if (reasons.length > 0) return { kind: "different", text: `differs from its peer: ${reasons.join("; ")}` };
   return { kind: "equal", text: "synchronized; other commands can change the copy" };
