@@ -91,9 +91,20 @@ async function stepsOf(root: string, words: readonly string[]): Promise<readonly
 function emptyBackup(blobBytes = 0): Uint8Array {
   const writer = new BackupWriter();
   const head = encodeBackupHead({
-    ...{ clusterId: OLD_ID, release: "0.1.0", createdMs: 0, lastApplied: { term: 1, index: 3 }, revision: 0 },
-    ...{ logTimeMs: 0, entryCount: 0, keyCount: 0, entryBytes: 0, leaseCount: 0, blobCount: 0, blobBytes },
-    ...{ documentCount: 0, documentBytes: 0 },
+    clusterId: OLD_ID,
+    release: "0.1.0",
+    createdMs: 0,
+    lastApplied: { term: 1, index: 3 },
+    revision: 0,
+    logTimeMs: 0,
+    entryCount: 0,
+    keyCount: 0,
+    entryBytes: 0,
+    leaseCount: 0,
+    blobCount: 0,
+    blobBytes,
+    documentCount: 0,
+    documentBytes: 0,
   });
   return Buffer.concat([writer.part("head", head), writer.end()]);
 }

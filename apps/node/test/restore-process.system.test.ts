@@ -10,18 +10,20 @@ function emptyBackup(): Uint8Array {
   const head = writer.part(
     "head",
     encodeBackupHead({
-      ...{ clusterId: "old", release: "0.1.0", createdMs: 0, lastApplied: { term: 1, index: 3 }, revision: 0 },
-      ...{
-        logTimeMs: 0,
-        entryCount: 0,
-        keyCount: 0,
-        entryBytes: 0,
-        leaseCount: 0,
-        blobCount: 0,
-        blobBytes: 0,
-        documentCount: 0,
-        documentBytes: 0,
-      },
+      clusterId: "old",
+      release: "0.1.0",
+      createdMs: 0,
+      lastApplied: { term: 1, index: 3 },
+      revision: 0,
+      logTimeMs: 0,
+      entryCount: 0,
+      keyCount: 0,
+      entryBytes: 0,
+      leaseCount: 0,
+      blobCount: 0,
+      blobBytes: 0,
+      documentCount: 0,
+      documentBytes: 0,
     }),
   );
   return Buffer.concat([head, writer.end()]);

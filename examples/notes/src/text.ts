@@ -9,7 +9,8 @@ export function bindText(area: HTMLTextAreaElement, text: Y.Text): void {
   area.value = shownText(text.toJSON());
 
   area.addEventListener("input", () => {
-    const [before, after] = [shownText(text.toJSON()), area.value];
+    const before = shownText(text.toJSON());
+    const after = area.value;
     // The edit ends at the cursor. That tells which of several equal characters is the new one.
     const tailMax = Math.min(before.length, after.length - area.selectionEnd);
     let tail = 0;

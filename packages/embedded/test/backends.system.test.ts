@@ -152,8 +152,14 @@ test("two instances and aspen-node form a cluster by the DHT, and a caller that 
   const dhtOf = (index: number): string => `localhost:${ports[index]}`;
   const instance = (index: number) =>
     openForTest({
-      ...{ directory: join(root, String(index)), shared: true, listen: "127.0.0.1:0", secret: "5a".repeat(32) },
-      ...{ dht: dhtOf(index), dhtPeers: [dhtOf(0)], foundingNodes: 3, documentGossip: true },
+      directory: join(root, String(index)),
+      shared: true,
+      listen: "127.0.0.1:0",
+      secret: "5a".repeat(32),
+      dht: dhtOf(index),
+      dhtPeers: [dhtOf(0)],
+      foundingNodes: 3,
+      documentGossip: true,
     });
   const flags = [
     "--data-dir",
@@ -189,14 +195,13 @@ test("an instance says that the port of its DHT is taken", async () => {
   const reasons: string[] = [];
   const ending = new AbortController();
   const opening = openForTest({
-    ...{
-      directory: await scratchDirectory(),
-      secret: SECRET,
-      voters: 3,
-      listen: "127.0.0.1:0",
-      dht: `127.0.0.1:${port}`,
-    },
-    ...{ signal: ending.signal, onWaiting: (reason) => void reasons.push(reason) },
+    directory: await scratchDirectory(),
+    secret: SECRET,
+    voters: 3,
+    listen: "127.0.0.1:0",
+    dht: `127.0.0.1:${port}`,
+    signal: ending.signal,
+    onWaiting: (reason) => void reasons.push(reason),
   });
   await expect
     .poll(() => reasons.at(-1), { timeout: 120_000 })

@@ -96,8 +96,12 @@ test("a voter that runs out of work hands its vote over", async () => {
   const root = await scratchDirectory();
   const peers = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
   const instance = (index: number) => ({
-    ...{ directory: join(root, String(index)), secret: SECRET, voters: 3, ...PATIENT },
-    ...{ listen: peers[index], peers: peers.slice(0, 3) },
+    directory: join(root, String(index)),
+    secret: SECRET,
+    voters: 3,
+    ...PATIENT,
+    listen: peers[index],
+    peers: peers.slice(0, 3),
   });
   const [end, first, second] = await Promise.all([
     serve(instance(0)),

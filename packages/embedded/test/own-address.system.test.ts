@@ -25,7 +25,10 @@ test.each([
   const [listen = "", ...peers] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
   const said = Promise.withResolvers<string>();
   const opening = openForTest({
-    ...{ directory: await scratchDirectory(), listen, peers, secret: SECRET },
+    directory: await scratchDirectory(),
+    listen,
+    peers,
+    secret: SECRET,
     ...(isAnnounced && { announce: peers[0] }),
     onWaiting: (reason) => void (reason.includes(sentence) && said.resolve(reason)),
   });

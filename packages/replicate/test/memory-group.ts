@@ -111,8 +111,15 @@ export class MemoryGroup<State, Command, Result> {
     const ownAddress = new AspenError("unavailable", "this node itself", { details: { isOwnAddress: true } });
     transport.connect = (to, limits) => (to === name ? Promise.reject(ownAddress) : connect(addressOf(to), limits));
     const deps = {
-      ...{ clock: this.clock, random: this.random, logger: SILENT_LOGGER, gate, transport, machine },
-      ...{ founders: stored.founders, snapshot: stored.snapshot, logStore: opened.store },
+      clock: this.clock,
+      random: this.random,
+      logger: SILENT_LOGGER,
+      gate,
+      transport,
+      machine,
+      founders: stored.founders,
+      snapshot: stored.snapshot,
+      logStore: opened.store,
       acceptChangedOutcomes: options.acceptChangedOutcomes,
       initial: saveInitial(machine),
       admissionKey: ClusterSecret.parse(secret.repeat(32)).admissionKey(),

@@ -12,8 +12,11 @@ async function connectTo(handlers: ProtocolHandlers) {
   const { port1, port2: nodePort } = new MessageChannel();
   const stream = portStream(nodePort);
   const route = {
-    ...{ peerId: "node", callerId: "caller", handlers: new Map([[ECHO, handlers]]) },
-    ...{ ticket: () => "ticket", onLost: () => () => {} },
+    peerId: "node",
+    callerId: "caller",
+    handlers: new Map([[ECHO, handlers]]),
+    ticket: () => "ticket",
+    onLost: () => () => {},
   };
   const served = readLine(stream).then(() => serveLocal(stream, "/local", async () => route, SILENT_LOGGER));
   const { transport } = await connectLocal(async () => portStream(port1), PROMPT);

@@ -145,8 +145,13 @@ const [directory = "", ...ports] = process.argv.slice(2);
 const peers = ports.map((port) => `127.0.0.1:${port}`);
 const openInstance = (number: number) =>
   open({
-    ...{ directory: join(directory, String(number)), listen: peers[number], peers: peers.slice(0, number + 1) },
-    ...{ secret: "ab".repeat(32), config: { cacheBytesMax: CACHE_BYTES }, callDeadlineMs: 60_000, onWaiting() {} },
+    directory: join(directory, String(number)),
+    listen: peers[number],
+    peers: peers.slice(0, number + 1),
+    secret: "ab".repeat(32),
+    config: { cacheBytesMax: CACHE_BYTES },
+    callDeadlineMs: 60_000,
+    onWaiting() {},
   });
 
 const first = await openInstance(0);

@@ -216,11 +216,15 @@ test("a file that is being built has no journal, which would take as much space 
 const builtEntry = (item: number, byteLength: number): KeyValueEntry => ({
   key: `built/${String(item).padStart(5, "0")}`,
   value: new Uint8Array(byteLength).fill(item),
-  ...{ createRevision: 1, modRevision: item + 1, version: 2 },
+  createRevision: 1,
+  modRevision: item + 1,
+  version: 2,
   ...(item === 5 ? { leaseId: 7 } : {}),
 });
 const FOUNDING = {
-  ...{ lastApplied: { term: 1, index: 20_000 }, revision: 20_000, logTimeMs: 0 },
+  lastApplied: { term: 1, index: 20_000 },
+  revision: 20_000,
+  logTimeMs: 0,
   membership: { voters: [1], outgoingVoters: [], learners: [], nodes: [{ nodeId: 1, peerId: "peer", addresses: [] }] },
   leases: [{ leaseId: 7, ttlMs: 5_000, isOwnedByKey: false }],
 };

@@ -9,9 +9,20 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryHost } from "../../../test/memory-host.ts";
 
 const HEAD: BackupHead = {
-  ...{ clusterId: "memory", release: "0.1.0", createdMs: 0, lastApplied: { term: 1, index: 3 }, revision: 1 },
-  ...{ logTimeMs: 0, entryCount: 0, keyCount: 0, entryBytes: 0, leaseCount: 0 },
-  ...{ blobCount: 0, blobBytes: 0, documentCount: 0, documentBytes: 0 },
+  clusterId: "memory",
+  release: "0.1.0",
+  createdMs: 0,
+  lastApplied: { term: 1, index: 3 },
+  revision: 1,
+  logTimeMs: 0,
+  entryCount: 0,
+  keyCount: 0,
+  entryBytes: 0,
+  leaseCount: 0,
+  blobCount: 0,
+  blobBytes: 0,
+  documentCount: 0,
+  documentBytes: 0,
 };
 
 let directory: string;
