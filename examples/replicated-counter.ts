@@ -1,4 +1,4 @@
-// Run three copies with the same ASPEN_SECRET, each with a directory and a port of its own:
+// Run three instances with the same ASPEN_SECRET, each with a directory and a port of its own:
 //   node replicated-counter.ts data-1 127.0.0.1:7601 127.0.0.1:7601 127.0.0.1:7602 127.0.0.1:7603
 import { setTimeout as sleep } from "node:timers/promises";
 import { replicate } from "aspen";

@@ -1,4 +1,4 @@
-// Sign-in, a cache, a rate limit, chat and background mail, shared by all copies of this process.
+// Sign-in, a cache, a rate limit, chat and background mail, shared by all instances of this process.
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -32,7 +32,7 @@ const aspen = await open({
   secret: CLUSTER_SECRET,
 });
 
-// The first copy chooses the secret for cookies.
+// The first instance chooses the secret for cookies.
 const secret = await aspen.update("cookie-secret", (known) => known ?? crypto.randomUUID());
 const sessions = session({
   store: new SessionStore(aspen),
@@ -73,7 +73,7 @@ app.post("/sign-in", express.urlencoded(), async (request, response) => {
   if (typeof user !== "string" || user === "") return void response.sendStatus(400);
   await promisify(request.session.regenerate.bind(request.session))();
   request.session.user = user;
-  // Before the redirect, which the browser may follow to another copy at once.
+  // Before the redirect, which the browser may follow to another instance at once.
   await Promise.all([promisify(request.session.save.bind(request.session))(), mail.add({ to: user })]);
   response.redirect(303, "/");
 });

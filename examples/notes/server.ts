@@ -29,7 +29,7 @@ const node = process.env["ASPEN_TICKET"]
       directory: flags.data,
       announce: `${origins.at(-1)?.replace("http", "ws")}/aspen`,
       allowedOrigins: origins,
-      // Only for several copies.
+      // Only for several instances.
       listen: flags["node-port"] && `127.0.0.1:${flags["node-port"]}`,
       peers: flags.peers?.split(","),
       secret: process.env["ASPEN_SECRET"],
@@ -66,7 +66,7 @@ const address = { host: "127.0.0.1", port: Number(flags.port), strictPort: true 
 const config: InlineConfig = {
   root: import.meta.dirname,
   logLevel: "warn",
-  // Other copies may be serving the folder.
+  // Other instances may be serving the folder.
   build: { emptyOutDir: false },
   // The development server offers every file of this folder, and the data of the node holds its secret.
   server: { ...address, fs: { allow: ["src", "index.html"] }, watch: { ignored: ["**/.aspen/**"] } },

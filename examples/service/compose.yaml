@@ -17,7 +17,7 @@ services:
     healthcheck:
       test: [CMD, node, -e, "fetch('http://127.0.0.1:8080/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
       interval: 5s
-      # A new copy first fetches all data.
+      # A new instance first fetches all data.
       start_period: 15m
     stop_grace_period: 35s
     restart: unless-stopped

@@ -48,7 +48,7 @@ spec:
       terminationGracePeriodSeconds: 35
       securityContext:
         { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch }
-      # The failure of one machine should cost one copy.
+      # The failure of one machine should cost one instance.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -68,7 +68,8 @@ spec:
           ports:
             - { name: http, containerPort: 8080 }
             - { name: aspen, containerPort: 7600 }
-          # There is no liveness probe: a copy that fails ends by itself, and one that waits for the others must keep running.
+          # There is no liveness probe: an instance that fails ends by itself, and one that waits for the others
+          # must keep running.
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 2

@@ -1,4 +1,4 @@
-// Stores texts under PUT and GET /values/NAME. Every copy of this process holds the data, and may be replaced at any time.
+// Stores texts under PUT and GET /values/NAME. Every instance holds the data, and may be replaced at any time.
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
@@ -32,7 +32,7 @@ const aspen = await open({
 
 async function answer(request: IncomingMessage): Promise<[status: number, body?: string]> {
   const { method, url = "", headers } = request;
-  // The port opens only after `open` has resolved, and closes at SIGTERM. So a copy that answers is ready.
+  // The port opens only after `open` has resolved, and closes at SIGTERM. So an instance that answers is ready.
   if (url === "/ready") return [200];
   if (!url.startsWith("/values/")) return [404];
   const key = url.slice(1);

@@ -11,7 +11,7 @@ import { showPeople } from "./people.ts";
 import { showProblem, showSyncState } from "./status.ts";
 import { bindText } from "./text.ts";
 
-/** Aspen stores the ticket with the copy, and calls this on the first visit and whenever it needs a new one. */
+/** Aspen stores the ticket with the replica, and calls this on the first visit and whenever it needs a new one. */
 async function fetchTicket(): Promise<string> {
   const response = await fetch("/api/ticket", { method: "POST" });
   if (!response.ok) throw new Error(`The server gave no ticket (status ${response.status}).`);
@@ -23,7 +23,7 @@ async function openNotes(): Promise<SharedDocument> {
   try {
     return await openDocument(options);
   } catch (error) {
-    // The browser has evicted the copy. Aspen says so once, and the next call makes a new one.
+    // The browser has evicted the replica. Aspen says so once, and the next call makes a new one.
     if (!AspenError.isCode(error, "not_found")) throw error;
     showProblem(error);
     return await openDocument(options);
