@@ -20,7 +20,7 @@ const wellFormed: PackageView = {
       "./package.json": "./package.json",
     },
   },
-  files: ["README.md", "src/index.ts", "src/queue.ts", "tsconfig.json"],
+  files: ["README.md", "src/index.ts", "src/queue.ts", "src/queue.test.ts", "tsconfig.json"],
   readme:
     "# Queue\n## Install\n```sh\nnpm install @aspenjs/queue\n```\n```ts\n1;\n```\n## Entry points\n## Dependencies",
   indexes: { "src/index.ts": 'export { Queue } from "./queue.ts";\n' },
@@ -52,6 +52,7 @@ test.each<[string, PackageView, string]>([
     "repository.url",
   ],
   ["no test script", withManifest({ scripts: {} }), "scripts.test is missing"],
+  ["no unit test", { ...wellFormed, files: ["test/queue.system.test.ts"] }, "has no unit test"],
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
   ["an entry without source", { ...wellFormed, files: ["tsconfig.json"] }, "which is not there"],
   ["an entry for pages that never matches", withEntry({ ...SOURCE, browser: SOURCE }), "must have browser first"],

@@ -1,3 +1,4 @@
+import { tierOf } from "../test-runner/tiers.ts";
 import { readmeExample, readmeInstallation } from "../workspace/readme-example.ts";
 import { BROWSER_CONDITION, SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/workspace.ts";
 
@@ -34,7 +35,7 @@ export function anatomyProblems(view: PackageView, rules: CommonRules): string[]
   ];
 }
 
-function manifestProblems({ folder, manifest }: PackageView, rules: CommonRules): string[] {
+function manifestProblems({ folder, manifest, files }: PackageView, rules: CommonRules): string[] {
   const shortName = folder.slice(folder.indexOf("/") + 1);
   const problems: string[] = [];
   const demand = (isMet: boolean, problem: string): void => {
@@ -53,6 +54,8 @@ function manifestProblems({ folder, manifest }: PackageView, rules: CommonRules)
   demand(repository?.url === rules.repositoryUrl, "repository.url must be the same as in the root's package.json");
   demand(repository === undefined || repository.directory === folder, `repository.directory must be ${folder}`);
   demand(scripts["test"] !== undefined, "scripts.test is missing, so Turbo would leave out the package's tests");
+  const hasUnitTest = files.some((path) => path.endsWith(".test.ts") && tierOf(path) === "unit");
+  demand(hasUnitTest, "scripts.test would fail, because the package has no unit test");
   demand(manifest.files?.includes("dist") === true, "files must list dist");
   return problems;
 }
