@@ -250,6 +250,14 @@ export default {
       to: { path: "^tools/" },
     },
     {
+      name: "no-test-imports-tools-by-path",
+      comment:
+        "a package's tests take helpers from private packages; a test that needs other tools belongs in tools/e2e",
+      severity: "error",
+      from: { path: "^(packages|apps)/" },
+      to: { path: "^tools/", dependencyTypes: ["local"] },
+    },
+    {
       name: "no-source-imports-test",
       comment: "what tests need from elsewhere is published behind ./testing or ./memory",
       severity: "error",

@@ -588,12 +588,6 @@ importers:
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../client
-      '@aspenjs/cluster':
-        specifier: workspace:^
-        version: link:../cluster
-      '@aspenjs/protocol':
-        specifier: workspace:^
-        version: link:../protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -1330,6 +1324,13 @@ importers:
       libp2p:
         specifier: 3.3.11
         version: 3.3.11
+    devDependencies:
+      kubernetes-models:
+        specifier: 5.1.0
+        version: 5.1.0
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   tools/fuzz:
     dependencies:

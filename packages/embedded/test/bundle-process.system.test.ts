@@ -1,14 +1,16 @@
 import { build } from "esbuild";
 import { expect, test } from "vitest";
-import { expectWorkingBundle } from "./bundle.ts";
-
-test("a node runs in an ES bundle, prints nothing, reports a failed disk, and lets the process end", () =>
-  expectWorkingBundle("esm"));
 
 test("importing the package loads neither the node, nor SQLite, nor libp2p", async () => {
   const { metafile } = await build({
-    ...{ absWorkingDir: import.meta.dirname, entryPoints: ["../src/index.ts"], conditions: ["@aspenjs/source"] },
-    ...{ bundle: true, platform: "node", format: "esm", write: false, metafile: true },
+    absWorkingDir: import.meta.dirname,
+    entryPoints: ["../src/index.ts"],
+    conditions: ["@aspenjs/source"],
+    bundle: true,
+    platform: "node",
+    format: "esm",
+    write: false,
+    metafile: true,
     plugins: [
       {
         name: "static-imports-only",

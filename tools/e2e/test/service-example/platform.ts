@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { eventually } from "../../../../tools/e2e/src/bounded-wait.ts";
-import { NetworkNamespaces } from "../../../../tools/e2e/src/network-namespaces.ts";
+import { eventually } from "../../src/bounded-wait.ts";
+import { NetworkNamespaces } from "../../src/network-namespaces.ts";
 import { installImage } from "./image.ts";
 import type { Setup } from "./setups.ts";
 
@@ -128,7 +128,7 @@ export class Platform {
       process.execPath,
       program,
     ];
-    const own = { DATA: env["DATA"].replace(volumePath, disk), ASPEN_SECRET: "5e".repeat(32), RESOLV_MULTI: "on" };
+    const own = { DATA: env["DATA"]?.replace(volumePath, disk), ASPEN_SECRET: "5e".repeat(32), RESOLV_MULTI: "on" };
     const child = spawn(command, words, { cwd: this.#root, env: { ...process.env, ...env, ...own } });
     const ended = once(child, "close").then(([code, signal]) => {
       pod.state = "ended";
@@ -158,7 +158,7 @@ export class Platform {
 
   /** The name has the address of every pod from its start to its end. */
   #publish(...starting: readonly number[]): void {
-    const [name] = this.setup.env["PEERS"].split(":");
+    const name = this.setup.env["PEERS"]?.split(":")[0];
     const ids = [...this.#pods.filter(({ state }) => state !== "ended").map(({ id }) => id), ...starting];
     const lines = ids.map((id) => `${this.#network.host(id)} ${name}\n`).join("");
     // The file is mounted, so it cannot be replaced; and a pod must never find it truncated.

@@ -62,8 +62,9 @@ export class Load {
   async #keepWriting(kind: Kind): Promise<void> {
     for (let turn = 0; !this.#stopping.signal.aborted; turn += 1) {
       const { ready } = this.#platform;
-      if (ready.length > 0) await this.write(kind, ready[turn % ready.length]);
-      // Each new copy fetches all data. At a steady rate, every step on a slow machine would take longer than the last.
+      const pod = ready[turn % ready.length];
+      if (pod !== undefined) await this.write(kind, pod);
+      // Each new instance fetches all data. At a steady rate, every step on a slow machine would take longer than the last.
       await sleep(KINDS[kind].pauseMs * (1 + this.acknowledged.length / 200));
     }
   }

@@ -4,9 +4,9 @@
  */
 import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { build } from "esbuild";
-import { withScriptTexts } from "../../../../tools/bundling/script-text.ts";
 import { ROOT_DIRECTORY, SOURCE_CONDITION } from "@aspenjs/workspace";
+import { build } from "esbuild";
+import { withScriptTexts } from "../../../bundling/script-text.ts";
 import { EXAMPLE, PROGRAM } from "./setups.ts";
 
 const NATIVE = ["better-sqlite3", "lmdb", "@chainsafe/libp2p-quic"];
@@ -25,7 +25,7 @@ async function bundleProgram(): Promise<Uint8Array> {
     platform: "node",
     write: false,
   });
-  return outputFiles[0].contents;
+  return Buffer.concat(outputFiles.map(({ contents }) => contents));
 }
 
 /** @returns the path of the program */

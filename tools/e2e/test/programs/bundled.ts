@@ -1,6 +1,6 @@
 /** Uses all that a node starts by path, then meets a disk that fails. It prints what it has seen, and ends by itself. */
 import { spawnSync } from "node:child_process";
-import { open, type AspenError } from "../../src/index.ts";
+import { open, type AspenError } from "@aspenjs/embedded";
 
 async function main(): Promise<void> {
   const failure = Promise.withResolvers<AspenError>();

@@ -2,8 +2,8 @@
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { onTestFailed, onTestFinished } from "vitest";
-import { timeUntil } from "../../../../tools/e2e/src/bounded-wait.ts";
-import { namespaceProblem } from "../../../../tools/e2e/src/network-namespaces.ts";
+import { timeUntil } from "../../src/bounded-wait.ts";
+import { namespaceProblem } from "../../src/network-namespaces.ts";
 import { Load } from "./load.ts";
 import { Platform, type Pod } from "./platform.ts";
 import { votersOf, type Setup } from "./setups.ts";

@@ -31,13 +31,13 @@ function found(pattern: RegExp, text: string): string[] {
   return match.slice(1);
 }
 
-const [variables, program] = found(/^ENV (.+)$[^]*^CMD \["node", "([^"]+)"\]$/m, exampleText("Dockerfile"));
+const [variables = "", program = ""] = found(/^ENV (.+)$[^]*^CMD \["node", "([^"]+)"\]$/m, exampleText("Dockerfile"));
 const IMAGE_ENV = Object.fromEntries(variables.split(" ").map((pair) => pair.split("=")));
 export const PROGRAM = program;
 
 function composeSetup(file: string): Setup {
   const { app } = parse(exampleText(file)).services;
-  const [port, path] = found(/127\.0\.0\.1:(\d+)([^']+)'/, app.healthcheck.test.at(-1));
+  const [port, path = ""] = found(/127\.0\.0\.1:(\d+)([^']+)'/, app.healthcheck.test.at(-1));
   const { replicas } = app.deploy;
   return {
     file,
@@ -62,9 +62,12 @@ function kubernetesSetup(file: string): Setup {
   return {
     file,
     replicas: spec.replicas,
-    env: { ...IMAGE_ENV, ...Object.fromEntries(env.map(({ name, value }) => [name, value])) },
+    env: {
+      ...IMAGE_ENV,
+      ...Object.fromEntries(env.map(({ name, value }: { name: string; value: string }) => [name, value])),
+    },
     graceMs: 1_000 * terminationGracePeriodSeconds,
-    readiness: { port: ports.find(({ name }) => name === port).containerPort, path },
+    readiness: { port: ports.find(({ name }: { name: string }) => name === port).containerPort, path },
     budget: objects.find(({ kind }) => kind === "PodDisruptionBudget").spec.maxUnavailable,
     surge: spec.strategy?.rollingUpdate.maxSurge ?? 0,
     keepsDisks: spec.volumeClaimTemplates !== undefined,

@@ -1,6 +1,6 @@
 import { describe, test } from "vitest";
-import { canPlay, Service } from "./service-example/plays.ts";
-import { DEPLOYMENT, rowsOf, STATEFUL_SET, withFiveVoters } from "./service-example/setups.ts";
+import { canPlay, Service } from "./plays.ts";
+import { DEPLOYMENT, rowsOf, STATEFUL_SET, withFiveVoters } from "./setups.ts";
 
 const SETUPS = [DEPLOYMENT, STATEFUL_SET].flatMap((setup) => [setup, withFiveVoters(setup)]);
 

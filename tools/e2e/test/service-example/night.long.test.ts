@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { canPlay, Service } from "./service-example/plays.ts";
-import { COMPOSE, rowsOf, STATEFUL_SET, withFiveVoters } from "./service-example/setups.ts";
+import { canPlay, Service } from "./plays.ts";
+import { COMPOSE, rowsOf, STATEFUL_SET, withFiveVoters } from "./setups.ts";
 
 /** Well below the 25 s for which a copy would wait for a successor, and well above what a busy machine needs. */
 const EVENING_MS_MAX = 15_000;

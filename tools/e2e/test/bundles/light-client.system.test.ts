@@ -11,7 +11,7 @@ import { openDefaultNode } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { bundleLightClient } from "../../../tools/bundling/light-client.ts";
+import { bundleLightClient } from "../../../bundling/light-client.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "aspen-light-"));
 writeFileSync(join(directory, "package.json"), '{ "type": "module" }');

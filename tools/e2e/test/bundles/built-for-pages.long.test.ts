@@ -10,10 +10,10 @@ import type * as Client from "@aspenjs/client/libp2p";
 import { openDefaultNode } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
+import { readWorkspace, ROOT_DIRECTORY } from "@aspenjs/workspace";
 import { build, type BuildOptions } from "esbuild";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { buildCode } from "../../../tools/bundling/build-packages.ts";
-import { readWorkspace, ROOT_DIRECTORY } from "@aspenjs/workspace";
+import { buildCode } from "../../../bundling/build-packages.ts";
 
 const PACKAGES = /^packages\/(api|blobs|client|codec|connect|coordination|protocol|runtime|transport)$/;
 const ASSERTION = "a write that is sent has a number";

@@ -1,4 +1,4 @@
 import { test } from "vitest";
-import { expectWorkingBundle } from "./bundle.ts";
+import { expectWorkingBundle } from "./node-bundle.ts";
 
 test("a node runs in a CommonJS bundle", () => expectWorkingBundle("cjs"));

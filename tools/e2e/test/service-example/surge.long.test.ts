@@ -1,6 +1,6 @@
 import { test } from "vitest";
-import { canPlay, Service } from "./service-example/plays.ts";
-import { COMPOSE, DEPLOYMENT, rowsOf, withFiveVoters } from "./service-example/setups.ts";
+import { canPlay, Service } from "./plays.ts";
+import { COMPOSE, DEPLOYMENT, rowsOf, withFiveVoters } from "./setups.ts";
 
 const SETUPS = [DEPLOYMENT, COMPOSE].flatMap((setup) => [setup, withFiveVoters(setup)]);
 

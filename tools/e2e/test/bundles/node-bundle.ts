@@ -1,37 +1,35 @@
 import { execFile } from "node:child_process";
-import { mkdir, realpath, symlink } from "node:fs/promises";
+import { mkdir, mkdtemp, realpath, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { ROOT_DIRECTORY } from "@aspenjs/workspace";
 import { build } from "esbuild";
-import { expect } from "vitest";
-import { withScriptTexts } from "../../../tools/bundling/script-text.ts";
-import { scratchDirectory } from "./places.ts";
+import { expect, onTestFinished } from "vitest";
+import { withScriptTexts } from "../../../bundling/script-text.ts";
 
 /** The modules that the frameworks guide tells users to leave out of the bundle, and a package that has each. */
 const NATIVE = { "better-sqlite3": "state-machine", lmdb: "log-store", "@chainsafe/libp2p-quic": "transport" };
 
 /** Bundles `programs/bundled.ts` as a user does, and runs it where there is nothing but the native modules. */
 export async function expectWorkingBundle(format: "esm" | "cjs"): Promise<void> {
-  const root = await scratchDirectory();
+  const root = await mkdtemp(join(tmpdir(), "aspen-bundle-"));
+  onTestFinished(() => rm(root, { recursive: true }));
   const outfile = join(root, format === "esm" ? "app/main.mjs" : "app/main.cjs");
   await build({
-    ...{
-      entryPoints: [join(import.meta.dirname, "programs/bundled.ts")],
-      outfile,
-      format,
-      external: Object.keys(NATIVE),
-    },
-    ...{
-      bundle: true,
-      platform: "node",
-      conditions: ["@aspenjs/source"],
-      plugins: [withScriptTexts],
-      logLevel: "error",
-    },
+    entryPoints: [join(import.meta.dirname, "../programs/bundled.ts")],
+    outfile,
+    format,
+    external: Object.keys(NATIVE),
+    bundle: true,
+    platform: "node",
+    conditions: ["@aspenjs/source"],
+    plugins: [withScriptTexts],
+    logLevel: "error",
   });
   await mkdir(join(root, "app/node_modules/@chainsafe"), { recursive: true });
   for (const [name, owner] of Object.entries(NATIVE)) {
-    const installed = await realpath(join(import.meta.dirname, "../..", owner, "node_modules", name));
+    const installed = await realpath(join(ROOT_DIRECTORY, "packages", owner, "node_modules", name));
     await symlink(installed, join(root, "app/node_modules", name), "junction");
   }
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [outfile], {
