@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { canPlay, Service } from "./plays.ts";
 import { COMPOSE, rowsOf, STATEFUL_SET, withFiveVoters } from "./setups.ts";
 
-/** Well below the 25 s for which a copy would wait for a successor, and well above what a busy machine needs. */
+/** Well below the 25 s for which an instance would wait for a successor, and well above what a busy machine needs. */
 const EVENING_MS_MAX = 15_000;
 
 describe.runIf(canPlay).each(rowsOf(COMPOSE, withFiveVoters(STATEFUL_SET)))(
