@@ -40,7 +40,8 @@ const ssdpWithManifest: Plugin = {
   setup(context) {
     context.onLoad({ filter: /@achingbrain.ssdp.dist.src.ssdp\.js$/ }, ({ path }) => {
       const { name, version } = readManifest(join(dirname(path), "../.."));
-      const [original, reader] = [readFileSync(path, "utf8"), "createRequire(import.meta.url)"];
+      const original = readFileSync(path, "utf8");
+      const reader = "createRequire(import.meta.url)";
       if (!original.includes(reader)) throw new Error(`${path} has changed: check how it reads its manifest`);
       return { contents: original.replace(reader, `() => (${JSON.stringify({ name, version })})`) };
     });

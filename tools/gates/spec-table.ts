@@ -84,7 +84,8 @@ function citedIds(files: readonly CitingFile[]): { bySources: Set<string>; byTes
 
 function idsOfRanges(text: string): string[] {
   return [...text.matchAll(ID_RANGE)].flatMap(({ groups }) => {
-    const [first, last] = [Number(groups?.["first"]), Number(groups?.["last"])];
+    const first = Number(groups?.["first"]);
+    const last = Number(groups?.["last"]);
     return Array.from({ length: Math.max(0, last - first + 1) }, (_, item) => `${groups?.["prefix"]}${first + item}`);
   });
 }

@@ -42,7 +42,8 @@ function quantity(name: string, value: number): string {
 
 /** @param explained what the commands above it in its group have explained */
 function commandText(command: Command, parent: string, explained = new Set<string>()): string {
-  const [path, help] = [`${parent} ${command.name()}`.trim(), command.createHelp()];
+  const path = `${parent} ${command.name()}`.trim();
+  const help = command.createHelp();
   const items = [
     ...help.visibleArguments(command).map((each) => [each.name(), help.argumentDescription(each)]),
     ...command.options.filter((each) => !each.hidden).map((each) => [each.flags, help.optionDescription(each)]),
@@ -99,10 +100,8 @@ const PARTS: Record<string, (...words: string[]) => string | Promise<string>> = 
   /** Without names, all limits of the package that have a doc comment. */
   async limits(folder, object, ...names) {
     const path = `packages/${folder}/src/limits.ts`;
-    const [comments, module] = [
-      commentsOf(path),
-      (await import(join(ROOT_DIRECTORY, path))) as Record<string, Record<string, number>>,
-    ];
+    const comments = commentsOf(path);
+    const module = (await import(join(ROOT_DIRECTORY, path))) as Record<string, Record<string, number>>;
     const rows = (names.length > 0 ? names : [...comments.keys()]).map((name) => [
       `\`${name}\``,
       quantity(name, module[object]?.[name] ?? expect.unreachable(`${path} has no ${name}`)),

@@ -36,7 +36,8 @@ assert.deepEqual(Object.keys(networkInterfaces()), ["lo"]);
 const copy = copyNotesOnSources(process.cwd());
 const server = await startNotes(copy, []);
 const openWindow = await startFirefox(mkdtempSync(resolve("profile-")));
-const [left, right] = [await openWindow(), await openWindow()];
+const left = await openWindow();
+const right = await openWindow();
 for (const tab of [left, right]) await tab.load(PAGE);
 
 await type(left, "name", "Ada");

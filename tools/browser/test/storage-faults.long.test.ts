@@ -55,7 +55,8 @@ browserTest("DI5, DI6: a full, cleared or deleted storage gives a clear error", 
 browserTest("a copy takes newer tickets, and refuses what it cannot use", async (browsers) => {
   const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
   const tab = await profile.open(site);
-  const [[older, newer], [foreign]] = [await tab.call("tickets"), await tab.call("tickets")];
+  const [older, newer] = await tab.call("tickets");
+  const [foreign] = await tab.call("tickets");
   const first = await tab.call("open", "notes", older);
   await tab.call("put", "unsynchronized", "1");
   await tab.call("close");

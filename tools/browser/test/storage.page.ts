@@ -44,7 +44,8 @@ export async function runSuite(sizes: "usual" | "small"): Promise<{ passed: numb
   synchronousReads = 0;
   let passed = 0;
   for (const { name, run } of documentStoreCases) {
-    const [prefix, stores] = [crypto.randomUUID(), [] as SortedStore[]];
+    const prefix = crypto.randomUUID();
+    const stores: SortedStore[] = [];
     const open = async (of: string): Promise<SortedStore> => {
       const store = await openStore(`${prefix} ${of}`, sizes === "small" ? SMALL_LIMITS : LOG_LIMITS);
       stores.push(store);

@@ -49,21 +49,26 @@ export function nextFailure(): Promise<ReturnType<typeof state>> {
 export async function hasLarge(key: string, seed: number, byteLength: number): Promise<boolean> {
   for await (const { entry } of notes.changes()) if (entry.key === key) break;
   await notes.waitForContent(key);
-  const [value, expected] = [await notes.read(key), sampleValue(seed, byteLength)];
+  const value = await notes.read(key);
+  const expected = sampleValue(seed, byteLength);
   return value?.byteLength === byteLength && value.every((byte, index) => byte === expected[index]);
 }
 
 /** Synchronizes a new copy, and measures the longest time in which the page could not have handled a click. */
 export async function timeFirstSync(ticket: string) {
   const startMs = performance.now();
-  let [lastMs, longestMs] = [startMs, 0];
+  let lastMs = startMs;
+  let longestMs = 0;
   const timer = setInterval(() => {
     longestMs = Math.max(longestMs, performance.now() - lastMs);
     lastMs = performance.now();
   });
   let nativeChecks = 0;
   const verify = crypto.subtle.verify.bind(crypto.subtle);
-  crypto.subtle.verify = (...parameters) => ((nativeChecks += 1), verify(...parameters));
+  crypto.subtle.verify = (...parameters) => {
+    nativeChecks += 1;
+    return verify(...parameters);
+  };
   await start(ticket);
   await sync.whenSynced();
   clearInterval(timer);

@@ -11,7 +11,8 @@ browserTest(
   async (browsers) => {
     const { site, cluster, remote, untilEqual } = await createScene(browsers, 3);
     const profile = await browsers.profile();
-    const [left, right] = [await profile.open(site), await profile.open(site)];
+    const left = await profile.open(site);
+    const right = await profile.open(site);
     const ticket = await remote.createTicket();
     await Promise.all([left.call("start", ticket), right.call("start", ticket)]);
     const node = await startNodeCopy(await remote.createTicket());

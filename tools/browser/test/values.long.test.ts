@@ -6,7 +6,8 @@ browserTest(
   "DV2: a value that no entry names is removed, and never one whose entry another tab is about to write",
   async (browsers) => {
     const [site, profile] = await Promise.all([serveSyncPage(browsers), browsers.profile()]);
-    const [writer, collector] = [await profile.open(site), await profile.open(site)];
+    const writer = await profile.open(site);
+    const collector = await profile.open(site);
     await writer.call("start");
     await collector.call("start");
     await writer.call("beginWrite", "slow", 1, 100_000);

@@ -120,7 +120,8 @@ test("no code is kept in a directory that others may write, without a home, or w
 
 /** Runs the program with flags of Node.js, in a home and with a temporary folder of its own. */
 function startWithFlags(flagsOf: (writable: string) => string[], options: object = {}) {
-  const [home, writable] = [mkdtempSync(join(root, "home-")), mkdtempSync(join(root, "w-"))];
+  const home = mkdtempSync(join(root, "home-"));
+  const writable = mkdtempSync(join(root, "w-"));
   const words = ["--no-warnings", ...flagsOf(writable), "main.js", join(writable, "data"), JSON.stringify(options)];
   const env = { HOME: home, TMPDIR: home, USE_ALL: "1", STAY: "1" };
   return { home, writable, running: promisify(execFile)(process.execPath, words, { cwd: root, env }) };

@@ -17,8 +17,13 @@ export async function writeDeclarations(root: string, scratch: string, target: s
   const config = {
     extends: join(root, "tsconfig.base.json"),
     compilerOptions: {
-      ...{ noEmit: false, noCheck: true, declaration: true, emitDeclarationOnly: true },
-      ...{ rootDir: join(root, "packages"), outDir: scratch, typeRoots: [join(root, "node_modules/@types")] },
+      noEmit: false,
+      noCheck: true,
+      declaration: true,
+      emitDeclarationOnly: true,
+      rootDir: join(root, "packages"),
+      outDir: scratch,
+      typeRoots: [join(root, "node_modules/@types")],
     },
     include: [join(root, "packages/*/src")],
     exclude: [join(root, "packages/**/*.test.ts")],

@@ -53,7 +53,10 @@ async function expectToTypeCheck(programs: Readonly<Record<string, string>>): Pr
   for (const [name, code] of Object.entries(programs)) writeFileSync(join(directory, name), code);
   const current = readWorkspace(["packages"]).flatMap(({ manifest }) => entryPoints(manifest));
   const compilerOptions = {
-    ...{ noUnusedLocals: false, noUnusedParameters: false, noErrorTruncation: true, customConditions: [] },
+    noUnusedLocals: false,
+    noUnusedParameters: false,
+    noErrorTruncation: true,
+    customConditions: [],
     typeRoots: [join(ROOT_DIRECTORY, "node_modules/@types")],
     paths: Object.fromEntries(current.map((name) => [name, [`./today/${entryFile(name)}`]])),
   };

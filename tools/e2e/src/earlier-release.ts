@@ -64,7 +64,8 @@ export async function installRelease(release: EarlierRelease): Promise<EarlierPr
   const runDirectory = process.env[RUN_DIRECTORY_VARIABLE];
   if (runDirectory === undefined) throw new Error("only tests can install a release");
   const directory = join(runDirectory, release.version);
-  const [installed, failed] = [`${directory}.installed`, `${directory}.failed`];
+  const installed = `${directory}.installed`;
+  const failed = `${directory}.failed`;
   const isFirst = (await mkdir(directory, { recursive: true })) !== undefined;
   if (isFirst) {
     await unpackAndInstall(release, directory).then(

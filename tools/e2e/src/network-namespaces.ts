@@ -125,7 +125,8 @@ export class NetworkNamespaces {
   }
 
   #plug(nodeId: NodeId): void {
-    const [hub, namespace] = [this.#hub, this.#namespace(nodeId)];
+    const hub = this.#hub;
+    const namespace = this.#namespace(nodeId);
     inside(hub, "ip", "link", "add", `n${nodeId}`, "type", "veth", "peer", "name", "eth0", "netns", namespace);
     inside(hub, "ip", "link", "set", `n${nodeId}`, "master", "bridge", "up");
     inside(namespace, "ip", "address", "add", `${this.host(nodeId)}/24`, "dev", "eth0");

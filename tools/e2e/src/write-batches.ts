@@ -15,7 +15,8 @@ export function positionOf(store: KeyValueStore): Promise<StorePosition> {
 
 /** An entry with one command makes at most one revision. @throws Error unless there are more revisions than entries */
 export function assertBatchesBetween(before: StorePosition, after: StorePosition): void {
-  const [entries, revisions] = [after.appliedIndex - before.appliedIndex, after.revision - before.revision];
+  const entries = after.appliedIndex - before.appliedIndex;
+  const revisions = after.revision - before.revision;
   if (revisions <= entries) throw new Error(`too few batches: ${revisions} revisions took ${entries} log entries`);
 }
 

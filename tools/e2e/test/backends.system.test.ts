@@ -88,7 +88,8 @@ test("DY7, document-gossip: members exchange changes by gossip, and other nodes 
   await client.cluster.init([gossiping.record, plain.record, replaced.record]);
   await client.documents.create("notes", DEADLINE);
   const notes = client.documents.open("notes");
-  const [ofMember, ofOutsider] = [await notes.createTicket(), await notes.createTicket()];
+  const ofMember = await notes.createTicket();
+  const ofOutsider = await notes.createTicket();
   // A node takes part in the gossip of a document while that is in use. This waits for the first change.
   const firstChange = notes.changes(DEADLINE).next();
 

@@ -40,7 +40,8 @@ test("after a power cut every blob is whole that was acknowledged, and what was 
       traceFile: join(root, "trace"),
     });
     disk.load(calls);
-    const [firstMicros, lastMicros] = [messages[0]?.atMicros ?? 0, messages.at(-1)?.atMicros ?? 0];
+    const firstMicros = messages[0]?.atMicros ?? 0;
+    const lastMicros = messages.at(-1)?.atMicros ?? 0;
     for (let cut = 1; cut <= CUTS; cut += 1) {
       const cutMicros = firstMicros + Math.round(((lastMicros - firstMicros) * cut) / CUTS);
       disk.playUntil(cutMicros);

@@ -11,7 +11,8 @@ const SERVICE = "_aspen._tcp.cluster.test";
 test("three copies without peers form a cluster by SRV records", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-srv-"));
   onTestFinished(() => rm(root, { recursive: true }));
-  const [ports, server] = [await freePorts(3), await NameServer.listen()];
+  const ports = await freePorts(3);
+  const server = await NameServer.listen();
   onTestFinished(() => server.close());
   server.setHosts("host.cluster.test", ["127.0.0.1"]);
   server.setServices(
@@ -19,8 +20,12 @@ test("three copies without peers form a cluster by SRV records", async () => {
     ports.map((port) => ({ host: "host.cluster.test", port })),
   );
   const options = {
-    ...{ dnsServices: [SERVICE], dnsServers: [server.address], secret: "5a".repeat(32), voters: 3 },
-    ...{ deadlineMs: 120_000, callDeadlineMs: 60_000 },
+    dnsServices: [SERVICE],
+    dnsServers: [server.address],
+    secret: "5a".repeat(32),
+    voters: 3,
+    deadlineMs: 120_000,
+    callDeadlineMs: 60_000,
   };
   const copies = await Promise.all(
     ports.map((port) => open({ ...options, directory: join(root, String(port)), listen: `127.0.0.1:${port}` })),

@@ -20,7 +20,10 @@ function startCopy(module: string, name: string, options: OpenOptions) {
   const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options)];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
-  const kill = async (): Promise<void> => void (child.kill("SIGKILL"), await ended);
+  const kill = async (): Promise<void> => {
+    child.kill("SIGKILL");
+    await ended;
+  };
   onTestFinished(kill);
   let count = 0;
   let errors = "";

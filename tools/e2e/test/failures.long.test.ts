@@ -20,7 +20,8 @@ afterEach(async () => {
   await cluster?.node(1).kill();
   if (mounted !== undefined) spawnSync("umount", ["-l", mounted]);
   await cluster?.close();
-  [cluster, mounted] = [undefined, undefined];
+  cluster = undefined;
+  mounted = undefined;
 });
 
 /** The row of the table about this. */

@@ -83,7 +83,8 @@ describe("announcements", () => {
   }, 60_000);
 
   test("cannot speak for a member, even when the sender knows the secret", async () => {
-    const [node, victim] = [cluster.node(2), cluster.node(3)];
+    const node = cluster.node(2);
+    const victim = cluster.node(3);
     const insider = await enter();
     const nodePeer = await insider.meet(node.address);
     expect(await insider.proveItself(nodePeer, cluster.secret, OUTSIDER_ID)).toBe("answered");

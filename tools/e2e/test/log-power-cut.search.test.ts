@@ -53,7 +53,8 @@ async function cutPower(seed: number, root: string): Promise<void> {
   const random = new SeededRandom(seed);
   const directory = join(root, "log");
   await mkdir(directory);
-  const [disk, followed] = [await DiskModel.of(directory), await DiskModel.of(directory)];
+  const disk = await DiskModel.of(directory);
+  const followed = await DiskModel.of(directory);
   const calls: DiskCall[] = [];
   const runs: Run[] = [];
   for (const writerSeed of [2 * seed + 1, 2 * seed + 2]) {

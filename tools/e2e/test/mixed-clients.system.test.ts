@@ -30,7 +30,8 @@ async function connectBoth(skip: TestContext["skip"], nodeRelease: "earlier" | "
 
 /** Writes of several kinds in one turn, most of them to one key. @returns the changes that they make, in order */
 async function writeTurn({ store }: Client, name: string, round: number): Promise<readonly string[]> {
-  const [key, other] = [`${name}/a`, `${name}/b`];
+  const key = `${name}/a`;
+  const other = `${name}/b`;
   const value = (step: number): Uint8Array => new TextEncoder().encode(`${round}.${step}`);
   await Promise.all([
     store.write({ kind: "set", key, value: value(1) }),

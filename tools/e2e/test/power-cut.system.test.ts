@@ -288,10 +288,8 @@ describe.skipIf(problem !== undefined)("power cuts", () => {
   test("YD4: what a process leaves that was killed in the middle of its writes is what its calls allow", async () => {
     cluster = await ProcessCluster.create();
     for (let round = 0; round < KILLS; round += 1) {
-      const [directory, trace] = [
-        join(cluster.directory, `killed-${round}`),
-        join(cluster.directory, `${round}.trace`),
-      ];
+      const directory = join(cluster.directory, `killed-${round}`);
+      const trace = join(cluster.directory, `${round}.trace`);
       await mkdir(directory);
       const disk = await DiskModel.of(directory);
       await killedInTheMiddle(directory, trace);

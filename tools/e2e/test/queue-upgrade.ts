@@ -21,7 +21,8 @@ export function testQueueUpgrade(release: EarlierRelease): void {
     onTestFinished(() => rm(directory, { recursive: true }));
     await using node = await earlier.open({ directory, listen: `127.0.0.1:${(await freePorts(1))[0]}` });
     await using aspen = await current.connect(await node.issueTicket({ access: "write" }));
-    const [old, queue] = [node.queue<number>("q", RETRY), aspen.queue<number>("q", { ...RETRY, keep: KEEP })];
+    const old = node.queue<number>("q", RETRY);
+    const queue = aspen.queue<number>("q", { ...RETRY, keep: KEEP });
     const canCancel = release !== RELEASE_0_3_0;
     expect("cancel" in old).toBe(canCancel);
     const optionsOf = (job: number) => (job % 2 === 0 ? {} : { group: `g${job % 3}` });

@@ -30,7 +30,9 @@ test("lists all nodes, one that is killed, all of them after a restart, and wher
   const formed = await ProcessCluster.form(3);
   cluster = formed;
   const client = await formed.connect({ deadlineMs: 30_000 });
-  const [one, two, three] = [formed.node(1), formed.node(2), formed.node(3)];
+  const one = formed.node(1);
+  const two = formed.node(2);
+  const three = formed.node(3);
   await vi.waitFor(async () => {
     expect(await client.listNodes()).toEqual([one, two, three].map((node) => listed(node, "online")));
   }, WAIT);

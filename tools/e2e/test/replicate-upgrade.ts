@@ -24,12 +24,19 @@ export function testReplicateUpgrade(release: EarlierRelease): void {
       const words = [module, join(root, `${place}`), peers[place] ?? "", ...peers];
       const child = fork(PROGRAM, words, { execArgv: ["--conditions=@aspenjs/source"] });
       const ended = once(child, "exit");
-      const kill = async () => void (child.kill("SIGKILL"), await ended);
+      const kill = async () => {
+        child.kill("SIGKILL");
+        await ended;
+      };
       onTestFinished(kill);
       const answer = async () =>
         (await within(90_000, "an answer", once(child, "message")))[0] as { count: number; isLeader: boolean };
       await answer();
-      return { kill, add: (times: number) => (child.send(times), answer()) };
+      const add = (times: number) => {
+        child.send(times);
+        return answer();
+      };
+      return { kill, add };
     };
     const nodes = await Promise.all(peers.map((_, place) => start(embedded, place)));
     const addAll = (times: number) => Promise.all(nodes.map((node) => node.add(times)));

@@ -6,7 +6,9 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { NodeId } from "@aspenjs/api";
 import { NetworkNamespaces, namespaceProblem } from "../src/network-namespaces.ts";
 
-const [ROUTER, INSIDE, OUTSIDE]: readonly [NodeId, NodeId, NodeId] = [1, 2, 3];
+const ROUTER: NodeId = 1;
+const INSIDE: NodeId = 2;
+const OUTSIDE: NodeId = 3;
 /** A public address by its number, which exists only in these namespaces. */
 const ROUTER_OUTSIDE = "5.5.5.1";
 const OUTSIDE_HOST = "5.5.5.3";

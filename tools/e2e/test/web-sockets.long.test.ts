@@ -47,7 +47,8 @@ describe("nodes behind proxies with TLS", () => {
   beforeAll(async () => {
     cluster = await ProcessCluster.create();
     for (const nodeId of [1, 2, 3]) {
-      const [tcpPort, webSocketPort] = [await freePort(), await freePort()];
+      const tcpPort = await freePort();
+      const webSocketPort = await freePort();
       const proxy = createProxy(webSocketPort);
       proxies.push(proxy);
       const tcp = `/ip4/127.0.0.1/tcp/${tcpPort}`;

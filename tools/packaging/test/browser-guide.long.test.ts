@@ -41,7 +41,10 @@ function folderIn(parent: string): string {
 function start(program: string, parameters: string[], cwd: string, env = {}): ChildProcess {
   const child = spawn(program, parameters, { cwd, env: { ...process.env, ...env }, stdio: "inherit" });
   const closed = once(child, "close");
-  onTestFinished(async () => void (child.kill("SIGKILL"), await closed));
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await closed;
+  });
   return child;
 }
 
@@ -51,7 +54,9 @@ async function startSite(project: string, port: number, upstreams: readonly numb
   await build({
     stdin: { contents: contents.join("\n"), loader: "ts", resolveDir: project },
     nodePaths: [join(ROOT_DIRECTORY, "examples/notes/node_modules")],
-    ...{ bundle: true, format: "esm", outfile: join(root, "page.js") },
+    bundle: true,
+    format: "esm",
+    outfile: join(root, "page.js"),
   });
   writeFileSync(join(root, "index.html"), '<body><script type="module" src="/page.js"></script>');
   const temporary = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path ${name};`);
@@ -91,7 +96,8 @@ test.skipIf(!hasPrograms)(
     const project = process.env["ASPEN_HOSTS_PROJECT"] ?? (await installFromGit(folderIn(tmpdir())));
     if (project === undefined) throw new Error("the installation from git has failed");
     const [port = 0, ...others] = await freePorts(7);
-    const [upstreams, peers] = [others.slice(0, 3), others.slice(3).map((each) => `127.0.0.1:${each}`)];
+    const upstreams = others.slice(0, 3);
+    const peers = others.slice(3).map((each) => `127.0.0.1:${each}`);
     const shared = { ORIGIN: `http://127.0.0.1:${port}`, PEERS: peers.join(), SECRET: "a".repeat(64) };
     const server = blockWith("handleUpgrade").replaceAll(/ttlMs: [\d_ *]+/g, `ttlMs: ${TICKET_MS}`);
     const copies = upstreams.map((PORT, position) => {

@@ -48,7 +48,8 @@ describe.skipIf(spawnSync("unshare", [...NAMESPACES, "true"]).status !== 0)("a r
 
   beforeAll(async () => {
     scratch = mkdtempSync(join(tmpdir(), "aspen-release-"));
-    const [home, port] = [newProject(), await freePort()];
+    const home = newProject();
+    const port = await freePort();
     const program = join(home, "registry.cjs");
     scope = `@aspenjs:registry=http://127.0.0.1:${port}/\n`;
     writeFileSync(program, registryProgram(port));
@@ -114,7 +115,8 @@ describe.skipIf(spawnSync("unshare", [...NAMESPACES, "true"]).status !== 0)("a r
   });
 
   test("pnpm installs the tarballs of pack-package without a registry, and they have the published files", async () => {
-    const [packed, published] = [newProject(), newProject()];
+    const packed = newProject();
+    const published = newProject();
     writeFileSync(join(published, ".npmrc"), scope);
     await requireCommand("npm", ["install", "--no-audit", "@aspenjs/raft", "@aspenjs/connect"], { cwd: published });
     writeFileSync(join(packed, "pnpm-lock.yaml"), "");

@@ -222,7 +222,8 @@ describe.skipIf(!hasRouters)("the installed package, behind routers", () => {
 
   test("TCP is preferred where it reaches, and a second relay serves a client without UDP", async () => {
     build();
-    const [one, two] = [await startRelay(), await startRelay(RELAY.replace("7700", "7701"))];
+    const one = await startRelay();
+    const two = await startRelay(RELAY.replace("7700", "7701"));
     net.start(1, `aspen-node --founding-nodes 2 --listen :7600 --iroh ${one.url},${two.url}`);
     await copyFromFirst("join.ticket", 1);
     net.start(1, "aspen-node --founding-nodes 2 --listen :7601 --data-dir second --join-ticket-file join.ticket");

@@ -24,7 +24,8 @@ export const SLIM_INSTALLS = {
 
 /** @param project has `aspen` installed @returns what a program prints that opens a node */
 export async function runInSlimImage(project: string, scratch: string, commands: string): Promise<string> {
-  const [cwd, tools] = [mkdtempSync(join(scratch, "image-")), mkdtempSync(join(scratch, "tools-"))];
+  const cwd = mkdtempSync(join(scratch, "image-"));
+  const tools = mkdtempSync(join(scratch, "tools-"));
   const files = ["aspen/package.json", "aspen/dist"];
   await requireCommand("tar", ["--transform=s,^aspen,package,", "-czf", join(cwd, "aspen-0.tgz"), ...files], {
     cwd: join(project, "node_modules"),

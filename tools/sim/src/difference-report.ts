@@ -30,7 +30,8 @@ export function differenceText(left: readonly string[], right: readonly string[]
   const length = Math.max(left.length, right.length);
   for (let line = 0; line < length; line += 1) {
     if (left[line] === right[line]) continue;
-    const [one, other] = [left[line] ?? "(end of trace)", right[line] ?? "(end of trace)"];
+    const one = left[line] ?? "(end of trace)";
+    const other = right[line] ?? "(end of trace)";
     return `the first difference is in line ${line + 1}:\n1: ${one}\n2: ${other}`;
   }
   if (isSame) return "these two runs are equal: the difference depends on earlier runs in the same process";

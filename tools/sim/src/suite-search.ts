@@ -19,7 +19,9 @@ export async function searchSuite(
   options: Pick<SimulateSeedsOptions, "suite" | "seeds" | "workerCount" | "isTwice" | "signal">,
 ): Promise<boolean> {
   const tally = new Tally();
-  let [doneCount, failedCount, cpuMs] = [0, 0, 0];
+  let doneCount = 0;
+  let failedCount = 0;
+  let cpuMs = 0;
   await simulateSeeds({
     ...options,
     onCrash: (crash) => console.log(crashText(crash)),

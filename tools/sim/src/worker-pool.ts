@@ -90,7 +90,8 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   // All workers take their seeds from one iterator.
   const remaining = options.seeds.values();
   const work = async (first: SimulationWorker, position: number): Promise<void> => {
-    let [worker, count] = [first, 0];
+    let worker = first;
+    let count = 0;
     for (const seed of remaining) {
       if (isOver) return;
       count += 1;

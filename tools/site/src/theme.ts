@@ -10,7 +10,8 @@ let loaded: Promise<unknown> | undefined;
 
 const Diagram = defineComponent(
   ({ source }: { source: string }) => {
-    const [id, svg] = [useId(), ref<string>()];
+    const id = useId();
+    const svg = ref<string>();
     onMounted(async () => {
       await (loaded ??= new Promise((resolve, reject) => {
         const script = { src: "/mermaid.js", onload: resolve, onerror: reject };

@@ -26,7 +26,8 @@ const server = createMemoryDocument({ wallMs: Date.now });
 const newCopy = () => createMemoryDocument({ ticket: server.createTicket(), wallMs: Date.now });
 const storedBytes = () =>
   [...server.replica.set.entriesAfter(0)].reduce((sum, { signed }) => sum + signed.bytes.byteLength, 0);
-const [page, doc] = [newCopy(), new Doc()];
+const page = newCopy();
+const doc = new Doc();
 const provider = new YjsProvider(page, "text", doc);
 await provider.whenSynced;
 
@@ -69,7 +70,8 @@ console.log(
 async function freshCopyMs(load: (fresh: Doc) => unknown): Promise<number | undefined> {
   const timesMs: number[] = [];
   for (let round = 0; round < 5; round += 1) {
-    const [fresh, start] = [new Doc(), process.cpuUsage()];
+    const fresh = new Doc();
+    const start = process.cpuUsage();
     await load(fresh);
     const { user, system } = process.cpuUsage(start);
     timesMs.push(Math.round((user + system) / 1_000));

@@ -85,7 +85,8 @@ async function measureRounds(
   copies: readonly Copy[],
   reconcile: Reconcile,
 ): Promise<Figures> {
-  const [changed, equal]: [number[], number[]] = [[], []];
+  const changed: number[] = [];
+  const equal: number[] = [];
   // This first reconciliation is not measured. It makes the replicas known to each other.
   let comparison = await reconcile(copies);
   const startMs = performance.now();
@@ -115,8 +116,10 @@ async function rowsOf(system: string, entryCount: number): Promise<Cell[][]> {
   try {
     const figures = await child.ask({ system, entryCount }, TIMEOUT_MS);
     return figures.map(({ name, changedMs, byteLength, roundTrips, equalMs, memoryMib }) => {
-      const [changed, equal] = [`${changedMs.toFixed(1)} ms`, `${equalMs.toFixed(1)} ms`];
-      const [sent, memory] = [`${(byteLength / KIB).toFixed(1)} KiB`, `${memoryMib.toFixed(0)} MiB`];
+      const changed = `${changedMs.toFixed(1)} ms`;
+      const equal = `${equalMs.toFixed(1)} ms`;
+      const sent = `${(byteLength / KIB).toFixed(1)} KiB`;
+      const memory = `${memoryMib.toFixed(0)} MiB`;
       return [name, entryCount, changed, sent, roundTrips, equal, memory];
     });
   } catch (error) {

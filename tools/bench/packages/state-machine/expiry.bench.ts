@@ -28,7 +28,8 @@ async function apply(machine: KeyValueStateMachine, actions: readonly LogAction[
 }
 
 async function measure(name: string, machine: KeyValueStateMachine, work: () => Promise<void>): Promise<void> {
-  const [startMs, startUs] = [performance.now(), ownCpuUs()];
+  const startMs = performance.now();
+  const startUs = ownCpuUs();
   await work();
   await machine.flush();
   const seconds = (performance.now() - startMs) / 1_000;

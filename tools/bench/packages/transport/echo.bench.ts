@@ -17,7 +17,8 @@ await using server = startServer();
 await using client = await dial(server);
 
 async function costOf(task: () => Promise<unknown>) {
-  const [serverBeforeUs, clientBeforeUs] = [Number(await server.ask("cpu")), ownCpuUs()];
+  const serverBeforeUs = Number(await server.ask("cpu"));
+  const clientBeforeUs = ownCpuUs();
   const seconds = await secondsOf(task);
   const clientUs = ownCpuUs() - clientBeforeUs;
   return { seconds, clientUs, serverUs: Number(await server.ask("cpu")) - serverBeforeUs };

@@ -13,7 +13,8 @@ const STREAMS = 4;
 const WARM_UP_MS = 2_000;
 const MEASURED_MS = 5_000;
 const PAUSE_MS = 5;
-const [CLIENT_HOST, SERVER_HOST] = ["10.77.0.2", "10.77.0.1"];
+const CLIENT_HOST = "10.77.0.2";
+const SERVER_HOST = "10.77.0.1";
 const NAMESPACE = `aspen-bench-${process.pid}`;
 const LEG = `asb${process.pid}`;
 
@@ -45,7 +46,8 @@ async function measure(client: EchoClient, mbit: number): Promise<void> {
     await stream.end();
   });
   await sleep(WARM_UP_MS);
-  const [startMs, startBytes] = [performance.now(), writtenBytes];
+  const startMs = performance.now();
+  const startBytes = writtenBytes;
   const latenciesMs = await latenciesOf(client, MEASURED_MS, PAUSE_MS);
   const mibPerSecond = (writtenBytes - startBytes) / 1_048.576 / (performance.now() - startMs);
   isRunning = false;

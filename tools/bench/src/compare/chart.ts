@@ -59,7 +59,8 @@ export function renderChart(summaries: readonly Summary[]): string {
 
 function bar(ratio: number | undefined, top: number, color: string, xOf: (ratio: number) => number): string[] {
   if (ratio === undefined) return [];
-  const [start, end] = [xOf(1), xOf(ratio)];
+  const start = xOf(1);
+  const end = xOf(ratio);
   const width = Math.max(1, Math.abs(end - start));
   return [
     `<rect x="${Math.min(start, end)}" y="${top}" width="${width}" height="${BAR_HEIGHT}" fill="${color}"/>`,

@@ -16,7 +16,8 @@ class Tally {
   /** @param countMax the load ends early when it has made this many operations */
   async rate(durationMs: number, countMax = Infinity): Promise<number> {
     await this.#wait(durationMs * LEAD_SHARE, countMax * LEAD_SHARE);
-    const [startMs, startCount] = [performance.now(), this.count];
+    const startMs = performance.now();
+    const startCount = this.count;
     await this.#wait(durationMs, countMax);
     this.isOver = true;
     return ((this.count - startCount) * 1_000) / (performance.now() - startMs);

@@ -114,7 +114,8 @@ export class EtcdCluster {
     await untilReady(this.servers, announce).finally(() => client.close());
     // A starting learner exits unless its peers list it as a member and have agreed on a cluster version.
     await untilReady(this.servers, async () => {
-      const [members, version] = [await this.#askPeer(leader, "/members"), await this.#askPeer(leader, "/version")];
+      const members = await this.#askPeer(leader, "/members");
+      const version = await this.#askPeer(leader, "/version");
       return members.includes(`"${learner.peerUrl}"`) && /"etcdcluster":"\d/.test(version);
     });
     const peers = [...this.members, learner].map(({ name, peerUrl }) => `${name}=${peerUrl}`);

@@ -162,7 +162,8 @@ async function runLoad(
       rate: (): Rate => rateOf(count, [{ seconds: durationMs / 1_000, cpuUs: measured.cpuUs() - cpuBeforeUs }]),
     };
   };
-  const [own, paired] = [meterOf(cluster), small && meterOf(small)];
+  const own = meterOf(cluster);
+  const paired = small && meterOf(small);
   for (let turn = 0; turn < turns; turn += 1) {
     await paired?.runTurn();
     await own.runTurn();

@@ -103,7 +103,8 @@ async function retain(aspen: AspenClient, directory: string, jobCount: number): 
     },
     { concurrency: 256, onFail: () => undefined },
   );
-  const [lines, startMs] = [[] as number[][], performance.now()];
+  const lines: number[][] = [];
+  const startMs = performance.now();
   for (let count = KEPT_JOBS; count <= jobCount; count += KEPT_JOBS) {
     await queue.addMany(repeat(KEPT_JOBS, (number) => ({ ...JOB, number })));
     await queue.untilEmpty();

@@ -124,7 +124,8 @@ async function jobRate({ callers, durationMs }: Turn): Promise<number> {
   await store.addJobs(untimed + timed);
   await untilAtRest();
   const tookMs = Promise.withResolvers<number>();
-  let [count, fromMs] = [0, 0];
+  let count = 0;
+  let fromMs = 0;
   const worker = await store.work(callers, () => {
     count += 1;
     if (count === untimed) fromMs = performance.now();

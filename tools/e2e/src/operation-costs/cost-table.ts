@@ -48,7 +48,8 @@ export function costProblems(counted: readonly CostRow[], recorded: readonly Cos
     const known = recorded.find((other) => other.operation === operation && other.callers === callers)?.costs;
     if (known === undefined) return [`${row}: the table lacks this row. Run "pnpm costs"`];
     return COSTS.flatMap((name) => {
-      const [before, now] = [known[name], costs[name]];
+      const before = known[name];
+      const now = costs[name];
       const change = `${row}: ${TITLES[name]} went from ${before} to ${now}`;
       if (now < before * SHARE_MIN) return [`${change}. Run "pnpm costs" to keep this gain`];
       if (now <= before * (name === "bytes" ? BYTES_GROWTH_MAX : 1)) return [];

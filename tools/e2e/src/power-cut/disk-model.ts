@@ -99,7 +99,8 @@ export class DiskModel {
       if (this.#openNames.has(name) || !isFollowed(name)) return [];
       if (!found.has(name)) return [`${name} is not there`];
       if (!modelled.has(name)) return [`${name} is there`];
-      const [file, bytes] = [modelled.get(name), found.get(name)];
+      const file = modelled.get(name);
+      const bytes = found.get(name);
       if (file === undefined || bytes === undefined) return file === bytes ? [] : [`${name} is of another kind`];
       return file.mayHold(bytes) ? [] : [`${name} has another content`];
     });

@@ -16,7 +16,8 @@ import threads from "node:worker_threads";
 
 /** The places in the memory that the threads share. */
 const SLOTS = { syncs: 0, messages: 1, promises: 2, bytes: 3, running: 4, elapsedMs: 5 } as const;
-const [PROGRAM, NODE] = [0, 1];
+const PROGRAM = 0;
+const NODE = 1;
 const SHARED_NAME = "cost-probe";
 /** Limits for what hangs. */
 const TURN_MS_MAX = 120_000;
@@ -92,7 +93,10 @@ function count(name: keyof Counts, amount = 1): void {
 }
 
 function runNodeTurns(): void {
-  untilIdle(() => (passTurn(), runNodeTurns()));
+  untilIdle(() => {
+    passTurn();
+    runNodeTurns();
+  });
 }
 
 function passTurn(): void {
@@ -135,7 +139,10 @@ function wrap(owner: object, name: string, around: (call: Call, parts: unknown[]
 
 function probeWork(): void {
   promiseHooks.onInit(() => count("promises"));
-  wrap(threads.MessagePort.prototype, "postMessage", (call, parts) => (count("messages"), call(...parts)));
+  wrap(threads.MessagePort.prototype, "postMessage", (call, parts) => {
+    count("messages");
+    return call(...parts);
+  });
 }
 
 async function probeFiles(): Promise<void> {
@@ -143,12 +150,21 @@ async function probeFiles(): Promise<void> {
   const handles = Object.getPrototypeOf(handle) as object;
   await handle.close();
   for (const name of ["write", "writev", "writeSync", "writevSync"]) {
-    wrap(fs, name, (call, parts) => (countWrite(Number(parts[0]), parts.slice(1)), call(...parts)));
+    wrap(fs, name, (call, parts) => {
+      countWrite(Number(parts[0]), parts.slice(1));
+      return call(...parts);
+    });
   }
   for (const name of ["write", "writev", "writeFile"]) {
-    wrap(handles, name, (call, parts, file) => (countWrite((file as typeof handle).fd, parts), call(...parts)));
+    wrap(handles, name, (call, parts, file) => {
+      countWrite((file as typeof handle).fd, parts);
+      return call(...parts);
+    });
   }
-  const countSync = (call: Call, parts: unknown[]): unknown => (count("syncs"), call(...parts));
+  const countSync = (call: Call, parts: unknown[]): unknown => {
+    count("syncs");
+    return call(...parts);
+  };
   for (const name of ["fsync", "fdatasync", "fsyncSync", "fdatasyncSync"]) wrap(fs, name, countSync);
   for (const name of ["sync", "datasync"]) wrap(handles, name, countSync);
 }
@@ -172,7 +188,10 @@ function stopTime(): void {
     timers.set(timer, { dueMs: elapsedMs() + Math.max(1, Number(delayMs)), fire: () => (callback as Call)(...parts) });
     return timer;
   });
-  wrap(globalThis, "clearTimeout", (call, [timer]) => (timers.delete(timer), call(timer)));
+  wrap(globalThis, "clearTimeout", (call, [timer]) => {
+    timers.delete(timer);
+    return call(timer);
+  });
   // Only background work waits in these ways.
   wrap(globalThis, "setInterval", (call) => call(() => {}, NEVER_MS));
   wrap(timerPromises, "setTimeout", () => new Promise(() => {}));

@@ -56,7 +56,10 @@ function countCalls(begin: () => readonly Promise<unknown>[]): Promise<Counts> {
 /** Nothing runs in the node unless it is given turns. */
 async function resultOf<Value>(call: () => Promise<Value>): Promise<Value> {
   const calls: Promise<Value>[] = [];
-  await countCalls(() => (calls.push(call()), calls));
+  await countCalls(() => {
+    calls.push(call());
+    return calls;
+  });
   return calls[0] as Promise<Value>;
 }
 

@@ -55,7 +55,8 @@ await visit(current, "new", (text, provider) => {
   return provider.compact();
 });
 const away = await visit(earlier, "old", (text) => text.insert(3, "All"));
-const [other, upgraded] = [await visit(current, "new"), await visit(current, "old")];
+const other = await visit(current, "new");
+const upgraded = await visit(current, "old");
 await writeFile(join(root, "backup"), node.backup());
 const files = [".", "node/documents"]
   .flatMap((folder) => readdirSync(join(root, folder)).map((name) => join(folder, name)))

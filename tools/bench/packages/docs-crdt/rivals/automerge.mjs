@@ -23,8 +23,10 @@ export function createCopies(keys) {
 }
 
 export function reconcile([left, right]) {
-  let [leftState, rightState] = [Automerge.initSyncState(), Automerge.initSyncState()];
-  for (let [roundTrips, byteLength] = [0, 0]; ; roundTrips += 1) {
+  let leftState = Automerge.initSyncState();
+  let rightState = Automerge.initSyncState();
+  let byteLength = 0;
+  for (let roundTrips = 0; ; roundTrips += 1) {
     let request;
     let answer;
     [leftState, request] = Automerge.generateSyncMessage(left.doc, leftState);
