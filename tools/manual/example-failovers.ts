@@ -23,7 +23,7 @@ const LINES_MAX: Readonly<Record<string, number>> = {
   "embedded-nodes.ts": 8,
   "replicated-counter.ts": 20,
 };
-const UPDATES_OF_A_COPY = 500;
+const UPDATES_PER_INSTANCE = 500;
 /** The timeout of each wait. It is generous, because it is meant to catch hangs, not slowness. */
 const WAIT_MS_MAX = 120_000;
 
@@ -42,8 +42,8 @@ export async function checkExamples(directory: string, node: Command, cluster: T
   };
   await scene("configuration, registry and update", (terminal) => connectedExamples(terminal, cluster));
   await allOf([
-    scene("embedded nodes", (terminal) => countingCopies(terminal, "embedded-nodes", embeddedLeader)),
-    scene("replicated counter", (terminal) => countingCopies(terminal, "replicated-counter", printedLeader)),
+    scene("embedded nodes", (terminal) => countingInstances(terminal, "embedded-nodes", embeddedLeader)),
+    scene("replicated counter", (terminal) => countingInstances(terminal, "replicated-counter", printedLeader)),
   ]);
 }
 
@@ -108,7 +108,7 @@ async function connectedExamples(terminal: Terminal, cluster: TrialCluster): Pro
   process.kill((JSON.parse(readFileSync(nodeFile, "utf8")) as { readonly pid: number }).pid, "SIGKILL");
 
   for (const update of updates) await update.expectExit();
-  const everyCount = Array.from({ length: updates.length * UPDATES_OF_A_COPY }, (_, position) => position + 1);
+  const everyCount = Array.from({ length: updates.length * UPDATES_PER_INSTANCE }, (_, position) => position + 1);
   assert.deepEqual(sorted(updates.flatMap(numbersOf)), everyCount, "an update was lost or applied twice");
   await terminal.evaluate('aspen.put("config/theme", "dark")');
   await configuration.waitFor(/^theme is now dark$/m);
@@ -118,37 +118,37 @@ async function connectedExamples(terminal: Terminal, cluster: TrialCluster): Pro
   await first.waitFor(/live: one three$/m);
 }
 
-interface Copy {
+interface Instance {
   readonly job: Job;
   readonly directory: string;
   readonly port: number;
 }
 
-type FindLeader = (copies: readonly Copy[], terminal: Terminal) => Promise<Copy | undefined>;
+type FindLeader = (instances: readonly Instance[], terminal: Terminal) => Promise<Instance | undefined>;
 
 /**
  * Runs three instances of an example that add to one counter and print each result. The leader is killed and later
  * restarted, and no addition may be lost or applied twice.
  */
-async function countingCopies(terminal: Terminal, example: string, findLeader: FindLeader): Promise<void> {
+async function countingInstances(terminal: Terminal, example: string, findLeader: FindLeader): Promise<void> {
   const ports = [await freePort(), await freePort(), await freePort()];
   const peers = ports.map((port) => `127.0.0.1:${port}`).join(" ");
-  const start = (port: number): Copy => {
+  const start = (port: number): Instance => {
     const directory = `data-${port}`;
     return { job: terminal.start(`${example}.ts ${directory} 127.0.0.1:${port} ${peers}`), directory, port };
   };
-  const copies = ports.map(start);
-  for (const { job } of copies) await moreCounts(job, 1);
-  const leader = await until("a leader", () => findLeader(copies, terminal));
+  const instances = ports.map(start);
+  for (const { job } of instances) await moreCounts(job, 1);
+  const leader = await until("a leader", () => findLeader(instances, terminal));
 
   await leader.job.kill();
 
   // Each survivor must print four more results, because the first two may be from before the kill.
-  await Promise.all(copies.filter((copy) => copy !== leader).map(({ job }) => moreCounts(job, 4)));
+  await Promise.all(instances.filter((instance) => instance !== leader).map(({ job }) => moreCounts(job, 4)));
   const returned = start(leader.port);
   await moreCounts(returned.job, 1);
   const [latest = 0] = numbersOf(returned.job);
-  const jobs = [...copies, returned].map(({ job }) => job);
+  const jobs = [...instances, returned].map(({ job }) => job);
   for (const job of jobs.filter((each) => each !== leader.job)) {
     await until(`a count from ${latest} on`, () => numbersOf(job).find((count) => count >= latest));
   }
@@ -158,13 +158,13 @@ async function countingCopies(terminal: Terminal, example: string, findLeader: F
   assert.ok(counts.length >= latest - 1, `an addition was applied twice: ${counts.join(" ")}`);
 }
 
-async function embeddedLeader(copies: readonly Copy[], terminal: Terminal): Promise<Copy | undefined> {
-  const { addresses } = await terminal.leader(`${copies[0]?.directory}/ticket`);
-  return copies.find(({ port }) => addresses.some((address) => address.includes(`/tcp/${port}`)));
+async function embeddedLeader(instances: readonly Instance[], terminal: Terminal): Promise<Instance | undefined> {
+  const { addresses } = await terminal.leader(`${instances[0]?.directory}/ticket`);
+  return instances.find(({ port }) => addresses.some((address) => address.includes(`/tcp/${port}`)));
 }
 
-async function printedLeader(copies: readonly Copy[]): Promise<Copy | undefined> {
-  return copies.find(({ job }) => job.output.endsWith(" leader\n"));
+async function printedLeader(instances: readonly Instance[]): Promise<Instance | undefined> {
+  return instances.find(({ job }) => job.output.endsWith(" leader\n"));
 }
 
 async function moreCounts(job: Job, more: number): Promise<void> {

@@ -3,7 +3,7 @@ import { open } from "@aspenjs/embedded";
 import { io } from "socket.io-client";
 import { expect, onTestFinished, test } from "vitest";
 import { browserTest } from "./browser-test.ts";
-import { startExample, type ExampleCopy } from "./express-example.ts";
+import { startExample, type ExampleInstance } from "./express-example.ts";
 
 const BURST = 15_000;
 const SOON = { timeout: 120_000 };
@@ -12,12 +12,12 @@ function messageAt(position: number): string {
   return `${position} `.padEnd(position % 500 === 0 ? 200_000 : (position % 7) * 100, "x");
 }
 
-async function isLeader({ dataDirectory }: ExampleCopy): Promise<boolean> {
+async function isLeader({ dataDirectory }: ExampleInstance): Promise<boolean> {
   await using aspen = await open({ directory: dataDirectory, shared: true });
   return (await aspen.cluster.getLeader())?.nodeId === aspen.nodeId;
 }
 
-async function joinChat({ url }: ExampleCopy, cookie: string) {
+async function joinChat({ url }: ExampleInstance, cookie: string) {
   const socket = io(url, { transports: ["websocket"], extraHeaders: { cookie }, reconnection: false });
   onTestFinished(() => void socket.close());
   const texts: string[] = [];
@@ -27,13 +27,13 @@ async function joinChat({ url }: ExampleCopy, cookie: string) {
 }
 
 test("sessions, the limit and a burst of messages outlast the leader's process", async () => {
-  const copies = await startExample(3);
-  const [leader] = copies.splice((await Promise.all(copies.map(isLeader))).indexOf(true), 1) as [ExampleCopy];
-  const [one, two] = copies as [ExampleCopy, ExampleCopy];
+  const instances = await startExample(3);
+  const [leader] = instances.splice((await Promise.all(instances.map(isLeader))).indexOf(true), 1) as [ExampleInstance];
+  const [one, two] = instances as [ExampleInstance, ExampleInstance];
   const body = new URLSearchParams({ user: "ada@example.org" });
   const signedIn = await fetch(`${leader.url}/sign-in`, { method: "POST", body, redirect: "manual" });
   const cookie = signedIn.headers.get("set-cookie")?.split(";")[0] ?? "";
-  const get = async ({ url }: ExampleCopy, path: string) => {
+  const get = async ({ url }: ExampleInstance, path: string) => {
     const response = await fetch(url + path, { headers: { cookie } });
     return { status: response.status, text: await response.text() };
   };
@@ -53,15 +53,15 @@ test("sessions, the limit and a burst of messages outlast the leader's process",
     await expect.poll(() => texts.length, SOON).toBe(BURST);
     expect(texts.findIndex((text, position) => text !== messageAt(position))).toBe(-1);
   }
-  for (const copy of copies) expect((await get(copy, "/me")).text).toBe('"ada@example.org"');
+  for (const instance of instances) expect((await get(instance, "/me")).text).toBe('"ada@example.org"');
 });
 
 browserTest("the page chats, and bull-board lists jobs of every state and retries a dead one", async (browsers) => {
-  const [copy] = (await startExample(1)) as [ExampleCopy];
-  const { page } = await (await browsers.profile()).open(copy.url);
+  const [instance] = (await startExample(1)) as [ExampleInstance];
+  const { page } = await (await browsers.profile()).open(instance.url);
   // The board links fonts of another site.
   await page.route(
-    ({ origin }) => origin !== copy.url,
+    ({ origin }) => origin !== instance.url,
     (route) => route.abort(),
   );
   for (const user of ["ada@example.org", "grace"]) {
@@ -72,7 +72,7 @@ browserTest("the page chats, and bull-board lists jobs of every state and retrie
   await page.getByText("Send").click();
   await page.getByText("grace: hello").waitFor();
 
-  await using aspen = await open({ directory: copy.dataDirectory, shared: true });
+  await using aspen = await open({ directory: instance.dataDirectory, shared: true });
   const mail = aspen.queue("mail", { keep: { completed: { count: 100 } } });
   await mail.untilEmpty();
   mail.work((_job, { signal }) => once(signal, "abort"));
@@ -99,7 +99,7 @@ browserTest("the page chats, and bull-board lists jobs of every state and retrie
   };
   for (const [state, tab] of Object.entries(tabs)) {
     const { jobs } = await mail.list(state as keyof typeof tabs, { limit: 1 });
-    await page.goto(`${copy.url}/queues/queue/mail?status=${tab}&page=${state === "cancelled" ? 7 : 1}`);
+    await page.goto(`${instance.url}/queues/queue/mail?status=${tab}&page=${state === "cancelled" ? 7 : 1}`);
     await page.locator(`a[href*="/${jobs[0]?.id}"]`).first().waitFor();
   }
   await page.getByText("is not a mail address").waitFor();
@@ -110,5 +110,5 @@ browserTest("the page chats, and bull-board lists jobs of every state and retrie
   await page.getByRole("button", { name: "Confirm" }).click();
   await expect.poll(() => mail.counts(), SOON).toMatchObject({ waiting: 2, dead: 0 });
   await aspen.close();
-  expect(await copy.stop("SIGTERM")).toBe(0);
+  expect(await instance.stop("SIGTERM")).toBe(0);
 });

@@ -8,7 +8,7 @@ import { onTestFinished } from "vitest";
 import { copyExamples, linkSources } from "../../manual/installation.ts";
 import { freePort, freePorts } from "../../workspace/free-ports.ts";
 
-export interface ExampleCopy {
+export interface ExampleInstance {
   readonly url: string;
   readonly dataDirectory: string;
   /** @returns the exit code */
@@ -16,7 +16,7 @@ export interface ExampleCopy {
 }
 
 /** Starts copies of `examples/express` on the sources, or in the project with an installed `aspen` that ASPEN_EXAMPLE_PROJECT names. */
-export async function startExample(count: number): Promise<ExampleCopy[]> {
+export async function startExample(count: number): Promise<ExampleInstance[]> {
   const installed = process.env["ASPEN_EXAMPLE_PROJECT"];
   const project = mkdtempSync(join(installed ?? tmpdir(), "aspen-express-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
@@ -24,12 +24,12 @@ export async function startExample(count: number): Promise<ExampleCopy[]> {
   copyExamples("examples/express", project);
   const peers = (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
   const shared = { PEERS: peers.join(","), CLUSTER_SECRET: randomUUID() };
-  const start = async (listen: string): Promise<ExampleCopy> => {
+  const start = async (listen: string): Promise<ExampleInstance> => {
     const port = String(await freePort());
     const env = { ...process.env, PORT: port, ...(count > 1 && { ...shared, LISTEN: listen }) };
     const child = spawn(node, [...flags, "server.ts"], { cwd: project, env, stdio: ["ignore", "pipe", "inherit"] });
     const exited = once(child, "exit").then(() => child.exitCode);
-    const stop: ExampleCopy["stop"] = (signal) => {
+    const stop: ExampleInstance["stop"] = (signal) => {
       child.kill(signal);
       return exited;
     };

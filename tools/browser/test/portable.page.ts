@@ -38,10 +38,10 @@ export async function copyDocument(rows: Rows, keys: readonly string[]): Promise
     for (const [key, value] of rows) store.put(hexToBytes(key), hexToBytes(value));
   });
   const document = new SharedDocument(store, {});
-  const copy = createMemoryDocument({ ticket: document.createTicket() });
-  await synchronize(copy, document);
-  const values = await Promise.all(keys.map(async (key) => (await copy.readText(key))?.slice(1)));
-  return { fingerprint: copy.fingerprint, values };
+  const replica = createMemoryDocument({ ticket: document.createTicket() });
+  await synchronize(replica, document);
+  const values = await Promise.all(keys.map(async (key) => (await replica.readText(key))?.slice(1)));
+  return { fingerprint: replica.fingerprint, values };
 }
 
 export async function failingAcceptanceCases(): Promise<string[]> {

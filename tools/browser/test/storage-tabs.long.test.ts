@@ -61,7 +61,7 @@ browserTest("DI5: a tab that freezes or is closed in a write blocks no other, an
 browserTest("DI1: many users of a name open it at once, and odd names stay apart", async (browsers) => {
   const [site, profile] = await Promise.all([browsers.site<typeof Page>(SCRIPT), browsers.profile()]);
   const tabs = await Promise.all([profile.open(site), profile.open(site)]);
-  const crowds = await Promise.all(tabs.map((tab, number) => tab.call("openCrowd", `tab ${number}`, 15)));
+  const crowds = await Promise.all(tabs.map((tab, number) => tab.call("openConcurrently", `tab ${number}`, 15)));
   expect(new Set(crowds.flat()).size).toBe(1);
   await tabs[0].call("open", "crowd");
   expect((await tabs[0].call("state")).entryCount).toBe(30);

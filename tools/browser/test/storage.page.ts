@@ -112,12 +112,12 @@ export async function open(name: string, ticket?: string): Promise<{ id: string;
 }
 
 /** Each open has its own connection, channel and requests for the lock, as a tab has. @returns the ids of the documents */
-export function openCrowd(prefix: string, count: number): Promise<string[]> {
+export function openConcurrently(prefix: string, count: number): Promise<string[]> {
   const visit = async (_: unknown, number: number): Promise<string> => {
-    const copy = await openDocument({ name: "crowd" });
-    await copy.put(`${prefix}/${number}`, "x");
-    await copy.close();
-    return copy.id;
+    const replica = await openDocument({ name: "crowd" });
+    await replica.put(`${prefix}/${number}`, "x");
+    await replica.close();
+    return replica.id;
   };
   return Promise.all(Array.from({ length: count }, visit));
 }

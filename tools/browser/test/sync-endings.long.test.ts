@@ -23,13 +23,13 @@ browserTest(
 
     // Without a connection there are no comparisons, so only the events of the browser can tell.
     for (const isOffline of [false, true]) {
-      for (const remove of [() => clear("indexeddb"), () => clear("all"), () => other.call("deleteCopy")]) {
+      for (const remove of [() => clear("indexeddb"), () => clear("all"), () => other.call("deleteReplica")]) {
         await start(ticket);
         if (isOffline) profile.goOffline();
         await remove();
         expect(await tab.call("nextFailure")).toEqual(LOST);
         await tab.call("close");
-        await tab.call("deleteCopy");
+        await tab.call("deleteReplica");
         await profile.goOnline({ isSilent: true });
       }
     }

@@ -20,10 +20,10 @@ export async function createScene(browsers: Browsers, nodeCount: number) {
   const remote = documents.open("notes");
   const fingerprint = async () => (await documents.list())[0]?.fingerprint;
   const untilEqual = (
-    copies: readonly { call(name: "fingerprint"): Promise<string> }[],
+    replicas: readonly { call(name: "fingerprint"): Promise<string> }[],
     timeout = PATIENCE.timeout,
   ) => {
-    const readAll = () => Promise.all([fingerprint(), ...copies.map((copy) => copy.call("fingerprint"))]);
+    const readAll = () => Promise.all([fingerprint(), ...replicas.map((replica) => replica.call("fingerprint"))]);
     return expect.poll(async () => new Set(await readAll()).size, { ...PATIENCE, timeout }).toBe(1);
   };
   return { site, cluster, remote, untilEqual };

@@ -22,7 +22,7 @@ export async function startInMemory(ticket: string): Promise<{ readonly isSecure
 }
 
 export const close = () => notes.close();
-export const deleteCopy = () => deleteDocument({ name: "notes" });
+export const deleteReplica = () => deleteDocument({ name: "notes" });
 export const put = (key: string, value: string) => notes.put(key, value);
 export const putLarge = (key: string, seed: number, byteLength: number) =>
   notes.put(key, sampleValue(seed, byteLength));

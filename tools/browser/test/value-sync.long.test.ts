@@ -15,7 +15,7 @@ browserTest(
     const right = await profile.open(site);
     const ticket = await remote.createTicket();
     await Promise.all([left.call("start", ticket), right.call("start", ticket)]);
-    const node = await startNodeCopy(await remote.createTicket());
+    const node = await startNodeReplica(await remote.createTicket());
     try {
       await node.notes.put("down", sampleValue(3, 5 * MIB));
       await Promise.all([left.call("putLarge", "up", 4, 6 * MIB + 1), right.call("put", "small", "text")]);
@@ -53,7 +53,7 @@ browserTest(
   },
 );
 
-async function startNodeCopy(ticket: string) {
+async function startNodeReplica(ticket: string) {
   const notes = createMemoryDocument({ ticket, values: createMemoryBlobStore(), wallMs: Date.now });
   return { notes, sync: await syncDocument(notes) };
 }

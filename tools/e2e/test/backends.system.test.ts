@@ -48,7 +48,7 @@ test.skipIf(problem !== undefined)("libp2p-mdns: hosts that know only the secret
 });
 
 /** A copy of a document on a node of the cluster's DHT. It has no other connection, so only gossip reaches it. */
-async function startCopy(
+async function startReplica(
   { clusterId, secret }: ProcessCluster,
   options: { readonly privateKey: Uint8Array; readonly entrance: string; readonly ticket: string },
   mayTakePart: (peerId: PeerId) => boolean,
@@ -69,10 +69,10 @@ async function startCopy(
   const gate = { mayConnect: () => true, mayUse: () => true };
   const sync = new DocumentSync({ ...ports, transport: createMemoryNetwork(ports).createTransport("copy", { gate }) });
   onTestFinished(() => sync.close());
-  const copy = createMemoryDocument({ ticket: options.ticket });
-  sync.add(copy, { gossip });
-  await eventually(WAIT_MS, "a node takes part in the gossip", () => gossip.peersOf(copy.id).length > 0);
-  return copy;
+  const replica = createMemoryDocument({ ticket: options.ticket });
+  sync.add(replica, { gossip });
+  await eventually(WAIT_MS, "a node takes part in the gossip", () => gossip.peersOf(replica.id).length > 0);
+  return replica;
 }
 
 test("DY7, document-gossip: members exchange changes by gossip, and other nodes of the DHT do not", async () => {
@@ -98,8 +98,8 @@ test("DY7, document-gossip: members exchange changes by gossip, and other nodes 
   const identity = await readFile(join(replaced.options.dataDirectory, "identity.json"), "utf8");
   const privateKey = Buffer.from((JSON.parse(identity) as { privateKey: string }).privateKey, "base64");
   const isNode = (peerId: PeerId): boolean => peerId === gossiping.record.peerId;
-  const outsider = await startCopy(cluster, { ...(await generateIdentity()), entrance, ticket: ofOutsider }, isNode);
-  const member = await startCopy(cluster, { privateKey, entrance, ticket: ofMember }, isNode);
+  const outsider = await startReplica(cluster, { ...(await generateIdentity()), entrance, ticket: ofOutsider }, isNode);
+  const member = await startReplica(cluster, { privateKey, entrance, ticket: ofMember }, isNode);
 
   // A change that is made while two peers are still connecting may be lost.
   await timeUntil(WAIT_MS, "changes arrive in both directions", async () => {

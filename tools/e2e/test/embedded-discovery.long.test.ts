@@ -12,7 +12,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { eventually } from "../src/bounded-wait.ts";
 import { namespaceProblem, NetworkNamespaces } from "../src/network-namespaces.ts";
 
-const PROGRAM = join(import.meta.dirname, "programs/seeking-copy.ts");
+const PROGRAM = join(import.meta.dirname, "programs/seeking-instance.ts");
 const SECRET = "a passphrase that is long enough for a test";
 const THREE = [1, 2, 3];
 const SIX = [1, 2, 3, 4, 5, 6];
@@ -21,7 +21,7 @@ const WAIT_MS_MAX = 240_000;
 const problem = namespaceProblem();
 if (problem !== undefined) console.log(`discovery of embedded copies skipped: ${problem}`);
 
-class Copy {
+class Instance {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #ended: Promise<unknown>;
   readonly #answers: unknown[] = [];
@@ -70,7 +70,7 @@ class Copy {
 describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_000 }, () => {
   let network: NetworkNamespaces;
   let root: string;
-  let started: Copy[];
+  let started: Instance[];
 
   beforeEach(() => {
     network = new NetworkNamespaces(SIX, { hasClientLink: false });
@@ -79,7 +79,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
   });
 
   afterEach(async () => {
-    await Promise.all(started.map((copy) => copy.kill()));
+    await Promise.all(started.map((instance) => instance.kill()));
     network.close();
     rmSync(root, { recursive: true });
   });
@@ -87,23 +87,23 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
   const pathOf = (host: NodeId, name = ""): string => join(root, String(host), name);
 
   /** The copy on the second machine has its log in LMDB. */
-  function start(host: NodeId, options: Partial<OpenOptions>): Copy {
+  function start(host: NodeId, options: Partial<OpenOptions>): Instance {
     const logStore = host === 2 ? "lmdb" : undefined;
     const all = { directory: pathOf(host), secret: SECRET, voters: 3, logStore, ...options } as const;
-    const copy = new Copy(network.wrapper(host), all);
-    started.push(copy);
-    return copy;
+    const instance = new Instance(network.wrapper(host), all);
+    started.push(instance);
+    return instance;
   }
 
-  async function openAll(hosts: readonly NodeId[], options: Partial<OpenOptions>): Promise<Copy[]> {
-    const copies = hosts.map((host) => start(host, options));
-    await Promise.all(copies.map((copy) => copy.answer()));
-    return copies;
+  async function openAll(hosts: readonly NodeId[], options: Partial<OpenOptions>): Promise<Instance[]> {
+    const instances = hosts.map((host) => start(host, options));
+    await Promise.all(instances.map((instance) => instance.answer()));
+    return instances;
   }
 
   /** Only copies of one cluster continue the same count. */
-  async function expectCountFrom(first: number, copies: readonly Copy[]): Promise<void> {
-    for (const [position, copy] of copies.entries()) expect(await copy.ask("count")).toBe(first + position);
+  async function expectCountFrom(first: number, instances: readonly Instance[]): Promise<void> {
+    for (const [position, instance] of instances.entries()) expect(await instance.ask("count")).toBe(first + position);
   }
 
   function hasCurrentFiles(host: NodeId): boolean {
@@ -121,7 +121,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     await expectCountFrom(1, first);
     const hasSegments = (host: NodeId) => readdirSync(pathOf(host, "log")).some((name) => name.endsWith(".segment"));
     expect(THREE.map(hasSegments)).toEqual([true, false, true]);
-    await Promise.all(first.map((copy) => copy.close()));
+    await Promise.all(first.map((instance) => instance.close()));
 
     for (const host of THREE) network.move(host);
     afterMove();
@@ -133,7 +133,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     await expectCountFrom(7, second);
     await eventually(WAIT_MS_MAX, "node.json and the ticket have the new address", () => THREE.every(hasCurrentFiles));
     expect(await second[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: [] });
-    await Promise.all(second.map((copy) => copy.close()));
+    await Promise.all(second.map((instance) => instance.close()));
     expect(started.map(({ errors }) => errors).join("")).toBe("");
   }
 
@@ -160,9 +160,9 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     ["mDNS", () => ({ mdns: true })],
     ["the DHT", () => ({ dht: 7_601, dhtPeers: [`${network.host(1)}:7601`] })],
   ])("six that start at once form one cluster by %s", async (_name, optionsNow) => {
-    const copies = await openAll(SIX, optionsNow());
-    await expectCountFrom(1, copies);
-    expect(await copies[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: { length: 3 } });
+    const instances = await openAll(SIX, optionsNow());
+    await expectCountFrom(1, instances);
+    expect(await instances[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: { length: 3 } });
   });
 
   test("two clusters with different secrets stay apart, whatever they hear of each other", async () => {
@@ -173,14 +173,16 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
       openAll(THREE, options),
       openAll([4, 5, 6], { ...options, secret: `${SECRET} too` }),
     ]);
-    for (const copies of clusters) {
-      await expectCountFrom(1, copies);
-      expect(await copies[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: [] });
+    for (const instances of clusters) {
+      await expectCountFrom(1, instances);
+      expect(await instances[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: [] });
     }
   });
 
   test("a copy that listens only on loopback says so", async () => {
-    const copy = start(1, { mdns: true, listen: "127.0.0.1:7600" });
-    await expect.poll(() => copy.reason, { timeout: WAIT_MS_MAX }).toMatch(/needs 3 copies.*only on loopback.*listen/);
+    const instance = start(1, { mdns: true, listen: "127.0.0.1:7600" });
+    await expect
+      .poll(() => instance.reason, { timeout: WAIT_MS_MAX })
+      .toMatch(/needs 3 copies.*only on loopback.*listen/);
   });
 });

@@ -27,9 +27,10 @@ test("three copies without peers form a cluster by SRV records", async () => {
     deadlineMs: 120_000,
     callDeadlineMs: 60_000,
   };
-  const copies = await Promise.all(
+  const instances = await Promise.all(
     ports.map((port) => open({ ...options, directory: join(root, String(port)), listen: `127.0.0.1:${port}` })),
   );
-  onTestFinished(async () => void (await Promise.all(copies.map((copy) => copy.close()))));
-  for (const [position, copy] of copies.entries()) expect(await copy.counter("calls").add(1)).toBe(position + 1);
+  onTestFinished(async () => void (await Promise.all(instances.map((instance) => instance.close()))));
+  for (const [position, instance] of instances.entries())
+    expect(await instance.counter("calls").add(1)).toBe(position + 1);
 });

@@ -1,6 +1,6 @@
 import { LAST_RELEASE } from "../src/earlier-release.ts";
-import { testEmbeddedUpgrade, testJoiningCopy, testRefusedReturn } from "./embedded-upgrade.ts";
+import { testEmbeddedUpgrade, testJoiningInstance, testRefusedReturn } from "./embedded-upgrade.ts";
 
 testEmbeddedUpgrade(LAST_RELEASE);
-testJoiningCopy(LAST_RELEASE);
+testJoiningInstance(LAST_RELEASE);
 testRefusedReturn(LAST_RELEASE);

@@ -11,12 +11,12 @@ import { eventually, within } from "../src/bounded-wait.ts";
 import { hasRelease, installRelease, LAST_RELEASE, type EarlierRelease } from "../src/earlier-release.ts";
 import { sharesEntries } from "../src/write-batches.ts";
 
-const PROGRAM = join(import.meta.dirname, "programs/busy-copy.ts");
+const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
 const CURRENT = join(import.meta.dirname, "../../../packages/embedded/src/index.ts");
 const STEP_MS_MAX = 90_000;
 const WRITES_BETWEEN_STEPS = 10;
 
-function startCopy(module: string, name: string, options: OpenOptions) {
+function startInstance(module: string, name: string, options: OpenOptions) {
   const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options)];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
@@ -49,14 +49,17 @@ function startCopy(module: string, name: string, options: OpenOptions) {
   };
 }
 
-async function expectAllWork(aspen: AspenClient, copies: readonly ReturnType<typeof startCopy>[]): Promise<void> {
-  const acknowledged = copies.flatMap((copy) => copy.acknowledged());
+async function expectAllWork(
+  aspen: AspenClient,
+  instances: readonly ReturnType<typeof startInstance>[],
+): Promise<void> {
+  const acknowledged = instances.flatMap((instance) => instance.acknowledged());
   for (const prefix of ["keys/", "done/"]) {
     const found = new Map<string, string>();
     for await (const { key, value } of aspen.scan(prefix)) found.set(key, value);
     expect(found).toEqual(new Map(acknowledged.map((item) => [prefix + item, "1"])));
   }
-  for (const { name } of copies) {
+  for (const { name } of instances) {
     expect((await aspen.get(`large/${name}`)) === name.padEnd(1_500_000, name), name).toBe(true);
     const author = async () => new TextDecoder().decode((await aspen.documents.open(name).get("author"))?.value);
     // The copies of a document converge; they are not linearizable.
@@ -84,10 +87,10 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
     const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const shared = { peers, secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
     const earlier = peers.map((listen, place) =>
-      startCopy(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }),
+      startInstance(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }),
     );
     const running = [...earlier];
-    await Promise.all(running.map((copy) => copy.advance()));
+    await Promise.all(running.map((instance) => instance.advance()));
     await using holder = await connect(await readFile(join(root, "0/ticket"), "utf8"));
     const hold = await holder.lock("held");
     const expiresAt = Date.now() + 3_600_000;
@@ -105,37 +108,38 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
       const place = placeOf(node, peers);
       const old = earlier[place] ?? expect.fail("the member is none of the copies");
       await old.stop();
-      const advanceOthers = () => Promise.all(running.filter((copy) => copy !== old).map((copy) => copy.advance()));
+      const advanceOthers = () =>
+        Promise.all(running.filter((instance) => instance !== old).map((instance) => instance.advance()));
       await advanceOthers();
       if (node === followers[1]) {
         // The other two are a majority only together, and are of different releases. Each leads once.
         await holder.cluster.transferLeadership(followers[0]?.nodeId);
         await advanceOthers();
       }
-      running[place] = startCopy(CURRENT, `current-${place}`, old.options);
-      await Promise.all(running.map((copy) => copy.advance()));
+      running[place] = startInstance(CURRENT, `current-${place}`, old.options);
+      await Promise.all(running.map((instance) => instance.advance()));
       if (node !== followers[0] || release !== LAST_RELEASE) continue;
       // Until all members are upgraded, a copy can go back.
       for (const [name, module] of Object.entries({ returned: embedded, again: CURRENT })) {
         const leaving = running[place] ?? expect.fail("the copy runs");
         await leaving.stop();
         earlier.push(leaving);
-        running[place] = startCopy(module, name, old.options);
-        await Promise.all(running.map((copy) => copy.advance()));
+        running[place] = startInstance(module, name, old.options);
+        await Promise.all(running.map((instance) => instance.advance()));
       }
     }
     await expect.poll(() => runs, { timeout: STEP_MS_MAX }).toEqual([{ job: "soon", isEarly: false }]);
     expect(hold.isHeld, hold.signal.reason?.message).toBe(true);
     expect(await holder.ttl("session")).toBeGreaterThan(expiresAt - Date.now() - 50);
     await expect.poll(() => sharesEntries(holder, "turn"), { timeout: STEP_MS_MAX }).toBe(true);
-    await Promise.all(running.map((copy) => copy.advance()));
+    await Promise.all(running.map((instance) => instance.advance()));
     await holder.close();
 
     const readers: AspenClient[] = [];
     onTestFinished(async () => void (await Promise.all(readers.map((aspen) => aspen.close()))));
-    for (const copy of running) {
-      await copy.stop();
-      readers.push(await open(copy.options));
+    for (const instance of running) {
+      await instance.stop();
+      readers.push(await open(instance.options));
     }
     for (const aspen of readers) {
       const queue = aspen.queue<string>("jobs");
@@ -148,7 +152,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
   }, 900_000);
 }
 
-export function testJoiningCopy(release: EarlierRelease): void {
+export function testJoiningInstance(release: EarlierRelease): void {
   test(`a new copy joins copies of release ${release.version} whose leader it does not list, and takes that one's vote`, async ({
     skip,
   }) => {
@@ -156,9 +160,9 @@ export function testJoiningCopy(release: EarlierRelease): void {
     const [added = "", ...peers] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
     const shared = { secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
     const earlier = peers.map((listen, place) =>
-      startCopy(embedded, `earlier-${place}`, { ...shared, peers, listen, directory: join(root, String(place)) }),
+      startInstance(embedded, `earlier-${place}`, { ...shared, peers, listen, directory: join(root, String(place)) }),
     );
-    await Promise.all(earlier.map((copy) => copy.advance()));
+    await Promise.all(earlier.map((instance) => instance.advance()));
     await using observer = await connect(await readFile(join(root, "0/ticket"), "utf8"));
     const leader = await vi.waitUntil(() => observer.cluster.getLeader(), STEP_MS_MAX);
     const place = placeOf(leader, peers);
@@ -181,14 +185,14 @@ export function testRefusedReturn(release: EarlierRelease): void {
   }) => {
     const { embedded, root } = await prepareRelease(release, skip);
     const options = { directory: join(root, "lone") };
-    const earlier = startCopy(embedded, "earlier", options);
+    const earlier = startInstance(embedded, "earlier", options);
     await earlier.advance();
     await earlier.stop();
-    const current = startCopy(CURRENT, "current", options);
+    const current = startInstance(CURRENT, "current", options);
     await current.advance();
     await current.kill();
     const refusal = "has format version 4; this release knows versions up to 3";
-    await expect(startCopy(embedded, "returned", options).advance()).rejects.toThrow(refusal);
+    await expect(startInstance(embedded, "returned", options).advance()).rejects.toThrow(refusal);
     await using aspen = await open(options);
     const keys = [...earlier.acknowledged(), ...current.acknowledged()].map((item) => `keys/${item}`);
     expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));

@@ -11,11 +11,11 @@ import { openDocument } from "../../../../packages/docs-crdt/src/sqlite/open-doc
 import { SqliteStore } from "../../../../packages/docs-crdt/src/sqlite/sqlite-store.ts";
 import { addUnsigned } from "../../../../packages/docs-crdt/test/sample-documents.ts";
 
-type Copies = readonly [SharedDocument, SharedDocument];
+type Replicas = readonly [SharedDocument, SharedDocument];
 
 const TRANSACTION_ENTRIES = 10_000;
 
-export async function createCopies(keys: readonly string[]): Promise<Copies> {
+export async function createReplicas(keys: readonly string[]): Promise<Replicas> {
   const directory = await mkdtemp(join(tmpdir(), "aspen-documents-"));
   const store = await SqliteStore.open(join(directory, "left"));
   const left = new SharedDocument(store, { wallMs: () => Date.now() });
@@ -32,14 +32,14 @@ export async function createCopies(keys: readonly string[]): Promise<Copies> {
   return [left, right];
 }
 
-export async function reconcile([left, right]: Copies): Promise<SynchronizationReport> {
+export async function reconcile([left, right]: Replicas): Promise<SynchronizationReport> {
   return await synchronizeAs(left, right, { left: "left", right: "right" });
 }
 
 let meetings = 0;
 
 /** Reconciles under new peer names each time, so that the replicas behave as if they had never met. */
-export async function reconcileFirst([left, right]: Copies): Promise<SynchronizationReport> {
+export async function reconcileFirst([left, right]: Replicas): Promise<SynchronizationReport> {
   meetings += 1;
   return await synchronizeAs(left, right, { left: `left ${meetings}`, right: `right ${meetings}` });
 }

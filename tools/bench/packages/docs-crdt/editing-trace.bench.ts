@@ -23,10 +23,10 @@ const trace = JSON.parse(String(path.endsWith(".gz") ? gunzipSync(file) : file))
 const edits = trace.txns.flatMap(({ patches }) => patches).slice(0, Number(editsMax));
 
 const server = createMemoryDocument({ wallMs: Date.now });
-const newCopy = () => createMemoryDocument({ ticket: server.createTicket(), wallMs: Date.now });
+const newReplica = () => createMemoryDocument({ ticket: server.createTicket(), wallMs: Date.now });
 const storedBytes = () =>
   [...server.replica.set.entriesAfter(0)].reduce((sum, { signed }) => sum + signed.bytes.byteLength, 0);
-const page = newCopy();
+const page = newReplica();
 const doc = new Doc();
 const provider = new YjsProvider(page, "text", doc);
 await provider.whenSynced;
@@ -47,12 +47,12 @@ for (const [index, [position, deleted, inserted]] of edits.entries()) {
 }
 
 const state = encodeStateAsUpdate(doc);
-const aspenMs = await freshCopyMs(async (fresh) => {
-  const copy = newCopy();
-  await synchronize(copy, server);
-  await new YjsProvider(copy, "text", fresh).whenSynced;
+const aspenMs = await freshReplicaMs(async (fresh) => {
+  const replica = newReplica();
+  await synchronize(replica, server);
+  await new YjsProvider(replica, "text", fresh).whenSynced;
 });
-const yjsMs = await freshCopyMs((fresh) => applyUpdate(fresh, encodeStateAsUpdate(doc)));
+const yjsMs = await freshReplicaMs((fresh) => applyUpdate(fresh, encodeStateAsUpdate(doc)));
 console.table({
   "bytes sent": { Aspen: sent.aspen, Yjs: sent.yjs },
   "bytes sent for each edit": {
@@ -67,7 +67,7 @@ console.log(
 );
 
 /** Returns the CPU time to load a new replica, for sender and receiver together, as the median of five runs. */
-async function freshCopyMs(load: (fresh: Doc) => unknown): Promise<number | undefined> {
+async function freshReplicaMs(load: (fresh: Doc) => unknown): Promise<number | undefined> {
   const timesMs: number[] = [];
   for (let round = 0; round < 5; round += 1) {
     const fresh = new Doc();

@@ -18,7 +18,7 @@ import { ownCpuUs } from "../../src/process-usage.ts";
 import { MIB, quantile } from "../../src/statistics.ts";
 import { MISSING, printTable, type Cell } from "../../src/table.ts";
 
-interface Copy {
+interface Replica {
   put(key: string, value: string): unknown;
 }
 
@@ -27,10 +27,10 @@ interface Comparison {
   readonly byteLength: number;
 }
 
-type Reconcile = (copies: readonly Copy[]) => Promise<Comparison> | Comparison;
+type Reconcile = (replicas: readonly Replica[]) => Promise<Comparison> | Comparison;
 
 interface System {
-  createCopies(keys: readonly string[]): Promise<readonly Copy[]> | readonly Copy[];
+  createReplicas(keys: readonly string[]): Promise<readonly Replica[]> | readonly Replica[];
   readonly reconcile: Reconcile;
   /** Reconciles as at a first meeting. Only a system that remembers earlier meetings of two replicas has this. */
   readonly reconcileFirst?: Reconcile;
@@ -69,12 +69,12 @@ async function processorMs<Result>(run: () => Promise<Result> | Result): Promise
 async function measure({ system: name, entryCount }: Order): Promise<readonly Figures[]> {
   const rivals = process.env["RIVALS"] ?? fileURLToPath(new URL("./rivals", import.meta.url));
   const module = name === "aspen" ? new URL("./aspen.ts", import.meta.url) : pathToFileURL(join(rivals, `${name}.mjs`));
-  const { createCopies, reconcile, reconcileFirst } = (await import(module.href)) as System;
+  const { createReplicas, reconcile, reconcileFirst } = (await import(module.href)) as System;
   const keys = Array.from({ length: entryCount }, (_, number) => `notes/${String(number).padStart(8, "0")}`);
-  const copies = await createCopies(keys);
-  const figures = [await measureRounds(name, keys, copies, reconcile)];
+  const replicas = await createReplicas(keys);
+  const figures = [await measureRounds(name, keys, replicas, reconcile)];
   if (reconcileFirst !== undefined) {
-    figures.push(await measureRounds(`${name}, first meeting`, keys, copies, reconcileFirst));
+    figures.push(await measureRounds(`${name}, first meeting`, keys, replicas, reconcileFirst));
   }
   return figures;
 }
@@ -82,21 +82,21 @@ async function measure({ system: name, entryCount }: Order): Promise<readonly Fi
 async function measureRounds(
   name: string,
   keys: readonly string[],
-  copies: readonly Copy[],
+  replicas: readonly Replica[],
   reconcile: Reconcile,
 ): Promise<Figures> {
   const changed: number[] = [];
   const equal: number[] = [];
   // This first reconciliation is not measured. It makes the replicas known to each other.
-  let comparison = await reconcile(copies);
+  let comparison = await reconcile(replicas);
   const startMs = performance.now();
   for (let round = 0; round < ROUNDS_MAX && performance.now() - startMs < ROUNDS_MS; round += 1) {
     for (let number = 0; number < DIFFERENCES; number += 1) {
       const key = keys[Math.floor(((number + 0.5) * keys.length) / DIFFERENCES)] ?? "";
-      await copies[number % 2]?.put(key, `changed ${round}`);
+      await replicas[number % 2]?.put(key, `changed ${round}`);
     }
-    const [changedMs, result] = await processorMs(() => reconcile(copies));
-    const [equalMs] = await processorMs(() => reconcile(copies));
+    const [changedMs, result] = await processorMs(() => reconcile(replicas));
+    const [equalMs] = await processorMs(() => reconcile(replicas));
     comparison = result;
     changed.push(changedMs);
     equal.push(equalMs);

@@ -16,7 +16,7 @@ export const browserCommand = new Command("browser")
   .option("--runs <n>", "visits, of which the median counts", wholeNumber, 5)
   .action(async ({ entries, runs }: { readonly entries: readonly number[]; readonly runs: number }) => {
     // The module is loaded only here, so that the other commands do not have Playwright in their memory.
-    const { measureVisits, SYSTEMS } = await import("./stored-copies.ts");
+    const { measureVisits, SYSTEMS } = await import("./stored-replicas.ts");
     for (const count of entries) {
       const visits = await measureVisits(count, runs);
       const head = [`${count.toLocaleString("en")} entries`, ...Object.values(SYSTEMS)];

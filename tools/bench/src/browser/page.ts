@@ -14,13 +14,13 @@ const PAGE_ENTRIES = 100;
 
 export type System = "aspen" | "aspenLoaded" | "yjs";
 
-interface Copy {
+interface Replica {
   read(key: string): Promise<string | undefined>;
   write(key: string, value: string): Promise<void>;
 }
 
 let filling: Promise<LogStore> | undefined;
-let copy: Copy | undefined;
+let replica: Replica | undefined;
 
 /** Does nothing. The benchmark calls it to wait until the page has run this script. */
 export function loaded(): void {}
@@ -55,7 +55,7 @@ export async function openAndRead(system: System, number: number): Promise<numbe
     document.head.append(Object.assign(document.createElement("meta"), policy));
   }
   const startMs = performance.now();
-  copy = system === "yjs" ? await openYjs() : await openAspen();
+  replica = system === "yjs" ? await openYjs() : await openAspen();
   await check(number);
   return performance.now() - startMs;
 }
@@ -69,20 +69,20 @@ export async function readScattered(count: number): Promise<number> {
 
 export async function writeOne(number: number): Promise<number> {
   const startMs = performance.now();
-  await copy?.write(keyOf(number), valueOf(number));
+  await replica?.write(keyOf(number), valueOf(number));
   return performance.now() - startMs;
 }
 
 async function check(number: number): Promise<void> {
-  if ((await copy?.read(keyOf(number))) !== valueOf(number)) throw new Error(`${keyOf(number)} has a wrong value`);
+  if ((await replica?.read(keyOf(number))) !== valueOf(number)) throw new Error(`${keyOf(number)} has a wrong value`);
 }
 
-async function openAspen(): Promise<Copy> {
+async function openAspen(): Promise<Replica> {
   const notes = await openDocument({ name: NAME });
   return { read: (key) => notes.readText(key), write: (key, value) => notes.put(key, value) };
 }
 
-async function openYjs(): Promise<Copy> {
+async function openYjs(): Promise<Replica> {
   const ydoc = new Y.Doc();
   const persistence = await new IndexeddbPersistence(NAME, ydoc).whenSynced;
   const map = ydoc.getMap<string>();

@@ -27,21 +27,21 @@ const tickets = { old: await notes.createTicket(), new: await notes.createTicket
 
 /** Edits offline, and then synchronizes. */
 async function visit(release: typeof current, name: keyof typeof tickets, edit?: Edit) {
-  const copy = await release.openDocument({ path: join(root, `${name}.sqlite`), ticket: tickets[name] });
+  const replica = await release.openDocument({ path: join(root, `${name}.sqlite`), ticket: tickets[name] });
   const withText = async (change?: Edit): Promise<string> => {
     const doc = new release.yjs.Doc();
-    const provider = new release.YjsProvider(copy, "page", doc);
+    const provider = new release.YjsProvider(replica, "page", doc);
     await provider.whenSynced;
     await change?.(doc.getText(), provider);
     await provider.destroy();
     return doc.getText().toJSON();
   };
   await withText(edit);
-  const sync = await release.syncDocument(copy);
+  const sync = await release.syncDocument(replica);
   await sync.whenSynced();
   await sync.close();
-  const result = { text: await withText(), fingerprint: copy.fingerprint };
-  await copy.close();
+  const result = { text: await withText(), fingerprint: replica.fingerprint };
+  await replica.close();
   return result;
 }
 

@@ -4,7 +4,7 @@ import * as Automerge from "@automerge/automerge";
 /** The number of changes that fill the document. With only a few, Automerge would send the whole document. */
 const CHANGES = 100;
 
-export function createCopies(keys) {
+export function createReplicas(keys) {
   let left = Automerge.init();
   const step = Math.ceil(keys.length / CHANGES);
   for (let start = 0; start < keys.length; start += step) {
@@ -12,14 +12,14 @@ export function createCopies(keys) {
       for (const key of keys.slice(start, start + step)) draft[key] = "value";
     });
   }
-  const createCopy = (doc) => {
-    const copy = {
+  const createReplica = (doc) => {
+    const replica = {
       doc,
-      put: (key, value) => (copy.doc = Automerge.change(copy.doc, (draft) => void (draft[key] = value))),
+      put: (key, value) => (replica.doc = Automerge.change(replica.doc, (draft) => void (draft[key] = value))),
     };
-    return copy;
+    return replica;
   };
-  return [createCopy(left), createCopy(Automerge.clone(left))];
+  return [createReplica(left), createReplica(Automerge.clone(left))];
 }
 
 export function reconcile([left, right]) {

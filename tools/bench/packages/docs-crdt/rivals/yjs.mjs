@@ -1,7 +1,7 @@
 /** One map with all keys. Each side sends its state vector, and gets what it lacks. */
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector } from "yjs";
 
-export function createCopies(keys) {
+export function createReplicas(keys) {
   const left = new Doc();
   left.transact(() => {
     for (const key of keys) left.getMap().set(key, "value");

@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { expect } from "vitest";
 import { browserTest } from "./browser-test.ts";
-import type * as Page from "./released-copy.page.ts";
+import type * as Page from "./released-replica.page.ts";
 
 /** Each has a segment, later records with a deletion, and a large value. A story is a compacted text with a later edit. */
-const COPIES = [
+const REPLICAS = [
   { release: "0.3.0", story: "", fingerprint: "8761f3d3e905fd9426ce0b3c273d31cfe16d16e43e26c26b89a5d60a4f3d42ad" },
   {
     release: "0.4.0",
@@ -19,9 +19,9 @@ const VALUES = {
   photo: "0123456789abcdef".repeat(10_000),
 };
 
-for (const { release, ...content } of COPIES) {
+for (const { release, ...content } of REPLICAS) {
   browserTest(`release ${release}: its copy in IndexedDB has all of its values, and takes more`, async (browsers) => {
-    const site = await browsers.site<typeof Page>(new URL("released-copy.page.ts", import.meta.url));
+    const site = await browsers.site<typeof Page>(new URL("released-replica.page.ts", import.meta.url));
     const tab = await (await browsers.profile()).open(site);
     const file = new URL(`../../compatibility/releases/${release}/indexeddb.json.gz`, import.meta.url);
     const dump = gunzipSync(readFileSync(file)).toString();
