@@ -1,6 +1,7 @@
 /**
- * Replaces the numeric constants and the limits in a module by their values. esbuild inlines few constants by itself, keeps
- * one that is computed from another even if nothing uses it, and keeps a table of limits whole.
+ * Replaces the numeric constants and the limits in a module by their values, to make bundles smaller. esbuild alone
+ * inlines few constants, keeps an unused constant that is computed from another, and keeps a whole object of limits if
+ * one field is used.
  */
 import { dirname, join } from "node:path";
 import { runInNewContext } from "node:vm";
@@ -8,7 +9,7 @@ import { build, transform } from "esbuild";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 
-/** Objects of numbers that never change, with the files below `packages` that export them. */
+/** The constant objects of numbers ("tables") whose fields are inlined: each file below `packages`, and its export. */
 const TABLES = [
   ["api/src/limits.ts", "limits"],
   ["blobs/src/limits.ts", "limits"],
@@ -31,7 +32,10 @@ interface Table {
 
 let tables: Promise<Table[]> | undefined;
 
-/** `define` of esbuild respects scopes, but replaces only names that are not declared. So the declarations go first. */
+/**
+ * Compiles a module with its numbers inlined. esbuild's `define` does the replacing, because it respects scopes. It
+ * replaces only undeclared names, so the declarations of the constants are removed first.
+ */
 export async function inlineNumbers(path: string, typeScript: string): Promise<string> {
   tables ??= Promise.all(TABLES.map(([source, name]) => readTable(source, name)));
   const define = new Map<string, string>();
@@ -41,13 +45,19 @@ export async function inlineNumbers(path: string, typeScript: string): Promise<s
   return (await transform(code, { loader: "ts", define: Object.fromEntries(define), sourcefile: path })).code;
 }
 
-/** A bundler drops an unused table only if it has nothing but literals. */
+/**
+ * Rewrites a table's declaration with its computed values, because a bundler drops an unused object only if it holds
+ * nothing but literals.
+ */
 function withComputedTable(text: string, { name, values }: Table): string {
   const declaration = new RegExp(`^export const ${name} = \\{$[\\s\\S]*?^\\}.*;$`, "m");
   return text.replace(declaration, `export const ${name} = ${JSON.stringify(values)};`);
 }
 
-/** An imported table gets another name, under which code that needs all of it still finds it. */
+/**
+ * Adds the fields of each imported table to `define`. The import is renamed, for example to `limitsTable`, so that
+ * `define` may replace the old name, and code that needs the whole object still finds it.
+ */
 function withoutTables(path: string, text: string, known: Table[], define: Map<string, string>): string {
   let code = text;
   for (const [statement, list = "", from = ""] of text.matchAll(NAMED_IMPORT)) {
@@ -80,12 +90,15 @@ function withoutDestructuring(code: string, table: string): string {
   });
 }
 
-/** Takes the constants that are arithmetic on numbers, limits and earlier constants. */
+/**
+ * Evaluates the constants that are arithmetic on numbers, limits and earlier constants. Each is added to `define` and
+ * loses its declaration, but an exported one stays exported.
+ */
 function withoutConstants(code: string, define: Map<string, string>): string {
   return code.replaceAll(CONSTANT, (statement, exported: string | undefined, name: string, expression: string) => {
     const arithmetic = expression.replaceAll(NAME, (other) => `(${define.get(other) ?? other})`);
     const value: unknown = /[A-Za-z]/.test(arithmetic) ? undefined : runInNewContext(arithmetic);
-    // A fraction such as 1 / 3 is shorter as it is.
+    // Only integers are inlined, because a fraction such as 1 / 3 is shorter than its decimal value.
     if (!Number.isSafeInteger(value)) return statement;
     define.set(name, String(value));
     return exported === undefined ? "" : `const ${name}_VALUE = ${name}; export { ${name}_VALUE as ${name} };`;

@@ -1,12 +1,14 @@
 /**
- * Rewrites the modules of the client while they are built, so that a user's bundler can leave more out of a page. What the
- * code does stays the same, except that a failed assertion in a page has a stack and no message of its own.
+ * Rewrites the client's modules during the build, so that a user's bundle for a web page gets smaller. The code behaves
+ * the same, except that some errors in a page have a shorter message or none.
  *
- * - The message of an `assert` depends on a constant, which is true on Node.js and false in a page.
- * - So do the details of an error about a malformed message: a page only says that it is malformed.
+ * - The message of an `assert` is guarded by the constant `HAS_ASSERTION_MESSAGES`, which is true on Node.js and false
+ *   in a page, where the bundler drops the text.
+ * - The same constant guards the details of errors about malformed messages.
  * - Numeric constants and limits are replaced by their values.
- * - Functions become arrow functions, which a minifier can shorten. They keep their names in stacks.
- * - The copy of noble, which only pages use, loses the messages of its errors. Aspen catches those that input can cause.
+ * - Functions become arrow functions, which a minifier can shorten. They keep their names in stack traces.
+ * - The bundled noble library, which only pages use, loses its error messages. Aspen catches the errors that input can
+ *   cause.
  */
 import { readFileSync } from "node:fs";
 import { relative, sep } from "node:path";
@@ -20,17 +22,20 @@ const NOBLE_MODULE = /node_modules\/@noble\/.*\.js$/;
 
 const ASSERT_IMPORT = /^import \{(?=[^}]*\bassert\b[^}]*\} from "(?:@aspenjs\/runtime\/internal|[^"]*\/assert\.ts)")/m;
 const ASSERT_MESSAGE = /(?<=^.*(?<![\w.])assert\((?:[^;]|;(?!\n))*,\s+)(?:"[^"\n]*"|`[^`\n]*`)(?=,?\s*\);$)/gm;
-/** As esbuild prints it: only the last line of a function has its brace in the first column. */
+/** Matches a top-level function in esbuild's output, where only its closing brace stands in the first column. */
 const FUNCTION = /^(export )?(async )?function (\w+)(\([\s\S]*?\)) (\{\n[\s\S]*?^\})\n/gm;
 const THROWN_MESSAGE = /(?<=^ *throw new \w*Error\()[^;]*(?=\);$)/gm;
 
-/** Only built code uses the constant, and takes it from where it takes `assert`. */
+/**
+ * The exports of `HAS_ASSERTION_MESSAGES` that the build appends to these files. The sources do not export it, because
+ * only rewritten code imports it, from the same module as `assert`.
+ */
 const SWITCH_EXPORTS = new Map([
   ["packages/runtime/src/errors/assert.ts", "export { HAS_ASSERTION_MESSAGES };\n"],
   ["packages/runtime/src/internal.ts", 'export { HAS_ASSERTION_MESSAGES } from "./errors/assert.ts";\n'],
 ]);
 
-/** @returns other modules than those of the client as they are */
+/** Returns the rewritten text of a module. Modules outside the client and noble are returned unchanged. */
 export async function leanModule(path: string, text: string): Promise<string> {
   const source = relative(ROOT_DIRECTORY, path).replaceAll(sep, "/");
   if (NOBLE_MODULE.test(source)) return text.replaceAll(THROWN_MESSAGE, "");
@@ -56,7 +61,10 @@ function withOptionalMessages(text: string): string {
     .replaceAll(ASSERT_MESSAGE, "HAS_ASSERTION_MESSAGES && $&");
 }
 
-/** The functions move to the top, because a declaration can be called before its line. */
+/**
+ * Turns function declarations into arrow functions. They move to the top of the module, because a declaration is
+ * hoisted and a `const` is not.
+ */
 function withArrowFunctions(code: string): string {
   let hoisted = "";
   const rest = code.replaceAll(FUNCTION, (declaration, ...groups: (string | undefined)[]) => {

@@ -1,6 +1,6 @@
 /**
- * The one recipe for `@aspenjs/connect`: the client and all that it imports, but libp2p, in one folder of ES modules. Its
- * package, the installation from git and the tests all use it.
+ * Builds the light client `@aspenjs/connect`: the client and everything that it imports except libp2p, as one folder of
+ * ES modules. The package's own build, the installation from git and the tests all use this code.
  */
 import { writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -33,7 +33,7 @@ export async function bundleLightClient(output: string): Promise<void> {
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
 }
 
-/** With this platform, an import of a module of Node.js is an error. */
+/** Builds the entry points for browsers. With esbuild's platform `browser`, importing a Node.js module is an error. */
 async function bundleForPages(output: string): Promise<Metafile> {
   const manifest = readManifest(join(ROOT_DIRECTORY, LIGHT_CLIENT_FOLDER));
   const { metafile } = await build({
@@ -57,7 +57,8 @@ async function bundleForPages(output: string): Promise<Metafile> {
 function lightnessProblems({ inputs, outputs }: Metafile): string[] {
   const libp2p = new Set(Object.keys(inputs).flatMap((path) => LIBP2P_PACKAGE.exec(path)?.[1] ?? []));
   const loaded = Object.values(outputs).flatMap(({ imports }) => imports.filter(({ external }) => external === true));
-  // An ES module has no `require`, and one made from `import.meta.url` would fail in the CommonJS bundles of users.
+  // `require` calls are refused: an ES module has no `require`, and one made from `import.meta.url` would fail when a
+  // user bundles the client as CommonJS.
   const refused = loaded.filter(({ path, kind }) => !isBuiltin(path) || kind === "require-call");
   return [
     ...[...libp2p].map((name) => `it contains ${name}: the client must reach libp2p only through libp2p-node.ts`),

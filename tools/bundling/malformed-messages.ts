@@ -10,7 +10,7 @@ const PROBLEM = new RegExp(String.raw`(?<=(?:new DecodeError|\bviolation)\(\s*)$
 const READ = String.raw`\b(?:row|cells|items)\.(?:integer|boolean|text|bytes|fixedBytes|word|any|row|list)`;
 const CELL_NAME = new RegExp(String.raw`(?<=(?:${READ}|\bintegerCell|\btextCell)\(\s*)${LITERAL}`, "g");
 
-/** The switch of the messages of assertions, under a name that cannot collide with their import of it. */
+/** Imports the constant that is false in a page. It gets an alias, because the module may already import it. */
 const SWITCH_IMPORT = 'import { HAS_ASSERTION_MESSAGES as HAS_DETAILS } from "@aspenjs/runtime/internal";\n';
 
 /** @param source the path of the module from the root of the repository */

@@ -16,13 +16,16 @@ const JOINED = "on-demand-joined.js";
 const LOADER = "platform/portable/on-demand.js";
 const IMPORTS = /^import \{([^}]*)\} from "([^"]+)";\n/gm;
 const EXPORTS = /^export \{([\w,\s]*)\};\n/m;
-/** A bundler cannot know the value of a parameter, so it would keep the messages of assertions. */
+/**
+ * Matches the guard of an assertion's message, which is replaced by `false`. The constant becomes a parameter of
+ * `link`, whose value a bundler cannot know, so it would keep the messages.
+ */
 const MESSAGE_GUARD = /\bHAS_ASSERTION_MESSAGES\d* &&/g;
 
 interface Import {
   readonly name: string;
   readonly local: string;
-  /** A relative path starts at `dist`. */
+  /** The module that is imported. A relative path starts at the folder `dist`. */
   readonly from: string;
 }
 
@@ -30,7 +33,8 @@ interface Import {
 export async function joinOnDemandCode(output: string): Promise<void> {
   const { metafile } = await build({ ...optionsFor(output, "index.js"), external: ["@aspenjs/*", "#platform/*"] });
   const loadedAtFirst = new Set(Object.keys(metafile.inputs));
-  // esbuild repeats an import for each module that has it. The second run merges them into one.
+  // The code is bundled twice, because esbuild repeats an import for each module that has it. The first run finds the
+  // imports, and the second merges the duplicates.
   const shared = importsOf(await bundle(output, loadedAtFirst, undefined));
   const code = await bundle(output, loadedAtFirst, shared);
   writeFileSync(join(output, JOINED), code);
@@ -39,8 +43,10 @@ export async function joinOnDemandCode(output: string): Promise<void> {
 }
 
 /**
- * Turns a file into the function `link`, and makes its loader import what the file imported.
- * @param file directly in `output` @param loader relative to `output`
+ * Wraps a file's code in a function `link`, which takes the file's imports as parameters. The loader, which is the
+ * module that loads the file with `import()`, is changed to import those values and pass them.
+ * @param file the name of a file directly in `output`
+ * @param loader the loader's path, relative to `output`
  */
 export function passImports(output: string, file: string, loader: string): void {
   const code = readFileSync(join(output, file), "utf8");
@@ -87,7 +93,11 @@ function optionsFor(output: string, entry: string) {
   } satisfies BuildOptions;
 }
 
-/** The on-demand code without other packages, and without the modules that the page has loaded at first. */
+/**
+ * Bundles the code that is loaded on demand. Other packages, and the modules that the page loads at its start, stay
+ * imports.
+ * @param shared the imports that an earlier run found, which are then merged into one statement for each module
+ */
 async function bundle(output: string, loadedAtFirst: Set<string>, shared: Import[] | undefined): Promise<string> {
   const leaveOut: Plugin = {
     name: "leave-out",

@@ -1,12 +1,12 @@
-/** What a web page gets of an installed package: no module of Node.js, no polyfill, and a small bundle. */
+/** Checks that the installed package bundles for a web page without Node.js modules or polyfills, and stays small. */
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type BuildOptions } from "esbuild";
 import { record } from "./checks.ts";
 
 /**
- * Minified and gzipped. The aim for the client is 120 kB, but every client has all coordination primitives as methods, so
- * no bundler can drop them. Its limits only keep it from growing.
+ * The size limits of the bundles, minified and gzipped. They only keep the client from growing. The aim is 120 kB, but
+ * no bundler can drop the coordination primitives, because they are methods of every client.
  */
 const CLIENT_BYTES_MAX = 180_000;
 const CLIENT_FIRST_BYTES_MAX = 151_000;
@@ -36,8 +36,8 @@ async function checkSize(title: string, input: BuildOptions, bytesMax: number): 
 export const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(1)} kB`;
 
 /**
- * With esbuild's defaults for browsers, under which an import of a module of Node.js is an error.
- * @returns the bytes that the page loads at first: with `splitting`, not those that only an `import()` reaches
+ * Bundles with esbuild's defaults for browsers, under which importing a Node.js module is an error.
+ * @returns the bytes that the page loads at its start. With `splitting`, code behind an `import()` does not count.
  */
 export async function bundleForPage(input: BuildOptions): Promise<{ bytes: number; problems: string[] }> {
   try {

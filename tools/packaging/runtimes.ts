@@ -15,7 +15,7 @@ interface Tour {
 
 interface Project {
   readonly directory: string;
-  /** What the program imports there. */
+  /** The name of the package that the program imports in this project. */
   readonly packageName: string;
 }
 

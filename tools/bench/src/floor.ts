@@ -8,7 +8,7 @@ const MEASURE_MS = 2_000;
 const BLOCK_BYTES = 4_096;
 const ENTRY_BYTES = 300;
 
-/** The speed of the disk without a cluster: no write can be acknowledged before it is synced. */
+/** Prints the speed of the disk alone. It bounds a cluster's speed, because every write is synced before its answer. */
 export async function printFloor(): Promise<void> {
   const { path, remove } = new TemporaryDirectory();
   const rows = [

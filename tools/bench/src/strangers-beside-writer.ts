@@ -97,7 +97,7 @@ function printMemory(phases: readonly PhaseMemory[]): void {
     nodes.map(({ residentBytes }) => Math.round(residentBytes / MIB)).join(" / "),
   ]);
   printTable(["at the end of", "MiB in use by each node", "MiB resident"], rows);
-  // The memory of a node swings with the writes; a leak raises the lowest value.
+  // The lowest sample is compared, because a node's memory swings with the writes, and only a leak raises the minimum.
   const lowestMib = (kind: PhaseKind, position: number): number =>
     Math.min(...lastPhases(phases, kind).map(({ nodes }) => nodes[position]?.heldBytes ?? Infinity)) / MIB;
   const left = phases[0]?.nodes.map((_, position) => lowestMib("afterwards", position) - lowestMib("before", position));

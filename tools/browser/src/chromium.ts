@@ -1,13 +1,13 @@
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 
-/** The variable that names the browser, where it is not on the `PATH`. */
+/** The environment variable that gives the path of Chromium, if it is not on the `PATH`. */
 const CHROMIUM_VARIABLE = "ASPEN_CHROMIUM";
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 
 export const NO_CHROMIUM = `Chromium is not on the PATH, and ${CHROMIUM_VARIABLE} is not set`;
 
-/** Without these, Chromium contacts its vendor's services at every start. */
+/** These flags keep Chromium from contacting its vendor's services at every start. */
 export const QUIET_FLAGS = [
   "--disable-gpu",
   "--disable-quic",
@@ -17,7 +17,10 @@ export const QUIET_FLAGS = [
   "--disable-sync",
 ];
 
-/** A path in the variable is not checked, so that a wrong one fails the tests instead of skipping them. */
+/**
+ * Returns the path of Chromium. A path from `ASPEN_CHROMIUM` is not checked, so that a wrong one fails the tests
+ * instead of skipping them.
+ */
 export function findChromium(): string | undefined {
   const named = process.env[CHROMIUM_VARIABLE] ?? "";
   if (named !== "") return named;

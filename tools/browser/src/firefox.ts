@@ -1,4 +1,6 @@
-/** Drives Firefox over WebDriver BiDi. Playwright needs a patched build, which a distribution does not have. */
+/**
+ * Drives Firefox over WebDriver BiDi, because Playwright needs a patched Firefox that Linux distributions do not ship.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
@@ -6,7 +8,10 @@ import { join } from "node:path";
 
 export const FIREFOX = "firefox-esr";
 
-/** Its own services go to a closed port on loopback, and no name is looked up. Pages on loopback use no proxy. */
+/**
+ * These preferences keep Firefox off the internet: its proxy is a closed port on loopback, and it looks up no names.
+ * Test pages still load, because addresses on loopback bypass the proxy.
+ */
 const PREFERENCES = {
   "network.proxy.type": 1,
   "network.proxy.socks": "127.0.0.1",
@@ -28,14 +33,14 @@ interface Answer {
 
 export interface FirefoxTab {
   load(url: string): Promise<unknown>;
-  /** @returns a primitive value */
+  /** Evaluates JavaScript in the page. The result must be a primitive value. */
   evaluate(expression: string): Promise<unknown>;
   type(text: string): Promise<unknown>;
 }
 
 /**
- * For a process in namespaces of its own, with which the browser ends.
- * @returns a function that opens a window with a storage of its own
+ * Starts Firefox. Nothing here stops it, so the caller must run in a PID namespace of its own, whose end kills Firefox.
+ * @returns a function that opens a window with separate storage
  */
 export async function startFirefox(profile: string): Promise<() => Promise<FirefoxTab>> {
   const lines = Object.entries(PREFERENCES).map((pair) => `user_pref(${JSON.stringify(pair).slice(1, -1)});`);

@@ -6,8 +6,9 @@ import { listenOnLoopback } from "./loopback-server.ts";
 const LOOPBACK_TARGET = /^(?:127\.0\.0\.1|localhost):(\d{1,5})$/;
 
 /**
- * The proxy that carries the WebSockets of one profile. Chromium's own offline mode leaves open WebSockets open, and stops
- * pages from loading. The proxy also refuses every host but loopback.
+ * An HTTP proxy that carries the WebSockets of one browser profile, so that a test can cut them. Chromium's own offline
+ * mode is unsuitable, because it does not close WebSockets and it stops pages from loading. The proxy refuses every
+ * host but loopback.
  */
 export class ProfileNetwork {
   readonly #server = createServer((_request, response) => response.writeHead(403).end());
@@ -22,7 +23,7 @@ export class ProfileNetwork {
     return network;
   }
 
-  /** Pages from loopback load directly; everything else goes through the proxy. */
+  /** The flags that make Chromium use this proxy for everything except HTTP requests to loopback. */
   get flags(): string[] {
     return [
       `--proxy-server=http://127.0.0.1:${this.#port}`,
@@ -40,7 +41,7 @@ export class ProfileNetwork {
     this.#isOpen = true;
   }
 
-  /** The open connections carry nothing more, and neither side is told. New connections work. */
+  /** Silently discards all further data on the open connections, without closing them. New connections work. */
   stall(): void {
     for (const socket of this.#sockets) socket.unpipe().resume();
   }
@@ -52,7 +53,7 @@ export class ProfileNetwork {
   }
 
   #tunnel(target: string, near: Duplex): void {
-    // A broken connection shows as a close, which is passed on.
+    // Errors are ignored, because a `close` event follows, and that closes the other socket too.
     near.on("error", () => {});
     const port = LOOPBACK_TARGET.exec(target)?.[1];
     if (!this.#isOpen || port === undefined) {

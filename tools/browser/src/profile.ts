@@ -8,7 +8,9 @@ import { ProfileNetwork } from "./profile-network.ts";
 import type { Site } from "./site.ts";
 import { Tab } from "./tab.ts";
 
-/** For what hangs: a busy machine may take many times what an idle one does. */
+/**
+ * The time limit of one browser action. It should catch only a hang, because a busy machine can be many times slower.
+ */
 const STEP_MS_MAX = 90_000;
 
 export interface ProfileOptions {
@@ -31,12 +33,12 @@ export class Profile {
     this.#options = options;
   }
 
-  /** Chromium starts with the first tab. */
+  /** Creates a profile with empty storage. Chromium is not started until the first tab opens. */
   static async create(options: ProfileOptions = {}): Promise<Profile> {
     return new Profile(await mkdtemp(join(tmpdir(), "aspen-profile-")), await ProfileNetwork.start(), options);
   }
 
-  /** Playwright's context, for example for a session of the DevTools protocol. */
+  /** Returns Playwright's browser context, for example to use the DevTools protocol. Starts Chromium if necessary. */
   context(): Promise<BrowserContext> {
     this.#context ??= setUp("Chromium", () => this.#launch());
     return this.#context;
@@ -48,7 +50,7 @@ export class Profile {
     page.on("pageerror", (error) => this.errors.push(error));
     page.on("crash", () => this.errors.push(new Error("a tab crashed")));
     page.on("console", (message) => {
-      // Chromium logs every failed attempt to connect.
+      // The page's console is forwarded, except for the line that Chromium logs for each failed WebSocket attempt.
       if (!message.text().startsWith("WebSocket connection to")) console.log(`page: ${message.text()}`);
     });
     await page.goto(typeof site === "string" ? site : site.url);
@@ -68,7 +70,7 @@ export class Profile {
     await context?.setOffline(false);
   }
 
-  /** The open WebSockets carry nothing more and stay open, as after a sleep or a change of network. New ones work. */
+  /** Makes the open WebSockets go silent without closing, as after a sleep or a change of network. New ones work. */
   stallConnections(): void {
     this.#network.stall();
   }
@@ -93,7 +95,7 @@ export class Profile {
     return async () => {
       const closed = context.waitForEvent("close");
       this.#context = undefined;
-      // Playwright starts Chromium as the leader of a process group.
+      // The negative id signals the whole process group, which Playwright has created for Chromium.
       process.kill(-pid, "SIGKILL");
       await closed;
     };

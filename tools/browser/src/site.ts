@@ -8,11 +8,11 @@ export const EXPORTS_GLOBAL = "pageExports";
 
 const HTML = `<!doctype html><meta charset="utf-8"><title>Test</title><script type="module" src="/start.js"></script>`;
 const START = `globalThis.${EXPORTS_GLOBAL} = import("/page.js");`;
-/** No `eval`, no inline script and no WebAssembly. */
+/** The default Content Security Policy of a test page. It forbids `eval`, inline scripts and WebAssembly. */
 const STRICT_POLICY = "default-src 'none'; script-src 'self'; connect-src 'self' ws: wss:; img-src 'self'";
 
 export interface SiteOptions {
-  /** Replaces the headers of the same name, such as `content-security-policy`. */
+  /** Additional response headers. They replace defaults of the same name, such as `content-security-policy`. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly minify?: boolean;
 }

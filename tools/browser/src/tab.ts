@@ -8,7 +8,7 @@ type Outcome = { readonly value: unknown } | { readonly error: Readonly<Record<s
 
 /** A tab whose page script exports `Exports`. */
 export class Tab<Exports> {
-  /** Playwright's page, for everything else. */
+  /** Playwright's page object, for anything that this class does not offer. */
   readonly page: Page;
 
   constructor(page: Page) {
@@ -37,7 +37,7 @@ export class Tab<Exports> {
   }
 }
 
-/** Runs in the page, so it uses nothing of this module. */
+/** Playwright sends this function's text to the page and runs it there, so it must use nothing else of this module. */
 async function callInPage([global, name, parameters]: readonly [string, string, unknown]): Promise<Outcome> {
   try {
     const exports = await (Reflect.get(globalThis, global) as Promise<Record<string, Callable | undefined>>);

@@ -37,7 +37,7 @@ export class WebCluster {
     return this.processes.ticket(this.addresses);
   }
 
-  /** Ends the leader with SIGKILL. Its `start` brings it back. */
+  /** Kills the leader with SIGKILL, and returns its process, whose `start` restarts it. */
   async killLeader(): Promise<NodeProcess> {
     const leader = await this.processes.leader(this.client);
     await leader.kill();

@@ -9,7 +9,7 @@ import {
   type SiteOptions,
 } from "../src/harness.ts";
 
-/** What these functions start is closed when the test ends. */
+/** The functions with which a browser test starts sites, profiles and clusters. All are closed when the test ends. */
 export interface Browsers {
   site<Exports>(script: URL, options?: SiteOptions): Promise<Site<Exports>>;
   profile(options?: ProfileOptions): Promise<Profile>;
@@ -18,7 +18,7 @@ export interface Browsers {
 
 const TEST_MS_MAX = 300_000;
 
-/** A test that is skipped without Chromium, and fails if a page has an uncaught error. */
+/** Defines a test that is skipped without Chromium, and that fails if a page has an uncaught error. */
 export function browserTest(name: string, body: (browsers: Browsers) => Promise<void>): void {
   test(name, { timeout: TEST_MS_MAX }, async ({ skip, onTestFinished }) => {
     if (findChromium() === undefined) skip(NO_CHROMIUM);

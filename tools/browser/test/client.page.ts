@@ -3,7 +3,7 @@ import { connect, coordinate, open, openMemory, replicate, type AspenClient } fr
 
 type Lock = Awaited<ReturnType<AspenClient["lock"]>>;
 
-/** For a busy machine. */
+/** The deadline of a call is generous, because the machine may be busy. */
 const DEADLINE_MS = 60_000;
 const LARGE_BYTES = 3 * 1_048_576;
 
@@ -16,7 +16,10 @@ export async function start(ticket: string | undefined, deadlineMs = DEADLINE_MS
   aspen = await connect(ticket, { deadlineMs });
 }
 
-/** The test provides the global `issueTicket`, as a web application provides a route. */
+/**
+ * Connects with a function that fetches new tickets. The test provides it as the global `issueTicket`, in place of a
+ * web application's route.
+ */
 export async function startWithRenewal(): Promise<void> {
   aspen = await connect(Reflect.get(globalThis, "issueTicket") as () => Promise<string>, { deadlineMs: DEADLINE_MS });
 }
@@ -41,7 +44,7 @@ export const followed = () => ({ changes, mirrored: [...mirror.getSnapshot().key
 
 export async function takeLock(name: string, ttlMs: number): Promise<void> {
   lock = await coordinate(aspen.store, { ttlMs }).lock(name);
-  // Recorded before any timer or message of the page that has woken up.
+  // When a frozen page resumes, this records whether the lock counts as held, before any timer or message runs.
   const { document } = globalThis as unknown as { document: EventTarget };
   document.addEventListener("resume", () => (wasHeldOnResume = holdsLock()), { once: true });
 }
@@ -51,7 +54,7 @@ export const holdsLock = (): boolean => !lock.signal.aborted;
 export const heldLockOnResume = (): boolean | undefined => wasHeldOnResume;
 export const releaseLock = (): Promise<void> => lock.release();
 
-/** Writes a `Blob` as a stream, and compares what comes back whole and as a stream. */
+/** Writes a large value from a stream, reads it back whole and as a stream, and returns whether each result matches. */
 export async function copyLargeValue(key: string): Promise<boolean[]> {
   const bytes = Uint8Array.from({ length: LARGE_BYTES }, (_, index) => index % 251);
   const isSame = (other: Uint8Array | undefined): boolean =>

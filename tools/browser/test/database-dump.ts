@@ -1,5 +1,8 @@
 /// <reference lib="dom" />
-/** The databases of an origin as JSON. A browser's own files would open only at the same port, and in no older Chromium. */
+/**
+ * Saves and loads the IndexedDB databases of an origin as JSON. The browser's own files cannot serve as fixtures,
+ * because they open only for the same port, and not in an older Chromium.
+ */
 
 type Stored =
   | { readonly kind: "blob" | "bytes"; readonly bytes: number[] }

@@ -13,7 +13,7 @@ let notes: SharedDocument;
 let provider: YjsProvider;
 let shownEntryCount = 0;
 
-/** Without a ticket, the copy stays offline. */
+/** Opens the shared text for the user `name`. Without a ticket, the replica is not synchronized. */
 export async function open(name: string, ticket?: string): Promise<void> {
   notes = await openDocument({ name: "notes", ...(ticket === undefined ? {} : { ticket }) });
   const onError = (error: unknown): void => void errors.add((error as { code?: string }).code ?? String(error));
@@ -30,7 +30,7 @@ export function type(text: string): void {
   awareness.setLocalStateField("cursor", doc.getText().length);
 }
 
-/** No write to IndexedDB can finish after this event. */
+/** Types the text during the `pagehide` event, when it is too late for a write to IndexedDB to finish. */
 export function typeWhileLeaving(text: string): void {
   addEventListener("pagehide", () => type(text));
 }
@@ -43,7 +43,7 @@ export async function typeMany(letter: string, count: number): Promise<void> {
   await provider.flush();
 }
 
-/** Text that a browser cannot compress. */
+/** Inserts random text, so that the browser cannot compress it much when storing it. */
 export function paste(length: number): void {
   type(Array.from({ length }, () => String.fromCodePoint(33 + Math.floor(Math.random() * 90))).join(""));
 }

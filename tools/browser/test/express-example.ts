@@ -15,7 +15,10 @@ export interface ExampleInstance {
   stop(signal: NodeJS.Signals): Promise<number | null>;
 }
 
-/** Starts copies of `examples/express` on the sources, or in the project with an installed `aspen` that ASPEN_EXAMPLE_PROJECT names. */
+/**
+ * Starts instances of `examples/express`. They run on the sources, unless `ASPEN_EXAMPLE_PROJECT` names a project in
+ * which `aspen` is installed.
+ */
 export async function startExample(count: number): Promise<ExampleInstance[]> {
   const installed = process.env["ASPEN_EXAMPLE_PROJECT"];
   const project = mkdtempSync(join(installed ?? tmpdir(), "aspen-express-"));

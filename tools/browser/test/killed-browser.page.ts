@@ -13,7 +13,10 @@ export async function open(ticket?: string): Promise<void> {
   notes = await openDocument({ name: "notes", ...(ticket !== undefined && { ticket }) });
 }
 
-/** Every fifth write has a large value. About 15 writes fill the log, which then becomes a segment. */
+/**
+ * Returns the value for one part of a write. Every fifth write has a large value. About 15 writes fill the store's log,
+ * which is then compacted into a segment.
+ */
 function valueOf(name: string, part: number): Uint8Array {
   const number = Number(name.split("/").at(-1));
   return sampleValue(PARTS.length * number + part, number % 5 === 0 && part === 0 ? 70_000 : 4_000);
@@ -23,7 +26,7 @@ export function write(name: string): Promise<void> {
   return notes.write(PARTS.map((part) => ({ kind: "put", key: `${name}:${part}`, value: valueOf(name, part) })));
 }
 
-/** As on a slow disk, each transaction that writes has to wait: another one keeps its object stores busy first. */
+/** Simulates a slow disk: each writing transaction must wait for another one that keeps its object stores busy. */
 export function delayCommits(delayMs: number): void {
   const begin = Reflect.get(IDBDatabase.prototype, "transaction");
   IDBDatabase.prototype.transaction = function (this: IDBDatabase, names, mode, options) {
@@ -40,7 +43,9 @@ export function delayCommits(delayMs: number): void {
   };
 }
 
-/** Reports every acknowledged write to the function `acknowledge` of the test. */
+/**
+ * Writes endlessly, and reports each acknowledged write to the global function `acknowledge`, which the test provides.
+ */
 export function writeForEver(prefix: string): void {
   void (async () => {
     for (let number = 0; ; number += 1) {
@@ -50,7 +55,10 @@ export function writeForEver(prefix: string): void {
   })();
 }
 
-/** @returns the names of the stored writes @throws if one of them is incomplete, or the rows of the copy disagree */
+/**
+ * Checks the stored replica, and returns the names of the writes that it holds.
+ * @throws if a write is incomplete, or the stored rows contradict each other
+ */
 export async function examine(): Promise<string[]> {
   const names = new Set(notes.list().map(({ key }) => key.split(":")[0] ?? ""));
   for (const name of names) {

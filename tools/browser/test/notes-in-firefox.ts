@@ -1,4 +1,4 @@
-/** The program of `notes-in-firefox.long.test.ts`. It has a network of its own, so all ports are free. */
+/** The program that `notes-in-firefox.long.test.ts` runs. It has its own network namespace, so fixed ports are free. */
 import assert from "node:assert/strict";
 import { mkdtempSync } from "node:fs";
 import { networkInterfaces } from "node:os";
@@ -13,7 +13,10 @@ const STATE = 'document.querySelector("#sync").dataset.kind';
 const TEXT = 'document.querySelector("#text").value';
 const ITEMS = '[...document.querySelectorAll("#list span")].map((item) => item.textContent).join()';
 
-/** Firefox delays a WebSocket that has failed before by up to a minute. */
+/**
+ * Waits until the expression has the expected value in the tab. The limit is long, because Firefox delays reconnecting
+ * a failed WebSocket by up to a minute.
+ */
 async function shows(tab: FirefoxTab, expression: string, expected: unknown): Promise<void> {
   const late = AbortSignal.timeout(150_000);
   for (; !late.aborted; await sleep(200)) if ((await tab.evaluate(expression)) === expected) return;
@@ -65,5 +68,5 @@ for (const tab of [left, right]) {
   await shows(tab, STATE, "synced");
   await shows(tab, 'document.querySelector("#problem span").textContent', "");
 }
-// This ends all processes of the namespace.
+// The exit also kills Firefox and the server, because they run in this program's PID namespace.
 process.exit(0);

@@ -10,7 +10,7 @@ export const CLOCK_EVENTS = ["first", "soon", "second"];
 
 const KEYS = ["plain", "zero\0inside", "\ufeffmark", "größe/木/🌲", "long".repeat(100)];
 
-/** What must hold wherever `portable.page.ts` runs. */
+/** Checks the clock, signatures and documents in one of the environments in which `portable.page.ts` runs. */
 export async function checkPortableCores(call: Call): Promise<void> {
   expect(await call("clockEvents")).toEqual(CLOCK_EVENTS);
   expect(await call("misjudgedSignatures")).toEqual([]);

@@ -1,5 +1,7 @@
 /// <reference lib="dom" />
-/** Runs on Node.js, in a `vm` context without it, in a page and in a worker. */
+/**
+ * Test code that must run everywhere: on Node.js, in a `vm` context without Node.js's APIs, in a page and in a worker.
+ */
 import { failingCases, keyValueStoreCases } from "@aspenjs/api/testing";
 import { createMemoryBlobStore } from "@aspenjs/blobs/memory";
 import { blobStoreCases } from "@aspenjs/blobs/testing";
@@ -19,7 +21,7 @@ import {
 
 type Rows = readonly (readonly [key: string, value: string])[];
 
-/** Gives each key a value that contains it, and returns all that the store holds. */
+/** Writes the value `=KEY` for each key into a new document, and returns the store's raw rows and the fingerprint. */
 export async function writeDocument(keys: readonly string[]): Promise<{ rows: Rows; fingerprint: string }> {
   const store = new MemoryStore();
   const document = new SharedDocument(store, {});
@@ -31,7 +33,10 @@ export async function writeDocument(keys: readonly string[]): Promise<{ rows: Ro
   };
 }
 
-/** Opens the rows, and reads from a new copy, which has checked the signatures and added up the fingerprint itself. */
+/**
+ * Opens a document from raw rows, synchronizes it to a new replica, and reads from that. The new replica has verified
+ * the signatures and computed the fingerprint itself.
+ */
 export async function copyDocument(rows: Rows, keys: readonly string[]): Promise<object> {
   const store = new MemoryStore();
   store.transaction(() => {
@@ -66,7 +71,7 @@ export async function failingAcceptanceCases(): Promise<string[]> {
   return failing.map(({ name, error }) => `${name}: ${String(error)}`);
 }
 
-/** How many cases notice that a store forgets everything when it is closed. */
+/** Returns how many acceptance cases fail for a store that forgets everything when it is closed. */
 export async function casesThatNoticeLoss(): Promise<number> {
   return (await failingCases(documentStoreCases, () => ({ open: () => Promise.resolve(new MemoryStore()) }))).length;
 }
@@ -83,7 +88,7 @@ export async function misjudgedSignatures(): Promise<string[]> {
   return wrong;
 }
 
-/** What the clock runs, in order. */
+/** Schedules and cancels callbacks on the system clock, and returns their names in the order in which they ran. */
 export async function clockEvents(): Promise<string[]> {
   const clock = createSystemClock();
   const events: string[] = [];

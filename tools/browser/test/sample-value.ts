@@ -1,4 +1,7 @@
-/** The same bytes in a page and in a test. They cannot be compressed, so they take their size in a browser's storage. */
+/**
+ * Returns pseudo-random bytes that depend only on the seed, so that a page and its test can both produce them. They
+ * cannot be compressed, so they take their full size in a browser's storage.
+ */
 export function sampleValue(seed: number, byteLength: number): Uint8Array {
   const bytes = new Uint8Array(byteLength);
   let word = seed;

@@ -3,7 +3,7 @@ import { connect, type AspenClient } from "@aspenjs/embedded";
 let aspen: AspenClient;
 
 export async function start(ticket: string): Promise<void> {
-  // The deadline is for a busy machine.
+  // The deadline is generous, because the machine may be busy.
   aspen = await connect(ticket, { deadlineMs: 60_000 });
 }
 

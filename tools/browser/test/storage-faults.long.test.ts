@@ -39,7 +39,7 @@ browserTest("DI5, DI6: a full, cleared or deleted storage gives a clear error", 
   await expect(tab.call("open", "notes")).rejects.toMatchObject(LOST);
   expect((await tab.call("open", "notes")).id).not.toBe(id);
 
-  // A connection that ends while the data is intact is made again, but not to a later copy.
+  // A connection that ends while the data is intact is made again, but not to a later replica.
   await tab.call("breakConnections");
   await tab.call("put", "a", "1");
   await tab.call("breakConnections");
@@ -66,7 +66,7 @@ browserTest("a copy takes newer tickets, and refuses what it cannot use", async 
   await expect(tab.call("open", "notes", "aspendoc")).rejects.toMatchObject({ code: "invalid_request" });
   await expect(tab.call("open", "")).rejects.toMatchObject({ code: "invalid_request" });
 
-  // Visits without a change store nothing, also when a page opens the copy again before it has closed it.
+  // Visits without a change store nothing, also when a page opens the replica again before it has closed it.
   const counts = await tab.call("storedCounts", "notes");
   for (let visit = 0; visit < 5; visit += 1) {
     const [, again] = await Promise.all([tab.call("close"), tab.call("open", "notes")]);

@@ -6,7 +6,9 @@ import { documentStoreCases } from "@aspenjs/docs-crdt/testing";
 import { LOG_LIMITS } from "../../../packages/docs-crdt/src/indexeddb/log/log-limits.ts";
 import { openStore } from "../../../packages/docs-crdt/src/indexeddb/open-store.ts";
 
-/** Every segment is large enough to be read on demand, and few blocks stay in the cache. */
+/**
+ * Storage limits so small that every segment is read on demand instead of kept in memory, and few blocks are cached.
+ */
 const SMALL_LIMITS = {
   ...LOG_LIMITS,
   logBytesTarget: 20_000,
@@ -69,7 +71,10 @@ export function runSuiteInWorker(): Promise<Awaited<ReturnType<typeof runSuite>>
   });
 }
 
-/** @returns the values that a tab reads from segments that another one has removed, and after it has caught up */
+/**
+ * Lets a reader fall behind a writer, which replaces the segments that the reader uses.
+ * @returns the distinct values that the reader sees while it is behind, and after it has caught up
+ */
 export async function readBehind(): Promise<number[][]> {
   BroadcastChannel.prototype.postMessage = () => {};
   const writer = await openStore("aspen-document/behind", SMALL_LIMITS);
@@ -89,7 +94,10 @@ export async function readBehind(): Promise<number[][]> {
   return [behind, values()];
 }
 
-/** As in a private window of Safari. @returns how many segments there are after a while of writing */
+/**
+ * Writes while IndexedDB refuses `Blob` values, as it does in a private window of Safari.
+ * @returns how many segments are stored afterwards
+ */
 export async function writeWithoutBlobs(): Promise<number> {
   wrap(IDBObjectStore.prototype, "put", (_: unknown, value: { body?: unknown }) => {
     if (value.body instanceof Blob) throw new DOMException("Error preparing Blob/File data", "UnknownError");
@@ -102,7 +110,7 @@ export async function writeWithoutBlobs(): Promise<number> {
 }
 
 export async function open(name: string, ticket?: string): Promise<{ id: string; author: string }> {
-  // A write reads the clock in its turn.
+  // A write reads the clock while it holds the lock that the tabs share, so this is where `putFrozen` stops the page.
   const wallMs = (): number => {
     if (isFreezing) freeze();
     return Date.now();
@@ -111,7 +119,11 @@ export async function open(name: string, ticket?: string): Promise<{ id: string;
   return { id: notes.id, author: notes.author };
 }
 
-/** Each open has its own connection, channel and requests for the lock, as a tab has. @returns the ids of the documents */
+/**
+ * Opens the same document many times at once, and writes one key through each. Like a separate tab, each has its own
+ * database connection, broadcast channel and lock requests.
+ * @returns the document id that each one saw
+ */
 export function openConcurrently(prefix: string, count: number): Promise<string[]> {
   const visit = async (_: unknown, number: number): Promise<string> => {
     const replica = await openDocument({ name: "crowd" });
@@ -134,14 +146,14 @@ export function tickets(): [string, string] {
   return [owner.createTicket(), owner.createTicket()];
 }
 
-/** Half of them one by one, and half of them at once. */
+/** Writes `count` keys: the first half one by one, and the second half concurrently. */
 export async function putMany(prefix: string, count: number): Promise<void> {
   const keys = Array.from({ length: count }, (_, number) => `${prefix}/${number}`);
   for (const key of keys.slice(0, count / 2)) await notes.put(key, key);
   await Promise.all(keys.slice(count / 2).map((key) => notes.put(key, key)));
 }
 
-/** One commit of about 4 kB for each entry. */
+/** Writes `count` entries of about 4 kB each in a single commit. */
 export function writeLarge(prefix: string, count: number): Promise<void> {
   const value = (): Uint8Array => crypto.getRandomValues(new Uint8Array(4_000));
   return notes.write(
@@ -149,7 +161,9 @@ export function writeLarge(prefix: string, count: number): Promise<void> {
   );
 }
 
-/** Reports every acknowledged key to the function `acknowledge` of the test. */
+/**
+ * Writes endlessly, and reports each acknowledged key to the global function `acknowledge`, which the test provides.
+ */
 export function putForEver(prefix: string): void {
   void (async () => {
     for (let number = 0; ; number += 1) {
@@ -179,7 +193,7 @@ export async function follow(count: number): Promise<number> {
   return keys.size;
 }
 
-/** The page stands still in the middle of its turn, until the test answers a request for `/freeze`. */
+/** Writes a key, and blocks the page while it holds the write lock, until the test answers a request for `/freeze`. */
 export function putFrozen(key: string): Promise<void> {
   isFreezing = true;
   return notes.put(key, key);
@@ -204,7 +218,7 @@ function resultOf<Result>(request: IDBRequest<Result>): Promise<Result> {
   return new Promise((resolve) => request.addEventListener("success", () => resolve(request.result)));
 }
 
-/** As a browser does to a suspended tab. */
+/** Closes all IndexedDB connections, as a browser does to a suspended tab. */
 export function breakConnections(): void {
   for (const connection of connections) connection.close();
 }

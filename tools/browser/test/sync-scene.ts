@@ -2,7 +2,7 @@ import { expect } from "vitest";
 import type { browserTest } from "./browser-test.ts";
 import type * as Page from "./sync.page.ts";
 
-/** For what hangs: a busy machine may take many times what an idle one does. */
+/** The options for polling. The timeout should catch only a hang, because a busy machine can be many times slower. */
 export const PATIENCE = { timeout: 60_000, interval: 50 };
 export const MIB = 1_048_576;
 

@@ -14,7 +14,7 @@ export async function start(ticket?: string): Promise<void> {
   sync = await syncDocument(notes);
 }
 
-/** For a page that is no secure context. */
+/** Synchronizes a replica that is kept in memory, which also works in a page that is not a secure context. */
 export async function startInMemory(ticket: string): Promise<{ readonly isSecureContext: boolean }> {
   notes = createMemoryDocument({ ticket, wallMs: Date.now });
   sync = await syncDocument(notes);
@@ -36,7 +36,7 @@ export function state(): { readonly kind: string; readonly message?: string } {
   return { kind: snapshot.kind, ...("error" in snapshot && { message: snapshot.error.message }) };
 }
 
-/** Only listens, and does not touch the document. */
+/** Resolves when the synchronization reports a failure. It only subscribes, and does not read or write the document. */
 export function nextFailure(): Promise<ReturnType<typeof state>> {
   return new Promise((resolve) => {
     const check = (): void => void (sync.getSnapshot().kind === "failed" && resolve(state()));
@@ -45,7 +45,7 @@ export function nextFailure(): Promise<ReturnType<typeof state>> {
   });
 }
 
-/** Waits for the key and its content. */
+/** Waits until the key and its large value have arrived, and returns whether the value has the expected bytes. */
 export async function hasLarge(key: string, seed: number, byteLength: number): Promise<boolean> {
   for await (const { entry } of notes.changes()) if (entry.key === key) break;
   await notes.waitForContent(key);
@@ -54,7 +54,7 @@ export async function hasLarge(key: string, seed: number, byteLength: number): P
   return value?.byteLength === byteLength && value.every((byte, index) => byte === expected[index]);
 }
 
-/** Synchronizes a new copy, and measures the longest time in which the page could not have handled a click. */
+/** Synchronizes a new replica, and measures the longest time in which the page could not have handled a click. */
 export async function timeFirstSync(ticket: string) {
   const startMs = performance.now();
   let lastMs = startMs;
@@ -101,7 +101,10 @@ export function damageStoredValues(): Promise<void> {
 const proceeding = Promise.withResolvers<void>();
 let pausedWrite: Promise<void>;
 
-/** Begins to write a large value, and resolves when the value is stored. Its entry waits for `finishWrite`. */
+/**
+ * Begins to write a large value, and resolves when its bytes are stored. The document's entry that refers to them is
+ * not written until `finishWrite` is called.
+ */
 export function beginWrite(key: string, seed: number, byteLength: number): Promise<void> {
   const { values } = notes;
   if (values === undefined) throw new Error("the document has no store of values");
@@ -122,7 +125,7 @@ export function finishWrite(): Promise<void> {
   return pausedWrite;
 }
 
-/** Resolves when this tab has made its next attempt to remove the values that no entry names. */
+/** Resolves after this tab's next attempt to collect garbage, that is, stored values to which no entry refers. */
 export function nextCollection(): Promise<void> {
   const request = navigator.locks.request.bind(navigator.locks) as (...parameters: unknown[]) => Promise<unknown>;
   return new Promise((resolve) => {

@@ -45,7 +45,7 @@ browserTest(
     await expect.poll(async () => (await remote.get("last")) !== undefined, PATIENCE).toBe(true);
 
     await cluster.client.documents.remove("notes");
-    // The member in use may take a few more writes before it closes its copy.
+    // The member in use may take a few more writes before it closes its replica.
     const stateAfterWrite = () => right.call("put", "too", "late").then(() => right.call("state"));
     await expect
       .poll(stateAfterWrite, { ...PATIENCE, interval: 500 })

@@ -1,10 +1,10 @@
 import { AspenError } from "@aspenjs/api";
 
 const POLL_MS = 20;
-/** Time between two questions to a node, each of which costs it something. */
+/** The pause between two polls of a node. It is longer than `POLL_MS`, because each poll makes work for the node. */
 const ASK_MS = 200;
 
-/** The value of the promise, or an error that names what was awaited. */
+/** Returns the value of the promise. After `ms`, it throws an error that names what was awaited. */
 export async function within<Value>(ms: number, what: string, promise: Promise<Value>): Promise<Value> {
   let timer: NodeJS.Timeout | undefined;
   const patience = new Promise<never>((_resolve, reject) => {
@@ -17,7 +17,7 @@ export async function within<Value>(ms: number, what: string, promise: Promise<V
   }
 }
 
-/** For a condition that no event announces. */
+/** Polls until the condition is true, and throws after `ms`. Use it for a condition that no event announces. */
 export async function eventually(ms: number, what: string, isTrue: () => boolean): Promise<void> {
   const endMs = performance.now() + ms;
   while (!isTrue()) {
@@ -26,7 +26,7 @@ export async function eventually(ms: number, what: string, isTrue: () => boolean
   }
 }
 
-/** Repeats the call while the cluster answers that it is not ready yet, as when another change is not finished. */
+/** Repeats the call while it fails with a retryable `conflict`, as it does while another change is still under way. */
 export async function onceReady<Value>(ms: number, call: () => Promise<Value>): Promise<Value> {
   const endMs = performance.now() + ms;
   for (;;) {
@@ -40,7 +40,9 @@ export async function onceReady<Value>(ms: number, call: () => Promise<Value>): 
   }
 }
 
-/** @returns after how many milliseconds `look` returned true; until then it may fail */
+/**
+ * Polls until `look` returns true, and returns the milliseconds that this took. A rejection of `look` counts as false.
+ */
 export async function timeUntil(msMax: number, what: string, look: () => Promise<boolean>): Promise<number> {
   const startMs = performance.now();
   while (!(await look().catch(() => false))) {

@@ -4,14 +4,14 @@ import { fileURLToPath } from "node:url";
 const MAIN = fileURLToPath(new URL("../../../apps/cli/src/main.ts", import.meta.url));
 
 export interface CommandRunOptions {
-  /** An administrator's ticket, or the one that the command is to use. */
+  /** The ticket that the command gets as `ASPEN_TICKET`, usually an administrator's. */
   readonly ticket: string;
   readonly input?: string;
-  /** For each call to the cluster, unless the arguments say otherwise. */
+  /** The value of `--deadline`, which limits each call to the cluster. Default: 30 seconds. */
   readonly deadline?: string;
-  /** A program and its arguments that runs the command under the same process id. */
+  /** A command prefix, such as `ip netns exec NAME`. It must run the command under its own process id. */
   readonly wrapper?: readonly string[];
-  /** The main file of `aspen`; that of the current sources unless given. */
+  /** The main file of `aspen`. Default: that of the current sources. */
   readonly main?: string;
 }
 
@@ -46,12 +46,12 @@ export class CommandRun {
     });
   }
 
-  /** Resolves when it has ended by itself. */
+  /** Waits until the process has ended, and returns its exit code and output. */
   async ended(): Promise<{ readonly exitCode: number | null; readonly output: string; readonly errors: string }> {
     return { exitCode: await this.exitCode, ...this.text };
   }
 
-  /** Does nothing when the process has ended. */
+  /** Kills the process with SIGKILL, unless it has already ended. */
   kill(): void {
     this.child.kill("SIGKILL");
   }

@@ -9,15 +9,15 @@ const textEncoder = new TextEncoder();
 export interface CounterReport {
   /** Increments that were acknowledged. */
   readonly acknowledged: number;
-  /** Errors that the caller saw, the client's own retries not among them. */
+  /** The errors that reached the writer. Failures that the client has retried successfully are not included. */
   readonly errors: readonly AspenError[];
   /** Longest time between two acknowledgements, in milliseconds. */
   readonly longestGapMs: number;
 }
 
 /**
- * Increments one counter in a closed loop, by compare-and-swap. Only this writer increments, so it knows what the
- * counter must be: a lost or doubled write shows.
+ * Increments one counter by compare-and-swap, one call after the other. No other writer changes the counter, so this
+ * one knows its value, and notices a write that was lost or applied twice.
  */
 export class CountingWriter {
   readonly #store: KeyValueStore;
@@ -27,7 +27,7 @@ export class CountingWriter {
   #lastAckMs = 0;
   #longestGapMs = 0;
   #isStopping = false;
-  /** Called at the next acknowledgement or error. */
+  /** The callbacks to call at the next acknowledgement or error. */
   #waiting: (() => void)[] = [];
   #running: Promise<void> = Promise.resolve();
 
@@ -86,13 +86,16 @@ export class CountingWriter {
         if (!(error instanceof AspenError)) throw error;
         this.#errors.push(error);
         this.#wake();
-        // The errors are in the report; a fault that persists must not keep this loop busy.
+        // The writer gives up, so that a lasting fault cannot keep this loop busy. `stop` reports the errors.
         if (this.#errors.length >= ERRORS_MAX) return;
       }
     }
   }
 
-  /** The swap expects what this writer wrote last: if that had taken effect twice, the next one would conflict. */
+  /**
+   * Increments the counter, expecting the value that this writer wrote last. A lost or repeated write causes a
+   * conflict.
+   */
   async #increment(): Promise<void> {
     const expected = { kind: "value", value: textEncoder.encode(String(this.#acknowledged)) } as const;
     const value = textEncoder.encode(String(this.#acknowledged + 1));
@@ -117,7 +120,7 @@ export class CountingWriter {
   }
 }
 
-/** The value of the counter, by a linearizable read. */
+/** Returns the value of the counter, by a linearizable read. */
 export async function readCounter(store: KeyValueStore, key: string): Promise<number> {
   const { entry } = await store.get({ key });
   return entry === undefined ? 0 : Number(textDecoder.decode(entry.value));

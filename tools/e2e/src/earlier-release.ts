@@ -9,12 +9,12 @@ import { eventually } from "./bounded-wait.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const INSTALL_MS_MAX = 600_000;
-/** What its programs need, and what its lockfile covers. */
+/** The paths to extract from a release's commit: what its programs need, and every package that its lockfile covers. */
 const PARTS = ["apps", "packages", "tools", "package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml", ".pnpmfile.mjs"];
 
 const run = promisify(execFile);
 
-/** A release as its commit in the history of this repository. */
+/** An earlier release, identified by its commit in the history of this repository. */
 export interface EarlierRelease {
   readonly version: string;
   readonly commit: string;
@@ -25,7 +25,7 @@ export const RELEASE_0_1_0: EarlierRelease = {
   commit: "3c5f71e11dea31cd5ef149bb84820d6ad27fff4f",
 };
 
-/** Writes data directories of format 2, with files of changes next to the state. */
+/** The release that writes data directories of format 2, which have files of changes next to the state file. */
 export const RELEASE_OF_FORMAT_2: EarlierRelease = {
   version: "0.2.0",
   commit: "3bad18559d79e2cf2e97de10e4422b8647d956eb",
@@ -43,15 +43,15 @@ export const LAST_RELEASE: EarlierRelease = {
 
 /** The main files of a release. */
 export interface EarlierPrograms {
-  /** `aspen` */
+  /** The main file of the command line `aspen`. */
   readonly aspen: string;
-  /** `aspen-node` */
+  /** The main file of the server `aspen-node`. */
   readonly node: string;
-  /** The module with `open`, from release 0.3.0 on. */
+  /** The module that exports `open`. It exists from release 0.3.0 on. */
   readonly embedded: string;
 }
 
-/** Whether the commit is there. A shallow clone, or a copy without history, does not have it. */
+/** Returns whether this repository has the release's commit. A shallow clone, or a copy without history, lacks it. */
 export async function hasRelease({ commit }: EarlierRelease): Promise<boolean> {
   return run("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: ROOT }).then(
     () => true,
@@ -59,7 +59,7 @@ export async function hasRelease({ commit }: EarlierRelease): Promise<boolean> {
   );
 }
 
-/** The first test of a run that asks for a release installs it, and the others wait for that. */
+/** Installs a release once for a whole test run. The first test that asks installs it, and the others wait for that. */
 export async function installRelease(release: EarlierRelease): Promise<EarlierPrograms> {
   const runDirectory = process.env[RUN_DIRECTORY_VARIABLE];
   if (runDirectory === undefined) throw new Error("only tests can install a release");
@@ -82,7 +82,7 @@ export async function installRelease(release: EarlierRelease): Promise<EarlierPr
   };
 }
 
-/** Installs what the release's own lockfile names. */
+/** Extracts the release's commit, and installs the dependencies that its own lockfile names. */
 async function unpackAndInstall({ version, commit }: EarlierRelease, directory: string): Promise<void> {
   console.log(`installing release ${version}`);
   const archive = `${directory}.tar`;
@@ -90,7 +90,7 @@ async function unpackAndInstall({ version, commit }: EarlierRelease, directory: 
   await run("tar", ["-xf", archive, "-C", directory]);
   const manifest = await readFile(join(directory, "package.json"), "utf8");
   const { packageManager } = JSON.parse(manifest) as { readonly packageManager: string };
-  // Not `--prod`: what a package bundles is among its `devDependencies`.
+  // `--prod` is not used, because the libraries that a package bundles are among its `devDependencies`.
   const install = ["install", "--frozen-lockfile", "--filter=@aspenjs/cli...", "--filter=@aspenjs/embedded..."];
   await run("npx", ["-y", packageManager, ...install], { cwd: directory, timeout: INSTALL_MS_MAX });
 }

@@ -31,13 +31,16 @@ function encodingsOf(wanted: Uint8Array): readonly { readonly name: string; read
   ];
 }
 
-/** One text for each offset at which preceding bytes can shift the wanted ones against the characters. */
+/**
+ * Returns the texts that `wanted` can become inside a longer encoded text. There are several, because the number of
+ * preceding bytes decides how its bits are split into characters.
+ */
 function textsOf(wanted: Buffer, alphabet: string): readonly string[] {
   const characterBits = Math.log2(alphabet.length);
   const texts = new Set<string>();
   for (let before = 0; before < characterBits; before += 1) {
     const bits = [...Buffer.concat([Buffer.alloc(before), wanted])].map((byte) => byte.toString(2).padStart(8, "0"));
-    // Characters that neighbouring bytes take part in are left out.
+    // The characters at both ends are left out if they also depend on the bits of neighbouring bytes.
     const first = Math.ceil((before * BYTE_BITS) / characterBits);
     const end = Math.floor(((before + wanted.length) * BYTE_BITS) / characterBits);
     const characters = bits.join("").match(new RegExp(`.{${characterBits}}`, "g")) ?? [];

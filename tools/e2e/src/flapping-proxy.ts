@@ -3,7 +3,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 
 const HOST = "127.0.0.1";
 
-/** A link to a program on this machine whose connections break whenever the test says so. */
+/** A TCP proxy to a local port, which can break all of its connections periodically to simulate an unstable link. */
 export class FlappingProxy {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();

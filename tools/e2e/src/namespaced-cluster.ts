@@ -4,19 +4,19 @@ import { timeUntil } from "./bounded-wait.ts";
 import { NetworkNamespaces } from "./network-namespaces.ts";
 import { NodeProcess, ProcessCluster } from "./process-cluster.ts";
 
-/** Where nodes listen unless told otherwise. */
+/** The port on which nodes listen by default. */
 export const PORT = 7_600;
 const FOUND_MS_MAX = 60_000;
 const CALL_MS_MAX = 2_000;
 
-/** Where a node listens that must stay reachable after its address has changed. */
+/** The listen address for all interfaces, for a node that must stay reachable after its IP address has changed. */
 export const EVERYWHERE = `/ip4/0.0.0.0/tcp/${PORT}`;
 
 export interface HostedNodeOptions {
   readonly flags?: readonly string[];
-  /** The host's first address unless given. */
+  /** The listen address. Default: the current IP address of the node's host. */
   readonly listen?: string;
-  /** Otherwise its flags tell it where the cluster's secret is. */
+  /** Whether the node gets the cluster's secret file. Default: true. If not, `flags` must say where the secret is. */
   readonly isGivenSecret?: boolean;
 }
 
@@ -79,7 +79,7 @@ export class NamespacedCluster {
     return this.processes.connect({ endpoint: this.address(nodeId), deadlineMs });
   }
 
-  /** @returns after how many milliseconds the cluster had exactly these members */
+  /** Waits until the cluster has exactly these members, and returns the milliseconds that this took. */
   async formed(client: AspenClient, { voters, learners = [] }: ExpectedMembers, msMax: number): Promise<number> {
     const expected = `voters ${voters.join()}, learners ${learners.join()}`;
     return timeUntil(msMax, expected, async () => {

@@ -5,7 +5,7 @@ const CLIENT_HOST = 254;
 const MOVED_BY = 100;
 const SUBNETS = 200;
 
-/** Why no network namespaces can be made here; `undefined` when they can. */
+/** Returns the reason why this machine cannot create network namespaces, or `undefined` if it can. */
 export function namespaceProblem(): string | undefined {
   const name = `aspen-probe-${process.pid}`;
   const made = spawnSync("ip", ["netns", "add", name], { encoding: "utf8" });
@@ -16,8 +16,8 @@ export function namespaceProblem(): string | undefined {
 }
 
 /**
- * A network namespace for each node, all on one bridge in a namespace of its own, to which this process is connected
- * too. A cut link drops packets silently: no connection is reset.
+ * A test network with one Linux network namespace for each node. A bridge in a further namespace connects the nodes and
+ * this process. A cut link drops packets silently, so no connection is reset.
  */
 export class NetworkNamespaces {
   readonly #prefix = `aspen-${process.pid}`;
@@ -27,7 +27,7 @@ export class NetworkNamespaces {
   readonly #hosts = new Map<NodeId, number>();
   #cuts: (readonly [from: NodeId, to: NodeId])[] = [];
 
-  /** @param hasClientLink without it, no packet leaves the namespaces, and this process cannot reach the nodes */
+  /** @param hasClientLink whether this process is connected to the bridge. If not, no packet leaves the namespaces. */
   constructor(nodeIds: readonly NodeId[], { hasClientLink = true } = {}) {
     this.#nodeIds = nodeIds;
     const hub = this.#hub;
@@ -77,7 +77,7 @@ export class NetworkNamespaces {
     }
   }
 
-  /** Starts a program in the node's namespace; it keeps the process id that was started. */
+  /** Returns the command prefix that runs a program in the node's namespace, under the process id that was spawned. */
   wrapper(nodeId: NodeId): readonly string[] {
     return ["ip", "netns", "exec", this.#namespace(nodeId)];
   }
@@ -118,7 +118,7 @@ export class NetworkNamespaces {
     this.#cuts = [];
   }
 
-  /** Call it after the programs in the namespaces have ended. */
+  /** Deletes the namespaces. The programs in them must have ended. */
   close(): void {
     for (const nodeId of this.#nodeIds) ip("netns", "delete", this.#namespace(nodeId));
     ip("netns", "delete", this.#hub);

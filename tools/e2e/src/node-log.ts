@@ -10,10 +10,10 @@ export interface LogLine {
   readonly protocol?: string;
 }
 
-/** The log lines of a node that are still held, the oldest first. */
+/** Parses the log lines that `NodeProcess` has kept of a node, the oldest first. */
 export function logLines(node: NodeProcess): LogLine[] {
   return node.logLines.flatMap((text) => {
-    // When the engine itself fails, it prints text that is not JSON.
+    // Other lines are skipped, because V8 prints plain text when it crashes.
     if (!text.startsWith("{")) return [];
     const line = JSON.parse(text) as LogLine;
     return [line];

@@ -8,7 +8,7 @@ import { memorySettings } from "../../../apps/node/src/process-memory.ts";
 import { freePort } from "../../workspace/free-ports.ts";
 
 const NODE_MAIN = fileURLToPath(new URL("../../../apps/node/src/main.ts", import.meta.url));
-/** Five nodes on a busy machine with two cores have needed half a minute. */
+/** The time limit of a start. It is generous: five nodes on a busy machine with two cores can need half a minute. */
 const START_MS_MAX = 90_000;
 const STOP_MS_MAX = 15_000;
 const POLL_MS = 20;
@@ -17,16 +17,16 @@ const LOG_CHARACTERS_MAX = 200_000;
 export interface NodeProcessOptions {
   readonly nodeId: NodeId;
   readonly dataDirectory: string;
-  /** Left out: the node has a join ticket, or makes a secret of its own. */
+  /** The file with the cluster's secret. Without it, the node uses a join ticket or creates a secret of its own. */
   readonly secretFile?: string | undefined;
   readonly flags?: readonly string[];
-  /** The main file of `aspen-node` in another release; that of the current sources unless given. */
+  /** The main file of `aspen-node`, for running another release. Default: that of the current sources. */
   readonly main?: string;
-  /** For V8 itself, such as a limit of the heap. */
+  /** Flags for Node.js and V8 instead of for Aspen, such as a heap limit. */
   readonly engineFlags?: readonly string[];
-  /** Where to listen at the first start; a free port of loopback unless given. */
+  /** The listen address for the first start. Default: a free port on loopback. */
   readonly listen?: string;
-  /** A program and its arguments that runs the node under the same process id, such as a tracer. */
+  /** A command prefix, such as a tracer. It must run the node under the process id that was spawned. */
   readonly wrapper?: readonly string[];
 }
 
@@ -58,7 +58,7 @@ export class NodeProcess {
     return address;
   }
 
-  /** Where it listened last, without its peer id: for a later start, or for another process in its place. */
+  /** The node's last listen address without its peer id, which a restart or a replacement process can use again. */
   get listen(): string | undefined {
     return this.#record?.addresses[0]?.replace(/\/p2p\/.*$/, "");
   }
@@ -78,12 +78,16 @@ export class NodeProcess {
     return this.#log;
   }
 
-  /** The whole lines of the log that is held: the last line may be incomplete, and so may the first after a cut. */
+  /**
+   * The complete lines of `log`. The unfinished last line is left out, and so is the first if the log was shortened.
+   */
   get logLines(): readonly string[] {
     return this.#log.split("\n").slice(this.#isLogCut ? 1 : 0, -1);
   }
 
-  /** The first start picks a port; later ones keep it. */
+  /**
+   * Starts the process, and resolves when it listens. The first start picks a port, and later starts use the same one.
+   */
   async start(): Promise<void> {
     const {
       nodeId,
@@ -100,7 +104,7 @@ export class NodeProcess {
     const command = [
       ...wrapper,
       process.execPath,
-      // The node would start itself again to set them.
+      // Without these V8 flags, the node would restart itself in order to set them.
       ...memorySettings.engineFlags,
       ...engineFlags,
       "--conditions=@aspenjs/source",
@@ -112,7 +116,7 @@ export class NodeProcess {
       String(nodeId),
       "--listen",
       listen,
-      // A test run that is interrupted or killed leaves no node behind: its end of standard input closes.
+      // The node exits when its standard input closes, so an interrupted or killed test run leaves no node behind.
       "--exit-with-parent",
       ...flags,
     ];
@@ -163,12 +167,12 @@ export class NodeProcess {
     return this.#statusBytes("VmRSS");
   }
 
-  /** Private memory only: the pages of mapped files come and go with the memory pressure of the system. */
+  /** Returns the resident memory without mapped files, whose pages come and go with the system's memory pressure. */
   async anonymousBytes(): Promise<number> {
     return this.#statusBytes("RssAnon");
   }
 
-  /** Connections and listening sockets, with those that Node itself uses. */
+  /** Counts the process's connections and listening sockets, including those that Node.js itself uses. */
   async socketCount(): Promise<number> {
     const folder = `/proc/${this.pid}/fd`;
     const targets = await Promise.all(

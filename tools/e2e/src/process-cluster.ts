@@ -16,7 +16,7 @@ const OPEN_GATE = { mayConnect: () => true, mayUse: () => true };
 const POLL_MS = 25;
 
 export interface ClientOptions {
-  /** One that names all nodes when left out. */
+  /** The client's ticket. Default: an administrator's ticket with the addresses of all nodes. */
   readonly ticket?: string;
   readonly endpoint?: string;
   readonly deadlineMs?: number;
@@ -38,7 +38,7 @@ export class ProcessCluster {
     this.#secret = secret;
   }
 
-  /** @param main the main file of `aspen-node`; that of the current sources unless given */
+  /** @param main the main file of `aspen-node`. Default: that of the current sources. */
   static async create(main?: string): Promise<ProcessCluster> {
     const directory = await mkdtemp(join(tmpdir(), "aspen-e2e-"));
     const secretFile = join(directory, "cluster.secret");
@@ -46,7 +46,9 @@ export class ProcessCluster {
     return new ProcessCluster(directory, secretFile, secret, main);
   }
 
-  /** Starts nodes 1 to `count` and makes a cluster of them. A function gives each node flags of its own. */
+  /**
+   * Starts nodes 1 to `count` and makes a cluster of them. If `flags` is a function, it is called once for each node.
+   */
   static async form(
     count: number,
     flags: readonly string[] | (() => Promise<readonly string[]>) = [],
@@ -78,7 +80,9 @@ export class ProcessCluster {
     return this.#secret;
   }
 
-  /** Set it after a restore or a recovery, which give the cluster an id that is not derived from its secret. */
+  /**
+   * A test sets this after a restore or a recovery, because the cluster's id is then no longer derived from its secret.
+   */
   restoredClusterId: string | undefined;
 
   get clusterId(): string {
@@ -143,7 +147,7 @@ export class ProcessCluster {
     await Promise.all([...this.#clients].map((client) => this.disconnect(client)));
   }
 
-  /** Every entry as one node has it. The read is linearizable: it contains every write acknowledged before. */
+  /** Returns all keys and values from one node. The read is linearizable, so it includes every acknowledged write. */
   async entriesAt(nodeId: NodeId): Promise<readonly KeyValueEntry[]> {
     const client = await this.connect({ endpoint: this.node(nodeId).address, deadlineMs: 60_000 });
     const entries: KeyValueEntry[] = [];
@@ -161,7 +165,7 @@ export class ProcessCluster {
     return entries;
   }
 
-  /** Asks through `client` until a running voter leads: a removed leader is still named for a moment. */
+  /** Polls until the reported leader is a running voter, because a removed leader is still reported for a moment. */
   async leader(client: AspenClient, withinMs = 60_000): Promise<NodeProcess> {
     const endMs = performance.now() + withinMs;
     for (;;) {
@@ -175,8 +179,8 @@ export class ProcessCluster {
   }
 
   /**
-   * Resolves when the leader has removed the log up to this index, so that a node that lacks it needs a snapshot. The
-   * leader compacts its log after a flush of the state, and may change meanwhile.
+   * Resolves when the leader has purged its log up to this index, so that a node that lacks those entries needs a
+   * snapshot. The purge waits for a flush of the state, and the leader may change meanwhile, so each poll looks it up.
    */
   async leaderHasPurged(client: AspenClient, throughIndex: LogIndex, withinMs = 60_000): Promise<void> {
     const endMs = performance.now() + withinMs;

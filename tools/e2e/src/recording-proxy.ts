@@ -5,15 +5,15 @@ import { freePort } from "../../workspace/free-ports.ts";
 const HOST = "127.0.0.1";
 
 /**
- * Listens in front of a free port of this machine, forwards everything to the program that listens there, and keeps a
- * copy of it, like a tap on the wire.
+ * A TCP proxy that records all traffic, like a wiretap. It forwards to `portBehind`, a free local port on which the
+ * program under test is to listen.
  */
 export class RecordingProxy {
   /** Where the program behind the proxy listens. */
   readonly portBehind: number;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** Everything forwarded so far, each direction of each connection by itself. */
+  /** The chunks forwarded so far, with one list for each direction of each connection. */
   readonly #recorded: Buffer[][] = [];
   /** The ports from which the proxy connected to the program. */
   readonly #ownPorts = new Set<number>();

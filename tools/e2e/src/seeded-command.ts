@@ -1,4 +1,4 @@
-/** What the commands that repeat a seeded experiment share. */
+/** Helpers for the commands that repeat an experiment with successive seeds, such as `pnpm bit-flips`. */
 import { parseArgs } from "node:util";
 
 const SEED_BOUND = 2 ** 31;
@@ -17,7 +17,7 @@ export function seededRunOptions(countName: string, countDefault: number): { cou
   return process.exit(2);
 }
 
-/** Aborted by Ctrl-C, which then leaves the process time to clean up. */
+/** Returns a signal that Ctrl-C, SIGTERM or SIGHUP aborts. They no longer end the process, so it can clean up first. */
 export function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const name of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {

@@ -3,7 +3,7 @@ import type { NodeId, Random } from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 
 export interface LinkQuality {
-  /** One way. */
+  /** The shortest delay in one direction. */
   readonly delayMsMin: number;
   readonly delayMsMax: number;
   /** Percentage of segments that are lost and sent again. */
@@ -11,9 +11,9 @@ export interface LinkQuality {
 }
 
 export interface SlowLinksOptions {
-  /** Where the links listen: nodes reach each other at a port of this host. */
+  /** The IP address on which the proxy listens, with one port for each node. */
   readonly host: string;
-  /** Where each node listens. */
+  /** The IP address on which each node really listens. */
   readonly hosts: ReadonlyMap<NodeId, string>;
   readonly port: number;
   readonly quality: LinkQuality;
@@ -23,9 +23,9 @@ export interface SlowLinksOptions {
 const SEGMENT_BYTES = 1_448;
 
 /**
- * Bad links between nodes without support by the kernel: every connection between two nodes goes through this proxy. As
- * with TCP, lost data arrives later and everything behind it waits; a cut link delivers nothing until it is restored,
- * and no connection is reset.
+ * A proxy for all connections between nodes, which simulates delay, loss and cuts without help from the kernel. As with
+ * TCP, lost data arrives late and holds up everything behind it. A cut link delivers nothing until it is restored, and
+ * no connection is reset.
  */
 export class SlowLinks {
   readonly #options: SlowLinksOptions;
@@ -43,7 +43,7 @@ export class SlowLinks {
     return links;
   }
 
-  /** What a node must announce as its own address. */
+  /** Returns the proxy's address for a node. The node must announce it, so that its peers connect through the proxy. */
   addressOf(nodeId: NodeId): string {
     const server = this.#servers.get(nodeId);
     assert(server !== undefined, `there is no link to node ${nodeId}`);
@@ -87,7 +87,7 @@ export class SlowLinks {
     this.#carry(far, near, source === undefined ? undefined : linkName(target, source));
   }
 
-  /** Without a name it is the link of a client, which has no faults. */
+  /** Forwards one direction of a connection. `link` is `undefined` for a client, whose data is never delayed or cut. */
   #carry(from: Socket, to: Socket, link: string | undefined): void {
     const isCut = () => link !== undefined && this.#cuts.has(link);
     const delayMs = (byteLength: number) => (link === undefined ? 0 : this.#delayMs(byteLength));
@@ -120,7 +120,7 @@ interface DirectionOptions {
 /** One direction of one connection: delivers bytes in order, each no earlier than it is due. */
 class Direction {
   readonly #options: DirectionOptions;
-  /** `undefined`: the end of the stream. */
+  /** The chunks that wait for delivery. A chunk without bytes marks the end of the stream. */
   readonly #onTheWay: { readonly bytes: Uint8Array | undefined; readonly dueMs: number }[] = [];
   #timer: NodeJS.Timeout | undefined;
 
@@ -129,7 +129,7 @@ class Direction {
     const { from } = options;
     from.on("data", (bytes) => this.#take(bytes));
     from.once("end", () => this.#take(undefined));
-    // `end` tells the other side of a reset, when the connection has closed.
+    // Errors are ignored, because a `close` event follows, on which `end` destroys the other socket too.
     from.on("error", () => {});
   }
 

@@ -1,4 +1,4 @@
-/** Makes batches of writes, and shows that the log really has them. */
+/** Helpers that make concurrent writes, and check that several of them were batched into one log entry. */
 import type { KeyValueStore, LogIndex, Revision } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 
@@ -13,14 +13,21 @@ export function positionOf(store: KeyValueStore): Promise<StorePosition> {
   return store.get({ key: "any" });
 }
 
-/** An entry with one command makes at most one revision. @throws Error unless there are more revisions than entries */
+/**
+ * Checks that writes were batched between two positions. An entry with a single command makes at most one revision, so
+ * only batches can make more revisions than entries.
+ * @throws Error unless there are more revisions than entries
+ */
 export function assertBatchesBetween(before: StorePosition, after: StorePosition): void {
   const entries = after.appliedIndex - before.appliedIndex;
   const revisions = after.revision - before.revision;
   if (revisions <= entries) throw new Error(`too few batches: ${revisions} revisions took ${entries} log entries`);
 }
 
-/** Writes one key several times in one turn. @throws Error unless the writes took effect once each, and in their order */
+/**
+ * Writes one key several times in the same turn of the event loop, so that the client can batch the writes.
+ * @throws Error unless the writes took effect once each, and in their order
+ */
 export async function writeInOneTurn(store: KeyValueStore, key: string): Promise<void> {
   const results = await Promise.all(
     Array.from({ length: TURN_WRITES }, (_, number) =>
@@ -33,7 +40,7 @@ export async function writeInOneTurn(store: KeyValueStore, key: string): Promise
   }
 }
 
-/** Whether writes of one turn share a log entry now. Other clients may write meanwhile. */
+/** Returns whether writes from one turn of the event loop get batched into a log entry. Other clients may write too. */
 export async function sharesEntries({ store, log }: Pick<AspenClient, "store" | "log">, key: string): Promise<boolean> {
   await using subscription = await log.subscribe({ keyPrefixes: [key] });
   await writeInOneTurn(store, key);

@@ -47,7 +47,7 @@ test.skipIf(problem !== undefined)("libp2p-mdns: hosts that know only the secret
   for (const node of nodes) await expectCleanStop(node, "using the multicast DNS of libp2p");
 });
 
-/** A copy of a document on a node of the cluster's DHT. It has no other connection, so only gossip reaches it. */
+/** A replica of a document on a node of the cluster's DHT. It has no other connection, so only gossip reaches it. */
 async function startReplica(
   { clusterId, secret }: ProcessCluster,
   options: { readonly privateKey: Uint8Array; readonly entrance: string; readonly ticket: string },
@@ -107,7 +107,7 @@ test("DY7, document-gossip: members exchange changes by gossip, and other nodes 
     return member.get("node") !== undefined && (await notes.get("member")) !== undefined;
   });
   await firstChange;
-  // A member without the setting gets them by comparing copies.
+  // A member without the setting gets them by comparing replicas.
   const { documents } = await cluster.connect({ endpoint: plain.address, ...DEADLINE });
   const isCompared = async () => (await documents.open("notes").get("member")) !== undefined;
   await timeUntil(WAIT_MS, "the other member has the change", isCompared);

@@ -1,4 +1,4 @@
-/** Copies of a program that have no `peers` find each other. Each has a machine of its own, on a network that leads nowhere else. */
+/** Tests that instances without `peers` find each other. Each has its own network namespace, on an isolated network. */
 import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -86,7 +86,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
 
   const pathOf = (host: NodeId, name = ""): string => join(root, String(host), name);
 
-  /** The copy on the second machine has its log in LMDB. */
+  /** The instance on the second machine has its log in LMDB. */
   function start(host: NodeId, options: Partial<OpenOptions>): Instance {
     const logStore = host === 2 ? "lmdb" : undefined;
     const all = { directory: pathOf(host), secret: SECRET, voters: 3, logStore, ...options } as const;
@@ -101,7 +101,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     return instances;
   }
 
-  /** Only copies of one cluster continue the same count. */
+  /** Only instances of one cluster continue the same count. */
   async function expectCountFrom(first: number, instances: readonly Instance[]): Promise<void> {
     for (const [position, instance] of instances.entries()) expect(await instance.ask("count")).toBe(first + position);
   }
@@ -112,7 +112,7 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     return texts.every((text) => text.includes(`/${network.host(host)}/`));
   }
 
-  /** All addresses change at once, so that no copy can tell another one where the third has gone. */
+  /** All addresses change at once, so that no instance can tell another one where the third has gone. */
   async function expectToFollowMoves(
     optionsNow: () => Partial<OpenOptions>,
     afterMove = (): void => {},

@@ -62,7 +62,7 @@ async function expectAllWork(
   for (const { name } of instances) {
     expect((await aspen.get(`large/${name}`)) === name.padEnd(1_500_000, name), name).toBe(true);
     const author = async () => new TextDecoder().decode((await aspen.documents.open(name).get("author"))?.value);
-    // The copies of a document converge; they are not linearizable.
+    // The value is polled, because the replicas of a document only converge eventually.
     await expect.poll(author, { timeout: STEP_MS_MAX }).toBe(name);
   }
 }
@@ -100,7 +100,8 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
     await holder.queue("later").add("soon", { delayMs: 5_000 });
     const runs: object[] = [];
     holder.queue("later").work((job) => runs.push({ job, isEarly: Date.now() < soonMs }));
-    // The leader goes last, as the manual says: a node of 0.3.0 can move log time ahead when it is elected.
+    // The leader is upgraded last, as the manual advises, because a node of 0.3.0 can move the log's clock ahead when
+    // it is elected.
     const { membership } = await holder.cluster.currentState();
     const leader = await vi.waitUntil(() => holder.cluster.getLeader(), STEP_MS_MAX);
     const followers = membership.nodes.filter(({ nodeId }) => nodeId !== leader.nodeId);
@@ -112,14 +113,14 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
         Promise.all(running.filter((instance) => instance !== old).map((instance) => instance.advance()));
       await advanceOthers();
       if (node === followers[1]) {
-        // The other two are a majority only together, and are of different releases. Each leads once.
+        // The two running instances are of different releases, and both are needed for a majority. Each gets to lead.
         await holder.cluster.transferLeadership(followers[0]?.nodeId);
         await advanceOthers();
       }
       running[place] = startInstance(CURRENT, `current-${place}`, old.options);
       await Promise.all(running.map((instance) => instance.advance()));
       if (node !== followers[0] || release !== LAST_RELEASE) continue;
-      // Until all members are upgraded, a copy can go back.
+      // As long as some member is not upgraded, an instance can be rolled back to the earlier release.
       for (const [name, module] of Object.entries({ returned: embedded, again: CURRENT })) {
         const leaving = running[place] ?? expect.fail("the copy runs");
         await leaving.stop();

@@ -45,7 +45,7 @@ export function testQueueUpgrade(release: EarlierRelease): void {
         }),
     );
     const [inOld = "", inNew = ""] = await Promise.all(firstIds);
-    // Where it can, each release cancels a job that the other one runs.
+    // If the earlier release can cancel jobs, each release cancels a job that the other one is running.
     if (canCancel) {
       expect([await queue.cancel(inOld), await node.queue("q", { keep: KEEP }).cancel(inNew)]).toEqual([true, true]);
     } else {

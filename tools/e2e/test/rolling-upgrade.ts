@@ -20,7 +20,9 @@ const COUNTER = "counter";
 const TURNS = "turns";
 const WRITES_BETWEEN_STEPS = 30;
 const WATCH_MS_MAX = 60_000;
-/** Lease settings that the nodes get on the way, so that they differ meanwhile. */
+/**
+ * The flags for read leases that nodes get during the upgrade, so that the nodes have different settings for a while.
+ */
 const LEASES = {
   before: ["--lease-drift-ms", "50"],
   disabled: ["--lease-drift-ms", "off"],
@@ -28,7 +30,10 @@ const LEASES = {
   patient: ["--lease-drift-ms", "20", "--election-ms-min", "2000", "--election-ms-max", "4000"],
 } as const;
 
-/** Reads the writer's counter from leases. A value below what was acknowledged before the read began is stale. */
+/**
+ * Keeps reading the writer's counter with the consistency `lease`. A value is stale if it is below the count that was
+ * acknowledged before the read began.
+ */
 class LeaseReader {
   readonly errors: unknown[] = [];
   readonly stale: string[] = [];
@@ -59,7 +64,7 @@ class LeaseReader {
   }
 }
 
-/** Writes in turns of several writes, until the returned function is called. That rejects if a write has failed. */
+/** Keeps making groups of concurrent writes. The returned function stops that, and rejects if a write has failed. */
 function keepWritingInTurns(store: KeyValueStore): () => Promise<void> {
   let isStopping = false;
   const running = (async () => {
@@ -77,7 +82,7 @@ function counterOf(entry: { readonly value: Uint8Array } | undefined): number {
   return Number(new TextDecoder().decode(entry?.value));
 }
 
-/** The values of the counter from its first one on, until `last()`. */
+/** Collects the counter's values from a watch, until the value that `last()` returns has arrived. */
 async function follow(watch: Watch, last: () => number | undefined): Promise<readonly number[]> {
   const seen: number[] = [];
   for await (const { changes } of watch) {
@@ -107,7 +112,7 @@ function defineTests(release: EarlierRelease): void {
     await cluster?.close();
   }, 60_000);
 
-  /** Stops the node, and starts this program at its address with its data. Without a program: the current sources. */
+  /** Restarts a node with the same address and data. It runs `main`, or the current sources if that is `undefined`. */
   async function replace(nodeId: NodeId, main: string | undefined, flags: readonly string[]): Promise<void> {
     const before = cluster.nodes.get(nodeId);
     await before?.stop();
@@ -123,7 +128,10 @@ function defineTests(release: EarlierRelease): void {
     await node.start();
   }
 
-  /** Callers work during all steps. None may see an error, a lost write, a stale read, or a change twice or never. */
+  /**
+   * Runs the steps while clients write, read and watch. No client may see an error, a lost write, a stale read, or a
+   * repeated or missing change.
+   */
   async function expectNoTrace(steps: readonly (() => Promise<void>)[]): Promise<void> {
     const connect = async (): Promise<KeyValueStore> => (await cluster.connect({ deadlineMs: 60_000 })).store;
     const end: { count: number | undefined } = { count: undefined };
@@ -133,7 +141,8 @@ function defineTests(release: EarlierRelease): void {
     const reader = new LeaseReader();
     await writer.start();
     reader.start(await connect(), writer);
-    // With release 0.1.0, these writes would close the way back that the tests below take.
+    // Concurrent writes are made only when upgrading from the last release. They lead to batches in the log, which
+    // would prevent the rollback to release 0.1.0 that is tested below.
     const stopTurns = release === LAST_RELEASE ? keepWritingInTurns(await connect()) : undefined;
     await writer.advancedBy(WRITES_BETWEEN_STEPS);
     for (const step of steps) {
@@ -143,7 +152,7 @@ function defineTests(release: EarlierRelease): void {
     await stopTurns?.();
     await reader.stop();
     const { acknowledged, errors } = await writer.stop();
-    // The watch may have delivered the last value already, and delivers the end mark after it.
+    // The value -1 is written to end the watch, because the watch may already have delivered the last real count.
     end.count = -1;
     await (await connect()).write({ kind: "set", key: COUNTER, value: new TextEncoder().encode("-1") });
     const seen = await within(WATCH_MS_MAX, "the watch delivers every change", following);
@@ -204,7 +213,7 @@ function defineTests(release: EarlierRelease): void {
     }, 600_000);
   }
 
-  // A directory of format 2 is upgraded at its first start.
+  // A data directory of format 2 is converted at the first start of this release, so it cannot be rolled back.
   const isFinal = release === RELEASE_OF_FORMAT_2;
   test(
     `the way back ${isFinal ? "is refused" : "goes unnoticed, with equal lease settings"}`,
@@ -221,7 +230,7 @@ function defineTests(release: EarlierRelease): void {
     await expectNoTrace(NODES.map((nodeId) => () => replace(nodeId, earlierMain, LEASES.before)));
   }
 
-  // Later releases have large values.
+  // The next test is only for release 0.1.0, because later releases already support large values.
   if (release !== RELEASE_0_1_0) return;
   test("large values are refused until the last node is replaced, and can be written then", async () => {
     const write = { kind: "set", key: "large", value: new Uint8Array(2_000_000).fill(7) } as const;

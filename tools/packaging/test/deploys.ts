@@ -8,7 +8,7 @@ const esbuild = (flags: string): string =>
 /** Moves the output, and hides the project under an empty file system, which only this namespace sees. */
 const deploy = (output: string): string => `mv ${output} "$ELSEWHERE"; cd /; mount -t tmpfs none "$PROJECT"
   export DATA="$HOME/data" HOST=127.0.0.1 PORT=3000`;
-/** As `deploy`, for a bundler that copies no packages. */
+/** Like `deploy`, but also copies `better-sqlite3` into the output, for a bundler that copies no packages itself. */
 const deployWithSqlite = (output: string): string =>
   `mkdir ${output}/node_modules; cp -r "$PROJECT/node_modules/better-sqlite3" ${output}/node_modules; ${deploy(output)}`;
 const ENDS_AT_SIGTERM = `kill $!; SECONDS=0; wait $!; [ $SECONDS -lt 30 ]`;
@@ -24,7 +24,7 @@ const WEBPACK = `
     if (error || stats.hasErrors()) throw error ?? new Error(stats.toString("errors-only"));
   });`;
 
-/** A single executable has no `require` for packages. */
+/** The esbuild flag that gives a Node.js single executable a full `require`, because its own cannot load packages. */
 const REQUIRE_BANNER = `--banner:js='require = require("node:module").createRequire(process.execPath);'`;
 const COUNTS_STARTS = `process.getBuiltinModule("fs").appendFileSync(process.env.HOME + "/starts", "start\\n");`;
 

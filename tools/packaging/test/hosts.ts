@@ -31,7 +31,10 @@ export interface Host {
   readonly script: string;
 }
 
-/** A service answers with the edition of its code, and all editions that have used its directory. */
+/**
+ * Shell functions for the test scripts. A test service answers with the edition (version) of its code, and with all
+ * editions that have used its data directory.
+ */
 export const SHELL_FUNCTIONS = `
   answers() {
     local end=$((SECONDS + 60))
@@ -45,7 +48,10 @@ export const SHELL_FUNCTIONS = `
   edit() { sed -i s/first/second/ "$1"; }
   survives_edit() { answers first; edit "$1"; answers first,second; }`;
 
-/** Uses all that needs a thread or a process: a large value, SQL and a backup. A job records the edition. */
+/**
+ * The source of a function that uses every feature that needs a thread or a process: a large value, SQL and a backup.
+ * It also runs a job that records the edition of the service's code.
+ */
 export const VISIT = `
   async function visit(aspen) {
     const large = "x".repeat(3e6);
@@ -77,7 +83,7 @@ const nextFiles = (config: object): Host["files"] => ({
   [ROUTE]: `${IMPORT} ${STORE} export const GET = async () => new Response(await visit(await store()));`,
 });
 const EXTERNAL = { serverExternalPackages: ["aspen"] };
-/** The build runs where it finds no other packages. */
+/** Returns a script that makes a standalone Next.js build, and runs it in a folder where it finds no other packages. */
 const standalone = (flags: string): string => `next build ${flags}
   mv .next/standalone "$ELSEWHERE"; node "$ELSEWHERE"/*/server.js & answers first`;
 
@@ -124,7 +130,7 @@ const JEST_TESTS = `${VISIT}
     await sum.close();
   }, 60_000);
   const secret = process.getBuiltinModule("crypto").randomBytes(32).toString("hex");`;
-/** Jest waits for ever for what a test has left open. */
+/** The end of a Jest command that stops waiting once a test has failed, because Jest hangs on handles left open. */
 const UNLESS_STUCK = `> log 2>&1 & until ! kill -0 $! 2> /dev/null || grep -qs '^Tests:.*failed' log; do sleep 1; done
   cat log; if grep -q '^Tests:.*failed' log; then exit 1; fi; wait $!`;
 const JEST_NAMES = "{ AspenError, connect, open, openMemory, replicate }";
@@ -143,7 +149,10 @@ const NEST = `
   void NestFactory.create(App).then((app) => app.listen(3000));`;
 const TSC = "tsc --strict --skipLibCheck --target es2021 --types node";
 
-/** A type that does not resolve is `any`, and `skipLibCheck` hides that. */
+/**
+ * Calls that must not compile. They prove that Aspen's types resolve, because `skipLibCheck` would hide it if they had
+ * become `any`.
+ */
 const TYPES = `
   import { open } from "aspen";
   import { scanAll } from "aspen/api/views";
@@ -154,7 +163,10 @@ const TYPES = `
   // @ts-expect-error
   scanAll(1);`;
 
-/** The inferred types are declared by other entry points than the imported ones. NestJS writes declarations by default. */
+/**
+ * Files whose inferred types come from entry points that they do not import. The compiler must still be able to write
+ * their declarations, as NestJS does by default.
+ */
 const INFERRED_TYPES = {
   "client.ts": `import { type AspenClient } from "aspen";
     export const peers = async (aspen: AspenClient) => (await aspen.cluster.getMetrics()).peers;
@@ -170,7 +182,10 @@ const INFERRED_TYPES = {
     }`,
 };
 
-/** The chunks offer the same names in both formats. Yjs and the optional peers are for the user to install. */
+/**
+ * A program that checks that each entry point exports the same names as an ES module and as CommonJS. It skips the
+ * entry points that need Yjs or another optional peer, which the user would have to install.
+ */
 const ENTRY_POINTS = `
   import assert from "node:assert/strict";
   import { globSync } from "node:fs";
@@ -224,7 +239,7 @@ export const HOSTS: Readonly<Record<string, Host>> = {
   },
   "Jest with its defaults": {
     files: { "store.test.js": `const ${JEST_NAMES} = require("aspen"); ${JEST_TESTS}` },
-    // The second file finds the native modules loaded.
+    // The test file runs twice in one process, so that the second run finds the native modules already loaded.
     script: `cp store.test.js again.test.js; jest --runInBand ${UNLESS_STUCK}`,
   },
   "Jest with ES modules": {

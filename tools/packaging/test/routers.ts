@@ -40,7 +40,8 @@ export class Routers {
         `ip link add eth0 type veth peer name lan netns ${this.#name(`router${home}`)}
         ip address add 192.168.${home}.2/24 dev eth0; ip link set eth0 up; ip route add default via 192.168.${home}.1`,
       );
-      // Without the rule for INPUT, the first packet from outside would take the port in the router's table.
+      // The INPUT rule drops unsolicited packets. Otherwise the first packet from outside would occupy its port in the
+      // router's NAT table.
       this.configure(
         `router${home}`,
         `ip address add 192.168.${home}.1/24 dev lan; ip link set lan up
@@ -100,7 +101,10 @@ export class Routers {
     rmSync(this.#directory, { recursive: true, maxRetries: 10 });
   }
 
-  /** `ip netns exec` gives each command its own mounts. */
+  /**
+   * Returns the arguments for `ip` that run a script on a host. Replacing `/etc/hosts` affects only that script,
+   * because `ip netns exec` gives each command its own mounts.
+   */
   #words(host: number, script: string): string[] {
     return ["netns", "exec", this.#name(host), "bash", "-ec", `mount --bind ../hosts /etc/hosts; ${script}`];
   }

@@ -1,5 +1,5 @@
 /**
- * Copies a file between two processes over loopback with this package, with a plain libp2p stream, with Helia and with
+ * Copies a file between two processes over loopback with Aspen, with a plain libp2p stream, with Helia and with
  * Hypercore, one after the other, and prints tables. The first run installs the others outside of the repository:
  *
  *     node --conditions=@aspenjs/source tools/bench/packages/blobs/copy.bench.ts [MIB] [ROUNDS] [SYSTEM…]

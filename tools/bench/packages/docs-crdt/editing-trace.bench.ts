@@ -1,6 +1,6 @@
 /**
  * Types a trace of https://github.com/josephg/editing-traces into a shared text, and prints what that costs next to plain Yjs.
- * Each edit is stored and synchronized with a second copy before the next one. Both copies are in memory.
+ * Each edit is stored and synchronized with a second replica before the next one. Both replicas are in memory.
  *
  *     node --conditions=@aspenjs/source tools/bench/packages/docs-crdt/editing-trace.bench.ts automerge-paper.json.gz [EDITS]
  */

@@ -1,13 +1,13 @@
 /**
- * Reconciles two copies that differ in 10 entries, and then two equal ones, with this package, Yjs and Automerge. Each
+ * Reconciles two replicas that differ in 10 entries, and then two equal ones, with Aspen, Yjs and Automerge. Each
  * system and size has a process of its own. The others are installed outside of the repository:
  *
  *     cp -r tools/bench/packages/docs-crdt/rivals /tmp/document-rivals && npm install --prefix /tmp/document-rivals
  *     RIVALS=/tmp/document-rivals node --conditions=@aspenjs/source \
  *       tools/bench/packages/docs-crdt/reconciliation.bench.ts [aspen|yjs|automerge…] [ENTRIES…]
  *
- * Each figure is the median of up to five reconciliations. CPU time is that of both copies together. Copies of this
- * package lie in files, those of the others in memory. A system that takes more than 6 GiB or ten minutes gets a dash.
+ * Each figure is the median of up to five reconciliations. CPU time is that of both replicas together. Aspen's
+ * replicas lie in files, those of the others in memory. A system that takes more than 6 GiB or ten minutes gets a dash.
  */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";

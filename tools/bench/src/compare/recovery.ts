@@ -1,4 +1,4 @@
-/** One node gets many keys, and is backed up at once. The backup is restored and started, and a second node joins. */
+/** Measures recovery: one node gets many keys and is backed up, the backup is restored, and a second node joins. */
 import { randomBytes } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -78,7 +78,7 @@ async function recoverEtcd(run: Run, timed: Timed, hasTls: boolean): Promise<voi
   const start = await restoring;
   await timed("start after the restore", () => untilHasAll(start()));
   const startLearner = await cluster.addLearner();
-  // A learner of etcd refuses linearizable reads.
+  // The read is local, because a learner of etcd refuses linearizable reads.
   await timed("a new member has all", () => untilHasAll(startLearner(), "local"));
 }
 

@@ -26,7 +26,7 @@ export type Row = (typeof ROWS)[number];
 
 export interface Figure {
   readonly title: string;
-  /** More is better for a rate, and less for all others. */
+  /** The unit of the figure. A higher value is better for a rate, and a lower one for every other unit. */
   readonly unit: "/s" | "MiB/s" | "s" | "ms" | "MiB";
 }
 

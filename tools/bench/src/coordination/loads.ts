@@ -1,4 +1,4 @@
-/** Each load returns its operations per second. */
+/** The workloads of the coordination benchmark. Each returns its operations per second. */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { inBatches, repeat } from "../callers.ts";
 import type { JobQueue, Locker } from "./system.ts";

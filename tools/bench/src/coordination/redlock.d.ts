@@ -1,4 +1,4 @@
-/** The package has types, but its `exports` do not name them. */
+/** Declares the types of `redlock`, because the `exports` of its manifest do not lead to its own types. */
 declare module "redlock" {
   export class ExecutionError extends Error {}
 

@@ -8,7 +8,7 @@ import { sizeOf, writeFields, type Field } from "./protobuf.ts";
 
 export interface StreamListener {
   onMessage(message: Buffer): void;
-  /** Called once, unless the client closes the connection first. */
+  /** Is called once when the stream ends, unless the client closes the connection first. */
   onEnd(error: Error): void;
 }
 
@@ -81,7 +81,7 @@ export class GrpcConnection {
     return (message) => this.#send(stream, message);
   }
 
-  /** Fails the calls that are under way. */
+  /** Closes the connection. Pending calls are rejected, and streams end without a call of their `onEnd`. */
   close(): void {
     for (const stream of this.#streams.values()) if (!stream.isCall) this.#streams.delete(stream.id);
     this.#fail(new Error("the client of etcd is closed"));
@@ -109,7 +109,7 @@ export class GrpcConnection {
       return [0x40, ...header.split(" ").flatMap((text) => [text.length, ...Buffer.from(text)])];
     });
     const block = Buffer.from(bytes);
-    // A new header changes the indexes of all others.
+    // The cached header blocks are dropped when a header is added to the HPACK table, because that shifts all indexes.
     if (this.#knownHeaders.length === knownCount) this.#headerBlocks.set(path, block);
     else this.#headerBlocks.clear();
     return block;

@@ -9,7 +9,7 @@ export interface Put {
 
 export interface WatchEvent {
   readonly key: string;
-  /** Empty if the key was deleted. */
+  /** The new value, which is empty if the key was deleted. */
   readonly value: Buffer;
   readonly revision: number;
 }

@@ -1,4 +1,4 @@
-/** Thousands of clients on three nodes: their cost at rest, one write to all of them, and the death of the leader. */
+/** Measures three nodes with thousands of clients: the idle cost, a write that all watch, and the leader's death. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { AspenCluster } from "../aspen-cluster.ts";
 import { EtcdCluster } from "../etcd/cluster.ts";
@@ -25,7 +25,7 @@ export interface Usage {
 
 export interface FleetReport {
   readonly joinMs: number;
-  /** The leader first. */
+  /** The resource usage of each node while the clients are idle, with the leader first. */
   readonly atRest: readonly Usage[];
   /**
    * The time from the call of a write until the median watcher sees it, and until the last one does. Both are medians
@@ -45,7 +45,7 @@ export interface FleetReport {
 
 interface System {
   readonly target: Target;
-  /** The leader first. */
+  /** The process ids of the nodes, with the leader first. */
   readonly pids: readonly number[];
   readonly write: (value: string) => Promise<unknown>;
   readonly settle: () => Promise<void>;

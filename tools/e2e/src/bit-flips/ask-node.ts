@@ -15,7 +15,10 @@ export interface Answers {
   readonly refusals: ReadonlyMap<string, string>;
 }
 
-/** The longest that SQL allows. The first query waits for a flush, a verification and a new process. */
+/**
+ * This is the longest deadline that an SQL query may have. The first query needs much time, because it waits for a
+ * flush, a verification of the state file and the start of a process.
+ */
 const DEADLINE_MS = 30_000;
 const STEP_MS_MAX = 60_000;
 const CONFIG = { heartbeatMs: 10, electionMsMin: 50, electionMsMax: 100, failoverMsMax: 0 };
@@ -50,7 +53,7 @@ export async function askNode(dataDirectory: string, sample: Sample, isSqlAsked 
       const asked = question(client, { deadlineMs: DEADLINE_MS, signal: failed.signal }, sample);
       answers.set(name, await within(DEADLINE_MS, "no answer", asked));
     } catch (error) {
-      // These say that something does not exist, so they are answers.
+      // A `not_found` error claims that something does not exist, so it counts as an answer and not as a refusal.
       if (AspenError.isCode(error, "not_found")) answers.set(name, textOf(error));
       else refusals.set(name, failed.signal.aborted ? "stopped: the node has failed" : textOf(error));
       if (!(error instanceof AspenError) || error.code === "timeout" || failed.signal.aborted) break;

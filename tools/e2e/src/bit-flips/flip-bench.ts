@@ -11,7 +11,7 @@ import { makeSamples, type Sample } from "./sample-directories.ts";
 export const VERDICTS = ["right", "refused at start", "refused read", "wrong"] as const;
 
 export interface FlipResult {
-  /** The sample and the file, without the numbers and hashes in its name. */
+  /** The names of the sample directory and of the damaged file, with `*` in place of numbers and hashes. */
   readonly fileKind: string;
   readonly verdict: (typeof VERDICTS)[number];
   /** The first error, as its code and message. */
@@ -34,7 +34,7 @@ export class FlipBench {
     this.#root = root;
   }
 
-  /** The caller calls `prepare`, and `close` in any case. */
+  /** Creates the bench. The caller must then call `prepare`, and must call `close` even if that fails. */
   static async create(): Promise<FlipBench> {
     return new FlipBench(await mkdtemp(join(tmpdir(), "aspen-bit-flips-")));
   }
@@ -46,7 +46,7 @@ export class FlipBench {
       const differing = [...truth.keys()].filter((name) => !isDeepStrictEqual(again.get(name), truth.get(name)));
       if (differing.length > 0) throw new Error(`an intact directory answers differently to ${differing.join(", ")}`);
       for (const [kind, paths] of await filesByKind(sample.directory)) {
-        // Databases and logs have the most structure.
+        // Databases and logs are chosen five times as often as other files, because they have the most structure.
         const weight = /\.sqlite(-wal)?$|^log\//.test(kind) ? 5 : 1;
         const target = { sample, truth, fileKind: `${sample.name} ${kind}`, paths };
         this.#targets.push(...Array.from({ length: weight }, () => target));
@@ -54,7 +54,10 @@ export class FlipBench {
     }
   }
 
-  /** The files hold random keys and times, so a seed repeats the kind of place but not always the byte. */
+  /**
+   * Flips one bit that the seed chooses, and judges the node's answers. The same seed hits the same kind of place but
+   * not always the same byte, because the files hold random keys and times.
+   */
   async flip(seed: number): Promise<FlipResult> {
     const random = new SeededRandom(seed).child("flip");
     const { sample, truth, fileKind, paths } = random.pick(this.#targets);
@@ -66,7 +69,8 @@ export class FlipBench {
     const directory = await this.#copyOf(sample);
     await writeFile(join(directory, path), bytes);
 
-    // SQL reads only the state file, and starting its process takes longer than all other questions.
+    // SQL is asked only after some flips in the state file, because it reads no other file, and starting its process
+    // takes longer than all other questions.
     const isSqlAsked = path.startsWith("state/state.sqlite") && random.below(2) === 0;
     const { isStarted, answers, refusals } = await askNode(directory, sample, isSqlAsked);
     const wrong = [...answers].filter(([name, answer]) => !isDeepStrictEqual(answer, truth.get(name)));
@@ -101,7 +105,7 @@ export class FlipBench {
   }
 }
 
-/** All files that have a bit to flip. */
+/** Groups the non-empty files of a directory by their path, ignoring the numbers and hashes in it. */
 async function filesByKind(directory: string): Promise<ReadonlyMap<string, readonly string[]>> {
   const files = new Map<string, string[]>();
   for (const path of (await readdir(directory, { recursive: true })).toSorted()) {

@@ -1,4 +1,6 @@
-/** Chooses a bit of a file. Bytes that describe its structure are chosen far more often than their share. */
+/**
+ * Chooses the byte of a file to damage. Headers and other structural bytes are chosen far more often than plain data.
+ */
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 export interface FlipPlace {
@@ -13,7 +15,7 @@ const WAL_MAGIC = 0x377f0682;
 const WAL_HEADER_BYTES = 32;
 const WAL_FRAME_HEADER_BYTES = 24;
 const EDGE_BYTES = 64;
-/** Lengths, the row id, the record header and the first columns. */
+/** The first bytes of an SQLite cell, which hold its lengths, the row id, the record header and the first columns. */
 const CELL_START_BYTES = 32;
 const PAGE_KINDS = new Map([
   [2, { name: "interior index page", headerBytes: 12 }],
@@ -22,7 +24,7 @@ const PAGE_KINDS = new Map([
   [13, { name: "table leaf", headerBytes: 8 }],
 ]);
 
-/** @param bytes not empty */
+/** Chooses the offset of the byte to damage. `bytes` is the content of the file, and must not be empty. */
 export function chooseFlip(bytes: Buffer, random: SeededRandom): FlipPlace {
   const draw = random.below(20);
   if (draw === 0) return { offset: random.below(bytes.length), part: "any byte" };
@@ -40,7 +42,7 @@ export function chooseFlip(bytes: Buffer, random: SeededRandom): FlipPlace {
   const usedBytes = bytes.findLastIndex((byte) => byte !== 0) + 1 || bytes.length;
   if (draw % 4 === 2) return { offset: usedBytes - 1 - random.below(Math.min(usedBytes, EDGE_BYTES)), part: "end" };
   if (draw % 4 === 3) return { offset: random.below(Math.min(usedBytes, EDGE_BYTES)), part: "start" };
-  // Zeros are mostly padding.
+  // The choice moves on to the next non-zero byte, because zeros are mostly padding.
   const from = random.below(usedBytes);
   const offset = bytes.findIndex((byte, at) => at >= from && byte !== 0);
   return { offset: Math.max(from, offset), part: "content" };
@@ -50,7 +52,9 @@ function startsOf(first: number, step: number, end: number): readonly number[] {
   return Array.from({ length: Math.floor((end - first) / step) }, (_item, number) => first + number * step);
 }
 
-/** Each kind of page is equally likely, although interior pages are rare. */
+/**
+ * Chooses a byte in an SQLite page. Each kind of page is equally likely, so that the rare interior pages are hit too.
+ */
 function inPages(bytes: Buffer, pageStarts: readonly number[], random: SeededRandom): FlipPlace {
   const pages = pageStarts.flatMap((start) => {
     const isFirst = bytes.toString("latin1", start, start + SQLITE_TITLE.length) === SQLITE_TITLE;

@@ -1,4 +1,7 @@
-/** `pnpm bit-flips --flips 2000 [--seed N]`: a flipped bit in a data directory gives right answers or a refusal. */
+/**
+ * `pnpm bit-flips --flips 2000 [--seed N]` checks that a node with a flipped bit in its data directory either answers
+ * correctly or refuses.
+ */
 import { interruption, print, seededRunOptions } from "../seeded-command.ts";
 import { FlipBench, VERDICTS, type FlipResult } from "./flip-bench.ts";
 
@@ -9,7 +12,7 @@ const signal = interruption();
 const bench = await FlipBench.create();
 const results: FlipResult[] = [];
 let crashCount = 0;
-// The node runs in this process. Such an error would end a real one without a diagnosis.
+// The node runs in this process. An uncaught exception counts as a crash, because it would end a real node.
 const onCrash = (error: Error): void => {
   crashCount += 1;
   print(`CRASH seed ${seed + results.length}: ${error.stack?.split("\n", 5).join("\n")}`);
@@ -21,7 +24,7 @@ try {
   print(`seeds ${seed} to ${seed + count - 1}`);
   while (results.length < count && !signal.aborted) {
     const result = await bench.flip(seed + results.length);
-    // Ctrl-C also ends the node's SQL processes.
+    // The result of an interrupted flip is dropped, because Ctrl-C also ends the node's SQL processes.
     if (signal.aborted) break;
     results.push(result);
     if (result.verdict === "wrong") print(`WRONG ${result.description}`);

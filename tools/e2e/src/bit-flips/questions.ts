@@ -1,4 +1,4 @@
-/** What a node is asked after each flip. The answers leave out what changes with every start. */
+/** The reads that a node must answer after each bit flip. The answers leave out what changes with every start. */
 import { buffer } from "node:stream/consumers";
 import type { CallOptions, WatchBatch } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
@@ -11,7 +11,10 @@ const LAST_KEY = "k/written-after-the-flip";
 const PHASES = Array.from({ length: PHASE_COUNT }, (_item, phase) => phase);
 const KEYS_PER_GET = 100;
 
-/** Asked in this order. Small questions keep one refusal from hiding a wrong answer to another. */
+/**
+ * The questions, in the order in which they are asked. Each is small, so that one refusal cannot hide a wrong answer
+ * about other data.
+ */
 export const QUESTIONS: ReadonlyMap<string, Question> = new Map<string, Question>([
   ...Array.from({ length: KEY_COUNT / KEYS_PER_GET }, (_item, part): [string, Question] => {
     const keys = Array.from({ length: KEYS_PER_GET }, (_key, at) => keyOf(part * KEYS_PER_GET + at));
@@ -65,7 +68,10 @@ function sql(statement: string): Question {
   return async (client, options) => (await client.sql.query({ sql: statement }, options)).rows;
 }
 
-/** A write marks the end of the history, so that a missing revision is a wrong answer and not a timeout. */
+/**
+ * Reads all past changes with a watch. A new write marks the end, so that a missing revision shows as a wrong answer
+ * and not as a timeout.
+ */
 async function history({ store }: AspenClient, options: CallOptions): Promise<unknown> {
   const { revision } = await store.write({ kind: "set", key: LAST_KEY, value: new Uint8Array() }, options);
   await using watch = await store.watch({ filter: ALL_KEYS, fromRevision: 1, withPrevious: true }, options);

@@ -12,7 +12,7 @@ export interface Sample {
   readonly name: "stopped" | "killed";
   readonly directory: string;
   readonly secret: ClusterSecret;
-  /** Written and acknowledged just before the node ended. */
+  /** The keys whose writes were acknowledged just before the node ended. */
   readonly lastKeys: readonly string[];
 }
 
@@ -22,12 +22,14 @@ export const DOCUMENT = "notes";
 export const HOUR_MS = 3_600_000;
 const DEADLINE = { deadlineMs: 60_000 };
 
-/** Long enough that the index of keys has interior pages. */
+/** Returns a key that is long enough for SQLite's index of the keys to need interior pages. */
 export function keyOf(number: number): string {
   return `k/${String(number).padStart(5, "0")}/of-a-sample-directory`;
 }
 
-/** One directory of a node that was stopped, and one of the same node after it was killed under load. */
+/**
+ * Makes two data directories: one of a node after an orderly stop, and one of that node after it was killed under load.
+ */
 export async function makeSamples(root: string, random: SeededRandom): Promise<readonly Sample[]> {
   const cluster = await ProcessCluster.form(1, ["--inline-value-bytes-max", "32768"]);
   try {
@@ -46,7 +48,8 @@ export async function makeSamples(root: string, random: SeededRandom): Promise<r
     await node.start();
     client = await cluster.connect(DEADLINE);
     await fill(client, 1, random);
-    // A query needs a flush, so this phase is in the WAL. The next one is only in the log.
+    // The query forces a flush, which puts the writes so far into SQLite's WAL. The next writes are only in the Raft
+    // log.
     await client.sql.query({ sql: "SELECT count(*) FROM kv" }, { deadlineMs: 30_000 });
     await fill(client, 2, random);
     return [stopped, await keep("killed", await killUnderLoad(client, () => node.kill(), cluster))];
@@ -58,7 +61,7 @@ export async function makeSamples(root: string, random: SeededRandom): Promise<r
 async function fill(client: AspenClient, phase: number, random: SeededRandom): Promise<void> {
   const { store } = client;
   const numbers = Array.from({ length: KEY_COUNT }, (_item, number) => number);
-  // Keys with odd numbers never exist.
+  // Only keys with even numbers are written, so that reads also ask for keys that do not exist.
   const keys = numbers.filter((number) => number % 2 === 0 && (phase === 0 || random.below(4) === 0)).map(keyOf);
   for (let at = 0; at < keys.length; at += 100) {
     const pairs = keys.slice(at, at + 100).map((key) => ({ key, value: random.bytes(random.between(1, 60)) }));

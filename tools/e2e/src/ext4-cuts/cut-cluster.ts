@@ -16,9 +16,12 @@ const DOCUMENT = "notes";
 const DEADLINE_MS = 60_000;
 const FIRST_START_MS_MAX = 500;
 const LOAD_MS_MAX = 1_500;
-/** Most entries are batches of writes. */
+/** The number of log entries after which a node compacts. It is small, because most entries hold a batch of writes. */
 const COMPACTION_ENTRIES = 100;
-/** The log is compacted in every round. That needs flushes and checkpoints, and slow nodes get snapshots. */
+/**
+ * These flags make the nodes compact their logs in every round, so that the power cuts also hit flushes, checkpoints
+ * and the snapshots that slow nodes get.
+ */
 const FLAGS = Object.entries({
   "--compaction-entries": COMPACTION_ENTRIES,
   "--compaction-bytes": 1_048_576,
@@ -28,7 +31,7 @@ const FLAGS = Object.entries({
 }).flatMap(([flag, value]) => [flag, String(value)]);
 
 export interface RoundReport {
-  /** Acknowledged writes since the first round. */
+  /** The number of acknowledged writes of keys since the first round. The next two fields count the other kinds. */
   readonly keys: number;
   readonly largeValues: number;
   readonly documentValues: number;
@@ -36,7 +39,7 @@ export interface RoundReport {
   readonly entryCount: number;
   readonly revisionCount: number;
   readonly wasStartCut: boolean;
-  /** Up to here node 1 has purged its log. */
+  /** The index up to which node 1 has purged its log. */
   readonly purgedIndex: number;
 }
 
@@ -52,7 +55,7 @@ export class CutCluster {
     this.#cluster = cluster;
   }
 
-  /** The caller calls `form`, and `close` in any case. */
+  /** Creates the cluster's folder. The caller must then call `form`, and must call `close` even if that fails. */
   static async create(): Promise<CutCluster> {
     return new CutCluster(await ProcessCluster.create());
   }
@@ -66,7 +69,9 @@ export class CutCluster {
     return this.#nodes.map(({ nodeId, logLines }) => [`node ${nodeId}:`, ...logLines.slice(-15)].join("\n")).join("\n");
   }
 
-  /** The very first start is cut too, while the nodes create their files. */
+  /**
+   * Makes the disks and founds the cluster. The power is cut once during the first start, while the nodes create files.
+   */
   async form(seed: number): Promise<void> {
     const { directory, secretFile, nodes } = this.#cluster;
     for (const nodeId of NODE_IDS) {
@@ -92,7 +97,7 @@ export class CutCluster {
     const before = await positionOf((await this.#connect()).store);
     await this.#cutUnderLoad(before, random.below(LOAD_MS_MAX), random.child("load"));
     const wasStartCut = seed % 3 === 0;
-    // A node spends the first half of its start on loading code.
+    // The cut comes after half of the usual start time at the earliest, because until then a node only loads code.
     if (wasStartCut) await this.#cutDuringStart(() => sleep((this.#startMs * random.between(50, 130)) / 100));
     await this.#start();
     const after = await positionOf((await this.#connect()).store);
@@ -152,7 +157,7 @@ export class CutCluster {
   }
 
   async #cutDuringStart(untilCut: () => Promise<void>): Promise<void> {
-    // These starts may fail. The next ones must not.
+    // These starts may fail, because the power is cut during them. The starts after the cut must succeed.
     const starts = Promise.allSettled(this.#nodes.map((node) => node.start()));
     await untilCut();
     await this.#cut();
@@ -191,7 +196,9 @@ export class CutCluster {
     return purgedLogId.index;
   }
 
-  /** @returns all that the node has */
+  /**
+   * Checks that the node has every acknowledged write, and returns its keys and notes for comparison with the others.
+   */
   async #checkNode(nodeId: number): Promise<unknown> {
     const where = `node ${nodeId}`;
     const entries = await this.#cluster.entriesAt(nodeId);

@@ -1,4 +1,4 @@
-/** ext4 file systems on loop devices, which can be shut down as a power cut does it. */
+/** ext4 file systems on loop devices, which can be shut down abruptly to simulate a power cut. */
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { mkdir, rename, truncate, writeFile } from "node:fs/promises";
@@ -6,11 +6,14 @@ import { promisify } from "node:util";
 import { timeUntil } from "../bounded-wait.ts";
 
 const run = promisify(execFile);
-/** The images are sparse. */
+/** The size of a disk image. The file is sparse, so it takes only the space that is written. */
 const IMAGE_BYTES = 4 * 2 ** 30;
 const UNMOUNT_MS_MAX = 30_000;
 
-/** EXT4_IOC_SHUTDOWN without a flush of the journal, which Node.js cannot call. Loop devices have the major number 7. */
+/**
+ * A Perl script that shuts file systems down with the ioctl EXT4_IOC_SHUTDOWN, without flushing the journal. Node.js
+ * cannot make that call. The script refuses anything but the mount point of a loop device (major number 7).
+ */
 const SHUT_DOWN = `
 my @mounts = map {
   open(my $mount, "<", $_) or die "$_: $!";
@@ -19,7 +22,7 @@ my @mounts = map {
 } @ARGV;
 for my $mount (@mounts) { my $flags = pack("I", 2); ioctl($mount, 0x8004587d, $flags) or die "shutdown: $!" }`;
 
-/** Why this machine cannot make such file systems; `undefined` if it can. */
+/** Returns the reason why this machine cannot mount ext4 on loop devices, or `undefined` if it can. */
 export function loopDiskProblem(): string | undefined {
   if (process.platform !== "linux" || process.getuid?.() !== 0) return "mounting needs root on Linux";
   if (!existsSync("/dev/loop-control")) return "there are no loop devices";
@@ -28,7 +31,7 @@ export function loopDiskProblem(): string | undefined {
   return spawnSync("losetup", ["--find"]).status === 0 ? undefined : "no loop device can be used";
 }
 
-/** Only acts on the file systems that it has made. */
+/** A set of ext4 file systems whose power can be cut. It touches only the file systems that it has created. */
 export class LoopDisks {
   readonly #mountPoints: string[] = [];
   readonly #mounted = new Set<string>();
@@ -44,7 +47,7 @@ export class LoopDisks {
     await this.#mount(mountPoint);
   }
 
-  /** From now on nothing reaches the disks, and all calls on them fail. */
+  /** Simulates a power cut: no more data reaches the disks, and all system calls on them fail. */
   async cutPower(): Promise<void> {
     await run("perl", ["-e", SHUT_DOWN, ...this.#mounted]);
   }
@@ -54,7 +57,8 @@ export class LoopDisks {
     await this.unmount();
     for (const mountPoint of this.#mountPoints) {
       const image = `${mountPoint}.img`;
-      // A mount namespace of another test may still hold the dead file system. Mounting the same image would return it.
+      // Another test's mount namespace may still hold the file system that was shut down, and mounting the same image
+      // would return that one. So the image is replaced by a copy.
       if ((await run("losetup", ["--associated", image])).stdout !== "") {
         await run("cp", ["--sparse=always", image, `${image}.copy`]);
         await rename(`${image}.copy`, image);
@@ -65,7 +69,7 @@ export class LoopDisks {
 
   async unmount(): Promise<void> {
     for (const mountPoint of this.#mounted) {
-      // The SQL processes of a killed node hold its files for a moment.
+      // Unmounting is retried, because the SQL processes of a killed node keep its files open for a moment.
       await timeUntil(UNMOUNT_MS_MAX, `unmounting ${mountPoint}`, async () => {
         if (spawnSync("mountpoint", ["-q", mountPoint]).status === 0) await run("umount", [mountPoint]);
         return true;
@@ -74,7 +78,7 @@ export class LoopDisks {
     }
   }
 
-  /** Frequent commits of the journal make it likelier that the length of a file is durable before its bytes. */
+  /** Mounts with a journal commit every second, so that a file's length is more often durable before its data is. */
   async #mount(mountPoint: string): Promise<void> {
     this.#mounted.add(mountPoint);
     await run("mount", ["-o", "loop,commit=1,noinit_itable", `${mountPoint}.img`, mountPoint]);

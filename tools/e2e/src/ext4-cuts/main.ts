@@ -37,5 +37,5 @@ try {
 } finally {
   await cluster.close();
 }
-// Checks of a failed round may still be waiting for the nodes.
+// The exit is explicit, because checks of a failed round may still be waiting for the nodes.
 process.exit();

@@ -2,14 +2,14 @@
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 export interface WriteTarget {
-  /** Names the keys. */
+  /** The first part of each key. */
   readonly name: string;
   readonly writerCount: number;
   readonly keysPerWriter: number;
   readonly valueBytes: number;
 }
 
-/** `undefined` deletes the key. */
+/** Writes a value to the cluster. The value `undefined` deletes the key. */
 export type Write = (key: string, value: Uint8Array | undefined) => Promise<unknown>;
 
 interface Versions {
@@ -17,7 +17,9 @@ interface Versions {
   sent: number;
 }
 
-/** Every such version is a deletion. So is version 0, which precedes the first write. */
+/**
+ * Each version that is a multiple of this number deletes its key. That includes 0, the state before the first write.
+ */
 const DELETION_INTERVAL = 5;
 
 export class VersionedWrites {
@@ -55,7 +57,7 @@ export class VersionedWrites {
     await Promise.all(writers);
   }
 
-  /** @throws Error unless this is the last acknowledged version, or one that was sent after it */
+  /** @throws Error unless `found` is the key's last acknowledged version, or a version that was sent after it */
   check(key: string, found: Uint8Array | undefined, where: string): void {
     const { acknowledged, sent } = this.#versions.get(key) ?? { acknowledged: 0, sent: 0 };
     for (let version = acknowledged; version <= sent; version += 1) {

@@ -16,7 +16,7 @@ interface Placed {
   readonly revision: Revision;
 }
 
-/** What contradicts linearizability, in words; an empty list if the history is linearizable. */
+/** Returns a description of each violation of linearizability. The list is empty if the history is linearizable. */
 export function historyViolations(operations: readonly Operation[]): readonly string[] {
   const violations: string[] = [];
   const changes = placeChanges(operations, violations);
@@ -25,7 +25,9 @@ export function historyViolations(operations: readonly Operation[]): readonly st
   return violations;
 }
 
-/** Every change whose revision is known, from its own answer or from a read that returned it. */
+/**
+ * Returns the changes by their revision, which is known from a change's own answer or from a read that saw its value.
+ */
 function placeChanges(operations: readonly Operation[], violations: string[]): ReadonlyMap<Revision, Placed> {
   const placed = new Map<Revision, Placed>();
   const unknown = new Map<string, { readonly operation: Operation; readonly change: Change }>();
@@ -78,7 +80,10 @@ function checkSights(
   }
 }
 
-/** A deletion without an answer leaves only an absence: any absence after it may be its effect. */
+/**
+ * Describes how a read of one key contradicts the key's changes, or returns `undefined` if it does not.
+ * @param mayBeDeleted whether a deletion of the key got no answer. Its revision is unknown, so any absence is accepted.
+ */
 function problemOf(sight: Sight, key: string, changes: readonly Placed[], mayBeDeleted: boolean): string | undefined {
   const seen = sight.found.get(key);
   const last = changes[lastUpTo(changes, sight.revision)];

@@ -6,7 +6,7 @@ export interface Seen {
   readonly modRevision: Revision;
 }
 
-/** All of these keys at one revision; those that did not exist are not in `found`. */
+/** What a call has read: the state of `keys` at one revision. Keys that did not exist are missing from `found`. */
 export interface Sight {
   readonly keys: readonly string[];
   readonly revision: Revision;
@@ -14,8 +14,8 @@ export interface Sight {
 }
 
 /**
- * `value` differs from every other value of the history; `undefined` deletes. `revision`: `undefined` when it is not
- * known.
+ * A write of one key. Its `value` is unique in the history, or `undefined` for a deletion. Its `revision` is
+ * `undefined` if the call got no answer.
  */
 export interface Change {
   readonly key: string;
@@ -26,7 +26,7 @@ export interface Change {
 /** One call, from when it was made until it was answered, and its answer. */
 export interface Operation {
   readonly startedMs: number;
-  /** Infinity when there was no answer: the change may have taken effect, or may take effect later. */
+  /** When the answer came, or Infinity if none did. Such a change may have taken effect, or may still do so. */
   readonly endedMs: number;
   readonly change: Change | undefined;
   readonly sight: Sight | undefined;

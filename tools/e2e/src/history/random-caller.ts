@@ -22,7 +22,9 @@ export interface RandomCallerOptions {
   readonly name: string;
   readonly random: Random;
   readonly consistencies: readonly ReadConsistency[];
-  /** Only reads: a write to a node that is cut off waits, and a caller that waits records nothing. */
+  /**
+   * Whether the caller only reads. A writing caller blocks while its node is cut off, and records nothing meanwhile.
+   */
   readonly isReader: boolean;
 }
 
@@ -68,7 +70,7 @@ export class RandomCaller {
     }
   }
 
-  /** All keys, at one revision. */
+  /** Reads all keys at one revision, and records the result. */
   async scan(): Promise<void> {
     const consistency = this.#pick(this.#consistencies);
     await this.#record(undefined, async () => {
@@ -106,7 +108,9 @@ export class RandomCaller {
     });
   }
 
-  /** Expects what this caller saw last, which may be outdated. */
+  /**
+   * Makes a compare-and-swap that expects the last revision that this caller has seen of any key, so it often fails.
+   */
   async #swap(key: string): Promise<void> {
     const value = this.#nextValue();
     const modRevision = this.#lastSeen;
@@ -137,7 +141,10 @@ export class RandomCaller {
     });
   }
 
-  /** A change without an answer may have taken effect; a read without one tells nothing. */
+  /**
+   * Makes the call and records it. A failed write is recorded without an end, because it may still take effect. A
+   * failed read is dropped, because it tells nothing.
+   */
   async #record(change: Operation["change"], call: () => Promise<Answer>): Promise<void> {
     const startedMs = performance.now();
     try {

@@ -7,21 +7,26 @@ import { RandomCaller } from "./random-caller.ts";
 const CALLERS_PER_CLIENT = 4;
 const CALL_MS = 2_000;
 const LAST_SCAN_MS = 30_000;
-/** Beyond `loadMs`. A cluster that answers too few calls in this time has stopped working. */
+/**
+ * How much longer than `loadMs` the load may last to reach `answeredMin`. A cluster that needs more has stopped
+ * working.
+ */
 const EXTRA_LOAD_MS_MAX = 60_000;
 /** Distance between the seeds of callers, so that runs with neighbouring seeds share no caller. */
 const SEED_STRIDE = 100;
 
 export interface HistoryOptions {
   readonly cluster: ProcessCluster;
-  /** One client each, with callers of its own. */
+  /** The options of the clients to connect. Each client gets several callers. */
   readonly clients: readonly ClientOptions[];
   readonly consistencies: readonly ReadConsistency[];
   readonly seed: number;
   readonly loadMs: number;
-  /** The load lasts longer until this many calls are answered: a short history shows little. Default 0. */
+  /**
+   * The load goes on until more than this many calls are answered, because a short history shows little. Default: 0.
+   */
   readonly answeredMin?: number;
-  /** Runs again and again while the callers call. Returns what it did. */
+  /** Causes one fault, and returns its description. It is called repeatedly for as long as the load lasts. */
   readonly disturb: () => Promise<string>;
 }
 
@@ -29,7 +34,7 @@ export interface RecordedHistory {
   readonly operations: readonly Operation[];
   readonly answeredCount: number;
   readonly disturbances: readonly string[];
-  /** All keys, read after the last disturbance: at most one such read. */
+  /** The final scan of all keys, after the last disturbance. The list is empty if that scan has failed. */
   readonly lastScans: readonly Operation[];
 }
 

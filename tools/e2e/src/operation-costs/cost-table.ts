@@ -19,9 +19,12 @@ const TITLES: Readonly<Record<keyof Costs, string>> = {
   bytes: "bytes written",
 };
 const TABLE = /^\|.*(\n\|.*)*/m;
-/** Random ids and the time are not always encoded in the same number of bytes. All other counts are exact. */
+/**
+ * The factor by which the written bytes may exceed the table, because random ids and times vary in encoded length. All
+ * other counts are exact.
+ */
 const BYTES_GROWTH_MAX = 1.02;
-/** Below this share, the table would let a count grow again unnoticed. */
+/** A count below this share of its recorded value is reported too, because it could later grow back unnoticed. */
 const SHARE_MIN = 0.9;
 
 export function readCosts(page: string): CostRow[] {
@@ -41,7 +44,7 @@ export function withCosts(page: string, rows: readonly CostRow[]): string {
   return page.replace(TABLE, renderTable(head, cells));
 }
 
-/** What has grown, or has fallen well below the table, in words. */
+/** Describes each count that exceeds the recorded table, or has fallen well below it. */
 export function costProblems(counted: readonly CostRow[], recorded: readonly CostRow[]): string[] {
   return counted.flatMap(({ operation, callers, costs }) => {
     const row = `${operation}, ${callers} at a time`;

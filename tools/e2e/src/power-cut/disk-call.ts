@@ -1,7 +1,7 @@
 /** Instants are microseconds since 1970, from the clock that all processes of the machine share. */
 interface Timed {
   readonly startedMicros: number;
-  /** Infinity when the process died in the call. */
+  /** When the call returned, or Infinity if the process died during it. */
   readonly endedMicros: number;
 }
 
@@ -13,7 +13,7 @@ export type DiskCall = Timed &
     | { readonly kind: "rename"; readonly from: string; readonly to: string }
     | { readonly kind: "link"; readonly from: string; readonly to: string }
     | { readonly kind: "unlink"; readonly path: string }
-    /** `isSynced`: durable when the call returns. */
+    /** A write of data. If `isSynced` is set, the data is durable when the call returns. */
     | {
         readonly kind: "write";
         readonly path: string;

@@ -3,7 +3,9 @@ import type { Random } from "@aspenjs/api";
 const SECTOR_BYTES = 512;
 const PER_MILLE = 1_000;
 
-/** How much of the data that was not synced survives a power cut: each part by chance, this many in a thousand. */
+/**
+ * Decides how much unsynced data survives a simulated power cut. Each part survives with a chance of `keptPerMille`.
+ */
 export interface CutMercy {
   readonly random: Random;
   readonly keptPerMille: number;
@@ -34,12 +36,12 @@ export class DiskFile {
     this.#pending.push(change);
   }
 
-  /** Changes that had returned when the sync began are durable now. */
+  /** Applies a sync, which makes those changes durable that had returned before the sync began. */
   sync(startedMicros: number): void {
     this.#settle((change) => change.endedMicros <= startedMicros);
   }
 
-  /** A write that syncs itself makes only its own range durable. */
+  /** Applies a synchronous write (`O_DSYNC`), which makes its own range durable, and earlier truncations. */
   syncRange(offset: number, byteLength: number, endedMicros: number): void {
     this.#settle((change) => {
       const isOver = change.kind === "truncate" || overlaps(change, offset, byteLength);
@@ -47,7 +49,7 @@ export class DiskFile {
     });
   }
 
-  /** As every process sees it now. */
+  /** Returns the content that a running process would read, including unsynced changes. */
   live(): Uint8Array {
     return this.#afterCut(() => true, false);
   }
@@ -57,7 +59,10 @@ export class DiskFile {
     return this.#afterCut(() => isSpared(mercy), isLengthKept);
   }
 
-  /** Whether processes may see this content: of a call in which the process died, any part may have taken effect. */
+  /**
+   * Returns whether the real file may have this content. If the process died during a call, any part of that call may
+   * have taken effect.
+   */
   mayHold(bytes: Uint8Array): boolean {
     const all = this.live();
     const certain = this.#durable.copy();
@@ -83,7 +88,7 @@ export class DiskFile {
   }
 }
 
-/** Disks write whole sectors, each independently. */
+/** Applies a change. `isKept` is asked for each sector of a write, because a disk persists sectors independently. */
 function apply(content: Content, change: Change, isKept: () => boolean): void {
   if (change.kind === "truncate") {
     if (isKept()) content.truncate(change.byteLength);
@@ -101,7 +106,7 @@ function overlaps(change: Change & { readonly kind: "write" }, offset: number, b
   return change.offset < offset + byteLength && offset < change.offset + change.bytes.length;
 }
 
-/** Bytes that grow; gaps that were never written are zero. */
+/** A growable byte buffer. Gaps that were never written read as zeros. */
 class Content {
   #buffer: Uint8Array;
   #byteLength: number;

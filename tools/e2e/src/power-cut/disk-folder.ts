@@ -25,18 +25,21 @@ export class DiskFolder {
     this.#pending = [...this.#pending, change];
   }
 
-  /** Changes that had returned when the sync began are durable now. */
+  /** Applies a sync, which makes those changes durable that had returned before the sync began. */
   sync(startedMicros: number): void {
     for (const change of this.#pending) if (change.endedMicros <= startedMicros) apply(this.#durable, change);
     this.#pending = this.#pending.filter((change) => change.endedMicros > startedMicros);
   }
 
-  /** As every process sees it now. */
+  /** Returns the entries that a running process would see, including unsynced changes. */
   live(): ReadonlyMap<string, DiskNode> {
     return this.#live;
   }
 
-  /** File systems keep the changes of a folder in order: a power cut preserves the first few. */
+  /**
+   * Returns the entries after a power cut. Of the unsynced changes the first few survive, because file systems persist
+   * the changes of one folder in order.
+   */
   afterCut(mercy: CutMercy): ReadonlyMap<string, DiskNode> {
     const names = new Map(this.#durable);
     for (const change of this.#pending) {

@@ -8,8 +8,7 @@
  * YD3  Of everything else any part may survive: each sector of each write independently, and of the changes to one
  *      folder the first few. The length of an append may survive without its data, which then reads as zeros, as on ext4.
  * YD4  A call in which the process died may have had no effect or a part of it: the tracer records the request before
- *      the
- *      system begins.
+ *      the system begins.
  */
 import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
@@ -17,7 +16,7 @@ import type { DiskCall } from "./disk-call.ts";
 import { DiskFile, type CutMercy } from "./disk-file.ts";
 import { DiskFolder, type DiskNode } from "./disk-folder.ts";
 
-/** Files by their path below the folder. A folder has no content. */
+/** The contents of files, by their path below the modelled folder. A subfolder has the value `undefined`. */
 export type DiskImage = ReadonlyMap<string, Uint8Array | undefined>;
 
 type NameChangeKind = "create" | "makeDirectory" | "unlink" | "link" | "rename";
@@ -27,13 +26,15 @@ interface Step {
   readonly play: () => void;
 }
 
-/** One folder that one process works in, replayed call by call. */
+/**
+ * A model of one folder on disk. It replays a process's recorded system calls, to simulate a power cut at any instant.
+ */
 export class DiskModel {
   readonly #path: string;
   readonly #root: DiskFolder;
   #steps: readonly Step[] = [];
   #renameMicros: readonly number[] = [];
-  /** Paths below the folder that may exist or not (YD4). */
+  /** The paths that may or may not exist, because the process died in a call that changes them (YD4). */
   #openNames: ReadonlySet<string> = new Set();
   #position = 0;
 
@@ -42,12 +43,12 @@ export class DiskModel {
     this.#root = root;
   }
 
-  /** The folder as it is on the real disk, all of it durable. */
+  /** Creates a model from the folder's present content on the real disk, all of which counts as durable. */
   static async of(path: string): Promise<DiskModel> {
     return new DiskModel(path, await readFolder(path));
   }
 
-  /** Takes every call of the process since then; called once. */
+  /** Loads all calls that the process has made since the model was created. It may be called only once. */
   load(calls: readonly DiskCall[]): void {
     this.#renameMicros = calls
       .filter(({ kind }) => kind === "rename" || kind === "link")
@@ -58,17 +59,17 @@ export class DiskModel {
     this.#steps = steps.filter((step) => step.atMicros !== Infinity).toSorted((a, b) => a.atMicros - b.atMicros);
   }
 
-  /** When files were renamed: a power cut near these instants is most likely to find a fault. */
+  /** The instants at which files were renamed or linked. A power cut near them is most likely to reveal a bug. */
   get renameMicros(): readonly number[] {
     return this.#renameMicros;
   }
 
-  /** When data reached the disk or became durable. */
+  /** The instants of all steps of the replay, at which data was written or became durable. */
   get stepMicros(): readonly number[] {
     return this.#steps.map(({ atMicros }) => atMicros);
   }
 
-  /** Instants never go back. */
+  /** Replays the calls up to this instant. The replay only moves forward, so an earlier instant has no effect. */
   playUntil(instantMicros: number): void {
     for (;;) {
       const step = this.#steps[this.#position];
@@ -78,7 +79,7 @@ export class DiskModel {
     }
   }
 
-  /** As every process sees it now. */
+  /** Returns the files that a running process would see at this point of the replay, including unsynced changes. */
   live(): DiskImage {
     return imageOf(
       this.#root,
@@ -87,7 +88,10 @@ export class DiskModel {
     );
   }
 
-  /** Where the real folder at the end differs from what the calls must have left, among the names to follow. */
+  /**
+   * Describes how the real folder differs from the model after the whole replay, for the paths that `isFollowed`
+   * accepts.
+   */
   differencesFrom(found: DiskImage, isFollowed: (name: string) => boolean): readonly string[] {
     const modelled = imageOf(
       this.#root,
@@ -106,7 +110,7 @@ export class DiskModel {
     });
   }
 
-  /** The disk after a power cut at this instant. Changes nothing here. */
+  /** Returns the files that a power cut at this point of the replay could leave. The model is not changed. */
   afterCut(mercy: CutMercy): DiskImage {
     return imageOf(
       this.#root,
@@ -115,7 +119,10 @@ export class DiskModel {
     );
   }
 
-  /** Data may reach the disk as soon as the call begins; a sync or a name counts when the call returns. */
+  /**
+   * Turns a call into timed steps. Data may reach the disk as soon as the call begins, but a sync or a change of a name
+   * takes effect when the call returns.
+   */
   #stepsOf(call: DiskCall): readonly Step[] {
     const { startedMicros, endedMicros } = call;
     switch (call.kind) {
@@ -194,7 +201,9 @@ export class DiskModel {
     return { folder, name };
   }
 
-  /** Nothing when the name is gone: changes of a removed file do not matter. */
+  /**
+   * Returns the file or folder at the path, or `undefined` if it was removed, in which case its changes are ignored.
+   */
   #nodeAt(path: string): DiskNode | undefined {
     return this.#walk(path === this.#path ? [] : relative(this.#path, path).split(sep));
   }
@@ -228,7 +237,7 @@ async function readFolder(path: string): Promise<DiskFolder> {
   return new DiskFolder(nodes);
 }
 
-/** Folders before their contents. */
+/** Lists all files and folders below the root by their path. Each folder comes before its contents. */
 function imageOf<Content>(
   root: DiskFolder,
   namesIn: (folder: DiskFolder) => ReadonlyMap<string, DiskNode>,

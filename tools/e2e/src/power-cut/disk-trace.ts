@@ -12,7 +12,10 @@ const TRACED_CALLS = [
   ...["unlink", "unlinkat", "rmdir", "mkdir", "mkdirat"],
 ];
 
-/** For `strace`: the program keeps the process id that was started, and every string is written in full, as hex. */
+/**
+ * Returns the arguments for `strace`. With them the traced program keeps the process id that was spawned, and every
+ * string is recorded in full, as hex.
+ */
 export function straceArguments(traceFile: string): readonly string[] {
   const how = ["-D", "-f", "-y", "-xx", "-s", "16777216", "-ttt", "-T", "--seccomp-bpf"];
   return [...how, "-e", `trace=${TRACED_CALLS.join(",")}`, "-o", traceFile];
@@ -23,7 +26,7 @@ interface SystemCall {
   readonly thread: string;
   readonly name: string;
   readonly parameters: string;
-  /** `undefined` when the process died in the call. */
+  /** The return value, or `undefined` if the process died during the call. */
   readonly result: string | undefined;
   readonly startedMicros: number;
   readonly endedMicros: number;
@@ -50,11 +53,14 @@ const MICROS_PER_SECOND = 1_000_000;
 export interface DiskTrace {
   /** What the process, with its threads and children, did to the disk below one folder, in the order of the calls. */
   readonly calls: readonly DiskCall[];
-  /** When it began to write each line of its standard output. */
+  /** The instants at which the process began to write each line of its standard output. */
   readonly lineMicros: readonly number[];
 }
 
-/** @throws Error on a call that changes the folder in a way that is not modelled: the disk must not be guessed */
+/**
+ * Reads the calls that changed a folder from the output of `strace`.
+ * @throws Error if a call changes the folder in a way that the disk model cannot replay
+ */
 export async function readDiskTrace(traceFile: string, folder: string): Promise<DiskTrace> {
   const reader = new DiskTraceReader(folder);
   for await (const call of systemCalls(traceFile)) reader.read(call);
@@ -62,7 +68,9 @@ export async function readDiskTrace(traceFile: string, folder: string): Promise<
   return { calls, lineMicros: reader.lineMicros };
 }
 
-/** Joins the two halves of calls that another thread interrupted in the trace. */
+/**
+ * Yields the calls of a trace. `strace` splits a call into two lines if another thread interrupts it; this joins them.
+ */
 async function* systemCalls(traceFile: string): AsyncGenerator<SystemCall> {
   const unfinished = new Map<string, { readonly text: string; readonly startedMicros: number }>();
   for await (const line of createInterface({ input: createReadStream(traceFile), crlfDelay: Infinity })) {
@@ -71,7 +79,7 @@ async function* systemCalls(traceFile: string): AsyncGenerator<SystemCall> {
     const [, thread = "", seconds = "0"] = head;
     const startedMicros = Math.round(Number(seconds) * MICROS_PER_SECOND);
     const text = line.slice(head[0].length);
-    // Signals, and the ends of threads, which may come in the middle of a call.
+    // These lines report signals and the ends of threads. They are skipped, and may come between the halves of a call.
     if (text.startsWith("+++") || text.startsWith("---")) continue;
     const halted = text.indexOf(" <unfinished ...>");
     if (halted !== -1) {
@@ -114,7 +122,9 @@ class DiskTraceReader {
   readonly calls: DiskCall[] = [];
   readonly lineMicros: number[] = [];
   readonly #folder: string;
-  /** Threads share the descriptors of their process; a child process has its own. */
+  /**
+   * The open file descriptors, by thread id. The threads of a process share one map, and a child process has its own.
+   */
   readonly #processes = new Map<string, Map<number, Descriptor>>();
 
   constructor(folder: string) {
@@ -155,7 +165,7 @@ class DiskTraceReader {
     if (Number.isNaN(child)) return;
     const descriptors = this.#descriptorsOf(call.thread);
     const isThread = call.parameters.includes("CLONE_THREAD");
-    // It may have run before the call that created it returned.
+    // The new thread may already have opened files, because it can run before the call that created it returns.
     const early = this.#processes.get(String(child)) ?? new Map<number, Descriptor>();
     const target = isThread ? descriptors : new Map(descriptors);
     for (const [number, descriptor] of early) target.set(number, descriptor);
@@ -167,7 +177,7 @@ class DiskTraceReader {
     if (path === undefined) return;
     const flags = call.parameters.slice(call.parameters.lastIndexOf('"')).split(/[ ,|]+/);
     const { startedMicros, endedMicros } = call;
-    // It creates the file only if the name is free: the replay decides that.
+    // `O_CREAT` creates the file only if it does not exist yet. The replay checks that.
     if (flags.includes("O_CREAT")) this.calls.push({ kind: "create", path, startedMicros, endedMicros });
     if (flags.includes("O_TRUNC")) {
       this.calls.push({ kind: "truncate", path, byteLength: 0, startedMicros: endedMicros, endedMicros });
@@ -206,8 +216,8 @@ class DiskTraceReader {
   }
 
   /**
-   * `copy_file_range(from, [offset], to, [offset], …)`; without an offset, the descriptor's own position counts and
-   * moves.
+   * Records `copy_file_range(from, [offset], to, [offset], …)`. Where an offset is missing, the call uses the
+   * descriptor's own position and advances it.
    */
   #copy(call: SystemCall): void {
     const [from = "", fromOffset = "", to = "", toOffset = ""] = call.parameters.split(", ");
@@ -265,10 +275,10 @@ class DiskTraceReader {
     } else throw new Error(`cannot follow ${call.name}(${path})`);
   }
 
-  /** The remaining calls may change the folder only through a descriptor: then the model cannot follow them. */
+  /** Throws if a call that the model does not know may have changed the folder through a file descriptor. */
   #assertHarmless(call: SystemCall): void {
     if (call.name === "close" || call.name === "sync") return;
-    // A clone that the file system refuses fails, and is not in the list.
+    // Of the ioctls, only FICLONE matters. If the file system refuses it, the failed call never gets here.
     const descriptors = [...call.parameters.matchAll(/\d+<([^>]*)>/g)].map(([, hex = ""]) => textOf(hex));
     if (call.name === "ioctl" && !call.parameters.includes("FICLONE")) return;
     const touched = descriptors.find((path) => this.#holds(path));
@@ -310,8 +320,8 @@ class DiskTraceReader {
 }
 
 /**
- * The system may take less than it was given. If the process died during a call, any part of its data may have been
- * written.
+ * Returns the bytes that a write call has written, which may be fewer than it was given. If the process died during the
+ * call, all are returned, because any part of them may have been written.
  */
 function writtenBytes({ parameters, result }: SystemCall): Buffer {
   const whole = Buffer.concat([...parameters.matchAll(/"([^"]*)"/g)].map(([, hex = ""]) => bytesOf(hex)));

@@ -19,7 +19,7 @@ export class TimedCounters {
   #isStopping = false;
   #running: Promise<unknown> = Promise.resolve();
 
-  /** `found`: the values of the counters before the first increment; 0 unless given. */
+  /** @param found the values of the counters before the first increment. A missing counter starts at 0. */
   constructor(store: KeyValueStore, keys: readonly string[], found: ReadonlyMap<string, number>) {
     this.#store = store;
     this.#callers = keys.map((key) => ({ key, first: found.get(key) ?? 0, acknowledgedMicros: [] }));
@@ -33,13 +33,13 @@ export class TimedCounters {
     this.#running = Promise.all(this.#callers.map((caller) => this.#run(caller)));
   }
 
-  /** Calls that are under way may still take effect. */
+  /** Stops the callers. An increment that has failed without an answer may still take effect. */
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#running;
   }
 
-  /** The acknowledged value of each counter at that instant. One more increment may have taken effect, never two. */
+  /** Returns the acknowledged value of each counter at that instant. The stored value may be higher by at most one. */
   countedAt(instantMicros: number): ReadonlyMap<string, number> {
     return new Map(
       this.#callers.map(({ key, first, acknowledgedMicros }) => {
@@ -56,24 +56,24 @@ export class TimedCounters {
         const result = await this.#store.write({ kind: "compareAndSwap", key, expected, value: encode(count + 1) });
         if (result.outcome !== "ok") throw new Error(`${key} is not ${count}: ${JSON.stringify(result)}`);
       } catch (error) {
-        // Not acknowledged, and the last call of this caller: the nodes were killed.
+        // The nodes were killed. The increment does not count as acknowledged, and this caller stops.
         if (error instanceof AspenError) return;
         throw error;
       }
-      // Rounded up to whole milliseconds, so never earlier than the acknowledgement.
+      // The time is rounded up to a whole millisecond, so that it is never earlier than the acknowledgement.
       acknowledgedMicros.push((Date.now() + 1) * MICROS_PER_MS);
     }
   }
 }
 
-/** Every counter, by a linearizable read. */
+/** Returns the values of all counters, by a linearizable read. */
 export async function readCounters(store: KeyValueStore): Promise<ReadonlyMap<string, number>> {
   const { entries, continuation } = await store.scan({ range: { kind: "prefix", prefix: "" }, limit: 1_000 });
   if (continuation !== undefined) throw new Error("more counters than a page holds");
   return new Map(entries.map((entry) => [entry.key, Number(textDecoder.decode(entry.value))]));
 }
 
-/** Long values of one counter, so that the log and the state are compacted while it counts. */
+/** Pads a count to 200 bytes, so that the log grows fast enough to be compacted during the test. */
 function encode(count: number): Uint8Array {
   return textEncoder.encode(String(count).padStart(200, "0"));
 }

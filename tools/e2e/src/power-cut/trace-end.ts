@@ -4,7 +4,9 @@ const TRACE_TAIL_BYTES = 4_096;
 const TRACE_MS_MAX = 60_000;
 const POLL_MS = 20;
 
-/** The tracer writes for a moment after the process; its last line is the end of the process. */
+/**
+ * Waits until the trace file records the exit of the process, because `strace` goes on writing for a moment after it.
+ */
 export async function traceEnd(traceFile: string, pid: number): Promise<void> {
   const last = new RegExp(`^${pid} .*\\+\\+\\+ (killed|exited) `, "m");
   const endMs = performance.now() + TRACE_MS_MAX;

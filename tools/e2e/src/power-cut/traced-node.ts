@@ -17,7 +17,7 @@ export class TracedNode {
     this.#traceFile = traceFile;
   }
 
-  /** Reads the disk before the node starts. */
+  /** Creates the node without starting it, and reads its data directory as the initial state of the disk model. */
   static async prepare(options: NodeProcessOptions, traceFile: string): Promise<TracedNode> {
     const disk = await DiskModel.of(options.dataDirectory);
     const node = new NodeProcess({ ...options, wrapper: ["strace", ...straceArguments(traceFile)] });

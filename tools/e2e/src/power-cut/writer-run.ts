@@ -1,4 +1,4 @@
-/** A program that works on a disk, and reports what it has done as lines of JSON until it is killed. */
+/** Runs a writer: a program that changes files, and prints what it has done as lines of JSON until it is killed. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -39,8 +39,8 @@ export async function runWriter<Message>(command: readonly string[], messageCoun
 }
 
 /**
- * The same, with every change of a folder recorded. The trace says when each message was sent: a clock of the writer would
- * differ from the tracer's by more than a write takes, as soon as the system corrects the time.
+ * Like `runWriter`, but records every change of a folder with `strace`. The time of each message is taken from the
+ * trace too, because the writer's own clock would drift from the tracer's when the system time is corrected.
  */
 export async function runTracedWriter<Message>(options: TracedRunOptions): Promise<TracedRun<Message>> {
   const { command, messageCount, folder, traceFile } = options;

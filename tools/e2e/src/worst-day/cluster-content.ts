@@ -17,7 +17,7 @@ const PAGE_KEYS = 5_000;
 const LEASE_MS = 3_600_000;
 const DEADLINE = { deadlineMs: 300_000 };
 
-/** Keys of all kinds: written once and twice, with a lease and without, short ones and references to blobs. */
+/** Fills the cluster with all kinds of keys: written once or twice, with or without a lease, and tags of blobs. */
 export async function fill(client: AspenClient, options: ContentOptions): Promise<void> {
   const { store, blobs } = client;
   const value = (number: number): Uint8Array => new Uint8Array(options.valueBytes).fill(number % 251);
@@ -40,7 +40,9 @@ function keyOf(number: number): string {
   return `${PREFIX}${String(number).padStart(9, "0")}`;
 }
 
-/** SHA-256 of all entries of `fill` with their revisions, of its leases, and of the content of its blobs. */
+/**
+ * Returns a SHA-256 digest of all that `fill` has written: the entries with their revisions, the leases and the blobs.
+ */
 export async function digestOf(client: AspenClient): Promise<string> {
   const hash = createHash("sha256");
   for (const prefix of [PREFIX, "blob-tags/"]) {

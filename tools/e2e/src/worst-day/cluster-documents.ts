@@ -10,7 +10,10 @@ const VALUE_COUNT = 500;
 const LONG_BYTES = 100_000;
 const IMPORTED = { kind: "prefix", prefix: "imported/" } as const;
 
-/** A document with its own content, one from which keys are imported, and one to which the keys below a prefix are exported. */
+/**
+ * Creates three documents: a plain one, one whose entries are imported into the key-value store, and one to which the
+ * store's keys below a prefix are exported.
+ */
 export async function fillDocuments({ documents, store }: AspenClient, exportedPrefix: string): Promise<void> {
   await documents.create("notes", DEADLINE);
   await documents.create("theirs", { prefixes: [IMPORTED.prefix], priority: 7, ...DEADLINE });
@@ -41,7 +44,10 @@ export async function documentsDigest({ documents, store }: AspenClient): Promis
   return hash.digest("hex");
 }
 
-/** A member gets the documents after the keys. @throws Error if they stay different */
+/**
+ * Waits until a node's documents have the expected digest, because a new member receives them later than the keys.
+ * @throws Error if they stay different
+ */
 export async function waitForDocuments(client: AspenClient, expected: string): Promise<void> {
   await timeUntil(WAIT_MS_MAX, "equal documents", async () => {
     const long = await client.documents.open("notes").get("long", DEADLINE);

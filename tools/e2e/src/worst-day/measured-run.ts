@@ -4,7 +4,7 @@ import { readFile } from "node:fs/promises";
 export interface MeasuredRun {
   readonly output: string;
   readonly seconds: number;
-  /** The most that was resident at a time. */
+  /** The peak resident memory of the process. */
   readonly peakBytes: number;
 }
 
@@ -37,7 +37,7 @@ export async function runMeasured(
   return { output, seconds: (performance.now() - startMs) / 1_000, peakBytes };
 }
 
-/** 0 where the system does not report it. */
+/** Returns the peak resident memory of a process in bytes, or 0 if the operating system does not report it. */
 export async function peakOf(pid: number | undefined): Promise<number> {
   const status = await readFile(`/proc/${pid}/status`, "utf8").catch(() => "");
   return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1] ?? 0) * 1_024;

@@ -1,6 +1,6 @@
 /**
- * The worst day of a cluster: a backup while clients write, the loss of every data directory, and the restoration into another
- * number of nodes. Everything must be equal on each of them.
+ * Tests disaster recovery: it takes a backup while clients write, deletes every data directory, and restores the backup
+ * into a cluster of another size. Each new node must then have the original content.
  */
 import { readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ import {
 import { peakOf, runMeasured, type MeasuredRun } from "./measured-run.ts";
 
 export interface Programs {
-  /** The main files. */
+  /** The main file of `aspen-node`. The next field is that of `aspen`. */
   readonly node: string;
   readonly commandLine: string;
 }
@@ -28,7 +28,7 @@ export interface WorstDayOptions {
   readonly content: ContentOptions;
   readonly nodesBefore: number;
   readonly nodesAfter: number;
-  /** Gets a line for each step. */
+  /** Is called with one line of progress for each step. */
   readonly report: (line: string) => void;
 }
 
@@ -111,7 +111,8 @@ async function restoreInto(cluster: ProcessCluster, file: string, options: Worst
   await cluster.startNode(1);
   await Promise.all(others.map((nodeId) => cluster.startNode(nodeId)));
   const client = await cluster.connect(DEADLINE);
-  // They catch up at the same time, from one snapshot.
+  // The first pass adds all learners without waiting, so that they catch up concurrently from one snapshot. The second
+  // pass waits for each.
   for (const waitForCatchUp of [false, true]) {
     for (const nodeId of others) {
       await client.cluster.addLearner(cluster.node(nodeId).record, { waitForCatchUp, ...DEADLINE });
@@ -121,7 +122,7 @@ async function restoreInto(cluster: ProcessCluster, file: string, options: Worst
   report(`${nodesAfter} nodes have it after ${seconds(startMs)} s more`);
 }
 
-/** One write after the other, until it is stopped. */
+/** A background load that makes one write after the other until it is stopped. */
 class Load {
   #isStopped = false;
   #count = 0;
@@ -131,7 +132,7 @@ class Load {
 
   constructor(client: AspenClient) {
     this.#running = this.#run(client);
-    // `stop` throws what ended it. If the backup fails first, that error is the one to report.
+    // A failed write is ignored here, because `stop` throws it later. If the backup fails first, its error is reported.
     this.#running.catch(() => {});
   }
 

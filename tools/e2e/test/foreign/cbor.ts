@@ -1,4 +1,6 @@
-/** As much of RFC 8949 as rows need, written from the specification and not from our code. */
+/**
+ * The part of CBOR (RFC 8949) that Aspen's messages need, written from the specification and not from Aspen's codec.
+ */
 export type Item = number | string | boolean | null | Uint8Array | readonly Item[];
 
 const UNSIGNED = 0;

@@ -30,7 +30,7 @@ const KIND = {
   error: 13,
 };
 
-/** The error code of a refusal. */
+/** An error that the node has sent, with its code and details. */
 export class Refusal extends Error {
   readonly code: Item;
   readonly details: ReadonlyMap<Item, Item>;
@@ -78,7 +78,10 @@ export class ForeignClient {
     return client;
   }
 
-  /** The fields of the answer after its version and kind. @throws Refusal */
+  /**
+   * Sends a request, and returns the fields of the answer that follow its version and kind.
+   * @throws Refusal if the node answers with an error
+   */
   async ask(kind: number, ...fields: readonly Item[]): Promise<readonly Item[]> {
     this.#requestCount += 1;
     const answer = Promise.withResolvers<readonly Item[]>();
@@ -151,7 +154,7 @@ export class ForeignClient {
   }
 }
 
-/** The row inside the text of a ticket, with which a client greets a node. */
+/** Decodes a ticket's base32 text into the bytes that a client sends to a node in its hello request. */
 export function ticketRow(text: string): Uint8Array {
   const bits = Array.from(text.slice(TICKET_KIND.length), (character) =>
     BASE32.indexOf(character).toString(2).padStart(5, "0"),
@@ -166,7 +169,7 @@ function varint(value: number): Uint8Array {
   return Uint8Array.from([...bytes, rest]);
 }
 
-/** The value, and the offset of its end; 0 when the bytes are incomplete. */
+/** Returns the value of a varint and the offset after it. Both are 0 if the bytes are incomplete. */
 function readVarint(bytes: Uint8Array, offset: number): readonly [value: number, end: number] {
   let value = 0;
   for (let at = offset; at < bytes.byteLength; at += 1) {

@@ -10,7 +10,7 @@ import { HostileSession } from "./hostile-session.ts";
 const SESSION_PROTOCOL = "/aspen/session/1";
 const OPEN_MS_MAX = 10_000;
 
-/** Proves an identity as libp2p requires it, and then sends any bytes. */
+/** A test peer that completes libp2p's handshake, and then sends whatever bytes the test chooses. */
 export class HostilePeer {
   readonly #node: Libp2p;
 
@@ -41,7 +41,7 @@ export class HostilePeer {
     await within(withinMs, "an idle connection is closed by the node", closed);
   }
 
-  /** The session's stream, before any frame. */
+  /** Opens the stream of a session, without sending any frame yet. */
   async openSession(address: string): Promise<HostileSession> {
     const connection = await this.#dial(address);
     const signal = AbortSignal.timeout(OPEN_MS_MAX);

@@ -37,7 +37,7 @@ export class HostileSession {
     await eventually(GREET_MS_MAX, "the greeting", () => this.frames.some(({ kind }) => kind === awaited));
   }
 
-  /** The error code with which the other side ended the session; `undefined` when it ended without one. */
+  /** Waits until the other side ends the session, and returns the error code of its goodbye frame, if it sent one. */
   async goodbye(withinMs: number): Promise<string | undefined> {
     await within(withinMs, "the session ends", this.#closed);
     const last = this.frames.at(-1);

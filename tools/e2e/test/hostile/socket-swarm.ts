@@ -15,7 +15,7 @@ export class SocketSwarm {
     const [, , host, , port] = address.split("/");
     this.#sockets = manners.map((manner) => open(Number(port), String(host), manner));
     const dribbling = this.#sockets.filter((_socket, position) => manners[position] === "dribbling");
-    // The valid start of multistream-select, one byte at a time, which would take half a minute.
+    // Dribbling sockets send a valid opening of libp2p's multistream-select, one byte at a time and never the last.
     const opening = Buffer.from("\u0013/multistream/1.0.0\n\u0007/noise\n", "latin1");
     let sentBytes = 0;
     this.#dribble = setInterval(() => {
@@ -47,7 +47,7 @@ export class SocketSwarm {
 
 function open(port: number, host: string, manner: SocketManner): Socket {
   const socket = connect(port, host);
-  // Any way of being disconnected is expected.
+  // Errors are ignored, because the node is expected to disconnect these sockets in one way or another.
   socket.on("error", () => {});
   socket.resume();
   if (manner === "garbage") {

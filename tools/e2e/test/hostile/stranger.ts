@@ -13,7 +13,7 @@ type Transport = Awaited<ReturnType<typeof createLibp2pTransport>>;
 /** An unauthenticated peer that follows the transport protocol. */
 export class Stranger {
   readonly #transport: Transport;
-  /** One nonce for all attempts: an old proof can only fit again if the node repeats its nonce, too. */
+  /** All attempts use the same nonce, so that a replayed proof would be valid if the node repeated its own nonce. */
   readonly #nonce = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
 
   private constructor(transport: Transport) {
@@ -34,7 +34,7 @@ export class Stranger {
     return this.#transport.connect(address, { deadlineMs: DEADLINE_MS });
   }
 
-  /** The code of the refusal, or `answered`. */
+  /** Sends a request, and returns the code of the error, or "answered" if it succeeded. */
   ask(node: PeerId, protocol: string, body: Uint8Array): Promise<string> {
     return outcomeOf(this.#transport.request(node, protocol, body, { deadlineMs: DEADLINE_MS }));
   }
@@ -44,7 +44,7 @@ export class Stranger {
     return this.ask(node, PROTOCOL_IDS.client, body);
   }
 
-  /** Sends a message without an answer; it waits while the queue is full. */
+  /** Sends a one-way message, and waits while the send queue is full. */
   async tell(node: PeerId, protocol: string, body: Uint8Array): Promise<void> {
     for (;;) {
       const outcome = this.#transport.send(node, protocol, body);
@@ -54,7 +54,7 @@ export class Stranger {
     }
   }
 
-  /** Runs the whole admission, with any secret and node id. */
+  /** Runs the handshake that admits a node to the cluster, with any secret and node id. Returns the same as `ask`. */
   async proveItself(node: PeerId, secret: ClusterSecret, nodeId: number): Promise<string> {
     return outcomeOf(this.#request(node, await this.proofFor(node, secret, nodeId)));
   }

@@ -1,6 +1,7 @@
 /**
- * One copy of a service. Arguments: the module with `open`, a name, and the options. Until its input ends, it works on a queue,
- * adds keys and jobs, and prints how many are acknowledged. An error of any call ends it with 1.
+ * One instance of a service. Its arguments are the module that exports `open`, a name, and the options as JSON. Until
+ * its input ends, it works on a queue, adds keys and jobs, and prints how many are acknowledged. If any call fails, it
+ * exits with code 1.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
@@ -19,7 +20,7 @@ await aspen.documents.open(name).put("author", name);
 const queue = aspen.queue<string>("jobs");
 const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurrency: 4 });
 for (let count = 0; !process.stdin.readableEnded; count += 1) {
-  // These writes are a batch as soon as all members know batches.
+  // These concurrent writes are batched into one log entry as soon as all members run a release that supports it.
   const key = `keys/${name}/${count}`;
   await Promise.all([aspen.put(key, "0"), aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
   process.stdout.write(`${count + 1}\n`);

@@ -1,12 +1,14 @@
 /**
- * Counts what the thread of a program and the thread of its node do. Each of them loads this module before any other.
+ * Counts the syncs, messages, promises and written bytes of two threads: a program's main thread, and the thread of its
+ * embedded node. Each thread loads this module before any other.
  *
- * Left alone, the counts would depend on the speed of the machine: timers start background work, a slow sync sends the next
- * one to the thread pool, and how many messages a thread finds at once depends on how far the other one has got. So the clocks
- * of both threads stand still from their start. From `beginTurns` on, only one of the threads runs at a time, until it has nothing
- * left to do, and the clocks move by a millisecond when neither can go on.
+ * Plain counts would depend on the speed of the machine: timers start background work, a slow sync sends the next one
+ * to the thread pool, and the number of messages that a thread finds at once depends on how far the other has got. So
+ * the clocks of both threads are frozen from the start. After `beginTurns`, the threads take turns: one runs until it
+ * is idle, while the other is blocked. The clocks advance by a millisecond when neither can go on.
  *
- * It sees the calls of `node:fs`, so it counts what the log writes. It does not see SQLite, whose flushes are background work.
+ * The probe wraps `node:fs`, so it counts what the log writes. It does not see SQLite, whose flushes are background
+ * work.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
@@ -14,12 +16,12 @@ import timerPromises from "node:timers/promises";
 import { promiseHooks } from "node:v8";
 import threads from "node:worker_threads";
 
-/** The places in the memory that the threads share. */
+/** The index of each value in the array that both threads share. */
 const SLOTS = { syncs: 0, messages: 1, promises: 2, bytes: 3, running: 4, elapsedMs: 5 } as const;
 const PROGRAM = 0;
 const NODE = 1;
 const SHARED_NAME = "cost-probe";
-/** Limits for what hangs. */
+/** These two limits only serve to detect a hang. */
 const TURN_MS_MAX = 120_000;
 const TURNS_MAX = 5_000;
 const NEVER_MS = 2 ** 31 - 1;
@@ -44,7 +46,7 @@ syncBuiltinESMExports();
 if (self === PROGRAM) probeNodeThread();
 else channel.addEventListener("message", runNodeTurns);
 
-/** Call it in the program, when the node is open. The process must be killed afterwards. */
+/** Makes the two threads run in turns. The program calls this once its node is open, and must end by being killed. */
 export function beginTurns(): void {
   Atomics.store(shared, SLOTS.running, NODE);
   channel.postMessage("begin");
@@ -52,7 +54,7 @@ export function beginTurns(): void {
   clearTimeout(openingLimit);
 }
 
-/** Runs `begin`, and then both threads in turns until `isDone` and all is quiet. @returns what that has cost */
+/** Calls `begin`, runs the threads in turns until `isDone` is true and no more messages flow, and returns the costs. */
 export function countUntil(begin: () => void, isDone: () => boolean): Promise<Counts> {
   const { promise, resolve, reject } = Promise.withResolvers<Counts>();
   const turn = (before: Counts, turnsLeft: number): void => {
@@ -66,7 +68,7 @@ export function countUntil(begin: () => void, isDone: () => boolean): Promise<Co
       turn(before, turnsLeft - 1);
     });
   };
-  // The promises of the caller's `await` have been made by then.
+  // Counting starts in the next turn of the event loop, so that the promises of the caller's `await` are left out.
   setImmediate(() => {
     const before = countsSince({ syncs: 0, messages: 0, promises: 0, bytes: 0 });
     begin();
@@ -75,7 +77,7 @@ export function countUntil(begin: () => void, isDone: () => boolean): Promise<Co
   return promise;
 }
 
-/** For the promises that the measuring program itself needs. */
+/** Runs `work` without counting, for the promises that the measuring program itself creates. */
 export function uncounted<Value>(work: () => Value): Value {
   isCounting = false;
   const value = work();
@@ -111,7 +113,10 @@ function waitForTurn(): void {
   }
 }
 
-/** A thread is idle after two turns of its event loop, each with a look at its ports, that have left nothing under way. */
+/**
+ * Fires the due timers, and calls `then` once this thread is idle: when two turns of its event loop, each of which
+ * polls the message ports, have left no timer, immediate or I/O request under way.
+ */
 function untilIdle(then: () => void, idleTurns = 0): void {
   setImmediate(() => {
     const due = [...timers].filter(([, { dueMs }]) => dueMs <= elapsedMs());
@@ -130,7 +135,7 @@ function failOpening(): never {
   throw new Error("the node does not open while the clock stands still: its start must not wait for a timer");
 }
 
-/** Replaces a method. The proxy keeps the properties by which `promisify` knows it. */
+/** Wraps a method with `around`. A proxy is used, because it keeps the properties that `promisify` looks for. */
 function wrap(owner: object, name: string, around: (call: Call, parts: unknown[], receiver: unknown) => unknown): void {
   const apply = (target: Call, receiver: unknown, parts: unknown[]): unknown =>
     around((...given) => Reflect.apply(target, receiver, given), parts, receiver);
@@ -174,7 +179,7 @@ function countWrite(descriptor: number, [data, offset, byteLength]: unknown[]): 
   const givenBytes = sizes.reduce((sum, size) => sum + size, 0);
   const skippedBytes = ArrayBuffer.isView(data) && typeof offset === "number" ? offset : 0;
   count("bytes", typeof byteLength === "number" ? byteLength : givenBytes - skippedBytes);
-  // On Linux, the log opens its files so that each write syncs itself.
+  // On Linux the log opens its files with `O_DSYNC`, so a write to such a file also counts as a sync.
   if (process.platform !== "linux") return;
   const flags = /flags:\s+(\d+)/.exec(fs.readFileSync(`/proc/self/fdinfo/${descriptor}`, "utf8"))?.[1] ?? "";
   if ((Number.parseInt(flags, 8) & fs.constants.O_DSYNC) !== 0) count("syncs");
@@ -192,7 +197,7 @@ function stopTime(): void {
     timers.delete(timer);
     return call(timer);
   });
-  // Only background work waits in these ways.
+  // Intervals and promise timers never fire here, because only background work uses them.
   wrap(globalThis, "setInterval", (call) => call(() => {}, NEVER_MS));
   wrap(timerPromises, "setTimeout", () => new Promise(() => {}));
 }

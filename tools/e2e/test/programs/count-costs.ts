@@ -7,11 +7,16 @@ import { open } from "@aspenjs/embedded";
 import { COSTS, type CostRow, type Costs } from "../../src/operation-costs/cost-table.ts";
 import { beginTurns, countUntil, uncounted, type Counts } from "./cost-probe.ts";
 
-/** From 32 writes on, a turn makes several batches. Whether those share a sync depends on timing. */
+/**
+ * The numbers of concurrent callers. They stay below 32, because more writes are split into several batches, and
+ * whether those share a sync depends on timing.
+ */
 const CALLERS = [1, 30];
-/** They open the session, fill the cache, and show the log that its disk is fast. */
+/** The unmeasured rounds, which open the session, fill the cache, and let the log find out that its disk is fast. */
 const WARM_UP_ROUNDS = 10;
-/** The median of these counts, which leaves out what happens once in a while, such as the growth of a log file. */
+/**
+ * The number of measured rounds. Their median is reported, which leaves out rare events such as a log file's growth.
+ */
 const ROUNDS = 9;
 const VALUE = "v".repeat(256);
 
@@ -47,13 +52,15 @@ function countCalls(begin: () => readonly Promise<unknown>[]): Promise<Counts> {
   let isDone = false;
   const run = (): void => {
     const calls = begin();
-    // A call that fails ends the program.
+    // The rejection is deliberately unhandled, so that a failed call ends the program.
     uncounted(() => void Promise.all(calls).then(() => (isDone = true)));
   };
   return countUntil(run, () => isDone);
 }
 
-/** Nothing runs in the node unless it is given turns. */
+/**
+ * Returns the result of a call. A plain `await` would hang, because the node's thread runs only during `countUntil`.
+ */
 async function resultOf<Value>(call: () => Promise<Value>): Promise<Value> {
   const calls: Promise<Value>[] = [];
   await countCalls(() => {
@@ -63,7 +70,10 @@ async function resultOf<Value>(call: () => Promise<Value>): Promise<Value> {
   return calls[0] as Promise<Value>;
 }
 
-/** A round ends all running jobs, and lasts until the worker has begun as many new ones. Adding the jobs does not count. */
+/**
+ * Counts the costs of jobs. Each round finishes all running jobs, and lasts until the worker has begun as many new
+ * ones. Adding the jobs is not counted.
+ */
 async function jobCosts(concurrency: number): Promise<Costs> {
   const queue = aspen.queue(`jobs-${concurrency}`);
   const jobs = Array.from({ length: 2 * concurrency * (WARM_UP_ROUNDS + ROUNDS) }, () => VALUE);
@@ -71,7 +81,7 @@ async function jobCosts(concurrency: number): Promise<Costs> {
   const running: (() => void)[] = [];
   const handle = (): Promise<void> => uncounted(() => new Promise((resolve) => void running.push(resolve)));
   const isFull = (): boolean => running.length === concurrency;
-  // The worker stays, with jobs that never end.
+  // The worker is never closed. After the last round it stays idle, because its running jobs never finish.
   await countUntil(() => void queue.work(handle, { concurrency }), isFull);
   return medianCosts(() => countUntil(() => running.splice(0).forEach((end) => end()), isFull));
 }

@@ -1,6 +1,6 @@
 /**
- * A home router without support by the kernel: it forwards ports on request by UPnP (Internet gateway device, version
- * 2). Its arguments are its inner and its outer address.
+ * Simulates a home router in user space: it forwards ports on request by UPnP (Internet Gateway Device, version 2). Its
+ * arguments are its inner and its outer IP address.
  */
 import { createSocket } from "node:dgram";
 import { createServer as createWebServer } from "node:http";

@@ -1,4 +1,7 @@
-/** Loaded after `cost-probe.ts`, it makes each message to the node cost one more of everything, apart from log entries. */
+/**
+ * Adds costs on purpose, to test that they are noticed. Loaded after `cost-probe.ts`, it adds a promise, a message, a
+ * write and a sync to each message that is sent to the node.
+ */
 import { fdatasyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { MessageChannel, MessagePort } from "node:worker_threads";
@@ -12,6 +15,6 @@ MessagePort.prototype.postMessage = function (...parts: Parameters<typeof post>)
   post.call(unused, undefined);
   writeSync(file, new Uint8Array(100));
   fdatasyncSync(file);
-  // A broadcast channel looks at the result, which the types do not know.
+  // The result is passed on, because `BroadcastChannel` uses it, although the types declare none.
   return Reflect.apply(post, this, parts) as unknown;
 };

@@ -8,12 +8,12 @@ const worker = coordinate(client.store, { ttlMs: 5_000 })
     async (job, { tx, attempt }) => {
       tx.add(`effects/${job}`, 1);
       if (attempt > 1) tx.add("repeated", 1);
-      // A kill should find jobs that run.
+      // Jobs take a few milliseconds, so that killing the worker is likely to interrupt some.
       await new Promise((resolve) => setTimeout(resolve, job % 10));
     },
     { concurrency: 16 },
   );
-// The test's pipe closes when the test dies.
+// Standard input closes when the test's process dies, and then this worker must not stay behind.
 process.stdin.on("end", () => process.exit(1)).resume();
 console.log("working");
 await worker.closed;

@@ -1,4 +1,5 @@
-// Runs `replicate` of any release. For each message, it adds 1 that many times, and answers with the count.
+// Runs a counter with `replicate` of any release. Each message from the parent process says how often to add 1, and is
+// answered with the count.
 import type * as Embedded from "@aspenjs/embedded";
 
 const [module = "", directory = "", listen, ...peers] = process.argv.slice(2);

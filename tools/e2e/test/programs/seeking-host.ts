@@ -1,7 +1,7 @@
 /**
- * A host that only searches for its peers: `seeking-host.ts PEER CLUSTER mdns|loopback|dns [RESOLVER]`, where
- * `loopback` is mDNS on a host that listens on loopback alone. It prints each hint as a line of JSON, and ends with its
- * standard input.
+ * A program that only runs peer discovery: `seeking-host.ts PEER CLUSTER mdns|loopback|dns [RESOLVER]`, where
+ * `loopback` is mDNS on a host that listens on loopback alone. It prints each peer that it finds as a line of JSON, and
+ * exits when its standard input ends.
  */
 import { randomBytes, randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
@@ -12,7 +12,7 @@ import { MdnsDiscovery } from "@aspenjs/discovery/mdns";
 const LOOK_MS = 1_000;
 const [peerId = "", clusterId = "", kind = "", resolver = ""] = process.argv.slice(2);
 
-/** A small clock of its own: that of the transport would load all of libp2p in each of five processes. */
+/** The program has its own clock, because importing that of the transport would load all of libp2p in each process. */
 const clock: Clock = {
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),

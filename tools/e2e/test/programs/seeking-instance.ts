@@ -1,4 +1,7 @@
-/** A copy with the options in its argument. It prints what it waits for, and answers each line of its input with one line. */
+/**
+ * An instance of a service that calls `open` with the JSON options in its argument. It prints why `open` is waiting,
+ * and then answers each command on its standard input with one line.
+ */
 import { createInterface } from "node:readline";
 import { open, type OpenOptions } from "@aspenjs/embedded";
 

@@ -1,4 +1,5 @@
-// Edits a text with an earlier release and with this one, while the node and then the old copy are upgraded.
+// Edits a shared text with an earlier release and with this one, while first the node and then the old replica are
+// upgraded.
 import { readdirSync, readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -25,7 +26,7 @@ await first.documents.create("notes");
 const notes = first.documents.open("notes");
 const tickets = { old: await notes.createTicket(), new: await notes.createTicket() };
 
-/** Edits offline, and then synchronizes. */
+/** Opens the named replica with a release, edits it offline, synchronizes it, and returns its text and fingerprint. */
 async function visit(release: typeof current, name: keyof typeof tickets, edit?: Edit) {
   const replica = await release.openDocument({ path: join(root, `${name}.sqlite`), ticket: tickets[name] });
   const withText = async (change?: Edit): Promise<string> => {

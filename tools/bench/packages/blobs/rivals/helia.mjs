@@ -39,7 +39,7 @@ export async function fetch(directory, address) {
   const [peer, cid] = address.split(" ");
   return async () => {
     await helia.libp2p.dial(multiaddr(peer));
-    // Reads all blocks, which are in the store then.
+    // Reading the file fetches all of its blocks into the local store.
     for await (const bytes of unixfs(helia).cat(CID.parse(cid))) void bytes;
   };
 }

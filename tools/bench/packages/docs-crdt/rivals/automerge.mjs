@@ -1,4 +1,6 @@
-/** One document with all keys, and the synchronization that Automerge Repo uses. */
+/**
+ * Automerge's part of `reconciliation.bench.ts`: one document with all keys, synchronized as Automerge Repo does it.
+ */
 import * as Automerge from "@automerge/automerge";
 
 /** The number of changes that fill the document. With only a few, Automerge would send the whole document. */

@@ -1,4 +1,7 @@
-/** One map with all keys. Each side sends its state vector, and gets what it lacks. */
+/**
+ * The part of Yjs in `reconciliation.bench.ts`: one map with all keys. Each side sends its state vector, and gets what
+ * it lacks.
+ */
 import { applyUpdate, Doc, encodeStateAsUpdate, encodeStateVector } from "yjs";
 
 export function createReplicas(keys) {
