@@ -100,7 +100,7 @@ test.skipIf(!hasPrograms)(
     const peers = others.slice(3).map((each) => `127.0.0.1:${each}`);
     const shared = { ORIGIN: `http://127.0.0.1:${port}`, PEERS: peers.join(), SECRET: "a".repeat(64) };
     const server = blockWith("handleUpgrade").replaceAll(/ttlMs: [\d_ *]+/g, `ttlMs: ${TICKET_MS}`);
-    const copies = upstreams.map((PORT, position) => {
+    const instances = upstreams.map((PORT, position) => {
       const cwd = folderIn(project);
       writeFileSync(join(cwd, "server.mts"), server);
       const run = () => start(process.execPath, ["server.mts"], cwd, { ...shared, PORT, LISTEN: peers[position] });
@@ -110,7 +110,7 @@ test.skipIf(!hasPrograms)(
     await startSite(project, port, upstreams);
     await answers(port);
 
-    const pages = await Promise.all(copies.map(() => visit(shared.ORIGIN)));
+    const pages = await Promise.all(instances.map(() => visit(shared.ORIGIN)));
     let text = "Trees";
     const expectAll = async (expected: object): Promise<void> => {
       for (const page of pages) await expect.poll(() => page.evaluate("look()"), SOON).toMatchObject(expected);
@@ -127,7 +127,7 @@ test.skipIf(!hasPrograms)(
     await expectAll({ text, theme: "dark", cards: 3, people: 3, state: "synced" });
     const expiry = AbortSignal.timeout(TICKET_MS);
 
-    for (const { PORT, run, child } of copies) {
+    for (const { PORT, run, child } of instances) {
       const startMs = performance.now();
       child.kill("SIGKILL");
       await typeInTurn(" grow");
