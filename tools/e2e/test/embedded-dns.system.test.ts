@@ -31,6 +31,7 @@ test("three copies without peers form a cluster by SRV records", async () => {
     ports.map((port) => open({ ...options, directory: join(root, String(port)), listen: `127.0.0.1:${port}` })),
   );
   onTestFinished(async () => void (await Promise.all(instances.map((instance) => instance.close()))));
-  for (const [position, instance] of instances.entries())
+  for (const [position, instance] of instances.entries()) {
     expect(await instance.counter("calls").add(1)).toBe(position + 1);
+  }
 });
