@@ -2,13 +2,14 @@
  * Builds the light client `@aspenjs/connect`: the client and everything that it imports except libp2p, as one folder of
  * ES modules. The package's own build, the installation from git and the tests all use this code.
  */
-import { writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
 import { BROWSER_CONDITION, entrySources, readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
+import { chunkNames, withChunkNames } from "./chunk-names.ts";
 import { leanModules } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { passImports } from "./on-demand-file.ts";
@@ -31,6 +32,18 @@ export async function bundleLightClient(output: string): Promise<void> {
   const problems = metafiles.flatMap((each) => [...bundleProblems(each, []), ...lightnessProblems(each)]);
   if (problems.length > 0) throw new Error(`${LIGHT_CLIENT_FOLDER} cannot be bundled:\n${problems.join("\n")}`);
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
+  renameChunks(output, metafiles);
+}
+
+/** The chunks of both builds are named together, because they share one folder. */
+function renameChunks(output: string, metafiles: readonly Metafile[]): void {
+  const names = chunkNames(Object.fromEntries(metafiles.flatMap(({ outputs }) => Object.entries(outputs))));
+  for (const [oldName, newName] of names) {
+    const oldPath = join(output, `${oldName}.js`);
+    const code = withChunkNames(readFileSync(oldPath, "utf8"), names, "js");
+    rmSync(oldPath);
+    writeFileSync(join(output, `${newName}.js`), code);
+  }
 }
 
 /** Builds the entry points for browsers. With esbuild's platform `browser`, importing a Node.js module is an error. */

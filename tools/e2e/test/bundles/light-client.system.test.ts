@@ -1,6 +1,6 @@
 /** The sources reach libp2p, so these tests use the build. `pnpm check-packages` installs it, and checks its types. */
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -36,6 +36,10 @@ afterAll(async () => {
 test("it has the exports of the full client, and the licences of what it contains", () => {
   expect(Object.keys(light).toSorted()).toEqual(Object.keys(full).toSorted());
   expect(readFileSync(join(directory, "THIRD-PARTY-LICENSES.txt"), "utf8")).toMatch(/^@noble\/hashes /m);
+});
+
+test("its files have names without hashes, which say something in a stack trace", () => {
+  expect(readdirSync(directory).filter((name) => /-[A-Z\d]{8}\.js$/.test(name))).toEqual([]);
 });
 
 test("each copy of AspenError knows the errors of the other", async () => {
