@@ -1,8 +1,9 @@
 /** Nodes that also listen for pages, as the clients on Node.js and those of earlier releases see them. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { connect, type AddressInfo, type Server } from "node:net";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { createServer as createTlsServer } from "node:tls";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -17,6 +18,8 @@ import { hasRelease, installRelease, RELEASE_0_1_0, RELEASE_OF_FORMAT_2 } from "
 import { ProcessCluster } from "../src/process-cluster.ts";
 
 const PRINT_LOADED = fileURLToPath(new URL("programs/print-loaded-modules.ts", import.meta.url));
+/** Only the code of libp2p has this text. The names of its files would not do, because the build chooses them. */
+const LIBP2P_GREETING = "/multistream/1.0.0";
 const WAIT = { timeout: 60_000, interval: 100 };
 const ANY_WEB_SOCKET = ["--listen", "/ip4/127.0.0.1/tcp/0/ws"];
 
@@ -77,7 +80,7 @@ describe("nodes behind proxies with TLS", () => {
     const command = ["--no-warnings", "--require", PRINT_LOADED, main, ...words];
     const { stdout, stderr } = await promisify(execFile)(process.execPath, command, { env });
     const { files } = JSON.parse(stderr.slice(stderr.indexOf('{"builtin"'))) as { readonly files: readonly string[] };
-    return { stdout, hasLoadedLibp2p: files.some((path) => basename(path).includes("libp2p-node")) };
+    return { stdout, hasLoadedLibp2p: files.some((path) => readFileSync(path, "utf8").includes(LIBP2P_GREETING)) };
   }
 
   test("a ticket names the proxy of every member last, and works with these addresses alone", async () => {
