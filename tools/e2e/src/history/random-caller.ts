@@ -37,7 +37,8 @@ export class RandomCaller {
   readonly #consistencies: readonly ReadConsistency[];
   readonly #isReader: boolean;
   #valueCount = 0;
-  #lastSeen: Revision = 0;
+  /** The revision at which this caller has last seen each key. */
+  readonly #lastSeen = new Map<string, Revision>();
 
   constructor(options: RandomCallerOptions) {
     this.#store = options.store;
@@ -108,12 +109,10 @@ export class RandomCaller {
     });
   }
 
-  /**
-   * Makes a compare-and-swap that expects the last revision that this caller has seen of any key, so it often fails.
-   */
+  /** Makes a compare-and-swap that fails if the key has changed since this caller has last read it. */
   async #swap(key: string): Promise<void> {
     const value = this.#nextValue();
-    const modRevision = this.#lastSeen;
+    const modRevision = this.#lastSeen.get(key) ?? 0;
     const expected =
       modRevision === 0 ? ({ kind: "absent" } as const) : ({ kind: "modRevision", modRevision } as const);
     await this.#record({ key, value, revision: undefined }, async () => {
@@ -160,7 +159,7 @@ export class RandomCaller {
     const found = new Map<string, Seen>();
     for (const { key, value, modRevision } of entries) {
       found.set(key, { value: textDecoder.decode(value), modRevision });
-      this.#lastSeen = modRevision;
+      this.#lastSeen.set(key, modRevision);
     }
     return { keys, revision, found };
   }
