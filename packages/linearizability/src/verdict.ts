@@ -49,6 +49,9 @@ export interface DeadEnd<Input, Output> {
   readonly order: readonly Operation<Input, Output>[];
   /** The state after `order`, as the model prints it. */
   readonly stateText: string;
-  /** The operations of `conflict` of which one would have to come next. The state refuses all of them. */
+  /**
+   * The candidates for the next place after `order`: the remaining operations of the violation's `conflict` that were
+   * called before any of them returned. The model refuses each of them in the state after `order`.
+   */
   readonly stuck: readonly Operation<Input, Output>[];
 }

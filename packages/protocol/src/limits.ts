@@ -106,7 +106,7 @@ export const protocolLimits = {
   rangeBoundBytesMax: limits.rangeBoundBytesMax,
   /** A continuation is opaque text made of one key. */
   continuationBytesMax: 4 * limits.keyBytesMax,
-  /** Leases in one action of the log. */
+  /** The most leases that one command in the Raft log can renew or expire. */
   leaseBatchMax: 10_000,
   /** Watches of one client, which share a stream. */
   watchesMax: 1_000,
@@ -125,7 +125,7 @@ export const protocolLimits = {
   peerIdBytesMax: limits.peerIdBytesMax,
   /** Writers shorten longer messages of errors. */
   errorMessageBytesMax: ERROR_MESSAGE_BYTES_MAX,
-  /** The sequence of a write is at most this much higher than what its client has acknowledged. */
+  /** How far a write's sequence number may exceed the number up to which its client has acknowledged all results. */
   sessionWindowMax: 1_024,
   /** Earlier writes that one write may name. With these, the head of a session's row still has one byte. */
   earlierWritesMax: 16,

@@ -12,9 +12,10 @@ export interface FoundPeer extends PeerAddress {
 }
 
 /**
- * A source of hints, such as a configured list, a query on the local network, or an exchange between peers. Repeats
- * each hint while it holds, and stores none. A hint has at most `nodeAddressesMax` addresses, and may be about this
- * node itself, since all nodes can share one list.
+ * Finds possible addresses of peers, for example in a configured list, by a query on the local network, or by an
+ * exchange between peers. It reports a peer again and again while the addresses are valid, and does not persist them. A
+ * report has at most `nodeAddressesMax` addresses, and may be about this node itself, since all nodes can share one
+ * list.
  */
 export interface PeerDiscovery {
   /**

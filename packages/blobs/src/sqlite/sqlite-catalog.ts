@@ -24,7 +24,10 @@ import { CatalogRows } from "./catalog-rows.ts";
 const BUSY_TIMEOUT_MS = 5_000;
 /** A checkpoint copies the write-ahead log into the database after about this many bytes were logged. */
 const CHECKPOINT_BYTES = 8 * 1_048_576;
-/** The bytes that a change logs besides content: one page each for its record, its file row and the commit counter. */
+/**
+ * About how many bytes one change of the catalog adds to SQLite's write-ahead log, without the blob's content. It is
+ * three pages of 4 KiB, for the blob's row, the row that names the blob's file, and the row that counts commits.
+ */
 const CHANGE_BYTES = 12_288;
 /** The SQLite codes that mean damage. The statements are fixed and valid, so only a damaged file makes them fail. */
 const DAMAGE_CODES = /^SQLITE_(CORRUPT|NOTADB|CONSTRAINT|TOOBIG|ERROR$)/;

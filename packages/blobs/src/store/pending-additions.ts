@@ -1,4 +1,7 @@
-/** Tracks a bounded number of additions that are becoming durable, so that the caller can continue with the next. */
+/**
+ * Tracks blobs that are being added to the store and are not durable yet, so that the caller can start on the next blob
+ * without waiting for the disk. The caller has to wait only when `countMax` blobs are pending.
+ */
 export class PendingAdditions {
   readonly #countMax: number;
   readonly #pending: Promise<void>[] = [];

@@ -21,7 +21,8 @@ interface Platform {
 
 export function connectLazilyWith(parameters: readonly unknown[], { host, withTicket, ...rest }: Platform): LazyClient {
   return createLazyClient(host, () => {
-    // This function runs at once, in the context of `connectLazily`. Only its error is deferred to the first call.
+    // `createLazyClient` calls this callback at once, so the callbacks in the options are bound to the async context in
+    // which `connectLazily` was called. If the options are invalid, the client's first call gets the error.
     const options = bindCallbacks(readOptions(parameters, "connectLazily"));
     return {
       ...options,

@@ -28,9 +28,10 @@ export class Places {
   }
 
   /**
-   * Takes a place, or refuses at once with the name of the setting (KCL1). One ticket gets at most nine tenths of the
-   * places (KCL2).
-   * @param formerTicketId the ticket whose place is given up for this one
+   * Counts one more client or watch of this ticket. If the node's limit is reached, it throws at once, and the error
+   * names the setting to raise, `clients-max` or `watches-max` (KCL1). One ticket may use at most nine tenths of the
+   * limit (KCL2).
+   * @param formerTicketId the previous ticket of a client that changes its ticket, and so is counted already
    * @throws AspenError `resource_exhausted`
    */
   take(ticketId: string, formerTicketId?: string): void {

@@ -146,7 +146,10 @@ export class DocumentTickets {
     }
   }
 
-  /** The tickets of a document that come from revoked client tickets, with the keys of their entries. */
+  /**
+   * Returns the document's tickets that were issued or added with a client ticket that is now revoked. `author` is the
+   * author that such a ticket belongs to, and `key` is the system key under which the cluster has recorded the ticket.
+   */
   endedOf(documentId: string): readonly { readonly key: string; readonly author: string }[] {
     return this.#entriesOf(documentId).flatMap((entry) =>
       this.endedIn(entry).map(({ author }) => ({ key: entry.key, author })),

@@ -134,7 +134,8 @@ export class MemberSurvey {
     reports.set(address, report);
     while (!signal.aborted && report.kind !== "self") {
       const next: AddressReport = await this.#ask(report, signal);
-      // End this loop if the report was removed meanwhile, because the name no longer resolves to this address.
+      // `#followName` removes the report of an address when the listed DNS name no longer resolves to that address. If
+      // that has happened during the request above, stop polling the address.
       if (reports.get(address) !== report) return;
       report = next;
       reports.set(address, report);

@@ -150,8 +150,10 @@ function carriedTrustedMs(before: ClockRecord, { leader, readings, isLeaderStead
 }
 
 /**
- * Computes the next clock offsets to record. It takes the upper bound of each reading, so that no later downtime comes
- * out too long. A member that has not answered keeps its offset.
+ * Computes the next clock offsets to record. A member's offset is its wall clock minus log time, which stands still
+ * without a leader. The length of a later outage is measured as the growth of the offset, so the upper bound of each
+ * reading is recorded: the outage is then not overestimated, which would end leases early. A member that has not
+ * answered keeps its offset.
  */
 export function nextOffsets(before: Offsets, { nodes, voters }: Members, readings: Readings): Offsets {
   const offsetsMs = new Map<NodeId, number>();

@@ -137,8 +137,9 @@ export interface DeadLetters<Job> {
    */
   list(options?: WaitOptions & { readonly limit?: number; readonly after?: string }): Promise<DeadJob<Job>[]>;
   /**
-   * Adds the last dead job with this id again, which is the one that `get` shows, with all its attempts. `failedAtMs`
-   * chooses another one. Fails with `conflict` while another job with its id waits or runs.
+   * Puts a dead job back in the queue, with its count of attempts reset to zero. If several dead jobs have this id, it
+   * takes the last one, which `get` shows, unless `failedAtMs` chooses another. Fails with `conflict` while another job
+   * with this id waits or runs.
    * @returns `false` if there is no such dead job
    */
   retry(id: string, options?: WaitOptions & { readonly failedAtMs?: number }): Promise<boolean>;

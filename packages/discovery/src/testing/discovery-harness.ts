@@ -21,8 +21,9 @@ export interface DiscoveryHarness {
   /** Creates a discovery source for this peer, without starting it. The peer has no addresses yet. */
   create(peerId: PeerId): Promise<PeerDiscovery>;
   /**
-   * Replaces the addresses of the peer: by `setOwnAddresses` on its source if sources report them to others, or in the
-   * list or records that this kind of source reads.
+   * Makes the peer discoverable at these addresses, instead of its earlier ones. If the discovery under test announces
+   * its own node, as multicast DNS does, call `setOwnAddresses` on the peer's `PeerDiscovery`. If it reads a list or
+   * DNS records, change those.
    */
   place(peerId: PeerId, addresses: readonly string[]): Promise<void>;
   /** Frees everything that `create` and `place` have made, except for the sources that the cases stop. */

@@ -31,8 +31,9 @@ export class ClaimedJob {
   /** The job as it is stored. A large job has no content until it has been read. */
   job: StoredJob;
   /**
-   * The highest version that this worker's own moves may have given the job's key. A higher one shows another worker's
-   * claim.
+   * The highest version of the job's key that this worker itself may have caused. Claiming a job moves its key from the
+   * waiting jobs to the worker's active jobs, and each move raises the version. So a higher version shows that another
+   * worker has claimed the job meanwhile.
    */
   version: number;
   readonly #queue: AnyQueue;

@@ -109,7 +109,8 @@ export class CheckedTable {
     const { ascending, descending } = this.#statements;
     const found = (isDescending ? descending : ascending).all(from, before, limit) as Cells[];
     if (isDescending) found.reverse();
-    // A result that reaches the limit makes no claim about later rows, so the link at that end is not checked.
+    // Each row has a link, a checksum of its key and the next key, which proves that no row between them is missing. If
+    // `limit` cuts the result off, the rows beyond the cut do not matter, so the link across the cut is not checked.
     const isFull = found.length === limit;
     let previous = isFull && isDescending ? undefined : this.#previous(from);
     const rows = found.map((cells): CheckedRow => {
