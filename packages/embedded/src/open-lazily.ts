@@ -39,7 +39,8 @@ export function openLazily(
   let node: BackgroundNode | undefined;
   const client = createLazyClient(processHost(), () => {
     assertNoSurplus<typeof openLazily>("openLazily", 1, given);
-    // This function runs at once, in the context of `openLazily`. Only its error is deferred to the first call.
+    // `createLazyClient` calls this callback at once, so the callbacks in the options are bound to the async context in
+    // which `openLazily` was called. If the options are invalid, the client's first call gets the error.
     const checked = bindCallbacks(checkOptions(options));
     const { callDeadlineMs: deadlineMs } = checked;
     // The program may change its working directory before the first call.
