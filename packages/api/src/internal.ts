@@ -74,6 +74,7 @@ export { BEHIND_STAMPS, formatStamp, STAMP_LENGTH, stampOf, type Stamp } from ".
 export { transactionShape } from "./writes/transaction-shape.ts";
 export {
   atFirstLevel,
+  COMMAND_LEVEL_MAX,
   WRITE_LEVEL_KEY,
   WRITE_LEVEL_MAX,
   WRITE_LEVELS,

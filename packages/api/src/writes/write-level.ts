@@ -28,6 +28,12 @@ export const WRITE_LEVELS = {
 
 export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.batches;
 
+/**
+ * The highest level that adds a command, a step or a field. Clients and nodes announce it to each other, so that
+ * neither is sent what it cannot decode. The levels above it concern only the members of a cluster.
+ */
+export const COMMAND_LEVEL_MAX: number = WRITE_LEVELS.coordination;
+
 /** The system key that stores the cluster's write level, as one byte. Without this key the level is 0. */
 export const WRITE_LEVEL_KEY = `${SYSTEM_KEY_PREFIX}write-level`;
 

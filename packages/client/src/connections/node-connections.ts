@@ -15,7 +15,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { relayNodeOf, WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
+import { COMMAND_LEVEL_MAX, relayNodeOf, writeLevelFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
@@ -311,7 +311,7 @@ export class NodeConnections {
     const deadlineMs = limits.featuresTimeoutMs;
     const request = {
       kind: "exchangeFeatures",
-      features: [LARGE_VALUES, ...writeLevelFeatures(WRITE_LEVELS.coordination)],
+      features: [LARGE_VALUES, ...writeLevelFeatures(COMMAND_LEVEL_MAX)],
     } as const;
     try {
       const body = encodeClientCall({ deadlineMs, request });

@@ -1,5 +1,5 @@
 import type { NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
-import { WRITE_LEVELS, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
@@ -39,7 +39,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
     exchangeFeatures({ features }, { incoming }) {
       if (features.includes(LARGE_VALUES)) tickets.noteLargeValues(incoming.peerId);
       tickets.noteWriteLevel(incoming.peerId, writeLevelOfFeatures(features));
-      const writes = writeLevelFeatures(WRITE_LEVELS.coordination);
+      const writes = writeLevelFeatures(COMMAND_LEVEL_MAX);
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
       return {
         features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice],

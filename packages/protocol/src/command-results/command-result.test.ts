@@ -114,7 +114,7 @@ describe("command results", () => {
     ["an unknown kind", [1, 7]],
     ["an unknown reason", [1, 4, 3]],
     ["an unknown refusal", [1, 5, WRITE_REFUSALS.length]],
-    ["an unknown write", [1, 0, [8, 1]]],
+    ["an unknown write", [1, 0, [99, 1]]],
     ["a cell too many", [1, 2, 0]],
     ["a cell behind a refusal", [1, 5, 0, 0]],
     ["a negative revision", [1, 0, [1, -1]]],
