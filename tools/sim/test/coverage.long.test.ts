@@ -5,11 +5,14 @@ import { crashText, SimulationWorker } from "../src/worker-pool.ts";
 
 const SEEDS_MAX = 200;
 const FAULT_POINTS_KNOWN = 6;
+/** A new leader holds writes back until it has applied all earlier entries, so its stamps are never behind log time. */
+const ALWAYS_ZERO = "logTimeBehindMsMax";
 
 function missingFrom({ faults, faultPoints, operations, ...counts }: RunMetrics): string[] {
   const points = Object.keys(faultPoints);
+  const unmet = Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [name] : []));
   return [
-    ...Object.entries(counts).flatMap(([name, count]) => (count === 0 ? [name] : [])),
+    ...unmet.filter((name) => name !== ALWAYS_ZERO),
     ...FAULTS.map(({ name }) => name).filter((name) => !(name in faults)),
     ...OPERATIONS.filter((name) => !(name in operations)),
     ...(points.length === FAULT_POINTS_KNOWN ? [] : [`${FAULT_POINTS_KNOWN} fault points, not ${points.join(", ")}`]),
@@ -28,6 +31,7 @@ test("the first seeds meet every fault, fault point, operation and count", async
     const { violation, metrics } = message.result;
     expect(violation, `seed ${seed}`).toBeUndefined();
     if (metrics === undefined) throw new Error(`seed ${seed} has no metrics`);
+    expect(metrics[ALWAYS_ZERO], `seed ${seed}`).toBe(0);
     runs.push(metrics);
     missing = missingFrom(runs.reduce((total, run) => sumMetrics(total, run)));
   }
