@@ -12,12 +12,12 @@ import { hasRelease, installRelease, LAST_RELEASE, type EarlierRelease } from ".
 import { sharesEntries } from "../src/write-batches.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
-const CURRENT = join(import.meta.dirname, "../../../packages/embedded/src/index.ts");
+const CURRENT = { module: join(import.meta.dirname, "../../../packages/embedded/src/index.ts"), version: "current" };
 const STEP_MS_MAX = 90_000;
 const WRITES_BETWEEN_STEPS = 10;
 
-function startInstance(module: string, name: string, options: OpenOptions) {
-  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options)];
+function startInstance({ module, version }: typeof CURRENT, name: string, options: OpenOptions) {
+  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), version];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
   const kill = async (): Promise<void> => {
@@ -76,7 +76,7 @@ async function prepareRelease(release: EarlierRelease, skip: TestContext["skip"]
   const { embedded } = await installRelease(release);
   const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
   onTestFinished(() => rm(root, { recursive: true }));
-  return { embedded, root };
+  return { embedded: { module: embedded, version: release.version }, root };
 }
 
 export function testEmbeddedUpgrade(release: EarlierRelease): void {
@@ -121,11 +121,11 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
       await Promise.all(running.map((instance) => instance.advance()));
       if (node !== followers[0] || release !== LAST_RELEASE) continue;
       // As long as some member is not upgraded, an instance can be rolled back to the earlier release.
-      for (const [name, module] of Object.entries({ returned: embedded, again: CURRENT })) {
+      for (const [name, library] of Object.entries({ returned: embedded, again: CURRENT })) {
         const leaving = running[place] ?? expect.fail("the copy runs");
         await leaving.stop();
         earlier.push(leaving);
-        running[place] = startInstance(module, name, old.options);
+        running[place] = startInstance(library, name, old.options);
         await Promise.all(running.map((instance) => instance.advance()));
       }
     }

@@ -1,7 +1,7 @@
 /**
- * One instance of a service. Its arguments are the module that exports `open`, a name, and the options as JSON. Until
- * its input ends, it works on a queue, adds keys and jobs, and prints how many are acknowledged. If any call fails, it
- * exits with code 1.
+ * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, and the
+ * module's release. Until its input ends, it works on a queue, adds keys and jobs, and prints how many are
+ * acknowledged. If any call fails, it exits with code 1.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
@@ -9,8 +9,10 @@ import type * as Embedded from "@aspenjs/embedded";
 
 const PAUSE_MS = 20;
 
-const [module = "", name = "", options = ""] = process.argv.slice(2);
+const [module = "", name = "", options = "", version = ""] = process.argv.slice(2);
 const { open } = (await import(pathToFileURL(module).href)) as typeof Embedded;
+/** Release 0.3.0 does not keep the order of a client's concurrent writes to one key when the leader changes. */
+const keepsWriteOrder = version !== "0.3.0";
 process.stdin.resume();
 
 await using aspen = await open(JSON.parse(options) as Embedded.OpenOptions);
@@ -22,7 +24,9 @@ const worker = queue.work((job, { tx }) => tx.add(`done/${job}`, 1), { concurren
 for (let count = 0; !process.stdin.readableEnded; count += 1) {
   // These concurrent writes are batched into one log entry as soon as all members run a release that supports it.
   const key = `keys/${name}/${count}`;
-  await Promise.all([aspen.put(key, "0"), aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
+  const firstPut = aspen.put(key, "0");
+  if (!keepsWriteOrder) await firstPut;
+  await Promise.all([firstPut, aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
   process.stdout.write(`${count + 1}\n`);
   await sleep(PAUSE_MS);
 }
