@@ -166,8 +166,8 @@ export class MemberDifferences {
       if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
       return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
     }
-    // The order is random because several members compare with a returning member at once. Each of them then finds
-    // that the others have already synchronized some of the documents.
+    // When a member comes back after an outage, all other members synchronize their documents with it at the same time.
+    // Each takes the differences in a random order, so that they share the work instead of sending the same documents.
     return [...new Set([...ours.keys(), ...theirs.keys()])]
       .filter((next) => next.length > prefix.length && ours.get(next) !== theirs.get(next))
       .map((next) => ({ next, order: random.below(2 ** 30) }))

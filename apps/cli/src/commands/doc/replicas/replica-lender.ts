@@ -82,7 +82,11 @@ export class ReplicaLender {
     this.#running = undefined;
   }
 
-  /** Runs queued steps while the file is open. Returns true if it stopped because `replicaTurnMs` has passed. */
+  /**
+   * Runs the queued operations on the document (the steps), while this process has the replica's file open.
+   * @returns true if it stopped because the file has been open for `replicaTurnMs`; false if no step was left, or one
+   * has failed
+   */
   async #runSteps(document: SharedDocument, values: ReplicaValues): Promise<boolean> {
     for (const endMs = performance.now() + limits.replicaTurnMs; performance.now() < endMs;) {
       if (this.#steps.length === 0) await this.#linger();
