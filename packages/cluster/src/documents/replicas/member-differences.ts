@@ -161,13 +161,14 @@ export class MemberDifferences {
       const answer = await peers.request(member.peerId, { kind: "digestDocuments", prefix });
       theirs = new Map(answer.map((each) => [each.prefix, each.digest]));
     } catch (error) {
-      // The member does not know this request. It has an earlier release, and so at most 1,000 documents, which are all
-      // compared; or it stores none.
+      // A member refuses this request if it stores no documents, or if it runs an earlier release. An earlier release
+      // holds at most 1,000 documents, so this node can compare all of them one by one.
       if (!AspenError.isCode(error, "invalid_request") && !AspenError.isCode(error, "unsupported")) throw error;
       return (await knowsDocuments(member)) ? catalog.page().map(({ documentId }) => documentId) : [];
     }
-    // When a member comes back after an outage, all other members synchronize their documents with it at the same time.
-    // Each takes the differences in a random order, so that they share the work instead of sending the same documents.
+    // The result lists the prefixes of document ids whose digests differ between this node and the member. It is
+    // shuffled because, after a member's outage, all other members synchronize with that member at once. If they all
+    // used the same order, they would send it the same documents at the same time.
     return [...new Set([...ours.keys(), ...theirs.keys()])]
       .filter((next) => next.length > prefix.length && ours.get(next) !== theirs.get(next))
       .map((next) => ({ next, order: random.below(2 ** 30) }))
