@@ -1,13 +1,10 @@
 import { expect, test } from "vitest";
-import { ofThisShard } from "../../test-runner/shards.ts";
 import { loadTarget, targetPlaces } from "../src/discovery.ts";
 import { Examiner } from "../src/examiner.ts";
 import { extremes } from "../src/extremes.ts";
 import { hangsUncounted } from "../src/uncounted-hang.ts";
 
-const places = ofThisShard(targetPlaces());
-
-test.each(places)("$name: the largest inputs", async (place) => {
+test.each(targetPlaces())("$name: the largest inputs", async (place) => {
   const target = await loadTarget(place);
   const examiner = new Examiner(target);
   for (const input of extremes(target.frameBytesMax, target.seeds()[0] ?? new Uint8Array())) {
