@@ -1344,7 +1344,11 @@ importers:
         specifier: 'catalog:'
         version: 4.10.2
 
-  tools/search: {}
+  tools/search:
+    dependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
 
   tools/sim:
     dependencies:

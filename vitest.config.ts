@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration, type ViteUserConfig } from "vitest/config";
+import { FIXED_SEED_ENVIRONMENT } from "./tools/search/src/search.ts";
 import { ofThisShard } from "./tools/test-runner/shards.ts";
 import { filesOfTier, FOLDER_VARIABLE, type Tier } from "./tools/test-runner/tiers.ts";
 
@@ -16,6 +17,8 @@ const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
 /** Unit tests of whole nodes and programs, and those that replace modules or globals, need modules of their own. */
 const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/test\//;
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
+/** Unit and system tests that take the seed of the run. They get a fixed one, and the search tier repeats them with a new one. */
+const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
 
 function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const filesOf = (tier: Tier): string[] => filesOfTier(root, tier, process.env[FOLDER_VARIABLE]);
@@ -26,18 +29,20 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const { divided = [], whole = [] } = Object.groupBy(filesOf("long"), (file) =>
     textOf(file).includes("ofThisShard(") ? "divided" : "whole",
   );
+  const seeded = [...filesOf("unit"), ...filesOf("system")].filter((file) => TAKES_SEED.test(textOf(file)));
+  const fixed = { env: FIXED_SEED_ENVIRONMENT };
   // Processes wait for each other much of the time.
   const processes = { globalSetup, maxWorkers: 3, testTimeout: 180_000 };
   const slow = { ...processes, testTimeout: 1_200_000 };
   return [
     // Files of one worker share their modules, which takes half the CPU time.
-    { name: "unit", include: shared, isolate: false, testTimeout: 60_000 },
-    { name: "unit-isolated", include: isolated, ...processes },
-    { name: "system", include: filesOf("system"), ...processes },
+    { name: "unit", include: shared, isolate: false, testTimeout: 60_000, ...fixed },
+    { name: "unit-isolated", include: isolated, ...processes, ...fixed },
+    { name: "system", include: filesOf("system"), ...processes, ...fixed },
     { name: "long", include: [...ofThisShard(whole)], ...slow },
     // These compute on both cores, and would make processes miss their deadlines.
     { name: "long-divided", include: divided, ...slow, maxConcurrency: 2 },
-    { name: "search", include: filesOf("search"), ...slow },
+    { name: "search", include: [...filesOf("search"), ...seeded], ...slow },
     {
       name: "exhaustive",
       include: filesOf("exhaustive"),
@@ -58,6 +63,7 @@ export const configOf = (root: string): ViteUserConfig =>
       // Threads and processes that tests start run the sources. Each would strip the types from them again, in WebAssembly,
       // which takes longer than most tests; and V8 sometimes crashes where many such threads come and go.
       env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled-sources") },
+      setupFiles: [join(import.meta.dirname, "tools/search/src/seed-fast-check.ts")],
       // Native bindings need processes of their own. CI and most laptops that build this have two cores.
       pool: "forks",
       maxWorkers: 2,

@@ -3,9 +3,11 @@ import { viewPrefix, type SharedDocument } from "@aspenjs/docs-crdt";
 import { deleteDocument, openDocument } from "@aspenjs/docs-crdt/indexeddb";
 import { YjsProvider } from "@aspenjs/docs-crdt/yjs";
 import { syncDocument } from "@aspenjs/embedded";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { Awareness } from "y-protocols/awareness";
 import { Doc } from "yjs";
 
+const random = new SeededRandom(1);
 const doc = new Doc();
 const awareness = new Awareness(doc);
 const errors = new Set<unknown>();
@@ -45,7 +47,7 @@ export async function typeMany(letter: string, count: number): Promise<void> {
 
 /** Inserts random text, so that the browser cannot compress it much when storing it. */
 export function paste(length: number): void {
-  type(Array.from({ length }, () => String.fromCodePoint(33 + Math.floor(Math.random() * 90))).join(""));
+  type(Array.from({ length }, () => String.fromCodePoint(33 + random.below(90))).join(""));
 }
 
 export async function addToList(key: string): Promise<void> {

@@ -1,4 +1,6 @@
 import type { KeyValueStore } from "@aspenjs/api";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { searchSeed } from "@aspenjs/search";
 import { afterEach, expect, test } from "vitest";
 import { CountingWriter, readCounter } from "../src/counting-writer.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
@@ -27,11 +29,12 @@ test.each(["SIGKILL", "SIGSTOP"] as const)(
     const client = await cluster.connect({ deadlineMs: 60_000 });
     const writer = new CountingWriter(client.store, "counter");
     await writer.start();
+    const random = new SeededRandom(searchSeed).child(signal);
     for (let round = 0; round < 2; round += 1) {
       const leader = await cluster.leader(client);
       await writer.advancedBy(50);
       // At a random instant of a write, not right after an acknowledgement.
-      await pause(Math.random() * 20);
+      await pause(random.below(20));
       leader.signal(signal);
       await writer.advancedBy(50);
       if (signal === "SIGSTOP") leader.signal("SIGCONT");

@@ -31,7 +31,7 @@ test("every node killed at once under load: every acknowledged write is on every
     const caller = async (id: number): Promise<void> => {
       for (let count = 0; !isStopping; count += 1) {
         const key = `${round}/${id}/${count}`;
-        const value = `${key}=${Math.random()}`;
+        const value = `the value of ${key}`;
         try {
           const command = { kind: "set", key, value: new TextEncoder().encode(value) } as const;
           await client.store.write(command, { deadlineMs: CALL_MS });

@@ -8,13 +8,16 @@ export const SEARCH_TIME_VARIABLE = "ASPEN_SEARCH_MS";
 /** The environment variable with the first seed of every search. */
 export const SEARCH_SEED_VARIABLE = "ASPEN_SEARCH_SEED";
 
+/** The environment of the unit and system tests, in which every search runs one round, always with the same seed. */
+export const FIXED_SEED_ENVIRONMENT = { [SEARCH_SEED_VARIABLE]: "1", [SEARCH_TIME_VARIABLE]: "0" };
+
 const SEARCH_MS_DEFAULT = 5_000;
 const SEED_BOUND = 2 ** 31;
 
 /** The time that a search may take. It is exported for tests that do not loop with `searchSeeds`. */
 export const searchMs = numberOf(SEARCH_TIME_VARIABLE) ?? SEARCH_MS_DEFAULT;
 
-/** The first seed of a search. It differs from run to run, unless the environment gives one. */
+/** The first seed of a search. It differs from run to run, except in unit and system tests and with `--seed`. */
 export const searchSeed = numberOf(SEARCH_SEED_VARIABLE) ?? Date.now() % SEED_BOUND;
 
 export interface SearchReport {

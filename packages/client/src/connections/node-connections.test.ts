@@ -1,5 +1,6 @@
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
-import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
 import type { ClientTransport } from "../client-transport.ts";
 import { EndpointSelector } from "./endpoint-selector.ts";
@@ -22,9 +23,9 @@ test.each([
   const connections = new NodeConnections({
     transport: transport as ClientTransport,
     clock: createSystemClock(),
-    random: createSystemRandom(),
+    random: new SeededRandom(1),
     logger: SILENT_LOGGER,
-    endpoints: new EndpointSelector({ addresses, isPinned: false, random: createSystemRandom() }),
+    endpoints: new EndpointSelector({ addresses, isPinned: false, random: new SeededRandom(1) }),
     ticket: () => new Uint8Array(),
     clusterId: () => "",
   });

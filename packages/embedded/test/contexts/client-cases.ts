@@ -118,7 +118,7 @@ export const CLIENT_CASES: Record<string, (scene: Scene) => Promise<unknown>> = 
     const options = spy("options of addMany");
     const queue = aspen.queue(shared, { codec: spiedCodec(spy("encode"), spy("decode")) });
     await Promise.all([queue.add("a"), queue.addMany(["b"], () => options({})), queue.clear(), queue.add("c")]);
-    await queue.get((await queue.add("d", { id: String(Math.random()) })).id);
+    await queue.get((await queue.add("d", { id: crypto.randomUUID() })).id);
     await queue.list("waiting");
   },
 

@@ -1,8 +1,8 @@
-import { createSystemRandom } from "@aspenjs/runtime/system";
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
 import { firstNumber } from "./first-number.ts";
 
-const random = createSystemRandom();
+const random = new SeededRandom(1);
 const NOW_MS = Date.UTC(2027, 0, 1);
 const BACKUP = { highest: 500, wallMs: NOW_MS };
 const WRITES_PER_SECOND = 200_000;
