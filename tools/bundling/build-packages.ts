@@ -10,11 +10,9 @@ import { allEntrySources, ROOT_DIRECTORY, type WorkspacePackage } from "../works
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { writeDeclarations } from "./declarations.ts";
-import { leanModule } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
 import { bundleLightClient, LIGHT_CLIENT_FOLDER } from "./light-client.ts";
 import { installedWith, placeOf, withBuiltImports } from "./module-places.ts";
-import { joinOnDemandCode, ON_DEMAND_FOLDER } from "./on-demand-file.ts";
 import { bundleProgram, PROGRAMS } from "./program-bundle.ts";
 import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
@@ -38,13 +36,11 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
   const builtImports: Plugin = {
     name: "built-imports",
     setup(context) {
-      context.onLoad({ filter: /./ }, async ({ path }) => {
+      context.onLoad({ filter: /./ }, ({ path }) => {
         const source = sources.get(path) ?? path;
         const find = (specifier: string): string | undefined =>
           modules[source]?.imports.find(({ original }) => original === specifier)?.path;
-        // Only simulations inject faults, so the build disables the hooks for them.
-        const text = readFileSync(path, "utf8").replaceAll("globalThis.aspenFaultPoint?.(", "undefined?.(");
-        return { contents: withBuiltImports(target, source, await leanModule(path, text), find), loader: "default" };
+        return { contents: withBuiltImports(target, source, readFileSync(path, "utf8"), find), loader: "default" };
       });
     },
   };
@@ -57,6 +53,8 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
     bundle: false,
     splitting: false,
     silent: true,
+    // The simulation sets the hook for faults, which all other packages lose.
+    define: target.folder === "packages/simulation" ? {} : BUNDLE_OPTIONS.define,
     esbuildPlugins: [withScriptTexts, builtImports],
   });
   const scripts = await scriptMetafiles(Object.keys(modules));
@@ -65,7 +63,6 @@ async function buildLibrary(target: WorkspacePackage, outDir: string): Promise<v
     throw new Error(`the scripts of ${target.folder} cannot be bundled:\n${problems.join("\n")}`);
   }
   if (scripts.length > 0) writeFileSync(join(outDir, "THIRD-PARTY-LICENSES.txt"), licenseTexts(scripts));
-  if (target.folder === ON_DEMAND_FOLDER) await joinOnDemandCode(outDir);
 }
 
 /** Returns the modules that the entry points of a package reach, without those of its installed dependencies. */

@@ -9,7 +9,6 @@ import { basename, extname, join, sep } from "node:path";
 import { build, transform, type BuildOptions, type Metafile, type Plugin } from "esbuild";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { chunkNames, withChunkNames } from "./chunk-names.ts";
-import { clientWithoutPrimitives } from "./client-without-primitives.ts";
 import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { withScriptTexts } from "./script-text.ts";
 
@@ -24,7 +23,7 @@ const OPTIONS = {
 const CORE_ENTRY_POINTS = [
   "apps/cli/src/process.ts",
   "apps/cli/src/commands/kv/kv.ts",
-  "packages/client/src/libp2p/index.ts",
+  "packages/client/src/libp2p/core/index.ts",
 ];
 /** With this setting, esbuild turns each `import()` into a `require`. */
 const WITHOUT_IMPORTS = { "dynamic-import": false };
@@ -48,15 +47,7 @@ export async function bundleCommandLine(output: string): Promise<Metafile> {
     format: "esm",
     splitting: true,
     outExtension: { ".js": ".cjs" },
-    plugins: [
-      dataDirectoryModule,
-      quicModule,
-      clientWithoutPrimitives,
-      lazyStringWidth,
-      lazyChildProcess,
-      withScriptTexts,
-      ...FOR_LIBRARIES,
-    ],
+    plugins: [dataDirectoryModule, quicModule, lazyStringWidth, lazyChildProcess, withScriptTexts, ...FOR_LIBRARIES],
     write: false,
   });
   const files = new Map<string, string>();
@@ -84,15 +75,7 @@ async function toCommonJs(text: string): Promise<string> {
     supported: WITHOUT_IMPORTS,
     ...(text.includes("importMetaUrl") ? { banner: MODULE_URL } : {}),
   });
-  return withShortImports(code);
-}
-
-/** Shortens the variables of imports. esbuild names them after the hash of the file, which takes 4% of the program. */
-function withShortImports(code: string): string {
-  if (/\$i\d/.test(code)) throw new Error("the program has a name that is reserved for imports, such as $i1");
-  const pattern = /\bimport_chunk_\w+/g;
-  const names = [...new Set(code.match(pattern))];
-  return code.replaceAll(pattern, (name) => `$i${names.indexOf(name)}`);
+  return code;
 }
 
 /** Returns the output files that `CORE_ENTRY_POINTS` import statically, directly or not. */

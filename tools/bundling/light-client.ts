@@ -4,15 +4,13 @@
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { build, type Metafile, type Plugin } from "esbuild";
 import { BROWSER_CONDITION, entrySources, readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { chunkNames, withChunkNames } from "./chunk-names.ts";
-import { leanModules } from "./lean-modules.ts";
 import { licenseTexts } from "./license-texts.ts";
-import { passImports } from "./on-demand-file.ts";
 
 export const LIGHT_CLIENT_FOLDER = "packages/connect";
 
@@ -22,7 +20,7 @@ const LIBP2P_PACKAGE = /node_modules\/(libp2p|@libp2p\/[^/]+|@chainsafe\/[^/]+)\
 export async function bundleLightClient(output: string): Promise<void> {
   const { metafile } = await build({
     ...BUNDLE_OPTIONS,
-    entryPoints: [`${LIGHT_CLIENT_FOLDER}/src/index.ts`],
+    entryPoints: entryPointsFor(),
     outdir: output,
     format: "esm",
     splitting: true,
@@ -33,6 +31,11 @@ export async function bundleLightClient(output: string): Promise<void> {
   if (problems.length > 0) throw new Error(`${LIGHT_CLIENT_FOLDER} cannot be bundled:\n${problems.join("\n")}`);
   writeFileSync(join(output, "THIRD-PARTY-LICENSES.txt"), licenseTexts(metafiles));
   renameChunks(output, metafiles);
+}
+
+function entryPointsFor(platform?: typeof BROWSER_CONDITION): string[] {
+  const manifest = readManifest(join(ROOT_DIRECTORY, LIGHT_CLIENT_FOLDER));
+  return [...entrySources({ folder: LIGHT_CLIENT_FOLDER, manifest }, platform).values()];
 }
 
 /** The chunks of both builds are named together, because they share one folder. */
@@ -48,22 +51,16 @@ function renameChunks(output: string, metafiles: readonly Metafile[]): void {
 
 /** Builds the entry points for browsers. With esbuild's platform `browser`, importing a Node.js module is an error. */
 async function bundleForPages(output: string): Promise<Metafile> {
-  const manifest = readManifest(join(ROOT_DIRECTORY, LIGHT_CLIENT_FOLDER));
   const { metafile } = await build({
     ...BUNDLE_OPTIONS,
-    entryPoints: [...entrySources({ folder: LIGHT_CLIENT_FOLDER, manifest }, BROWSER_CONDITION).values()],
+    entryPoints: entryPointsFor(BROWSER_CONDITION),
     platform: "browser",
     target: "es2023",
     outdir: output,
     format: "esm",
     // Keeps each `import()`, so that the user's bundler can split the page there.
     splitting: true,
-    plugins: [leanModules],
   });
-  for (const [loader, { imports }] of Object.entries(metafile.outputs)) {
-    const downloads = imports.filter(({ kind }) => kind === "dynamic-import");
-    for (const { path } of downloads) passImports(output, basename(path), basename(loader));
-  }
   return metafile;
 }
 

@@ -12,7 +12,6 @@ import { deflateRawSync } from "node:zlib";
 import { build, transform, type Metafile, type Plugin } from "esbuild";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { BUNDLE_OPTIONS, COMPACT, INSTALLED_PACKAGES } from "./bundle-options.ts";
-import { clientWithoutPrimitives } from "./client-without-primitives.ts";
 import { FOR_LIBRARIES } from "./library-plugins.ts";
 import { reachedOutputs } from "./reached-outputs.ts";
 
@@ -89,7 +88,7 @@ async function buildText(source: string): Promise<ScriptText> {
     splitting: true,
     entryNames: `aspen-${name}-start`,
     chunkNames: `aspen-${name}-[hash]`,
-    plugins: [withPlaceholders, clientWithoutPrimitives, ...FOR_LIBRARIES, inOnePart(source)],
+    plugins: [withPlaceholders, ...FOR_LIBRARIES, inOnePart(source)],
     write: false,
   });
   const firstPart = `aspen-${name}-start.js`;

@@ -10,7 +10,7 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/api";
-import type { Lease, LeaseOptions, ScanAllRequest, TextStore } from "@aspenjs/api/views";
+import type { Lease, LeaseOptions, Namespace, ScanAllRequest, TextStore } from "@aspenjs/api/views";
 import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
 import type { SecretRotationStatus } from "@aspenjs/protocol";
 import type { BackupOptions } from "./backup/remote-backup.ts";
@@ -97,4 +97,13 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
    * few seconds. Pending calls end with `shutting_down`. May be repeated.
    */
   close(): Promise<void>;
+}
+
+/**
+ * A client without locks, queues, `transact` and the other primitives of coordination. `coordinate(client.store)` provides
+ * them, to a program that imports it.
+ */
+export interface CoreClient extends Omit<AspenClient, keyof Primitives | "namespace"> {
+  /** The keys that start with `name/`, as a store of their own. @throws AspenError `invalid_request` */
+  namespace(name: string): Namespace;
 }

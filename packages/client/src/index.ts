@@ -2,8 +2,8 @@
  * A client for Aspen clusters: it turns a ticket into a key-value store and a cluster controller, over any transport.
  * @packageDocumentation
  */
-export { connectClient, createClient } from "./connect-client.ts";
 export { limits } from "./limits.ts";
+export { connectClient, createClient } from "./with-primitives.ts";
 export { bytes, json, listNamespaces, namespacePrefix, scanPages, text, withCodec } from "@aspenjs/api/views";
 
 export type { Codec, JsonValue, Namespace, StandardSchema, TypedEntry, TypedStore } from "@aspenjs/api/views";

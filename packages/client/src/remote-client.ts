@@ -14,11 +14,18 @@ import {
   type StateCheck,
 } from "@aspenjs/api";
 import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@aspenjs/api/internal";
-import { openLease, scanAll, type Lease, type LeaseOptions, type ScanAllRequest } from "@aspenjs/api/views";
-import { clientPrimitives } from "@aspenjs/coordination/client/internal";
+import {
+  createNamespace,
+  openLease,
+  scanAll,
+  type Lease,
+  type LeaseOptions,
+  type Namespace,
+  type ScanAllRequest,
+} from "@aspenjs/api/views";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
-import type { AspenClient } from "./aspen-client.ts";
+import type { CoreClient } from "./aspen-client.ts";
 import { namesFile, readRemoteBackup, type BackupOptions, type WriteFile } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
 import { RemoteBlobs, shareKeyOf } from "./blobs/remote-blobs.ts";
@@ -71,9 +78,8 @@ export interface RemoteClientParts {
   readonly ownsTransport: boolean;
 }
 
-export function createRemoteClient(parts: RemoteClientParts, clusterId: string): AspenClient {
-  const client = new RemoteClient(parts, clusterId);
-  return Object.assign(client, clientPrimitives(client.store));
+export function createRemoteClient(parts: RemoteClientParts, clusterId: string): CoreClient {
+  return new RemoteClient(parts, clusterId);
 }
 
 class RemoteClient extends TextCalls {
@@ -92,7 +98,7 @@ class RemoteClient extends TextCalls {
         backup: 2,
         lease: 1,
       },
-      { scanAll: 2 },
+      { namespace: 1, scanAll: 2 },
     );
   }
 
@@ -215,6 +221,10 @@ class RemoteClient extends TextCalls {
 
   protected keyValueStore(): RemoteKeyValueStore {
     return this.store;
+  }
+
+  namespace(name: string): Namespace {
+    return createNamespace(this.store, name);
   }
 
   scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void> {

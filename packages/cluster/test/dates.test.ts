@@ -1,3 +1,4 @@
+import { withPrimitives } from "@aspenjs/client/internal";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { MemoryCluster } from "./memory-cluster.ts";
 
@@ -14,7 +15,7 @@ beforeEach(async () => {
   cluster = new MemoryCluster();
   for (const nodeId of [1, 2, 3]) await cluster.startNode(nodeId, { wallAheadMs: nodeId === 1 ? YEAR_MS : 0 });
   await cluster.node(1).controller.init(cluster.records([1, 2, 3]));
-  [ahead, right] = [cluster.node(1).createClient(), await cluster.connect()];
+  [ahead, right] = [withPrimitives(cluster.node(1).createClient()), await cluster.connect()];
 });
 
 afterEach(async () => {

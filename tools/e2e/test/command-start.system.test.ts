@@ -1,6 +1,6 @@
 /** A command takes most of its time to load itself. A count of what it loads shows growth on any machine. */
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,7 +11,6 @@ import { ProcessCluster } from "../src/process-cluster.ts";
 
 const PRINT_LOADED = fileURLToPath(new URL("programs/print-loaded-modules.ts", import.meta.url));
 const BUILTIN_MAX = 75;
-const PROGRAM_BYTES_MAX = 950_000;
 
 const run = promisify(execFile);
 
@@ -47,5 +46,7 @@ test("aspen kv get loads one file with the program, and keeps its compiled code 
   expect(loaded.files.map((path) => basename(path))).toEqual(["main.cjs", "process.cjs"]);
   expect(loaded.builtin.length, loaded.builtin.join(" ")).toBeLessThanOrEqual(BUILTIN_MAX);
   const program = (await readdir(join(directory, "dist"))).find((name) => name.startsWith("program-")) ?? "";
-  expect((await stat(join(directory, "dist", program))).size).toBeLessThanOrEqual(PROGRAM_BYTES_MAX);
+  const code = await readFile(join(directory, "dist", program), "utf8");
+  expect(code.includes("createRemoteClient"), "the file has the client").toBe(true);
+  expect(code.includes("createQueue"), "the file has the primitives").toBe(false);
 }, 180_000);

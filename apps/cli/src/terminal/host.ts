@@ -1,4 +1,4 @@
-import type { AspenClient } from "@aspenjs/client";
+import type { CoreClient } from "@aspenjs/client/core";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 
 export interface OutputStream {
@@ -61,7 +61,7 @@ export interface ConnectOptions {
  * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large
  * value that was not fetched for an empty one.
  */
-export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
+export type ClusterClient = Omit<CoreClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
   readonly store: CheckedStore;
 };
 

@@ -2,7 +2,7 @@
 import { fchmodSync, fstatSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { PRIVATE_FILE_MODE, systemErrorCode, workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
-import type { AspenClient } from "@aspenjs/client";
+import type { CoreClient } from "@aspenjs/client/core";
 import { UsageError } from "@aspenjs/operator/internal";
 import { EXIT_CODES } from "../exit-code.ts";
 import { limits } from "../limits.ts";
@@ -152,12 +152,15 @@ async function wait(durationMs: number, signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Loads the client on first use, so that `--help` and usage errors are fast. */
-async function connect({ ticket, dataDir, endpoint, deadlineMs }: ConnectOptions): Promise<AspenClient> {
+/**
+ * Loads the client on first use, so that `--help` and usage errors are fast. It has no primitives, because every start
+ * would load them. The commands that need them call `coordinate`.
+ */
+async function connect({ ticket, dataDir, endpoint, deadlineMs }: ConnectOptions): Promise<CoreClient> {
   if (dataDir !== undefined) {
     const { connectToDirectory } = await import("@aspenjs/client/internal/system");
     return connectToDirectory(dataDir, { endpoint, deadlineMs });
   }
-  const { connect: connectTo } = await import("@aspenjs/client/libp2p");
+  const { connect: connectTo } = await import("@aspenjs/client/core");
   return connectTo(ticket, { deadlineMs, ...(endpoint === undefined ? {} : { endpoint }) });
 }

@@ -1,13 +1,13 @@
 /** What effects and actions may use: the cluster, and the machine of the user. */
 import type { CallOptions, Clock, NodeId } from "@aspenjs/api";
-import type { AspenClient } from "@aspenjs/client";
+import type { CoreClient } from "@aspenjs/client/core";
 import type { CheckedStore } from "@aspenjs/operator/internal";
 
 /**
  * A client whose entry types have a `value` only if the value is stored inline, so that code cannot mistake a large
  * value that was not fetched for an empty one.
  */
-export type ClusterClient = Omit<AspenClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
+export type ClusterClient = Omit<CoreClient, "store" | "scanAll" | "namespace" | "withCodec"> & {
   readonly store: CheckedStore;
 };
 

@@ -11,6 +11,7 @@ import { ClusterAccess } from "../connections/cluster-access.ts";
 import { limits } from "../limits.ts";
 import type { KeyReads } from "../reads/key-reads.ts";
 import { closeSession, createRemoteClient, type RemoteClientParts } from "../remote-client.ts";
+import { withPrimitives } from "../with-primitives.ts";
 import { DeferredTransport } from "./deferred-transport.ts";
 import type { Host } from "./host.ts";
 import { Lifecycle, type Connection } from "./lifecycle.ts";
@@ -143,10 +144,8 @@ class LazyConnection {
       get: (request, options) => current().get(request, options),
       getMulti: (request, options) => current().getMulti(request, options),
     };
-    const client = createRemoteClient(
-      { ...this.#parts, reads, clock: this.#lifecycle.workClock(createSystemClock()) },
-      "",
-    );
+    const clock = this.#lifecycle.workClock(createSystemClock());
+    const client = withPrimitives(createRemoteClient({ ...this.#parts, reads, clock }, ""));
     const close = client.close.bind(client);
     defineStartedProperty(client, "clusterId", () => this.#clusterId);
     return Object.assign(client, {

@@ -1,21 +1,13 @@
-import { AspenError } from "@aspenjs/api";
 import { warn } from "@aspenjs/api/internal";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import type { AspenClient } from "../aspen-client.ts";
 import type { LazyClient } from "../lazy/lazy-client.ts";
-import {
-  givenTicket,
-  readOptions,
-  type ConnectOptions,
-  type ConnectParameters,
-  type OptionsWithTicket,
-} from "./connect-arguments.ts";
+import { withPrimitives } from "../with-primitives.ts";
+import type { ConnectOptions, ConnectParameters } from "./connect-arguments.ts";
 import { connectLazilyWith } from "./connect-lazily-with.ts";
-import { connectWith } from "./connect-with.ts";
+import { connectCore } from "./core/connect-in-page.ts";
+import { withTicket } from "./page-ticket.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
-
-const REMEDY = "a page has no default ticket, so let your server issue one and call connect(ticket)";
-const RENEWAL = "let your server issue a new one; connect(() => fetchTicket()) asks for one whenever it is needed";
 
 /**
  * Connects to a running cluster over WebSockets. A page has no default ticket, so `ticket` must be given. `close` ends all
@@ -35,8 +27,7 @@ export function connect(
  */
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
-  const options = readOptions(parameters);
-  return withTicket(options, (ticket) => connectWith(ticket, options));
+  return withPrimitives(await connectCore(parameters));
 }
 
 /**
@@ -56,17 +47,4 @@ export function connectLazily(...parameters: ConnectParameters): LazyClient {
   // These hooks do nothing, because a page stays open whether or not the client has work.
   const attach = () => ({ keepAlive: () => {}, detach: () => {} });
   return connectLazilyWith(parameters, { host: { backgroundClock: createSystemClock(), attach, warn }, withTicket });
-}
-
-async function withTicket<Result>(
-  options: OptionsWithTicket,
-  use: (ticket: string | TicketSource) => Promise<Result>,
-): Promise<Result> {
-  try {
-    return await use(givenTicket(options.ticket, REMEDY));
-  } catch (error) {
-    if (!(error instanceof AspenError) || error.details["reason"] !== "expired") throw error;
-    const { code, message, retryable, details } = error;
-    throw new AspenError(code, `${message}: ${RENEWAL}`, { retryable, details, cause: error });
-  }
 }

@@ -3,9 +3,9 @@ import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "@aspenjs/transport/client";
 import { createCallingTransport } from "@aspenjs/transport/internal/client";
-import type { AspenClient } from "../aspen-client.ts";
+import type { CoreClient } from "../aspen-client.ts";
 import type { WriteFile } from "../backup/remote-backup.ts";
-import { connectClient, type ConnectClientOptions } from "../connect-client.ts";
+import { connectCoreClient, type ConnectClientOptions } from "../connect-client.ts";
 import type { ConnectOptions } from "./connect-arguments.ts";
 import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
 
@@ -18,11 +18,11 @@ const GATE = { mayConnect: () => true, mayUse: () => true };
 export async function connectWith(
   ticket: string | TicketSource,
   options: ConnectOptions & { readonly writeFile?: WriteFile },
-): Promise<AspenClient> {
+): Promise<CoreClient> {
   const clock = createSystemClock();
   const bound = bindCallbacks({ ticket, ...(options.logger && { logger: options.logger }) });
   const access = await outsideContext(() => startTransport(bound.ticket, { ...options, ...bound }, clock));
-  return connectClient({ ...options, ...access, clock, random: createSystemRandom(), ownsTransport: true });
+  return connectCoreClient({ ...options, ...access, clock, random: createSystemRandom(), ownsTransport: true });
 }
 
 /**

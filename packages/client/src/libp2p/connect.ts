@@ -1,23 +1,13 @@
-import { join } from "node:path";
-import { AspenError } from "@aspenjs/api";
-import { findDefaultTicket, TICKET_FILE_BYTES_MAX, type FoundTicket } from "@aspenjs/protocol/internal";
-import { ifPresent, readTextFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import type { AspenClient } from "../aspen-client.ts";
 import type { LazyClient } from "../lazy/lazy-client.ts";
 import { processHost } from "../system/process-host.ts";
 import { writeFileOnDemand as writeFile } from "../system/write-file.ts";
-import {
-  givenTicket,
-  readOptions,
-  type ConnectOptions,
-  type ConnectParameters,
-  type OptionsWithTicket,
-} from "./connect-arguments.ts";
+import { withPrimitives } from "../with-primitives.ts";
+import type { ConnectOptions, ConnectParameters } from "./connect-arguments.ts";
 import { connectLazilyWith } from "./connect-lazily-with.ts";
-import { connectWith } from "./connect-with.ts";
+import { connectCore } from "./core/connect.ts";
+import { withTicket } from "./default-ticket.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
-
-const REMEDY = '"aspen cluster ticket" prints one, and connect() without it uses ASPEN_TICKET or .aspen/ticket';
 
 /**
  * Connects to a running cluster. Without a `ticket` it uses the one in the environment variable `ASPEN_TICKET`, or else
@@ -37,8 +27,7 @@ export function connect(
  */
 export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
-  const options = { ...readOptions(parameters), writeFile };
-  return withTicket(options, (ticket) => connectWith(ticket, options));
+  return withPrimitives(await connectCore(parameters));
 }
 
 /**
@@ -57,38 +46,4 @@ export function connectLazily(
 export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
   return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket });
-}
-
-async function withTicket<Result>(
-  options: OptionsWithTicket,
-  use: (ticket: string | TicketSource) => Promise<Result>,
-): Promise<Result> {
-  if ("ticket" in options) return use(givenTicket(options.ticket, REMEDY));
-  const { text, source } = await defaultTicket();
-  try {
-    return await use(text);
-  } catch (error) {
-    if (!(error instanceof AspenError) || error === options.signal?.reason) throw error;
-    const { code, message, retryable, details, cause } = error;
-    throw new AspenError(code, `${message} (the ticket is from ${source})`, { retryable, details, cause });
-  }
-}
-
-async function defaultTicket(): Promise<FoundTicket> {
-  const found = await findDefaultTicket(process.env, readTicketFile);
-  if (found !== undefined) return found;
-  const remedy = `call connect(ticket), set ASPEN_TICKET, or run "aspen up" in ${process.cwd()} to create .aspen/ticket`;
-  throw new AspenError("invalid_request", `no ticket found: ${remedy}`);
-}
-
-async function readTicketFile(relativePath: string): Promise<string | undefined> {
-  const path = join(process.cwd(), relativePath);
-  try {
-    return await ifPresent(
-      readTextFile(path, TICKET_FILE_BYTES_MAX, (text) => new AspenError("invalid_request", text)),
-    );
-  } catch (cause) {
-    if (cause instanceof AspenError) throw cause;
-    throw new AspenError("invalid_request", `${path} cannot be read (${systemErrorCode(cause)})`, { cause });
-  }
 }

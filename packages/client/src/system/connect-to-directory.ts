@@ -3,8 +3,8 @@ import { AspenError } from "@aspenjs/api";
 import type { FoundTicket } from "@aspenjs/protocol/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { connectLocal, dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
-import type { AspenClient } from "../aspen-client.ts";
-import { connectClient } from "../connect-client.ts";
+import type { CoreClient } from "../aspen-client.ts";
+import { connectCoreClient } from "../connect-client.ts";
 import { limits } from "../limits.ts";
 
 const REASON_MS = 1_000;
@@ -16,9 +16,14 @@ interface Options {
 }
 
 /** Connects to the node of a data directory over its local socket. @throws AspenError as `connectClient` does */
-export async function connectToDirectory(directory: string, { endpoint, ...options }: Options): Promise<AspenClient> {
+export async function connectToDirectory(directory: string, { endpoint, ...options }: Options): Promise<CoreClient> {
   const ports = { clock: createSystemClock(), random: createSystemRandom() };
-  return connectClient({ ...options, ...ports, ...(await reach(directory, options)), ...(endpoint && { endpoint }) });
+  return connectCoreClient({
+    ...options,
+    ...ports,
+    ...(await reach(directory, options)),
+    ...(endpoint && { endpoint }),
+  });
 }
 
 /** Gets a client ticket from the node of a data directory. @throws AspenError */

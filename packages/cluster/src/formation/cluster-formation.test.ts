@@ -1,3 +1,4 @@
+import { withPrimitives } from "@aspenjs/client/internal";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { expect, test } from "vitest";
 import {
@@ -214,7 +215,7 @@ test.each(["reset", "stall"] as const)(
   "without a majority, every kind of call says who is missing: %s",
   async (how) => {
     await formThree();
-    await using client = cluster.node(1).createClient();
+    await using client = withPrimitives(cluster.node(1).createClient());
     await client.put("key", "value");
     for (const other of [2, 3]) cluster.network.partition("peer-1", `peer-${other}`, { how, direction: "both" });
     const calls = [

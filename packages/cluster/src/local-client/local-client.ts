@@ -8,7 +8,8 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
-import { createClient, type AspenClient, type ConnectClientOptions, type DocumentClient } from "@aspenjs/client";
+import type { ConnectClientOptions, DocumentClient } from "@aspenjs/client";
+import { createCoreClient, type CoreClient } from "@aspenjs/client/internal";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
@@ -33,7 +34,7 @@ export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "fail
 export class LocalClient {
   readonly #deps: LocalClientDeps;
   readonly #handlers = new Map<string, ProtocolHandlers>();
-  #client: AspenClient | undefined;
+  #client: CoreClient | undefined;
   #isStopped = false;
 
   constructor(deps: LocalClientDeps) {
@@ -69,7 +70,7 @@ export class LocalClient {
     await this.#client?.close();
   }
 
-  #open(): AspenClient {
+  #open(): CoreClient {
     if (this.#client === undefined && this.#isStopped) throw new AspenError("shutting_down", "the node has stopped");
     this.#client ??= this.createClient();
     return this.#client;
@@ -99,7 +100,7 @@ export class LocalClient {
   }
 
   /** Creates a further in-process client, which the caller closes. It connects when it is first used. */
-  createClient(options: LocalClientOptions = {}): AspenClient {
+  createClient(options: LocalClientOptions = {}): CoreClient {
     const { transport: network, directory, issuer, clock, random, logger } = this.#deps;
     const { localPeerId } = network;
     const recorded = () => directory.members.find(({ peerId }) => peerId === localPeerId)?.addresses ?? [];
@@ -116,6 +117,6 @@ export class LocalClient {
     // Each connection gets a new ticket, so that it is signed with the current secret even after a rotation.
     const ticket = () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined });
     const nearest = transport.nodeAddress;
-    return createClient({ ...options, ticket, nearest, transport, clock, random, logger, ownsTransport: true });
+    return createCoreClient({ ...options, ticket, nearest, transport, clock, random, logger, ownsTransport: true });
   }
 }

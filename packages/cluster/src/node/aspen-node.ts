@@ -12,7 +12,8 @@ import type {
 } from "@aspenjs/api";
 import type { LocalRoute } from "@aspenjs/transport/internal";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
-import type { AspenClient, DocumentClient } from "@aspenjs/client";
+import type { DocumentClient } from "@aspenjs/client";
+import type { CoreClient } from "@aspenjs/client/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
@@ -99,10 +100,11 @@ export class AspenNode {
   }
 
   /**
-   * Creates a full client for the program that runs this node. The program closes it before it stops the node.
+   * Creates a client for the program that runs this node. The program closes it before it stops the node. The client has
+   * no primitives, so that a node does not load them; `withPrimitives` adds them.
    * @internal
    */
-  createClient(options?: LocalClientOptions): AspenClient {
+  createClient(options?: LocalClientOptions): CoreClient {
     return this.#node.clients.local.createClient(options);
   }
 

@@ -1,7 +1,3 @@
-import { HAS_ASSERTION_MESSAGES } from "#platform/assertion-messages";
-
-const IN_PAGE = "a bug in Aspen; please report it with this stack, which shows the check that has failed";
-
 /**
  * Reports a bug in Aspen, never an operating fault or bad input. Libraries do not catch it; the top-level program does,
  * and stops.
@@ -15,7 +11,7 @@ export class AssertionFailure extends Error {
  * that failed.
  */
 export function assert(condition: boolean, message: string): asserts condition {
-  if (!condition) throw new AssertionFailure(HAS_ASSERTION_MESSAGES ? message : IN_PAGE);
+  if (!condition) throw new AssertionFailure(message);
 }
 
 /** Marks a branch that the types exclude. */

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import { withPrimitives } from "@aspenjs/client/internal";
 import type { AspenNode, NodeConfig, NodeDiscovery } from "@aspenjs/cluster";
 import { assert } from "@aspenjs/runtime/internal";
 import type { MemoryStateDisk } from "@aspenjs/state-machine/memory";
@@ -142,7 +143,8 @@ export class Copy {
     }
     if (!process.isAlive) return;
     this.#world.trace.note("life", this.machine.name, "is ready");
-    this.#running = { name: this.machine.name, client: node.createClient(), process, isClosing: false };
+    const client = withPrimitives(node.createClient());
+    this.#running = { name: this.machine.name, client, process, isClosing: false };
     this.#events.onReady(this.#running);
   }
 

@@ -1,2 +1,0 @@
-/** Whether a failed `assert` says what it has checked. */
-export const HAS_ASSERTION_MESSAGES: boolean = true;
