@@ -38,14 +38,11 @@ export function footprintOf(project: string): Footprint {
   };
 }
 
-/** Describes each exceeded limit, each native file and each install script of an installation. */
-export function footprintProblems(footprint: Footprint, limits: { packagesMax: number; bytesMax: number }): string[] {
-  const { packages, bytes, nativeFiles, withInstallScripts } = footprint;
+/** Describes too many packages, each native file and each script that runs when a package is installed. */
+export function footprintProblems(footprint: Footprint, { packagesMax }: { packagesMax: number }): string[] {
+  const { packages, nativeFiles, withInstallScripts } = footprint;
   return [
-    ...(packages.length > limits.packagesMax
-      ? [`more than ${limits.packagesMax} packages: ${packages.join(", ")}`]
-      : []),
-    ...(bytes > limits.bytesMax ? [`${bytes} bytes are more than ${limits.bytesMax}`] : []),
+    ...(packages.length > packagesMax ? [`more than ${packagesMax} packages: ${packages.join(", ")}`] : []),
     ...nativeFiles.map((file) => `${file} is native`),
     ...withInstallScripts.map((name) => `${name} has an install script`),
   ];

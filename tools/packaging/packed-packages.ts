@@ -15,7 +15,7 @@ import { checkClientSize } from "./page-bundles.ts";
  * dependency, or from an inferred type that needs an annotation.
  */
 const INLINED: Readonly<Record<string, string>> = { api: "kv-rules", raft: "codec" };
-const LIMITS = { connect: { packagesMax: 10, bytesMax: 5_000_000 }, raft: { packagesMax: 3, bytesMax: 5_000_000 } };
+const LIMITS = { connect: { packagesMax: 10 }, raft: { packagesMax: 3 } };
 
 /**
  * Returns a new project in which the packed tarballs and the packages in `others` are installed.

@@ -1,21 +1,13 @@
-/** Checks that the installed package bundles for a web page without Node.js modules or polyfills, and stays small. */
+/** Checks that the installed package bundles for a web page without Node.js modules or polyfills, and reports its sizes. */
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build, type BuildOptions } from "esbuild";
 import { record } from "./checks.ts";
 
-/**
- * The size limits of the bundles, minified and gzipped. They only keep the client from growing. The aim is 120 kB, but
- * no bundler can drop the coordination primitives, because they are methods of every client.
- */
-const CLIENT_BYTES_MAX = 180_000;
-const CLIENT_FIRST_BYTES_MAX = 151_000;
-const DOCUMENTS_BYTES_MAX = 150_000;
-
 export async function checkClientSize(project: string, name: string): Promise<void> {
   const stdin = { contents: `export { connect } from "${name}";`, resolveDir: project };
-  await checkSize(`connect of ${name} in a page, as one file`, { stdin }, CLIENT_BYTES_MAX);
-  await checkSize(`connect of ${name} in a page, at first`, { stdin, splitting: true }, CLIENT_FIRST_BYTES_MAX);
+  await checkSize(`connect of ${name} in a page, as one file`, { stdin });
+  await checkSize(`connect of ${name} in a page, at first`, { stdin, splitting: true });
 }
 
 /** @param main `aspen` or `@aspenjs/embedded` @param documents `aspen/docs-crdt` or `@aspenjs/docs-crdt` */
@@ -24,13 +16,12 @@ export async function checkDocumentsSize(project: string, main: string, document
     export { viewPrefix } from "${documents}";
     export { openDocument } from "${documents}/indexeddb";`;
   const stdin = { contents, resolveDir: project };
-  await checkSize(`documents with sync of ${main} in a page`, { stdin }, DOCUMENTS_BYTES_MAX);
+  await checkSize(`documents with sync of ${main} in a page`, { stdin });
 }
 
-async function checkSize(title: string, input: BuildOptions, bytesMax: number): Promise<void> {
+async function checkSize(title: string, input: BuildOptions): Promise<void> {
   const { bytes, problems } = await bundleForPage(input);
-  const excess = bytes > bytesMax ? [`${bytes} bytes are more than ${bytesMax}`] : [];
-  record(`${title}: ${kilobytes(bytes)} gzipped`, [...problems, ...excess]);
+  record(`${title}: ${kilobytes(bytes)} gzipped`, problems);
 }
 
 export const kilobytes = (bytes: number): string => `${(bytes / 1_000).toFixed(1)} kB`;

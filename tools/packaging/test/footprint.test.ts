@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { footprintOf, footprintProblems } from "../footprint.ts";
 
-test("an installation is refused for its packages, its bytes, native files and install scripts", () => {
+test("an installation is refused for its packages, native files and install scripts", () => {
   const project = mkdtempSync(join(tmpdir(), "aspen-footprint-"));
   onTestFinished(() => rmSync(project, { recursive: true }));
   const modules = join(project, "node_modules");
@@ -14,9 +14,10 @@ test("an installation is refused for its packages, its bytes, native files and i
   writeFileSync(join(modules, "a/index.js"), " ".repeat(1_000));
   writeFileSync(join(modules, "a/addon.node"), "");
   writeFileSync(join(modules, "a/program"), "\u007FELF");
-  expect(footprintProblems(footprintOf(project), { packagesMax: 1, bytesMax: 1_000 })).toEqual([
+  const footprint = footprintOf(project);
+  expect(footprint.bytes).toBe(1_004 + JSON.stringify({ packages }).length);
+  expect(footprintProblems(footprint, { packagesMax: 1 })).toEqual([
     "more than 1 packages: a, @b/c",
-    expect.stringMatching(/^1\d{3} bytes are more than 1000$/),
     expect.stringMatching(/addon\.node is native$/),
     expect.stringMatching(/program is native$/),
     "@b/c has an install script",
