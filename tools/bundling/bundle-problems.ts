@@ -7,7 +7,7 @@ import { INSTALLED_PACKAGES } from "./bundle-options.ts";
 const OWN_PLACE = /\b(__dirname|__filename|import\.meta\.(url|dirname|filename))\b/;
 /**
  * Libraries that mention their own path, but can be bundled all the same. Commander does so only in comments, and
- * `library-plugins.ts` replaces the one such use in the UPnP library.
+ * `library-plugins.ts` provides the one file that the UPnP library reads.
  */
 const SELF_CONTAINED = /node_modules\/(commander\/(?!node_modules)|@achingbrain\/ssdp\/dist\/src\/ssdp\.js$)/;
 

@@ -1,5 +1,4 @@
 /** Plugins of esbuild that make other people's libraries fit into a bundle. */
-import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import type { Plugin } from "esbuild";
@@ -34,16 +33,26 @@ const onlyBlake3: Plugin = {
   },
 };
 
-/** Inlines the name and version that the UPnP library would read from its package.json to tell routers. */
+/**
+ * The UPnP library reads its name and version from its package.json, which a bundle lacks. So it gets a `createRequire`
+ * that returns these two, and that fails if the library asks for anything else.
+ */
 const ssdpWithManifest: Plugin = {
   name: "ssdp-with-manifest",
   setup(context) {
-    context.onLoad({ filter: /@achingbrain.ssdp.dist.src.ssdp\.js$/ }, ({ path }) => {
-      const { name, version } = readManifest(join(dirname(path), "../.."));
-      const original = readFileSync(path, "utf8");
-      const reader = "createRequire(import.meta.url)";
-      if (!original.includes(reader)) throw new Error(`${path} has changed: check how it reads its manifest`);
-      return { contents: original.replace(reader, `() => (${JSON.stringify({ name, version })})`) };
+    context.onResolve({ filter: /^node:module$/ }, ({ importer }) =>
+      /@achingbrain.ssdp.dist.src.ssdp\.js$/.test(importer)
+        ? { path: "manifest", namespace: "ssdp", pluginData: join(dirname(importer), "../..") }
+        : undefined,
+    );
+    context.onLoad({ filter: /./, namespace: "ssdp" }, ({ pluginData }) => {
+      const { name, version } = readManifest(String(pluginData));
+      return {
+        contents: `export const createRequire = () => (path) => {
+          if (path !== "../../package.json") throw new Error("the bundle of the UPnP library lacks " + path);
+          return ${JSON.stringify({ name, version })};
+        };`,
+      };
     });
   },
 };
