@@ -3,11 +3,10 @@
  * is one flat folder of chunks, in which all entry points share one copy of each module. Each chunk also exists as
  * CommonJS, for loaders that cannot require an ES module, such as Jest's.
  */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { build, transform, type Plugin } from "esbuild";
 import { readManifest, ROOT_DIRECTORY } from "../workspace/workspace.ts";
-import { anyRealm } from "./any-realm.ts";
 import { BUNDLE_OPTIONS, COMPACT, INSTALLED_PACKAGES } from "./bundle-options.ts";
 import { bundleProblems } from "./bundle-problems.ts";
 import { chunkNames, withChunkNames } from "./chunk-names.ts";
@@ -17,7 +16,6 @@ import { reexportOf } from "./reexport.ts";
 import { scriptMetafiles } from "./script-text.ts";
 
 const MAIN_MODULE = join("packages", "embedded", "dist", "index.js");
-const INSTANCE_CHECK = new RegExp(`\\binstanceof (${Object.keys(anyRealm).join("|")})\\b(?![.$])`, "g");
 
 /** @param entryPoints source files by the names of their bundles */
 export async function bundleLibrary(entryPoints: Readonly<Record<string, string>>, output: string): Promise<void> {
@@ -32,10 +30,10 @@ export async function bundleLibrary(entryPoints: Readonly<Record<string, string>
     splitting: true,
     entryPoints: Object.entries(entryPoints).map(([out, source]) => ({ in: builtOf(source), out })),
     write: false,
-    inject: [join(import.meta.dirname, "any-realm.ts")],
+    inject: [join(import.meta.dirname, "real-timers.ts")],
     // The simulation assigns the global for fault injection, which this build defines away. That is harmless.
     logOverride: { "assign-to-define": "silent" },
-    plugins: [...FOR_LIBRARIES, withoutCopies, clientInOneChunk, acrossRealms],
+    plugins: [...FOR_LIBRARIES, withoutCopies, clientInOneChunk],
   });
   const sources = Object.keys(metafile.inputs).map((built) => built.replace(/\/dist\/(.+)\.js$/, "/src/$1.ts"));
   const metafiles = [metafile, ...(await scriptMetafiles(sources.filter((path) => path.startsWith("packages/"))))];
@@ -46,7 +44,7 @@ export async function bundleLibrary(entryPoints: Readonly<Record<string, string>
   const names = chunkNames(metafile.outputs, "client");
   await Promise.all(
     outputFiles.map(({ path, text }) =>
-      writeBothFormats(join(output, names.get(basename(path, ".js")) ?? ""), withClassNames(text), names),
+      writeBothFormats(join(output, names.get(basename(path, ".js")) ?? ""), text, names),
     ),
   );
 }
@@ -56,16 +54,6 @@ function builtOf(source: string): string {
 }
 
 /**
- * Restores class names. esbuild turns a class that refers to itself into `AspenError = class _AspenError`, and logs
- * would show the name with the underscore.
- */
-function withClassNames(code: string): string {
-  const names = new Set(Array.from(code.matchAll(/\b([A-Z]\w+)=\s*class _\1\b/g), ([, name]) => name));
-  return code.replaceAll(/\b_([A-Z]\w+)/g, (whole, name: string) => (names.has(name) ? name : whole));
-}
-
-/** @param path where to write the chunk, without the extension */
-/**
  * Restores the comments that keep the bundlers of frameworks from following two kinds of import, and which the minifier has removed.
  * They fail at the native code of QUIC, and cannot follow a computed name such as that of iroh.
  */
@@ -74,6 +62,7 @@ function withBundlerHints(code: string): string {
   return code.replaceAll(imports, "import(/* webpackIgnore: true */ /* @vite-ignore */ ");
 }
 
+/** @param path where to write the chunk, without the extension */
 async function writeBothFormats(path: string, text: string, names: ReadonlyMap<string, string>): Promise<void> {
   writeFileSync(`${path}.js`, withBundlerHints(withChunkNames(text, names, "js")));
   const { code } = await transform(withChunkNames(text, names, "cjs"), {
@@ -97,15 +86,6 @@ const withoutCopies: Plugin = {
       // In a checkout, only the package that depends on a library finds it.
       return context.resolve(original, { kind, resolveDir: original.startsWith(".") ? ROOT_DIRECTORY : resolveDir });
     });
-  },
-};
-
-const acrossRealms: Plugin = {
-  name: "across-realms",
-  setup(context) {
-    context.onLoad({ filter: /packages.[\w-]+.dist..*\.js$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replaceAll(INSTANCE_CHECK, "instanceof anyRealm.$1"),
-    }));
   },
 };
 

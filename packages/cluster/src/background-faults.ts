@@ -5,6 +5,7 @@
  * KBF1  A storage fault never escapes a background task. It is logged once, and listed until the task succeeds again.
  */
 import { AspenError, type Logger } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 
 /**
  * Matches the error codes of the operating system and of SQLite. It excludes the `ERR_` codes with which Node.js
@@ -19,7 +20,7 @@ const STORAGE_CODES: ReadonlySet<string> = new Set(["corrupt", "disk_full", "int
  */
 export function asAspenError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
-  if (!(error instanceof Error && "code" in error && DISK_CODES.test(String(error.code)))) throw error;
+  if (!(isError(error) && "code" in error && DISK_CODES.test(String(error.code)))) throw error;
   return new AspenError("internal", `the disk has failed: ${error.message}`, { cause: error });
 }
 

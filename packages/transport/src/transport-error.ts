@@ -1,4 +1,5 @@
 import { AspenError, type Logger } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 
 /**
  * The peer has broken the session protocol. The session answers with goodbye and ends. The message names the rule, and
@@ -80,7 +81,7 @@ export function errorOfHandler(error: unknown, logger: Logger, protocol: string)
 
 /** Converts any thrown value into an `Error`, for libraries that accept nothing else. */
 export function errorFrom(reason: unknown): Error {
-  return reason instanceof Error ? reason : new Error(String(reason), { cause: reason });
+  return isError(reason) ? reason : new Error(String(reason), { cause: reason });
 }
 
 /**

@@ -3,7 +3,7 @@
  * are checked later, by the code that knows them. A check allocates nothing unless it fails, and a problem never holds
  * a value, which may be a secret.
  */
-import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
+import { isPromise, withoutOwnSecrets } from "@aspenjs/runtime/internal";
 
 /**
  * A run-time type check. It returns `undefined` for a valid value, and otherwise the problem, as the end of a sentence
@@ -37,7 +37,7 @@ function typeText(value: unknown): string {
   if (value === null) return "null";
   if (Array.isArray(value)) return "an array";
   if (value instanceof Uint8Array) return "bytes";
-  if (value instanceof Promise) return 'a promise (is an "await" missing?)';
+  if (isPromise(value)) return 'a promise (is an "await" missing?)';
   return typeof value === "object" ? "an object" : `a ${typeof value}`;
 }
 
@@ -89,7 +89,7 @@ export function listOf(shape: Shape): Shape {
 
 export function isFields(value: unknown): value is Fields {
   if (typeof value !== "object" || value === null) return false;
-  return !Array.isArray(value) && !(value instanceof Uint8Array) && !(value instanceof Promise);
+  return !Array.isArray(value) && !(value instanceof Uint8Array) && !isPromise(value);
 }
 
 /**

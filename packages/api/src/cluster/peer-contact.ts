@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { isError } from "@aspenjs/runtime/internal";
 
 /**
  * The result of contacting a peer:
@@ -36,7 +37,7 @@ function errorsWithin(failure: unknown): readonly Error[] {
   const waiting = [failure];
   while (waiting.length > 0 && errors.length < ERRORS_MAX) {
     const error = waiting.shift();
-    if (!(error instanceof Error)) continue;
+    if (!isError(error)) continue;
     errors.push(error);
     waiting.push(error.cause, ...(error instanceof AggregateError ? (error.errors as unknown[]) : []));
   }

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
@@ -17,7 +18,7 @@ export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (isShortage(error)) return shortageError(error);
   const code = systemErrorCode(error);
-  const message = error instanceof Error ? error.message : String(error);
+  const message = isError(error) ? error.message : String(error);
   if (FULL_CODES.has(code)) {
     return new AspenError("disk_full", `the disk of the blob store is full: ${message}`, { cause: error });
   }

@@ -8,6 +8,7 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import {
   PRIVATE_FILE_MODE,
   syncDirectory,
@@ -164,6 +165,6 @@ function checked<Result>(work: () => Result): Result {
 }
 
 function damageOrSame(error: unknown): unknown {
-  const isDamage = error instanceof Error && DAMAGE_CODES.test(systemErrorCode(error));
+  const isDamage = isError(error) && DAMAGE_CODES.test(systemErrorCode(error));
   return isDamage ? damagedCatalogError(error.message, error) : error;
 }

@@ -1,5 +1,6 @@
 import { AspenError, type CancelTimer, type Clock, type TransportStream } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
+import { isError } from "@aspenjs/runtime/internal";
 import type { Blake3 } from "../blake3/blake3.ts";
 import { hashBytes } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
@@ -62,7 +63,7 @@ export class ProviderLink {
   /** Ends the stream at once. Requests that wait for their answer reject with the reason. */
   close(reason: unknown): void {
     if (this.#failure !== undefined) return;
-    const failure = reason instanceof Error ? reason : new AspenError("internal", String(reason));
+    const failure = isError(reason) ? reason : new AspenError("internal", String(reason));
     this.#failure = failure;
     this.#cancelTimer?.();
     this.#stream.abort(failure);

@@ -5,7 +5,7 @@
  */
 import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } from "@aspenjs/api";
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
-import { abandonedError, waitAtMost } from "@aspenjs/runtime/internal";
+import { abandonedError, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
@@ -111,7 +111,7 @@ export class RenewedTicket {
       this.#failure = undefined;
     } catch (cause) {
       this.#logger.log("warn", "renewing the ticket failed", { error: cause });
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = isError(cause) ? cause.message : String(cause);
       this.#failure = new AspenError("unavailable", `the ticket is too old, and renewing it failed: ${reason}`, {
         cause,
       });

@@ -14,7 +14,7 @@ import {
 } from "@aspenjs/api";
 import { DecodeError } from "@aspenjs/codec";
 import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
-import { outsideContext } from "@aspenjs/runtime/internal";
+import { isError, outsideContext } from "@aspenjs/runtime/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
 import type { ClientTransport } from "../client-transport.ts";
 import { startEnded, type ConnectionGate } from "../connections/connection-gate.ts";
@@ -232,7 +232,7 @@ export class ReconnectingStream {
       if (this.#stream === stream) throw new AspenError("unavailable", "the node ended the stream");
     } catch (error) {
       const failure = error instanceof DecodeError ? unreadable(error) : error;
-      if (failure instanceof Error) stream.abort(failure);
+      if (isError(failure)) stream.abort(failure);
       // If `stop` has aborted the stream, the error is expected, and is dropped.
       if (this.#stream === stream) throw failure;
     } finally {

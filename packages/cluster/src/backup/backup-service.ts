@@ -1,7 +1,7 @@
 import { AspenError, type Clock, type Logger, type Transport, type TransportStream } from "@aspenjs/api";
 import { PROTOCOL_IDS, type BackupOmissions } from "@aspenjs/protocol";
 import { BACKUP_STREAM, BACKUP_WORKING, encodeBackupBytes, encodeBackupOmissions } from "@aspenjs/protocol/internal";
-import { freeBytes, waitAtMost } from "@aspenjs/runtime/internal";
+import { freeBytes, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import type { ClientAccess } from "../clients/client-access.ts";
 import { limits } from "../limits.ts";
 import { backupBytes, type BackupSourceDeps } from "./backup-source.ts";
@@ -63,7 +63,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
         await stream.end();
         logger.log("info", "a backup was sent", { durationMs: Math.round(clock.nowMs() - startMs) });
       } catch (error) {
-        logger.log("warn", "a backup ended early", { reason: error instanceof Error ? error.message : String(error) });
+        logger.log("warn", "a backup ended early", { reason: isError(error) ? error.message : String(error) });
         throw error;
       } finally {
         backupCount -= 1;

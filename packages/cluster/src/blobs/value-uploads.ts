@@ -8,7 +8,7 @@
  */
 import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@aspenjs/api";
 import { addDirectoryStream, type BlobHold, type BlobStore } from "@aspenjs/blobs";
-import { freeBytes } from "@aspenjs/runtime/internal";
+import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { SpaceClaim } from "../space/content-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
@@ -101,7 +101,7 @@ export class Upload {
     });
     const endClaim = (): void => this.#claim?.[Symbol.dispose]();
     this.blob.then(endClaim, endClaim);
-    this.blob.catch((error: unknown) => this.end(error instanceof Error ? error : new Error(String(error))));
+    this.blob.catch((error: unknown) => this.end(isError(error) ? error : new Error(String(error))));
   }
 
   /** Whether the client has lost its connection and has not resumed the upload yet. */

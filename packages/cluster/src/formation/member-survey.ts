@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { AspenError, type Clock, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
-import { sleep } from "@aspenjs/runtime/internal";
+import { isError, sleep } from "@aspenjs/runtime/internal";
 import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
@@ -220,5 +220,5 @@ function isClone(error: unknown): boolean {
  */
 export function rootMessageOf(error: Error): string {
   const cause: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
-  return cause instanceof Error ? rootMessageOf(cause) : error.message;
+  return isError(cause) ? rootMessageOf(cause) : error.message;
 }

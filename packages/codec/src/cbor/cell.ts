@@ -22,7 +22,8 @@ export class DecodeError extends Error {
    * `@aspenjs/raft`.
    */
   static override [Symbol.hasInstance](value: unknown): boolean {
-    if (this !== DecodeError) return Function.prototype[Symbol.hasInstance].call(this, value);
+    // Only subclasses lack a brand of their own. If the class named itself here, esbuild would call it `_DecodeError`.
+    if (!Object.hasOwn(this.prototype, BRAND)) return Function.prototype[Symbol.hasInstance].call(this, value);
     return typeof value === "object" && value !== null && BRAND in value;
   }
 }

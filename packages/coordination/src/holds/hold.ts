@@ -1,7 +1,7 @@
 import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { abandonedError, bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import { abandonedError, bindToContext, isError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
 import { refusalOfOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
@@ -202,10 +202,7 @@ export async function runHolding<Value>(hold: Hold, work: (hold: Hold) => Value)
 /** Whether work has failed only because it obeyed the signal, as `fetch` and the timers of Node.js do. */
 export function isCausedBy(signal: AbortSignal, error: unknown): boolean {
   if (!signal.aborted) return false;
-  return (
-    error === signal.reason ||
-    (error instanceof Error && (error.cause === signal.reason || error.name === "AbortError"))
-  );
+  return error === signal.reason || (isError(error) && (error.cause === signal.reason || error.name === "AbortError"));
 }
 
 export function lossOfKey(what: string): AspenError {

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
+import { isError } from "@aspenjs/runtime/internal";
 import type { JobError } from "./job-info.ts";
 
 const MESSAGE_LENGTH_MAX = 2_000;
@@ -20,11 +21,6 @@ export function messageOf(error: unknown): string {
     message = "a value that cannot be shown was thrown";
   }
   return message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
-}
-
-/** Whether the value is an `Error`, even one from another realm, as under Jest, where `instanceof` fails. */
-function isError(value: unknown): value is Error {
-  return value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 }
 
 export function asError(thrown: unknown): Error {

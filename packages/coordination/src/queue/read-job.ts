@@ -1,4 +1,5 @@
 /** Reads what `stored-job.ts` writes. A page that only adds jobs does not load this file. */
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import type { JobHeader, Stored, StoredJob } from "./stored-job.ts";
 
 const LINE_FEED = 10;
@@ -13,7 +14,7 @@ export function splitValue(value: Uint8Array): Stored<Readonly<Record<string, un
     if (typeof header !== "object" || header === null) return undefined;
     return { header: header as Record<string, unknown>, payload: value.subarray(end + 1) };
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
+    if (isErrorOf(error, SyntaxError)) return undefined;
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import { loadOnDemand } from "#platform/on-demand";
 import { isBorrowing, originOf } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
+import { isPromise, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
@@ -101,7 +101,7 @@ async function messagesOf<Message>(
     try {
       while (!signal.aborted) {
         const batch = inbox.backlog.read(cursor, afterRevision);
-        if (batch instanceof Promise) await batch;
+        if (isPromise(batch)) await batch;
         else {
           for (const message of batch) {
             const nextTurn = inboxes.pace();

@@ -10,6 +10,7 @@ import {
   type StorageFault,
   type StorageOutcome,
 } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { isMissingFile, readAtMost, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import type { SigningKey } from "@aspenjs/protocol";
@@ -117,7 +118,7 @@ async function readBook({ path, key }: PeerBookFileOptions): Promise<ReadOutcome
 }
 
 function faultOf(cause: unknown): StorageFault {
-  const message = cause instanceof Error ? cause.message : "unknown";
+  const message = isError(cause) ? cause.message : "unknown";
   if (cause instanceof DecodeError) return { code: "corrupt", message, cause };
   return { code: systemErrorCode(cause) === "ENOSPC" ? "disk_full" : "io_failed", message, cause };
 }

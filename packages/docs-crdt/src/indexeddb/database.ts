@@ -4,6 +4,7 @@
  * deleted or recreated, all calls fail (DI6 of SPEC.md).
  */
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import { newerFormatError, removedError, storageError } from "./storage-errors.ts";
 
@@ -78,7 +79,7 @@ export class Database {
     try {
       return this.#connection.transaction([RECORDS, SEGMENTS], mode, { durability: "strict" });
     } catch (error) {
-      if (error instanceof Error && error.name === "InvalidStateError") return undefined;
+      if (isError(error) && error.name === "InvalidStateError") return undefined;
       throw error;
     }
   }

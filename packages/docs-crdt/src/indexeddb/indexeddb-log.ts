@@ -4,6 +4,7 @@
  * sequence number, so two tabs can never both commit the same step (DI2 of SPEC.md).
  */
 import type { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { NO_BYTES } from "../rows/byte-order.ts";
 import { blobBody, bytesBody } from "./blob-body.ts";
 import { RECORDS, SEGMENTS, type Database } from "./database.ts";
@@ -46,7 +47,7 @@ export class IndexedDbLog implements LogStorage {
       });
     } catch (error) {
       // Some browsers abort a transaction after `commit()` even if its error was handled, so a conflict can end here.
-      if (isTaken || (error instanceof Error && error.name === "ConstraintError")) return false;
+      if (isTaken || (isError(error) && error.name === "ConstraintError")) return false;
       throw storageError(error);
     }
   }

@@ -1,9 +1,10 @@
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 
 /** Converts a failure of the browser's storage into the `AspenError` that callers see. */
 export function storageError(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
-  const { name, message } = error instanceof Error ? error : { name: "Error", message: String(error) };
+  const { name, message } = isError(error) ? error : { name: "Error", message: String(error) };
   const options = { cause: error };
   if (name === "QuotaExceededError") {
     const text =

@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { isShortage, shortageError, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
 const FULL_CODES: ReadonlySet<string> = new Set(["ENOSPC", "EDQUOT", "EFBIG", "SQLITE_FULL"]);
@@ -14,7 +15,7 @@ export function damagedError(problem: string, cause?: unknown): AspenError {
  * an `AspenError` already, are returned unchanged.
  */
 export function storageError(error: unknown): Error {
-  if (!(error instanceof Error)) return new Error("the disk of the document failed", { cause: error });
+  if (!isError(error)) return new Error("the disk of the document failed", { cause: error });
   const code = systemErrorCode(error);
   if (error instanceof AspenError || code === "") return error;
   const { message } = error;

@@ -1,6 +1,7 @@
 import { copyFile, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { diskSpace, fileLength, ifPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { findInconsistency } from "../document/consistency.ts";
 import { SharedDocument } from "../document/shared-document.ts";
@@ -71,7 +72,7 @@ async function examineCopy(path: string, documentId: KeyId): Promise<DocumentExa
 }
 
 function problemOf(error: unknown): DocumentExamination {
-  if (!(error instanceof Error)) throw error;
+  if (!isError(error)) throw error;
   const { message, cause } = error;
   const isOfSystem =
     !(error instanceof AspenError) || ["disk_full", "internal", "resource_exhausted"].includes(error.code);

@@ -1,5 +1,6 @@
 /** Creates the file of a document, or upgrades it. Format 1 has a plain table of rows, and format 2 adds checksums. */
 import { AspenError } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { CheckedTable } from "@aspenjs/runtime/internal/fs";
 import type { Database } from "better-sqlite3";
 import { findInconsistency } from "../document/consistency.ts";
@@ -69,7 +70,7 @@ function inconsistencyOf(table: CheckedTable): string | undefined {
     return findInconsistency(store);
   } catch (error) {
     // A `RangeError` means that a number was read from a row that is too short.
-    if (error instanceof RangeError) return "a row is incomplete";
+    if (isErrorOf(error, RangeError)) return "a row is incomplete";
     throw error;
   }
 }

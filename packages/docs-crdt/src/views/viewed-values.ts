@@ -2,7 +2,7 @@
 import { AspenError, compareKeys } from "@aspenjs/api";
 import type { Codec } from "@aspenjs/api/views";
 import { AssertionFailure } from "@aspenjs/runtime";
-import { textToBytes } from "@aspenjs/runtime/internal";
+import { isError, textToBytes } from "@aspenjs/runtime/internal";
 import type { PendingChange } from "../document/pending-writes.ts";
 import type { SharedDocument } from "../document/shared-document.ts";
 import type { Entry, EntryContent } from "../entries/entry.ts";
@@ -233,7 +233,7 @@ export class ViewedValues<Value> {
   #leaveOut(key: string, cause: unknown): void {
     this.#remove(key);
     const known = cause instanceof AspenError ? cause : undefined;
-    const reason = cause instanceof Error ? `: ${cause.message}` : "";
+    const reason = isError(cause) ? `: ${cause.message}` : "";
     const message = `the view leaves out key ${JSON.stringify(key)}, because its value cannot be read${reason}`;
     const details = { ...known?.details, key };
     this.#deps.onUnreadable(new AspenError(known?.code ?? "unsupported", message, { details, cause }));

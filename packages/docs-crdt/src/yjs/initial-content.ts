@@ -1,6 +1,6 @@
 import type { AspenError } from "@aspenjs/api";
 import { wrongCall } from "@aspenjs/api/internal";
-import { equalBytes } from "@aspenjs/runtime/internal";
+import { equalBytes, isPromise } from "@aspenjs/runtime/internal";
 import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import { Doc, encodeStateAsUpdate } from "yjs";
 import { sessionOf } from "../snapshots/spans.ts";
@@ -14,7 +14,7 @@ export function initialUpdate(fill: (doc: Doc) => unknown): Uint8Array {
   if (fill.length === 0) throw refused("must write to the Y.Doc that it is given");
   const updateOf = (clientID: number): Uint8Array => {
     const doc = Object.assign(new Doc(), { clientID });
-    if (fill(doc) instanceof Promise) throw refused("must not be async");
+    if (isPromise(fill(doc))) throw refused("must not be async");
     return encodeStateAsUpdate(doc);
   };
   const probe = updateOf(0);

@@ -15,6 +15,7 @@ import { faultError } from "@aspenjs/data-directory/internal";
 import { assertLogStore, closeToGroup, writeNodeFile } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { discoveryOptionsOf, discoverySourcesOf, TICKET_FILE_NAME } from "@aspenjs/protocol/internal";
+import { isError } from "@aspenjs/runtime/internal";
 import { makeDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { createLibp2pTransport } from "@aspenjs/transport/libp2p";
@@ -63,7 +64,7 @@ export async function openWithSettings(
     search: isSearching ? { foundingNodeCount: settings.foundingNodes ?? config.voters } : undefined,
     onFailed: (cause) => {
       const error = cause.kind === "storage" ? faultError(cause.fault) : cause.error;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = isError(error) ? error.message : String(error);
       const code = cause.kind === "storage" && error instanceof AspenError ? error.code : "internal";
       const message = `the node in ${directory} has stopped: ${reason}`;
       onFailed(new AspenError(code, message, { retryable: false, cause: error }));
@@ -140,7 +141,7 @@ export function explained(error: unknown, start: ThreadStart): unknown {
   if (AspenError.isCode(error, "corrupt")) {
     return new AspenError("corrupt", error.message + damageAdvice(start), { cause: error.cause });
   }
-  if (error instanceof AspenError || !(error instanceof Error && "syscall" in error)) return error;
+  if (error instanceof AspenError || !(isError(error) && "syscall" in error)) return error;
   const system = systemErrorCode(error);
   const isFull = system === "ENOSPC" || system === "EDQUOT";
   const code = isFull ? "disk_full" : ["EACCES", "EPERM", "EROFS"].includes(system) ? "forbidden" : "invalid_request";

@@ -2,6 +2,7 @@
 import type { MessagePort } from "node:worker_threads";
 import { AspenError, type LogFields, type Logger } from "@aspenjs/api";
 import type { NodeConfig } from "@aspenjs/cluster";
+import { isError } from "@aspenjs/runtime/internal";
 import type { CachePart } from "@aspenjs/state-machine/internal/cache";
 import type { Backends } from "../backend-options.ts";
 import type { CheckedOptions } from "../open-options.ts";
@@ -67,7 +68,7 @@ export function toSent(error: unknown): SentError {
 }
 
 function causeOf(error: unknown, depthLeft: number): Cause | undefined {
-  if (!(error instanceof Error) || depthLeft === 0) return undefined;
+  if (!isError(error) || depthLeft === 0) return undefined;
   const { name, message, stack, code, cause } = error as NodeJS.ErrnoException;
   return { name, message, stack, code, cause: causeOf(cause, depthLeft - 1) };
 }

@@ -1,4 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { availableBytes } from "@aspenjs/runtime/internal/fs";
 import { corruptFault } from "../store/storage-faults.ts";
 
@@ -12,7 +13,7 @@ const LMDB_CORRUPT_CODES: readonly unknown[] = [-30_797, -30_796, -30_793, -30_7
 /** Converts an error of LMDB or of the system to a `StorageFault`. */
 export function lmdbFault(action: string, error: unknown): StorageFault {
   const code = errorCode(error);
-  const reason = error instanceof Error ? error.message : String(error);
+  const reason = isError(error) ? error.message : String(error);
   const message = `${action}: ${reason}`;
   if (DISK_FULL_CODES.includes(code)) return { code: "disk_full", message, cause: error };
   if (LMDB_CORRUPT_CODES.includes(code)) return corruptFault(message, error);
@@ -42,7 +43,7 @@ export async function namedDiskFull(fault: StorageFault, file: string, rowBytes:
 }
 
 function errorCode(error: unknown): unknown {
-  return error instanceof Error && "code" in error ? error.code : undefined;
+  return isError(error) && "code" in error ? error.code : undefined;
 }
 
 /**
@@ -50,7 +51,7 @@ function errorCode(error: unknown): unknown {
  * promise.
  */
 export async function commitError(error: unknown): Promise<unknown> {
-  if (!(error instanceof Error && "commitError" in error)) return error;
+  if (!(isError(error) && "commitError" in error)) return error;
   try {
     await error.commitError;
     return error;

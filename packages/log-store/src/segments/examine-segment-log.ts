@@ -3,7 +3,7 @@
  * opening the log does, by the same code.
  */
 import { STORAGE_DONE, type StorageFault } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, isError } from "@aspenjs/runtime/internal";
 import { isMissingFile } from "@aspenjs/runtime/internal/fs";
 import { loadChainHasher, type ChainHasher } from "../rows/chain-hasher.ts";
 import { decodeHeader, type LogHeader } from "../rows/log-header.ts";
@@ -25,7 +25,7 @@ export async function examineSegmentLog({
     const read = await readSegmentLog(hasher, directory);
     return read.kind === "read" ? await verify(read.log, hasher, onProgress) : read;
   } catch (error) {
-    if (!(error instanceof Error && "syscall" in error)) throw error;
+    if (!(isError(error) && "syscall" in error)) throw error;
     return isMissingFile(error) ? { kind: "missing" } : { kind: "unreadable", problem: error.message };
   }
 }

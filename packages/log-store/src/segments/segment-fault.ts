@@ -1,4 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { isShortage, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { corruptFault, interruptedFault } from "../store/storage-faults.ts";
 
@@ -12,7 +13,7 @@ export class SegmentCutError extends Error {
 /** Converts an error of the system to a `StorageFault`. */
 export function segmentFault(action: string, error: unknown): StorageFault {
   const code = systemErrorCode(error);
-  const message = `${action}: ${error instanceof Error ? error.message : String(error)}`;
+  const message = `${action}: ${isError(error) ? error.message : String(error)}`;
   if (DISK_FULL_CODES.includes(code)) return { code: "disk_full", message, cause: error };
   if (isShortage(error)) return interruptedFault(message, error);
   if (error instanceof SegmentCutError) return corruptFault(message, error);

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import type { NodeRecord } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { ifPresent } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "../usage-error.ts";
 import { validNodeRecord } from "../arguments/node-argument.ts";
@@ -18,7 +19,7 @@ export function parseNodeFile(text: string): NodeFile | undefined {
     value = JSON.parse(text);
   } catch (error) {
     // Malformed JSON is not thrown as an error, because the node may still be writing the file.
-    if (error instanceof SyntaxError) return undefined;
+    if (isErrorOf(error, SyntaxError)) return undefined;
     throw error;
   }
   if (typeof value !== "object" || value === null) return undefined;

@@ -8,6 +8,7 @@ import {
 } from "@aspenjs/api";
 import { contactOfFailure } from "@aspenjs/api/internal";
 import { deniesMembership } from "@aspenjs/protocol/internal";
+import { isError } from "@aspenjs/runtime/internal";
 
 /** The result of a request for the metrics of one node. */
 export type Probe =
@@ -62,6 +63,6 @@ const CAUSES_MAX = 10;
 
 function rootCauseOf(error: Error): Error {
   let root = error;
-  for (let depth = 0; depth < CAUSES_MAX && root.cause instanceof Error; depth += 1) root = root.cause;
+  for (let depth = 0; depth < CAUSES_MAX && isError(root.cause); depth += 1) root = root.cause;
   return root;
 }

@@ -1,4 +1,5 @@
 import type { KeyValueEntry, ValueBlob } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import type { CheckedValue } from "../values/checked-store.ts";
 import { printable } from "./printable.ts";
 import { formatBytes } from "./quantity.ts";
@@ -12,7 +13,7 @@ export function decodeText(bytes: Uint8Array): string | undefined {
   try {
     return strictUtf8.decode(bytes);
   } catch (error) {
-    if (error instanceof TypeError) return undefined;
+    if (isErrorOf(error, TypeError)) return undefined;
     throw error;
   }
 }

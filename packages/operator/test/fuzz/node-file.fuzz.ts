@@ -31,7 +31,7 @@ export const target = defineTarget<NodeFile>({
     {
       name: "an incomplete file",
       file: "packages/operator/src/fs/node-file.ts",
-      find: "    if (error instanceof SyntaxError) return undefined;\n",
+      find: "    if (isErrorOf(error, SyntaxError)) return undefined;\n",
       replace: "",
     },
   ],

@@ -40,12 +40,17 @@ export class AspenError extends Error {
   }
 
   static override [Symbol.hasInstance](value: unknown): boolean {
-    return typeof value === "object" && value !== null && BRAND in value;
+    return hasBrand(value);
   }
 
   static isCode(error: unknown, code: ErrorCode): error is AspenError {
-    return error instanceof AspenError && error.code === code;
+    return hasBrand(error) && error.code === code;
   }
+}
+
+/** The class does not name itself in its body, because esbuild would then call it `_AspenError`, which logs would show. */
+function hasBrand(value: unknown): value is AspenError {
+  return typeof value === "object" && value !== null && BRAND in value;
 }
 
 /**

@@ -5,6 +5,7 @@
  * A ticket is recognised by its start. A secret looks like a hash, and messages name hashes for good reasons. So such
  * text is hidden only where it is known to come from the user. No pattern recognises a secret that is free text.
  */
+import { isError } from "./any-realm.ts";
 import { withoutToken } from "./without-token.ts";
 
 /** Matches a ticket: its kind, followed by its content in base32 or base64url. The content may be truncated. */
@@ -69,7 +70,7 @@ export function holdsTicket(text: string): boolean {
  * is replaced as a whole because system errors repeat their path in several fields.
  */
 export function errorWithoutSecrets(error: unknown): unknown {
-  if (!(error instanceof Error) || typeof error.message !== "string") return error;
+  if (!isError(error) || typeof error.message !== "string") return error;
   const message = withoutSecrets(error.message);
   if (message === error.message) return error;
   const { code, errno, syscall } = error as { code?: unknown; errno?: unknown; syscall?: unknown };

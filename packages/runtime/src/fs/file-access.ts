@@ -3,7 +3,6 @@ import { open, stat, statfs } from "node:fs/promises";
 
 /** The error code of the operating system, such as `ENOENT`; an empty string for other errors. */
 export function systemErrorCode(error: unknown): string {
-  // This avoids `instanceof Error`, because under Jest the errors of Node.js come from another realm.
   return typeof error === "object" && error !== null && "code" in error ? String(error.code) : "";
 }
 

@@ -2,6 +2,7 @@
  * A "shortage" is a temporary lack of file descriptors, memory or threads. It says nothing about the disk or the data.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { isError } from "../errors/any-realm.ts";
 import { AspenError } from "../errors/aspen-error.ts";
 import type { Logger } from "../logging/logger.ts";
 import { systemErrorCode } from "./file-access.ts";
@@ -28,7 +29,7 @@ export function shortageError(cause: unknown): AspenError {
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 export interface ShortageWait {

@@ -1,3 +1,4 @@
+import { isErrorOf } from "../errors/any-realm.ts";
 import { readAtMost, systemErrorCode } from "./file-access.ts";
 
 /**
@@ -30,7 +31,7 @@ export function decodeTextFile(bytes: Uint8Array): string | undefined {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (error) {
-    if (error instanceof TypeError) return undefined;
+    if (isErrorOf(error, TypeError)) return undefined;
     throw error;
   }
 }

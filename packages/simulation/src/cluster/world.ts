@@ -1,6 +1,6 @@
 import type { KeyObject } from "node:crypto";
 import type { Membership, NodeId } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, isError } from "@aspenjs/runtime/internal";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "@aspenjs/cluster";
 import { createMemoryLogStore } from "@aspenjs/log-store/memory";
@@ -136,7 +136,7 @@ export class World {
   }
 
   failWith(checker: string, error: unknown, prefix = ""): void {
-    this.fail(checker, prefix + String(error), error instanceof Error ? error.stack : undefined);
+    this.fail(checker, prefix + String(error), isError(error) ? error.stack : undefined);
   }
 
   /** Calls the listener for each elected leader. Returns a function that removes the listener. */

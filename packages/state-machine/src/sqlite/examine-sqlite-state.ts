@@ -5,6 +5,7 @@
 import { chmod, constants, copyFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LogId, Revision, StoredMembership } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { availableBytes, fileLength, PRIVATE_FILE_MODE } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { decodeChanges } from "../history/change-row.ts";
@@ -83,7 +84,7 @@ export async function examineSqliteState(options: ExamineSqliteStateOptions): Pr
     return { kind: "intact", byteLength, ...(await examineFile(copy, onProgress)) };
   } catch (error) {
     // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.
-    if (error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)) {
+    if (isErrorOf(error, SqliteError) && /^SQLITE_(ERROR|READONLY)$/.test(error.code)) {
       return { kind: "damaged", problem: error.message };
     }
     const { code, message } = storageFaultOf(error);

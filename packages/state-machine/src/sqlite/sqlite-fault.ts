@@ -1,4 +1,5 @@
 import type { StorageFault } from "@aspenjs/api";
+import { isError, isErrorOf } from "@aspenjs/runtime/internal";
 import { SqliteError } from "better-sqlite3";
 
 /** Thrown for a damaged row or file. The state machine reports it to its callers as the fault `corrupt`. */
@@ -35,7 +36,7 @@ export function diskFaultOf(error: unknown): StorageFault {
   if (error instanceof CorruptStateError) return { code: "corrupt", message: error.message };
   if (error instanceof FaultError) return error.fault;
   const code = errorCode(error);
-  if (code === undefined || !(error instanceof Error)) throw error;
+  if (code === undefined || !isError(error)) throw error;
   const message = `${code}: ${error.message}`;
   if (FULL_CODES.has(code)) return { code: "disk_full", message, cause: error };
   if (CORRUPT_CODE_START.test(code)) return { code: "corrupt", message, cause: error };
@@ -46,14 +47,14 @@ export function diskFaultOf(error: unknown): StorageFault {
 export function isDamagedPart(error: unknown): boolean {
   if (error instanceof DamagedEntryError) return true;
   return (
-    error instanceof SqliteError && /^SQLITE_(CORRUPT|CONSTRAINT|IOERR_(READ|SHORT_READ|CORRUPTFS))/.test(error.code)
+    isErrorOf(error, SqliteError) && /^SQLITE_(CORRUPT|CONSTRAINT|IOERR_(READ|SHORT_READ|CORRUPTFS))/.test(error.code)
   );
 }
 
 /** Returns the code of an error of SQLite or the system, or `undefined` for a bug such as a wrong SQL statement. */
 function errorCode(error: unknown): string | undefined {
-  if (error instanceof SqliteError) return error.code === "SQLITE_ERROR" ? undefined : error.code;
-  if (!(error instanceof Error) || !("syscall" in error) || !("code" in error)) return undefined;
+  if (isErrorOf(error, SqliteError)) return error.code === "SQLITE_ERROR" ? undefined : error.code;
+  if (!isError(error) || !("syscall" in error) || !("code" in error)) return undefined;
   return typeof error.code === "string" ? error.code : undefined;
 }
 

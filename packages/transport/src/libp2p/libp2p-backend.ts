@@ -1,3 +1,4 @@
+import { isError } from "@aspenjs/runtime/internal";
 import type { Connection, PeerId as Libp2pPeerId, Stream } from "@libp2p/interface";
 import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
@@ -102,7 +103,7 @@ export class Libp2pBackend implements SessionBackend {
    * clone of it (TO3). Returns `undefined` if the dial failed for another reason.
    */
   #sameKeyError(cause: unknown, target: Multiaddr, dial: AbortSignal): AspenError | undefined {
-    if (!(cause instanceof Error) || cause.name !== "InvalidPeerIdError") return undefined;
+    if (!isError(cause) || cause.name !== "InvalidPeerIdError") return undefined;
     const { selfDials, ownAddresses } = this.#node.services;
     const isOwn = selfDials.isOwn(dial) ?? (ownAddresses.listensAt(target) || undefined);
     if (isOwn !== undefined) return sameIdentityError(isOwn);
@@ -160,7 +161,7 @@ export function connectionGater(isRefused: (peerId: PeerId) => boolean) {
  * lines that begin with an address are kept.
  */
 function listenError(error: unknown): unknown {
-  if (!(error instanceof Error)) return error;
+  if (!isError(error)) return error;
   const refusals = error.message.split("\n").flatMap((line) => (line.trim().startsWith("/") ? [line.trim()] : []));
   return refusals.length === 0 ? error : new Error(refusals.join("; "));
 }

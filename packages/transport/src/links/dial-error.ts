@@ -1,10 +1,11 @@
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 
 /** Converts the cause of a failed dial into the `AspenError` that the dial rejects with. */
 export function dialError(error: unknown, signal: AbortSignal): AspenError {
   if (signal.reason instanceof AspenError) return signal.reason;
   if (error instanceof AspenError) return error;
-  const name = error instanceof Error ? error.name : "";
+  const name = isError(error) ? error.name : "";
   // libp2p throws this error when a hook of `connectionGater` has denied the connection.
   if (name === "ConnectionInterceptedError") {
     return new AspenError("forbidden", "this peer may not be connected", { cause: error });

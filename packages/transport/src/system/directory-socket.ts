@@ -13,6 +13,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve as absolute } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import { ifPresent, isPresent, mayUseDirectory, replaceFile, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readLine, writeLine } from "./local-streams.ts";
 import { silentOwnerError, type OwnerSilence } from "./owner-silence.ts";
@@ -195,7 +196,7 @@ async function listen(server: Server, directory: string, folders: readonly strin
       failure ??= error;
     }
   }
-  if (failure instanceof Error) throw failure;
+  if (isError(failure)) throw failure;
   const remedy = `permit the program to read and write ${tmpdir()}, or use a shorter path`;
   throw new AspenError("forbidden", `the path ${directory} is too long for a socket: ${remedy}`);
 }

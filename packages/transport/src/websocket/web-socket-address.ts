@@ -1,6 +1,6 @@
 import { webSocketPathOf } from "@aspenjs/api/internal";
 import { AspenError, type PeerId } from "@aspenjs/api";
-import { withoutToken } from "@aspenjs/runtime/internal";
+import { isError, withoutToken } from "@aspenjs/runtime/internal";
 
 /** A WebSocket that a peer can be dialled at. */
 export interface WebSocketTarget {
@@ -57,7 +57,7 @@ export function dialableTargetOf(address: string, origin: string | undefined): W
  */
 export function constructorError(address: string, target: WebSocketTarget, cause: unknown): AspenError {
   const { url, isSecure } = target;
-  const isForbidden = cause instanceof Error && cause.name === "SecurityError";
+  const isForbidden = isError(cause) && cause.name === "SecurityError";
   if (isForbidden && !isSecure && !target.isLoopback) return insecure(address, target, cause);
   const remedy = isForbidden
     ? "check that connect-src of a Content-Security-Policy allows the address, and that browsers do not block its port"

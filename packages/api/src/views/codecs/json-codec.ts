@@ -1,4 +1,5 @@
 import { AspenError, type ErrorCode, type ErrorDetails } from "@aspenjs/runtime";
+import { isPromise } from "@aspenjs/runtime/internal";
 import { VIEW_SIGNATURES } from "../view-signatures.ts";
 import { borrowing } from "./borrowed-values.ts";
 import type { Codec } from "./codec.ts";
@@ -129,7 +130,7 @@ function parse(written: string): unknown {
 
 function validated(schema: StandardSchema, value: unknown, code: ErrorCode): unknown {
   const result = schema["~standard"].validate(value);
-  if (result instanceof Promise) {
+  if (isPromise(result)) {
     // The promise is abandoned because the call fails below, so its rejection must not become an unhandled one.
     result.catch(() => undefined);
     throw new AspenError("invalid_request", "the schema is asynchronous; use one that validates synchronously");

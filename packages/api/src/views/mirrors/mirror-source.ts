@@ -1,4 +1,5 @@
 import { AspenError, AssertionFailure } from "@aspenjs/runtime";
+import { isError } from "@aspenjs/runtime/internal";
 import { blobReaderOf, withWholeValues } from "../../blobs/whole-values.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
@@ -117,7 +118,7 @@ export class MirrorSource<Value> {
 
 function unreadable({ key, modRevision: revision }: KeyValueEntry, cause: unknown): KeyUpdate<never> {
   const known = cause instanceof AspenError ? cause : undefined;
-  const reason = cause instanceof Error ? `: ${cause.message}` : "";
+  const reason = isError(cause) ? `: ${cause.message}` : "";
   const message = `the mirror leaves out key ${JSON.stringify(key)}, because its value cannot be read${reason}`;
   const details = { ...known?.details, key, revision };
   return { kind: "unreadable", key, error: new AspenError(known?.code ?? "unsupported", message, { details, cause }) };

@@ -8,7 +8,7 @@
  * AVM2  A mirror that has stopped changes no more.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, bindToContext, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
+import { abandonedError, bindToContext, isError, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
 import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
@@ -251,7 +251,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   #fail(cause: unknown): void {
     if (this.signal.aborted) return;
     const { code, details } = cause instanceof AspenError ? cause : { code: "internal" as const, details: {} };
-    const message = `the mirror has stopped at revision ${this.#revision}: ${cause instanceof Error ? cause.message : "a bug"}`;
+    const message = `the mirror has stopped at revision ${this.#revision}: ${isError(cause) ? cause.message : "a bug"}`;
     this.#failure = new AspenError(code, message, { details, retryable: false, cause });
     this.#stop(this.#failure);
     void this.#report(this.#failure);

@@ -10,7 +10,7 @@
  * AU3  The change of a call that has ended is never sent.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { outsideContext, sleep } from "@aspenjs/runtime/internal";
+import { isPromise, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import { blobReaderOf, withWholeValues } from "../../blobs/whole-values.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
@@ -123,7 +123,7 @@ export class UpdateQueue {
       const state = bytes ?? read;
       const { apply, inContext } = call.options;
       const applied = takeLateStep(call, state) ?? (call.isEnded ? undefined : inContext(() => apply(state)));
-      const step = applied instanceof Promise ? await this.#awaitStep(call, state, applied) : applied;
+      const step = isPromise(applied) ? await this.#awaitStep(call, state, applied) : applied;
       if (step === undefined || call.isEnded) {
         round.delete(call);
         continue;

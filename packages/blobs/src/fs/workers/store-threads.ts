@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, isError } from "@aspenjs/runtime/internal";
 import { shortageError, startThread } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../../blake3/blake3.ts";
 import type { HashedSpan } from "../../tree/span.ts";
@@ -85,10 +85,9 @@ export class StoreThreads {
       if (position !== -1) this.#threads.splice(position, 1);
       // The worker catches the errors of its tasks, so an error here means that it could not start or ran out of
       // memory.
-      const error =
-        cause instanceof Error
-          ? shortageError(cause)
-          : new AspenError("shutting_down", "a thread of the blob store has ended", { cause });
+      const error = isError(cause)
+        ? shortageError(cause)
+        : new AspenError("shutting_down", "a thread of the blob store has ended", { cause });
       for (const settled of waiting.splice(0)) settled.reject(error);
     };
     worker.on("error", end);

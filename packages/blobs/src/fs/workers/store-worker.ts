@@ -1,6 +1,6 @@
 /** The entry point of a blob store's worker threads. It answers each task with one outcome, in order. */
 import { parentPort } from "node:worker_threads";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, isError } from "@aspenjs/runtime/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { Blake3 } from "../../blake3/blake3.ts";
 import { checkpointDatabase } from "../../sqlite/checkpoint.ts";
@@ -18,6 +18,6 @@ function outcomeOf(task: ThreadTask): TaskOutcome {
     checkpointDatabase(task.path);
     return { kind: "done", span: undefined };
   } catch (error) {
-    return { kind: "failed", code: systemErrorCode(error), message: error instanceof Error ? error.message : "" };
+    return { kind: "failed", code: systemErrorCode(error), message: isError(error) ? error.message : "" };
   }
 }

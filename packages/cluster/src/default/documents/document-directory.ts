@@ -5,6 +5,7 @@ import { AspenError } from "@aspenjs/api";
 import type { DocumentOptions, SharedDocument } from "@aspenjs/docs-crdt";
 import { copyClosedFile } from "@aspenjs/docs-crdt/internal/sqlite";
 import { openDocument, repairDocument, SqliteStore, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
+import { isError } from "@aspenjs/runtime/internal";
 import {
   ifPresent,
   isShortage,
@@ -118,7 +119,7 @@ async function onDisk<Result>(work: () => Promise<Result>): Promise<Result> {
     return await work();
   } catch (error) {
     const code = systemErrorCode(error);
-    if (!(error instanceof Error) || error instanceof AspenError || code === "") throw error;
+    if (!isError(error) || error instanceof AspenError || code === "") throw error;
     if (isShortage(error)) throw shortageError(error);
     const isFull = code === "ENOSPC" || code === "EDQUOT";
     throw new AspenError(isFull ? "disk_full" : "internal", `the directory of documents: ${error.message}`, {

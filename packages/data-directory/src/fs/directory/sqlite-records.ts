@@ -6,6 +6,7 @@
 import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import type { Membership } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { salvageMembership } from "@aspenjs/state-machine/internal/sqlite";
 
 export interface SqliteRecord {
@@ -65,7 +66,7 @@ export function* sqliteRecords(path: string, rootCount = Infinity): Generator<Sq
         } catch (error) {
           // A `RangeError` means that the cell points outside its page or record. It is skipped, and the store notices
           // the missing row.
-          if (!(error instanceof RangeError)) throw error;
+          if (!isErrorOf(error, RangeError)) throw error;
         }
       }
     }

@@ -4,7 +4,7 @@
  * only reads, so it can be killed at any time.
  */
 import { AspenError } from "@aspenjs/api";
-import { assert } from "@aspenjs/runtime/internal";
+import { assert, isError } from "@aspenjs/runtime/internal";
 import { examine, type DirectoryExamination, type ExaminationProgress, type ExaminationTask } from "./examination.ts";
 
 export type ExaminationMessage =
@@ -24,7 +24,7 @@ async function run(task: ExaminationTask): Promise<ExaminationMessage> {
     return { kind: "done", examination: await examine(task, report) };
   } catch (error) {
     if (error instanceof AspenError) return { kind: "failed", reason: error.message };
-    return { kind: "failed", reason: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+    return { kind: "failed", reason: isError(error) ? (error.stack ?? error.message) : String(error) };
   }
 }
 

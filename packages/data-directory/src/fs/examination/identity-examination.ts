@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { AspenError } from "@aspenjs/api";
 import { ClusterSecret } from "@aspenjs/protocol";
+import { isError } from "@aspenjs/runtime/internal";
 import { isMissingFile, isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import type { DataPaths } from "../../data-paths.ts";
@@ -28,7 +29,7 @@ export async function examineIdentity({ identity: path, log, state }: DataPaths)
       return { ...unknown, findings: [{ severity: "damage", kind: "identityDamaged", path, problem: error.message }] };
     }
     if (!isMissingFile(error)) {
-      const problem = error instanceof Error ? error.message : String(error);
+      const problem = isError(error) ? error.message : String(error);
       return { ...unknown, findings: [unreadableFinding(path, problem)] };
     }
     const hasData = (await isPresent(log)) || (await isPresent(state));

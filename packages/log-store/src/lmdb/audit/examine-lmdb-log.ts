@@ -5,7 +5,7 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { LogIndex, Membership, Term } from "@aspenjs/api";
-import { TermRuns } from "@aspenjs/runtime/internal";
+import { isError, TermRuns } from "@aspenjs/runtime/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { isSameHash, loadChainHasher, type ChainHasher } from "../../rows/chain-hasher.ts";
 import { ChainWalk } from "../../rows/chain-walk.ts";
@@ -37,7 +37,7 @@ export async function examineLmdbLog({
     return rows.end();
   } catch (error) {
     if (error instanceof PageDamage || error instanceof DecodeError) return { kind: "damaged", problem: error.message };
-    if (!(error instanceof Error && "syscall" in error && "code" in error)) throw error;
+    if (!(isError(error) && "syscall" in error && "code" in error)) throw error;
     return error.code === "ENOENT" ? { kind: "missing" } : { kind: "unreadable", problem: error.message };
   }
 }

@@ -6,6 +6,7 @@
  * checks the pages without LMDB, which no damage can crash.
  */
 import { statSync, writeSync } from "node:fs";
+import { isError } from "@aspenjs/runtime/internal";
 import { ABORT } from "lmdb";
 import { HEADER_KEY, MAP_BYTES_DEFAULT, openRowDatabase } from "../lmdb-environment.ts";
 import { lmdbFault } from "../lmdb-fault.ts";
@@ -65,7 +66,7 @@ async function check(): Promise<void> {
 
 // No top-level `await`: the build makes CommonJS of this script.
 check().catch((error: unknown) => {
-  writeSync(STANDARD_ERROR, error instanceof Error ? error.message : String(error));
+  writeSync(STANDARD_ERROR, isError(error) ? error.message : String(error));
   const isDamage = error instanceof PageDamage || lmdbFault("", error).code === "corrupt";
   process.exit(isDamage ? DAMAGED_EXIT_CODE : 1);
 });

@@ -11,6 +11,7 @@ import {
   type Transport,
   type TransportStream,
 } from "@aspenjs/api";
+import { isError } from "@aspenjs/runtime/internal";
 import type { Effect } from "../../core/effect.ts";
 import type { RaftEvent } from "../../core/event.ts";
 import { decodeAnswer, decodeReport, encodeOffer, REPAIR_TERM } from "../../wire/snapshot-codec.ts";
@@ -168,7 +169,7 @@ export class SnapshotSender {
       return report.matched;
     } catch (error) {
       if (AspenError.isCode(error, "internal")) this.#isInDoubt = true;
-      stream.abort(error instanceof Error ? error : new Error(String(error)));
+      stream.abort(isError(error) ? error : new Error(String(error)));
       throw error;
     } finally {
       signal.removeEventListener("abort", onAbort);

@@ -1,3 +1,4 @@
+import { isError } from "../../errors/any-realm.ts";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { systemErrorCode } from "../file-access.ts";
 import { writeOutputFile, type OutputFile } from "./output-file.ts";
@@ -17,7 +18,7 @@ export async function writePrivateOutput(
   try {
     await writeOutputFile(path, fill, { isPrivate: true, ...(signal && { signal }) });
   } catch (cause) {
-    if (!(cause instanceof Error && "syscall" in cause)) throw cause;
+    if (!(isError(cause) && "syscall" in cause)) throw cause;
     const code = ["ENOSPC", "EDQUOT"].includes(systemErrorCode(cause)) ? "disk_full" : "internal";
     throw new AspenError(code, `${path} was not written: ${cause.message}`, { cause });
   }

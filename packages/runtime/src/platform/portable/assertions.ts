@@ -1,4 +1,5 @@
 /** The functions of `assertions/assertions.ts` in plain JavaScript, for values without cycles. */
+import { isError } from "../../errors/any-realm.ts";
 import { AssertionFailure } from "../../errors/assert.ts";
 import { compareBytes } from "./bytes.ts";
 
@@ -71,7 +72,7 @@ function hasEqualContent(left: object, right: object): boolean {
   if (Array.isArray(left) && Array.isArray(right)) return left.length === right.length;
   if (left instanceof Set && right instanceof Set) return hasEqualItems([...left], [...right]);
   if (left instanceof Map && right instanceof Map) return hasEqualItems([...left], [...right]);
-  if (left instanceof Error && right instanceof Error) {
+  if (isError(left) && isError(right)) {
     return isDeepEqual([left.name, left.message, left.cause], [right.name, right.message, right.cause]);
   }
   const kind = Object.prototype.toString.call(left);
@@ -90,7 +91,7 @@ function hasEqualItems(left: readonly unknown[], unmatched: unknown[]): boolean 
 
 export function show(value: unknown, depth = 0): string {
   if (typeof value === "string") return JSON.stringify(value.slice(0, SHOWN_CHARACTERS_MAX));
-  if (value instanceof Error) return `${value.name}: ${value.message}`;
+  if (isError(value)) return `${value.name}: ${value.message}`;
   if (typeof value !== "object" || value === null) return String(value);
   if (depth === SHOWN_DEPTH_MAX) return "…";
   const isList = Symbol.iterator in value;

@@ -2,6 +2,7 @@
  * Reads many small rows in one call. For a small row, the call into the SQLite driver and the buffer for its value cost
  * more than finding the row. So SQLite aggregates the rows into one JSON array for each column, and one BLOB of values.
  */
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { SqliteError, type Statement } from "better-sqlite3";
 import { DamagedEntryError } from "../sqlite-fault.ts";
 import { plainBytes } from "./checksums.ts";
@@ -34,7 +35,7 @@ export function readJoined<Parameters extends unknown[]>(
   } catch (error) {
     // A flipped bit can turn a column into a BLOB, which JSON cannot hold. SQLite has no error code of its own for
     // that, so the text of its error is matched.
-    const isJson = error instanceof SyntaxError || (error instanceof SqliteError && error.message.includes("JSON"));
+    const isJson = isErrorOf(error, SyntaxError) || (isErrorOf(error, SqliteError) && error.message.includes("JSON"));
     throw isJson ? new DamagedEntryError("a stored entry has a cell of the wrong type", { cause: error }) : error;
   }
 }

@@ -4,6 +4,7 @@ import { createReadStream } from "node:fs";
 import { constants, copyFile, open, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { isSameLogId, type SnapshotMeta } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { availableBytes, syncFile } from "@aspenjs/runtime/internal/fs";
 import { DecodeError } from "@aspenjs/codec";
 import { SqliteError, type Database } from "better-sqlite3";
@@ -184,5 +185,5 @@ function checkRows(database: Database): SavedState {
 }
 
 function isUnreadable(error: unknown): error is Error {
-  return error instanceof SqliteError && /^SQLITE_(CORRUPT|CONSTRAINT|NOTADB|ERROR)/.test(error.code);
+  return isErrorOf(error, SqliteError) && /^SQLITE_(CORRUPT|CONSTRAINT|NOTADB|ERROR)/.test(error.code);
 }

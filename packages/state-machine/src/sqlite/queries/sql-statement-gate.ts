@@ -13,6 +13,7 @@
  * MV5  It calls no function that reaches outside the database.
  */
 import { AspenError, type SqlCell } from "@aspenjs/api";
+import { isError, isErrorOf } from "@aspenjs/runtime/internal";
 import { SqliteError, type Database, type Statement } from "better-sqlite3";
 import { openEmpty } from "../database/open-database.ts";
 import { CorruptStateError } from "../sqlite-fault.ts";
@@ -170,16 +171,16 @@ function refused(message: string): AspenError {
 export function statementProblem(error: unknown): AspenError {
   if (error instanceof AspenError) return error;
   if (error instanceof CorruptStateError) return new AspenError("corrupt", error.message, { cause: error });
-  if (error instanceof SqliteError) return sqliteProblem(error);
-  if (error instanceof TypeError && /named parameter/i.test(error.message)) {
+  if (isErrorOf(error, SqliteError)) return sqliteProblem(error);
+  if (isErrorOf(error, TypeError) && /named parameter/i.test(error.message)) {
     return refused("the parameters of a query are plain ?, without numbers and names");
   }
   // The driver throws these types for too few parameters, or for more than one statement. Its errors have no code,
   // which is why the case of named parameters above is recognised by the driver's text.
-  if (error instanceof RangeError || error instanceof TypeError) {
+  if (isErrorOf(error, RangeError) || isErrorOf(error, TypeError)) {
     return new AspenError("invalid_request", error.message, { cause: error });
   }
-  if (error instanceof Error && "code" in error && error.code === "ERR_STRING_TOO_LONG") {
+  if (isError(error) && "code" in error && error.code === "ERR_STRING_TOO_LONG") {
     return new AspenError("batch_too_large", "a text in the result is too long", { cause: error });
   }
   throw error;

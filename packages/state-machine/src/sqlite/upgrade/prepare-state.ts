@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { SILENT_LOGGER, type Logger, type LogStore } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 import { syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { SqliteError, type Database } from "better-sqlite3";
 import { SAVED_STATE_EMPTY } from "../../replica-state.ts";
@@ -55,7 +56,7 @@ export async function prepareState(path: string, options: PrepareOptions): Promi
   } catch (error) {
     database?.close();
     // These codes mean damage here: the file lacks tables that its schema promises, or its header forbids writing.
-    throw error instanceof SqliteError && /^SQLITE_(ERROR|READONLY)$/.test(error.code)
+    throw isErrorOf(error, SqliteError) && /^SQLITE_(ERROR|READONLY)$/.test(error.code)
       ? new CorruptStateError(error.message)
       : error;
   }
