@@ -1196,6 +1196,9 @@ importers:
       '@aspenjs/blobs':
         specifier: workspace:^
         version: link:../../packages/blobs
+      '@aspenjs/client':
+        specifier: workspace:^
+        version: link:../../packages/client
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt
@@ -1205,6 +1208,9 @@ importers:
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../../packages/kv-rules
+      '@aspenjs/protocol':
+        specifier: workspace:^
+        version: link:../../packages/protocol
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime

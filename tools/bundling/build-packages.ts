@@ -18,12 +18,11 @@ import { scriptMetafiles, withScriptTexts } from "./script-text.ts";
 
 export async function buildPackages(targets: readonly WorkspacePackage[]): Promise<void> {
   for (const { directory } of targets) rmSync(join(directory, "dist"), { recursive: true, force: true });
-  await Promise.all([writeDeclarations(targets), ...targets.map(buildCode)]);
+  await Promise.all([writeDeclarations(targets), ...targets.map((target) => buildCode(target))]);
 }
 
 /** Builds a package without its types. */
-export function buildCode(target: WorkspacePackage): Promise<void> {
-  const output = join(target.directory, "dist");
+export function buildCode(target: WorkspacePackage, output = join(target.directory, "dist")): Promise<void> {
   const program = PROGRAMS.find((name) => target.folder === `apps/${name}`);
   if (program !== undefined) return bundleProgram(program, output);
   return target.folder === LIGHT_CLIENT_FOLDER ? bundleLightClient(output) : buildLibrary(target, output);

@@ -14,7 +14,7 @@ export async function buildProject(project: string): Promise<void> {
   const installed = join(project, "node_modules/aspen");
   const dist = join(installed, "dist");
   rmSync(installed, { recursive: true, force: true });
-  await Promise.all(LIBRARIES.map(buildCode));
+  await Promise.all(LIBRARIES.map((library) => buildCode(library)));
   await buildChunks(dist);
   offerEntryPoints(dist);
   copyFileSync(join(ROOT_DIRECTORY, "package.json"), join(installed, "package.json"));

@@ -4,10 +4,19 @@ import { gzipSync } from "node:zlib";
 import { build, type BuildOptions } from "esbuild";
 import { record } from "./checks.ts";
 
+/** The entry of the core client, for the packages that have none of their own. */
+const CORE_ENTRIES: Readonly<Record<string, string>> = {
+  aspen: "aspen/client/core",
+  "@aspenjs/embedded": "@aspenjs/client/core",
+};
+
 export async function checkClientSize(project: string, name: string): Promise<void> {
   const stdin = { contents: `export { connect } from "${name}";`, resolveDir: project };
   await checkSize(`connect of ${name} in a page, as one file`, { stdin });
   await checkSize(`connect of ${name} in a page, at first`, { stdin, splitting: true });
+  const core = CORE_ENTRIES[name] ?? `${name}/core`;
+  const contents = `export { connect } from "${core}";`;
+  await checkSize(`connect of ${core} in a page`, { stdin: { contents, resolveDir: project } });
 }
 
 /** @param main `aspen` or `@aspenjs/embedded` @param documents `aspen/docs-crdt` or `@aspenjs/docs-crdt` */

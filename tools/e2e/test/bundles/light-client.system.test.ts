@@ -6,6 +6,7 @@ import { createServer, type AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SILENT_LOGGER } from "@aspenjs/api";
+import type * as Core from "@aspenjs/client/core";
 import * as full from "@aspenjs/client/libp2p";
 import { openDefaultNode } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
@@ -36,6 +37,20 @@ afterAll(async () => {
 test("it has the exports of the full client, and the licences of what it contains", () => {
   expect(Object.keys(light).toSorted()).toEqual(Object.keys(full).toSorted());
   expect(readFileSync(join(directory, "THIRD-PARTY-LICENSES.txt"), "utf8")).toMatch(/^@noble\/hashes /m);
+});
+
+test("its entry core has a client with namespaces and without primitives", async () => {
+  const core = createRequire(import.meta.url)(join(directory, "core.js")) as typeof Core;
+  expect(Object.keys(core).toSorted()).toEqual(["AspenError", "connect"]);
+  const client = await core.connect(ticket);
+  onTestFinished(() => client.close());
+  await client.namespace("core").put("a", "b");
+  expect(await client.get("core/a")).toBe("b");
+  expect(client).not.toHaveProperty("lock");
+});
+
+test("logs show an error under the name of its class", () => {
+  expect(light.AspenError.name).toBe("AspenError");
 });
 
 test("its files have names without hashes, which say something in a stack trace", () => {
