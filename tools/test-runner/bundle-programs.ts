@@ -1,11 +1,12 @@
 /**
- * Builds the programs of `apps` as they are shipped, and lays them out as an installation does. This runs before the
- * tests and benchmarks that start processes. Those still name the programs' sources, and `start-bundled-program.mjs`
- * runs the build instead.
+ * Builds the programs of `apps` and the scripts of threads as they are shipped, and lays them out as an installation
+ * does. This runs before the tests and benchmarks that start processes. Those still name the sources, and
+ * `use-build.mjs` runs the build instead.
  */
 import { createHash } from "node:crypto";
 import {
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -19,11 +20,15 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { BUNDLE_OPTIONS } from "../bundling/bundle-options.ts";
 import { bundleProgram, PROGRAMS, type Program } from "../bundling/program-bundle.ts";
 import { publishedManifest } from "../bundling/published-manifest.ts";
+import { withScriptTexts } from "../bundling/script-text.ts";
+import { linkInstalledPackages } from "../packaging/built-project.ts";
 import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
-const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/start-bundled-program.mjs")).href;
+const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/use-build.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
 /** A build that no run has asked for in this time is removed. Even the longest run of tests takes less. */
 const UNUSED_MS_MAX = 2 * 3_600_000;
@@ -46,6 +51,7 @@ export async function buildPrograms(): Promise<string> {
     const made = join(FOLDER, `new-${process.pid}`);
     rmSync(made, { recursive: true, force: true });
     await Promise.all(PROGRAMS.map((program) => install(program, join(made, "node_modules/@aspenjs", program))));
+    await buildScripts(join(made, "scripts"));
     try {
       renameSync(made, kept);
     } catch (error) {
@@ -71,6 +77,20 @@ async function install(program: Program, directory: string): Promise<void> {
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(realpathSync(join(source, "node_modules", name)), link, "junction");
   }
+}
+
+/** Builds each module `NAME.script.ts` of the packages into `NAME.script.mjs`, which holds the script as text. */
+async function buildScripts(directory: string): Promise<void> {
+  await build({
+    ...BUNDLE_OPTIONS,
+    entryPoints: globSync("packages/*/src/**/*.script.ts", { cwd: ROOT_DIRECTORY }),
+    outdir: directory,
+    entryNames: "[name]",
+    outExtension: { ".js": ".mjs" },
+    format: "esm",
+    plugins: [withScriptTexts],
+  });
+  linkInstalledPackages(directory);
 }
 
 function hashOfSources(): string {

@@ -33,7 +33,9 @@ async function usedBy(options: Partial<OpenOptions>, wrapper: readonly string[] 
     SOURCES,
     join(import.meta.dirname, "programs/used-backends.ts"),
   ];
-  const { stdout } = await run(command, [...words, all], { maxBuffer: 2 ** 24 });
+  // The names of the loaded files tell the backends apart, and the shipped script of the thread is one text.
+  const env = { ...process.env, ASPEN_TEST_SCRIPTS: "sources" };
+  const { stdout } = await run(command, [...words, all], { env, maxBuffer: 2 ** 24 });
   const { sockets, files } = JSON.parse(stdout) as { sockets: string[]; files: string[] };
   const loaded = Object.entries(BACKENDS).flatMap(([name, path]) =>
     files.some((file) => path.test(file)) ? [name] : [],

@@ -23,7 +23,7 @@ async function openWithHit(options: Partial<OpenOptions> = {}) {
 /** `cause` returns when the trouble has begun, and lets no event reach this thread meanwhile. */
 async function openTroubled() {
   const { Worker } = threads;
-  const preload = `--import=${new URL("programs/node-trouble.ts", import.meta.url).href}`;
+  const preload = `--require=${join(import.meta.dirname, "programs/node-trouble.ts")}`;
   threads.Worker = class extends Worker {
     constructor(script: string | URL, options: threads.WorkerOptions = {}) {
       super(script, { ...options, execArgv: [...(options.execArgv ?? []), preload] });

@@ -21,7 +21,8 @@ export const CANARY_VARIABLE = "ASPEN_CANARY";
 export function canaryLaunch(canary: Canary): CanaryLaunch {
   return {
     execArgv: [`--import=${fileURLToPath(new URL("register.ts", import.meta.url))}`],
-    env: { [CANARY_VARIABLE]: JSON.stringify(canary) },
+    // The bug is planted into a source file, so the threads of a test must not start from their built scripts.
+    env: { [CANARY_VARIABLE]: JSON.stringify(canary), ASPEN_TEST_SCRIPTS: "sources" },
   };
 }
 

@@ -16,7 +16,9 @@ export async function countCosts(preloaded: readonly string[] = []): Promise<Cos
   const program = fileURLToPath(new URL("count-costs.ts", PROGRAMS));
   try {
     const words = ["--conditions=@aspenjs/source", "--no-warnings", ...imports, program, directory];
-    const { output } = await runCommand(process.execPath, words, { timeoutMs: RUN_MS_MAX });
+    // Node.js loads the probe only into a thread that starts from a file.
+    const env = { ASPEN_TEST_SCRIPTS: "sources" };
+    const { output } = await runCommand(process.execPath, words, { env, timeoutMs: RUN_MS_MAX });
     // The program kills itself, so its exit code tells nothing.
     if (!output.startsWith("[{")) throw new Error(`the costs were not counted:\n${output}`);
     return JSON.parse(output) as CostRow[];
