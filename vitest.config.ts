@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration, type ViteUserConfig } from "vitest/config";
 import { FIXED_SEED_ENVIRONMENT } from "./tools/search/src/search.ts";
-import { ofThisShard } from "./tools/test-runner/shards.ts";
 import { filesOfTier, FOLDER_VARIABLE, type Tier } from "./tools/test-runner/tiers.ts";
+import { LARGE_AMOUNTS_VARIABLE } from "./tools/workspace/amount.ts";
 
 // Tests run on the TypeScript sources: the source condition of every workspace package wins over its build.
 // Node.js gets these too, so with "import" among them, `require` in a dependency would load ES modules.
@@ -19,6 +19,10 @@ const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/t
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
 /** Unit and system tests that take the seed of the run. They get a fixed one, and the search tier repeats them with a new one. */
 const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
+/** Unit and system tests that the long tier repeats with large amounts. */
+const TAKES_AMOUNT = /from "@aspenjs\/workspace\/amount"/;
+/** These long tests compute on both cores, so they run apart from the tests of processes. */
+const USES_BOTH_CORES = /^tools\/(sim|fuzz)\//;
 
 function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const filesOf = (tier: Tier): string[] => filesOfTier(root, tier, process.env[FOLDER_VARIABLE]);
@@ -26,22 +30,24 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const { shared = [], isolated = [] } = Object.groupBy(filesOf("unit"), (file) =>
     WHOLE_PROGRAMS.test(file) || REPLACES_MODULES.test(textOf(file)) ? "isolated" : "shared",
   );
-  const { divided = [], whole = [] } = Object.groupBy(filesOf("long"), (file) =>
-    textOf(file).includes("ofThisShard(") ? "divided" : "whole",
+  const quick = [...filesOf("unit"), ...filesOf("system")];
+  const seeded = quick.filter((file) => TAKES_SEED.test(textOf(file)));
+  const sized = quick.filter((file) => TAKES_AMOUNT.test(textOf(file)));
+  const { computing = [], waiting = [] } = Object.groupBy([...filesOf("long"), ...sized], (file) =>
+    USES_BOTH_CORES.test(file) ? "computing" : "waiting",
   );
-  const seeded = [...filesOf("unit"), ...filesOf("system")].filter((file) => TAKES_SEED.test(textOf(file)));
   const fixed = { env: FIXED_SEED_ENVIRONMENT };
+  const large = { env: { [LARGE_AMOUNTS_VARIABLE]: "1" } };
   // Processes wait for each other much of the time.
   const processes = { globalSetup, maxWorkers: 3, testTimeout: 180_000 };
   const slow = { ...processes, testTimeout: 1_200_000 };
   return [
     // Files of one worker share their modules, which takes half the CPU time.
     { name: "unit", include: shared, isolate: false, testTimeout: 60_000, ...fixed },
-    { name: "unit-isolated", include: isolated, ...processes, ...fixed },
+    { name: "unit-isolated", include: isolated, testTimeout: 180_000, ...fixed },
     { name: "system", include: filesOf("system"), ...processes, ...fixed },
-    { name: "long", include: [...ofThisShard(whole)], ...slow },
-    // These compute on both cores, and would make processes miss their deadlines.
-    { name: "long-divided", include: divided, ...slow, maxConcurrency: 2 },
+    { name: "long", include: waiting, ...slow, ...large },
+    { name: "long-computing", include: computing, ...slow, ...large, maxConcurrency: 2 },
     { name: "search", include: [...filesOf("search"), ...seeded], ...slow },
     {
       name: "exhaustive",
@@ -60,7 +66,9 @@ export const configOf = (root: string): ViteUserConfig =>
     ssr: { resolve: { conditions } },
     test: {
       execArgv: ["--conditions=@aspenjs/source"],
-      // Threads and processes that tests start run the sources. Each would strip the types from them again, in WebAssembly,
+      // Node.js loads these modules itself, so that `use-build.mjs` can replace them.
+      server: { deps: { external: [/\.script\.ts$/] } },
+      // Threads and processes that tests start may run the sources. Each would strip the types from them again, in WebAssembly,
       // which takes longer than most tests; and V8 sometimes crashes where many such threads come and go.
       env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled-sources") },
       setupFiles: [join(import.meta.dirname, "tools/search/src/seed-fast-check.ts")],

@@ -4,10 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { requireCommand, runCommand } from "../workspace/run-command.ts";
+import { runCommand } from "../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { RETRY_MARK } from "./set-up.ts";
-import { ofThisShard, SHARD_COUNT } from "./shards.ts";
 import { TIERS } from "./tiers.ts";
 
 /** `attempt()` counts its calls in a file, so that a repetition in any process shows. */
@@ -28,8 +27,9 @@ function createProject(files: Readonly<Record<string, string>>) {
   writeFileSync(join(cwd, "vitest.config.mts"), `import { configOf } from ${config};\nexport default configOf(".");`);
   for (const [name, code] of Object.entries(files)) writeFileSync(join(cwd, "tools", `${name}.test.ts`), HEAD + code);
   const run = async (...words: string[]) => {
+    const env = { ASPEN_SEARCH_SEED: "" };
     const runner = join(import.meta.dirname, "run-tests.ts");
-    const { exitCode, output } = await runCommand(process.execPath, [runner, ...words], { cwd });
+    const { exitCode, output } = await runCommand(process.execPath, [runner, ...words], { cwd, env });
     const lines = stripVTControlCharacters(output).trim().split("\n");
     return { exitCode, lines, result: lines.at(-1) };
   };
@@ -74,17 +74,12 @@ test("a skip is counted, and fails with --no-skips", async () => {
   expect(await run("--no-skips")).toMatchObject({ exitCode: 1, result: "1 passed, 1 failed" });
 });
 
-test("the commit decides the shard, and each long test is in one", async () => {
-  const shards = Array.from({ length: SHARD_COUNT }, (_, position) => String(position + 1));
-  expect(shards.flatMap((shard) => ofThisShard(shards, shard))).toEqual(shards);
-  const files = shards.map((name) => [`${name}.long`, `test("a", () => void attempt("${name}"));`] as const);
-  const { cwd, run, attempts } = createProject(Object.fromEntries(files));
-  await requireCommand("git", ["init"], { cwd });
-  for (const shard of ["2", "3"]) {
-    const identity = ["-c", "user.name=test", "-c", "user.email=test@localhost"];
-    await requireCommand("git", [...identity, "commit", "--no-gpg-sign", "--allow-empty", "-m", "A change"], { cwd });
-    const { lines, result } = await run("--tier=long", "--shard=commit", "--seed=7");
-    expect(lines[0]).toBe(`long tests, shard ${shard} of ${SHARD_COUNT}, with --seed 7`);
-    expect([result, attempts(shard)]).toEqual(["1 passed, 0 failed", 1]);
-  }
+test("unit and system tests get the same seed in every run, and searches a new one", async () => {
+  const noteSeed = (tier: string) => `test("a", () => appendFileSync("${tier}", process.env.ASPEN_SEARCH_SEED + " "));`;
+  const tiers = ["unit", "system", "search"];
+  const { cwd, run } = createProject(Object.fromEntries(tiers.map((tier) => [`seed.${tier}`, noteSeed(tier)])));
+  for (const tier of [...tiers, "search"]) expect(await run(`--tier=${tier}`)).toMatchObject({ exitCode: 0 });
+  const [unit, system, search = []] = tiers.map((tier) => readFileSync(join(cwd, tier), "utf8").trim().split(" "));
+  expect([unit, system]).toEqual([["1"], ["1"]]);
+  expect(new Set(search).size).toBe(2);
 });

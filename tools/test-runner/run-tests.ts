@@ -5,7 +5,6 @@
  *     node tools/test-runner/run-tests.ts [options] [paths and other arguments of vitest…]
  *
  *     --tier NAME|all    `unit` unless given
- *     --shard N|commit   one shard of the long tests
  *     --seed N           the first seed of every search; a new one unless given
  *     --seconds N        the time of each search
  *     --no-skips         a skipped test fails
@@ -16,27 +15,26 @@ import { join } from "node:path";
 import { SEARCH_SEED_VARIABLE, SEARCH_TIME_VARIABLE, searchMs, searchSeed } from "@aspenjs/search";
 import { runCommand, type CommandOutcome } from "../workspace/run-command.ts";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
-import { SHARD_COUNT, SHARD_VARIABLE, shardOfCommit } from "./shards.ts";
 import { COUNTS_FILE_VARIABLE, type TestCounts } from "./test-count-reporter.ts";
 import { FOLDER_VARIABLE, TIERS } from "./tiers.ts";
 
 const OPTION_VALUES = new Map([
   ["--tier", new RegExp(`^(${TIERS.join("|")}|all)$`)],
-  ["--shard", new RegExp(`^([1-${SHARD_COUNT}]|commit)$`)],
   ["--seed", /^\d+$/],
   ["--seconds", /^\d+$/],
 ]);
 
 const { options, vitestArguments } = readArguments(process.argv.slice(2));
 const tier = options.get("--tier") ?? "unit";
+/** `vitest.config.ts` gives these tiers a fixed seed. */
+const isRepeatable = tier === "unit" || tier === "system";
 const seed = options.get("--seed") ?? String(searchSeed);
-const shard = options.get("--shard") === "commit" ? String(shardOfCommit(".")) : options.get("--shard");
-const isOpenEnded = ["long", "exhaustive", "all"].includes(tier) ? shard === undefined : options.has("--seconds");
+const isOpenEnded = ["long", "exhaustive", "all"].includes(tier) || options.has("--seconds");
 /** The time limit of the whole run, in case it hangs outside of any test. */
 const timeoutMs = (isOpenEnded ? 12 * 60 : 40) * 60_000;
-const title = `${tier} tests${shard === undefined ? "" : `, shard ${shard} of ${SHARD_COUNT}`}`;
+const title = `${tier} tests`;
 
-console.log(tier === "unit" ? title : `${title}, with --seed ${seed}`);
+console.log(isRepeatable ? title : `${title}, with --seed ${seed}`);
 const scratch = mkdtempSync(join(tmpdir(), "aspen-tests-"));
 const countsFile = join(scratch, "counts.json");
 try {
@@ -71,7 +69,6 @@ function runVitest(): Promise<CommandOutcome> {
   ];
   const env = {
     [COUNTS_FILE_VARIABLE]: countsFile,
-    [SHARD_VARIABLE]: shard ?? "",
     [SEARCH_SEED_VARIABLE]: seed,
     [SEARCH_TIME_VARIABLE]: String(options.has("--seconds") ? Number(options.get("--seconds")) * 1_000 : searchMs),
   };

@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import type { BlobWriterMessage } from "@aspenjs/blobs/testing";
 import { searchSeed } from "@aspenjs/search";
 import { createSeededRandom } from "@aspenjs/transport/testing";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
 import { runTracedWriter, runWriter, type Timed } from "../src/power-cut/writer-run.ts";
@@ -14,7 +15,7 @@ type TimedMessage = BlobWriterMessage & Timed;
 
 const WRITER = fileURLToPath(new URL("./programs/blob-writer.ts", import.meta.url));
 const MESSAGES = 60;
-const CUTS = 12;
+const CUTS = amount({ small: 4, large: 12 });
 
 /** What the last message before the cut says of each tag. A call that had begun may have had its effect or not. */
 function expectedTags(messages: readonly TimedMessage[], cutMicros: number): ReadonlyMap<string, string> {

@@ -5,13 +5,14 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { searchSeed } from "@aspenjs/search";
 import { createSeededRandom } from "@aspenjs/transport/testing";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, test } from "vitest";
 import { DiskModel, writeImage } from "../src/power-cut/disk-model.ts";
 import { runTracedWriter, runWriter } from "../src/power-cut/writer-run.ts";
 
 /** Enough for SQLite to checkpoint its WAL and reuse it. */
 const MESSAGES = 80;
-const CUTS = 12;
+const CUTS = amount({ small: 4, large: 12 });
 /** The writer prints one line for this many keys, and deletes one in `DELETED_EVERY` again. */
 const KEYS_PER_MESSAGE = 4;
 const DELETED_EVERY = 32;

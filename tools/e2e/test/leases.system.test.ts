@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KeyValueStore, LeaseId } from "@aspenjs/api";
+import { amount } from "@aspenjs/workspace/amount";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
-const ROUNDS = 2;
+const ROUNDS = amount({ small: 1, large: 2 });
 const TTL_MS = 3_000;
 /** The leader is killed this long before the lease would end. */
 const LAST_MOMENT_MS = 300;

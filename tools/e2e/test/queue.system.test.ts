@@ -3,15 +3,16 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFinished, test } from "vitest";
 import { ProcessCluster } from "../src/process-cluster.ts";
 
 const WORKER = fileURLToPath(new URL("./programs/queue-worker.ts", import.meta.url));
-const JOBS = 100_000;
-const WORKERS = 20;
-const WORKER_KILLS = 9;
+const JOBS = amount({ small: 12_000, large: 100_000 });
+const WORKERS = amount({ small: 4, large: 20 });
+const WORKER_KILLS = amount({ small: 3, large: 9 });
 
-test("20 workers drain 100,000 jobs while workers and the leader are killed, and each effect happens once", async () => {
+test(`${WORKERS} workers drain ${JOBS} jobs while workers and the leader are killed, and each effect happens once`, async () => {
   const cluster = await ProcessCluster.form(3);
   onTestFinished(() => cluster.close(), 60_000);
   const client = await cluster.connect({ deadlineMs: 60_000 });
@@ -35,7 +36,8 @@ test("20 workers drain 100,000 jobs while workers and the leader are killed, and
   const leaderKills: number[] = [];
   const restarts: Promise<unknown>[] = [];
   for (let kill = 1; kill <= WORKER_KILLS; kill += 1) {
-    while ((await doneCount()) < doneAtStart + ((JOBS - doneAtStart) * kill) / (WORKER_KILLS + 3)) await sleep(500);
+    while ((await doneCount()) < doneAtStart + ((JOBS - doneAtStart) * kill) / (WORKER_KILLS + 3))
+      await sleep(JOBS / 200);
     workers[kill]?.kill("SIGKILL");
     restarts.push(startWorker().then((child) => (workers[kill] = child)));
     if (kill % 4 !== 1) continue;
