@@ -3,8 +3,10 @@ import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 
 test("the tracing example pins each package that it imports, and the API in the version of the node", () => {
-  const page = readFileSync(new URL("../../../docs/operations/monitor.md", import.meta.url), "utf8");
-  const { version } = createRequire(import.meta.url)("../node_modules/@opentelemetry/api/package.json") as {
+  const page = readFileSync(new URL("../../docs/operations/monitor.md", import.meta.url), "utf8");
+  const { version } = createRequire(import.meta.url)(
+    "../../apps/node/node_modules/@opentelemetry/api/package.json",
+  ) as {
     readonly version: string;
   };
   const installed = /^npm install .*@opentelemetry.*$/m.exec(page)?.[0] ?? "";
