@@ -5,12 +5,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { amount } from "@aspenjs/workspace/amount";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { openBlobStore } from "../src/fs/index.ts";
 import type { BlobStore } from "../src/store/blob-store.ts";
 
 const PAGE_BYTES = 4_096;
-const FLIPS = 200;
+const FLIPS = amount({ small: 40, large: 200 });
 
 let root: string;
 let directory: string;

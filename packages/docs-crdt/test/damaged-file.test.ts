@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { AspenError } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { amount } from "@aspenjs/workspace/amount";
 import BetterSqlite3 from "better-sqlite3";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { SharedDocument } from "../src/document/shared-document.ts";
@@ -16,7 +17,7 @@ const PRICE = "the price is 1000";
 const CORRUPT = { code: "corrupt" };
 const KEYS = Array.from({ length: 60 }, (_, number) => `key/${number}`);
 const PAGE_BYTES = 4_096;
-const FLIPS = 300;
+const FLIPS = amount({ small: 40, large: 300 });
 
 let directory: string;
 let path: string;
