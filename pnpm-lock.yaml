@@ -603,13 +603,13 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
     devDependencies:
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../kv-rules
-      croner:
-        specifier: 11.2.0
-        version: 11.2.0
 
   packages/data-directory:
     dependencies:

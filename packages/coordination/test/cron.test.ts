@@ -1,114 +1,73 @@
-/** Earlier releases computed occurrences with `croner`, and their stored schedules must keep their meaning. */
-import { Cron } from "croner";
-import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { occurrencesOf } from "../src/queue/schedules/occurrences.ts";
 
-const RUNS = { numRuns: 200, seed: 1 };
-const DAY_MS = 86_400_000;
-const MONTHS = ["jan", "FEB", "Mar", "jul", "dec"];
-const WEEKDAYS = ["sun", "SUN", "mon", "Wed", "fri", "sat"];
-
-function item(min: number, max: number, words: string[] = [], suffixes = [""]): fc.Arbitrary<string> {
-  const value = fc.oneof(fc.integer({ min, max }).map(String), fc.constantFrom(String(min), String(max), ...words));
-  const ascending = fc.tuple(value, value).map((ends) => ends.toSorted((left, right) => left - right).join("-"));
-  const step = fc.constantFrom("", "", "/1", "/2", "/3", "/7");
-  const suffix = fc.constantFrom(...suffixes);
-  return fc.tuple(fc.oneof(value, ascending, fc.constant("*")), step, suffix).map((parts) => parts.join(""));
-}
-
-function list(items: fc.Arbitrary<string>): fc.Arbitrary<string> {
-  return fc.oneof(fc.constant("*"), fc.array(items, { minLength: 1, maxLength: 2 }).map(String));
-}
-
-const specialDay = fc.constantFrom("L", "lw", "1W", "2w", "15W", "28W", "30W", "31W");
-const weekdays = list(item(0, 7, WEEKDAYS, ["", "", "", "", "L", "#l", "#1", "#2", "#5"]));
-const expression = fc
-  .tuple(
-    fc.oneof(fc.constant(""), list(item(0, 59))),
-    list(item(0, 59)),
-    list(item(0, 23)),
-    list(fc.oneof(item(1, 31), specialDay)),
-    list(item(1, 12, MONTHS)),
-    fc.tuple(fc.constantFrom("", "", "+"), weekdays).map((parts) => parts.join("")),
-    fc.oneof(fc.constant(""), list(item(2_025, 2_035))),
-  )
-  .map((fields) => fields.slice(0, fields[0] === "" ? 6 : 7).join(" "));
-
-/** The next few occurrences, or `"refused"`. */
-function firstOf(nextOf: () => (afterMs: number) => number | undefined, startMs: number): unknown {
-  try {
-    const next = nextOf();
-    const times = [next(startMs)];
-    while (times.length < 6 && times.at(-1) !== undefined) times.push(next(times.at(-1)));
-    return times.map((atMs) => atMs && new Date(atMs).toISOString());
-  } catch {
-    return "refused";
-  }
-}
-
-function expectSame(cron: string, timeZone: string, startMs: number): void {
-  const ofLibrary = () => {
-    const library = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard", sloppyRanges: true });
-    return (afterMs: number) => library.nextRun(new Date(afterMs))?.getTime();
-  };
-  expect(firstOf(() => occurrencesOf({ cron, timeZone }), startMs)).toEqual(firstOf(ofLibrary, startMs));
-}
-
-test("expressions have the occurrences that croner gives them", () => {
-  const startMs = fc.integer({ min: Date.UTC(2026, 0), max: Date.UTC(2033, 0) });
-  fc.assert(fc.property(expression, fc.constant("UTC"), startMs, expectSame), RUNS);
-});
-
-test("damaged expressions are refused exactly if croner refuses them", () => {
-  const inserted = fc.constantFrom("", ..."0179*?/-,#+LWx @".split(""), "jan", "sun");
-  const damaged = fc.tuple(expression, fc.nat(), fc.nat(1), inserted).map(([text, position, length, added]) => {
-    const at = position % text.length;
-    return text.slice(0, at) + added + text.slice(at + length);
+function timesOf(cron: string, timeZone: string, start: string, count: number): (string | undefined)[] {
+  const next = occurrencesOf({ cron, timeZone });
+  let atMs: number | undefined = Date.parse(start);
+  return Array.from({ length: count }, () => {
+    atMs = atMs && next(atMs);
+    return atMs === undefined ? undefined : new Date(atMs).toISOString().slice(0, 16);
   });
-  fc.assert(fc.property(damaged, fc.constant("UTC"), fc.constant(Date.UTC(2027, 0)), expectSame), RUNS);
+}
+
+test.each([
+  ["0 23 * * *", "America/Nuuk", "2027-03-27T12:00Z", ["2027-03-28T01:00", "2027-03-29T00:00"]],
+  ["0,30 0,23 * * *", "America/Nuuk", "2027-03-27T12:00Z", ["2027-03-28T01:00", "2027-03-28T01:30"]],
+  ["59 59 23 * * *", "America/Nuuk", "2027-03-28T00:59:59.999Z", ["2027-03-28T01:00", "2027-03-29T00:59"]],
+  // The search starts in the hour that is repeated in October, after that day's occurrence.
+  ["30 23 * 3,10 6L", "America/Nuuk", "2027-10-31T01:10Z", ["2028-03-26T01:00", "2028-10-29T00:30"]],
+  ["0 30 23 27 3 * 2027", "America/Nuuk", "2026-01-01T00:00Z", ["2027-03-28T01:00", undefined]],
+  // Samoa went from 29 to 31 December.
+  ["0 20 * * *", "Pacific/Apia", "2011-12-30T07:00Z", ["2011-12-30T10:00", "2011-12-31T06:00"]],
+])("%s in %s after %s: a time that is skipped until midnight occurs at midnight", (cron, timeZone, start, times) => {
+  expect(timesOf(cron, timeZone, start, times.length)).toEqual(times);
+});
+
+test("a schedule with a step follows the clocks through a gap that ends at midnight", () => {
+  expect(timesOf("*/30 23 * * *", "America/Nuuk", "2027-03-27T12:00Z", 1)).toEqual(["2027-03-29T00:00"]);
 });
 
 test.each([
-  ["Europe/Berlin", "2027-03-28T01:00Z"],
-  ["Europe/Berlin", "2026-10-25T01:00Z"],
-  ["America/Santiago", "2026-09-06T04:00Z"],
-  ["America/Santiago", "2027-04-04T03:00Z"],
-  ["Australia/Lord_Howe", "2026-10-03T15:30Z"],
-  ["Australia/Lord_Howe", "2027-04-03T15:00Z"],
-  ["Antarctica/Troll", "2027-03-28T01:00Z"],
-  ["Antarctica/Troll", "2026-10-25T01:00Z"],
-])("the occurrences around the change of clocks in %s at %s are those of croner", (timeZone, change) => {
-  const minutes = fc.constantFrom("0", "30", "15,45", "0-2", "*/20", "*", "0 59", "59 59", "*/30 0");
-  const hours = fc.constantFrom("*", "0", "1", "2", "3", "23", "1-3", "0,23", "*/2");
-  const cron = fc.tuple(minutes, hours, fc.constantFrom("* * *", "* * 0", "* * 6")).map((parts) => parts.join(" "));
-  const distanceMs = fc.oneof(
-    fc.constantFrom(-1_000, -1, 0),
-    fc.integer({ min: -12, max: 12 }).map((quarters) => quarters * 900_000),
-    fc.integer({ min: -9 * DAY_MS, max: DAY_MS }),
-  );
-  const startMs = distanceMs.map((ms) => Date.parse(change) + ms);
-  fc.assert(fc.property(cron, fc.constant(timeZone), startMs, expectSame), { ...RUNS, numRuns: RUNS.numRuns / 2 });
+  ["0 55 * * * *", "Europe/Belgrade", "2026-03-29T21:55:01Z", ["2026-03-29T22:55"]],
+  ["0 55 * * * *", "Europe/Belgrade", "2026-03-31T21:55:01Z", ["2026-03-31T22:55"]],
+  ["0 6 * * MON", "America/New_York", "2021-11-05T12:00Z", ["2021-11-08T11:00", "2021-11-15T11:00"]],
+  ["0 0 * * *", "America/Santiago", "2022-09-10T12:00Z", ["2022-09-11T04:00", "2022-09-12T03:00"]],
+  ["0 2 * * *", "America/New_York", "2020-03-07T12:00Z", ["2020-03-08T07:00", "2020-03-09T06:00"]],
+  ["0 * * * * * *", "Europe/London", "2025-10-26T00:59Z", ["2025-10-26T01:00", "2025-10-26T01:01"]],
+  ["43 3 * * Sun", "America/New_York", "2025-08-04T12:00Z", ["2025-08-10T07:43"]],
+  ["0 9 * * 1-5", "America/New_York", "2025-08-08T13:00:01Z", ["2025-08-11T13:00"]],
+  ["0 02 21 * * 1,2,3,4,5,6,7", "Asia/Kolkata", "2019-06-23T04:36Z", ["2019-06-23T15:32"]],
+  ["0 0 */3 * *", "UTC", "2020-03-27T00:00Z", ["2020-03-28T00:00", "2020-03-31T00:00", "2020-04-01T00:00"]],
+])("%s in %s after %s, which other schedulers got wrong", (cron, timeZone, start, times) => {
+  expect(timesOf(cron, timeZone, start, times.length)).toEqual(times);
 });
 
-test.each(["@yearly", "@annually", "@monthly", "@weekly", " @Daily ", "@midnight", "@hourly", "@reboot", "0 0 30 2 *"])(
-  "%s means what it means to croner",
-  (cron) => expectSame(cron, "Asia/Kathmandu", Date.UTC(2027, 0)),
-);
+test("a change of the machine's own clocks moves no occurrence", () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("TZ", "Australia/Sydney");
+  // In Sydney, 5 October 2025 had no time between 02:00 and 03:00.
+  expect(new Date(2025, 9, 5, 2, 30).getHours()).toBe(3);
+  expect(timesOf("30 * * * *", "UTC", "2025-10-05T01:45Z", 1)).toEqual(["2025-10-05T02:30"]);
+  expect(timesOf("30 2 * * *", "Asia/Tokyo", "2025-10-04T12:00Z", 1)).toEqual(["2025-10-04T17:30"]);
+});
 
-test("an occurrence that is several changes of the clocks away has the offset of its own day", () => {
-  for (const cron of ["30 2 28 3 *", "0 12 1 7 *", "0 0 29 2 *"]) expectSame(cron, "Europe/Berlin", Date.UTC(2026, 10));
+test.each(["UTC", "Europe/Berlin"])("a day that does not exist has no occurrence in %s", (timeZone) => {
+  expect(timesOf("0 0 30 2 *", timeZone, "2027-01-01T00:00Z", 1)).toEqual([undefined]);
 });
 
 test.each([
-  ["* * * *", "UTC", "must have 5, 6 or 7 fields"],
-  ["60 * * * *", "UTC", 'the minute "60" must be 0 to 59'],
-  ["0 0 * * monday", "UTC", 'the day of the week "monday" must be 0 to 7, sun, mon,'],
-  ["0 22-2 * * *", "UTC", 'the range of the hour "22-2" must start with its lower end'],
-  ["*/90 * * * *", "UTC", 'the step of the minute "*/90" must be 1 to 60'],
-  ["0 0 1,,2 * *", "UTC", '"" is not a valid day of the month'],
+  ["* * * *", "UTC", '"* * * *" must have 5, 6 or 7 fields'],
+  ["@reboot", "UTC", "or be a name such as @daily"],
+  ["60 * * * *", "UTC", 'the minute "60" must be made of the values 0 to 59'],
+  ["0 0 * * monday", "UTC", 'the day of the week "monday" must be made of the values 0 to 7, or sun to sat'],
+  ["0 22-2 * * *", "UTC", /the hour "22-2" .*From value is larger than to value/],
+  ["*/90 * * * *", "UTC", /the minute "\*\/90" .*steps cannot be greater than/],
+  ["0 0 1,,2 * *", "UTC", /the day of the month "1,,2" .*is empty/],
   ["0 0 * * *", "Berlin", '"Berlin" is not the name of a time zone'],
-])("the refusal of %s in %s says what is wrong", (cron, timeZone, message) => {
-  const refusal = { code: "invalid_request", message: expect.stringContaining(message) };
-  expect(() => occurrencesOf({ cron, timeZone })).toThrow(expect.objectContaining(refusal));
+  ["2030-01-01T00:00:00", "UTC", "a schedule needs options such as"],
+])("the refusal of %s in %s says what is wrong", (cron, timeZone, text) => {
+  const message = typeof text === "string" ? expect.stringContaining(text) : expect.stringMatching(text);
+  expect(() => occurrencesOf({ cron, timeZone })).toThrow(
+    expect.objectContaining({ code: "invalid_request", message }),
+  );
 });

@@ -55,7 +55,8 @@ export function definitionOf<Job>(
 }
 
 /**
- * Checks what can be checked of a cron expression and a time zone without the parser, which a page loads later.
+ * Checks what can be checked of a cron expression and a time zone without the parser, which a page loads later. The
+ * parser would take a text with a colon for a single date.
  * @throws AspenError `invalid_request`
  */
 export function assertCronTexts(cron: string, timeZone: string): void {

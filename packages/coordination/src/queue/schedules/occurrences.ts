@@ -1,5 +1,4 @@
 /** Computes when a schedule is due. The results depend only on the times that are passed in, and never on a clock. */
-import { parseCron } from "./cron-expression.ts";
 import { cronTimes, type NextOccurrence } from "./cron-times.ts";
 import { assertCronTexts } from "./definition.ts";
 import type { ScheduleHeader } from "./stored-schedule.ts";
@@ -12,7 +11,7 @@ export function occurrencesOf({
 }: Pick<ScheduleHeader, "cron" | "timeZone" | "everyMs">): NextOccurrence {
   if (everyMs !== undefined) return (afterMs) => (Math.floor(afterMs / everyMs) + 1) * everyMs;
   assertCronTexts(cron, timeZone);
-  return cronTimes(parseCron(cron), timeZone);
+  return cronTimes(cron, timeZone);
 }
 
 /**
