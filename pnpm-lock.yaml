@@ -1243,6 +1243,9 @@ importers:
       '@aspenjs/cluster':
         specifier: workspace:^
         version: link:../../packages/cluster
+      '@aspenjs/coordination':
+        specifier: workspace:^
+        version: link:../../packages/coordination
       '@aspenjs/data-directory':
         specifier: workspace:^
         version: link:../../packages/data-directory
@@ -1252,6 +1255,9 @@ importers:
       '@aspenjs/embedded':
         specifier: workspace:^
         version: link:../../packages/embedded
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../../packages/kv-rules
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
