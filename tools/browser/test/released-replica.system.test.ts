@@ -12,6 +12,11 @@ const REPLICAS = [
     story: "All trees grow",
     fingerprint: "1b729594c16b1de8ba873363f28d5d90471b357b883e7dea8700ae7b53a33bfd",
   },
+  {
+    release: "0.5.0",
+    story: "All trees grow",
+    fingerprint: "0ffdb3c253e434f605e147b8e1642710be798a88ad7883a56af103c44f7053ab",
+  },
 ];
 const VALUES = {
   ...Object.fromEntries(Array.from({ length: 80 }, (_, page) => [`page/${page}`, String(page).padEnd(4_000, ".")])),

@@ -43,7 +43,10 @@ export async function writeDeclarations(root: string, scratch: string, target: s
     for (const next of imported) copy(next);
   };
   for (const [entryPoint, source] of sourcesOfEntryPoints(root)) {
-    write(join(target, entryFile(entryPoint)), `export * from "./${source}";\n`);
+    // `export *` leaves out a default export.
+    const hasDefault = /^export (default |.* as default\b)/m.test(readFileSync(join(root, "packages", source), "utf8"));
+    const lines = ["*", ...(hasDefault ? ["{ default }"] : [])].map((names) => `export ${names} from "./${source}";\n`);
+    write(join(target, entryFile(entryPoint)), lines.join(""));
     copy(source);
   }
 }

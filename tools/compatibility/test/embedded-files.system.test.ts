@@ -1,19 +1,22 @@
-/** What `open` and `replicate` of a release have left when they were killed, and a backup from just before. */
+/** What `open` and `replicate` of a release have left when they were killed, and a backup with the same data. */
 import { createReadStream, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { createGunzip } from "node:zlib";
+import type { KeyValueEntry } from "@aspenjs/api";
 import { examineDataDirectory, restoreBackup } from "@aspenjs/data-directory/fs";
 import { createMemoryDocument } from "@aspenjs/docs-crdt/memory";
 import { coordinate, open, replicate, syncDocument, type AspenClient } from "@aspenjs/embedded";
 import { createSystemClock } from "@aspenjs/runtime/system";
+import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { describe, expect, test } from "vitest";
 import { releasedFile, scratchDirectory, unpack } from "./releases.ts";
 import { expectCompactedText } from "./shared-text.ts";
 
 const SAMPLES = [
-  { release: "0.3.0", lockToken: 26, nightlyAtMs: 1_798_421_400_000 },
-  { release: "0.4.0", lockToken: 67, nightlyAtMs: 1_798_594_200_000 },
+  { release: "0.3.0", version: 3, lockToken: 26, nightlyAtMs: 1_798_421_400_000 },
+  { release: "0.4.0", version: 3, lockToken: 67, nightlyAtMs: 1_798_594_200_000 },
+  { release: "0.5.0", version: 4, lockToken: 88, nightlyAtMs: 1_798_680_600_000 },
 ];
 type Sample = (typeof SAMPLES)[number];
 
@@ -23,6 +26,8 @@ const LARGE = "0123456789abcdef".repeat(70_000);
 const WORKER_KEY = /\/(?:workers|turns)\//;
 /** All lifetimes and delays. */
 const DAY_MS = 86_400_000;
+/** From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes. */
+const WITHOUT_DOWNTIME = { config: { isClockUnreliable: true }, listen: "127.0.0.1:0" };
 const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin" };
 
 async function expectContent(aspen: AspenClient, { release }: Sample): Promise<void> {
@@ -123,6 +128,46 @@ async function expectPausedQueue(aspen: AspenClient): Promise<void> {
   expect(jobs).toEqual(["first", "second"]);
 }
 
+/** The worker that stored the limit of two completed jobs is gone, and neither this client nor its worker has one. */
+async function expectStoredKeep(aspen: AspenClient): Promise<void> {
+  const recent = aspen.queue<string>("recent");
+  expect(await recent.result("first")).toBe("FIRST");
+  const worker = recent.work((job) => job.toUpperCase());
+  for (const id of ["second", "third"]) await recent.add(id, { id });
+  const results = async () => (await recent.list("completed")).jobs.map(({ result }) => result);
+  await expect.poll(results, { timeout: CALL_MS_MAX }).toEqual(["THIRD", "SECOND"]);
+  await worker.close();
+}
+
+/** The job has slept once, and is in its second sleep. A job from `replace: "next"` waits for its id. */
+async function expectSleepingJob(aspen: AspenClient): Promise<void> {
+  const trials = aspen.queue<string>("trials");
+  expect(await trials.get("trial")).toMatchObject({
+    state: "delayed",
+    job: "ada",
+    waitsFor: { kind: "snooze" },
+    steps: [{ name: "welcome" }, { name: "first day" }, { name: "remind" }],
+  });
+  await trials.wake("trial");
+  const runs: string[][] = [];
+  const worker = trials.work(async (name, { step, sleep }) => {
+    const run = (stepName: string) => step(stepName, () => "ran now");
+    const welcome = await run("welcome");
+    if (name !== "ada") return void runs.push([name, welcome]);
+    await sleep("first day", DAY_MS);
+    const reminder = await run("remind");
+    await sleep("last day", DAY_MS);
+    runs.push([name, welcome, reminder, await run("bill")]);
+  });
+  await expect
+    .poll(() => runs, { timeout: CALL_MS_MAX })
+    .toEqual([
+      ["ada", "welcomed ada", "reminded ada", "ran now"],
+      ["grace", "ran now"],
+    ]);
+  await worker.close();
+}
+
 async function expectTextInCluster(aspen: AspenClient): Promise<void> {
   const copy = createMemoryDocument({ ticket: await aspen.documents.open("notes").createTicket() });
   const sync = await syncDocument(copy);
@@ -132,8 +177,7 @@ async function expectTextInCluster(aspen: AspenClient): Promise<void> {
 }
 
 async function expectAllData(directory: string, sample: Sample): Promise<void> {
-  // From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes.
-  const options = sample.release === "0.3.0" ? {} : { config: { isClockUnreliable: true }, listen: "127.0.0.1:0" };
+  const options = sample.release === "0.3.0" ? {} : WITHOUT_DOWNTIME;
   await using aspen = await open({ directory, callDeadlineMs: CALL_MS_MAX, ...options });
   await expectContent(aspen, sample);
   await expectPrimitives(aspen, sample);
@@ -143,14 +187,17 @@ async function expectAllData(directory: string, sample: Sample): Promise<void> {
   await expectStoredSteps(aspen);
   await expectPausedQueue(aspen);
   await expectTextInCluster(aspen);
+  if (sample.release === "0.4.0") return;
+  await expectStoredKeep(aspen);
+  await expectSleepingJob(aspen);
 }
 
 describe.each(SAMPLES)("release $release", (sample) => {
-  const { release } = sample;
+  const { release, version } = sample;
 
   test("its data directory has all of its data, and its jobs run", async () => {
     const directory = join(unpack(release, "data-directory.tar.gz"), "node");
-    expect(await examineDataDirectory({ directory })).toMatchObject({ version: 3, findings: [] });
+    expect(await examineDataDirectory({ directory })).toMatchObject({ version, findings: [] });
     await expectAllData(directory, sample);
   });
 
@@ -172,4 +219,39 @@ describe.each(SAMPLES)("release $release", (sample) => {
     expect(await words.submit("cedar", { id: "third" })).toBe(3);
     expect(await words.submit("douglas fir")).toBe(4);
   });
+});
+
+test("release 0.5.0: a batch of writes that only its log has is applied, each with its own outcome", async () => {
+  const range = { kind: "prefix", prefix: "batch/" } as const;
+  const valuesOf = (entries: readonly KeyValueEntry[]) =>
+    Object.fromEntries(
+      entries.map(({ key, value }) => [key.slice(range.prefix.length), Buffer.from(value).toString()]),
+    );
+  const unpackNode = () => join(unpack("0.5.0", "data-directory.tar.gz"), "node");
+
+  const opened = await openSqliteStateMachine({ directory: join(unpackNode(), "state") });
+  if (opened.kind === "fault") throw new Error(opened.fault.message);
+  const flushed = opened.machine.scan({ range, limit: 100, reverse: false, keysOnly: false, after: undefined });
+  await opened.machine.close();
+  expect(valuesOf(flushed.entries)).toEqual({ gone: "flushed", swapped: "flushed" });
+
+  await using aspen = await open({ directory: unpackNode(), callDeadlineMs: CALL_MS_MAX, ...WITHOUT_DOWNTIME });
+  expect(valuesOf((await aspen.store.scan({ range })).entries)).toEqual({
+    expiring: "for a day",
+    "pair/a": "pair",
+    "pair/b": "pair",
+    "put/0": "again",
+    "put/1": "1",
+    "put/2": "2",
+    "put/3": "3",
+    swapped: "swapped",
+    transaction: "done",
+  });
+  expect(((await aspen.ttl("batch/expiring")) ?? 0) / DAY_MS).toBeCloseTo(1);
+
+  // The log has the two puts that were flushed, and then one entry with eleven writes.
+  await using subscription = await aspen.log.subscribe({ fromIndex: 1, keyPrefixes: [range.prefix] });
+  const indexes: number[] = [];
+  for await (const { records } of subscription) if (indexes.push(...records.map(({ index }) => index)) >= 13) break;
+  expect([...Map.groupBy(indexes, (index) => index).values()].map(({ length }) => length)).toEqual([1, 1, 11]);
 });

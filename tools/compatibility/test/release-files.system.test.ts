@@ -72,7 +72,7 @@ test("release 0.2.0: its backup is restored with all of its data", async () => {
   await expectAllData(client);
 });
 
-test.each(["0.2.0", "0.3.0", "0.4.0"])(
+test.each(["0.2.0", "0.3.0", "0.4.0", "0.5.0"])(
   "release %s: its document file has its values, and takes more",
   async (release) => {
     const path = join(unpack(release, "document.tar.gz"), "notes.aspendoc");
@@ -84,6 +84,6 @@ test.each(["0.2.0", "0.3.0", "0.4.0"])(
     expect(await read()).toEqual(["Trees", undefined, LARGE.slice(0, 160_000)]);
     await document.put("title", "Forests");
     expect(await document.readText("title")).toBe("Forests");
-    if (release === "0.4.0") await expectCompactedText(document);
+    if (!["0.2.0", "0.3.0"].includes(release)) await expectCompactedText(document);
   },
 );

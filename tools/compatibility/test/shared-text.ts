@@ -16,7 +16,7 @@ async function visit(document: SharedDocument, addition: string): Promise<string
   return before;
 }
 
-/** Release 0.4.0 has stored "All trees" as a snapshot, and " grow" as an edit after it. */
+/** Releases from 0.4.0 on have stored "All trees" as a snapshot, and " grow" as an edit after it. */
 export async function expectCompactedText(document: SharedDocument): Promise<void> {
   expect(document.list({ prefix: "story/" })).toHaveLength(2);
   expect(await visit(document, " tall")).toBe("All trees grow");
