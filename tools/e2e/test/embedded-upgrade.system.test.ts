@@ -1,6 +1,5 @@
 import { LAST_RELEASE } from "../src/earlier-release.ts";
-import { testEmbeddedUpgrade, testJoiningInstance, testRefusedReturn } from "./embedded-upgrade.ts";
+import { testEmbeddedUpgrade, testJoiningInstance } from "./embedded-upgrade.ts";
 
 testEmbeddedUpgrade(LAST_RELEASE);
 testJoiningInstance(LAST_RELEASE);
-testRefusedReturn(LAST_RELEASE);

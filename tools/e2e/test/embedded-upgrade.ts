@@ -8,7 +8,7 @@ import { connect, open, type AspenClient, type OpenOptions } from "@aspenjs/embe
 import { expect, onTestFinished, test, vi, type TestContext } from "vitest";
 import { freePorts } from "../../workspace/free-ports.ts";
 import { eventually, within } from "../src/bounded-wait.ts";
-import { hasRelease, installRelease, LAST_RELEASE, type EarlierRelease } from "../src/earlier-release.ts";
+import { hasRelease, installRelease, isLater, RELEASE_0_3_0, type EarlierRelease } from "../src/earlier-release.ts";
 import { sharesEntries } from "../src/write-batches.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
@@ -119,7 +119,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
       }
       running[place] = startInstance(CURRENT, `current-${place}`, old.options);
       await Promise.all(running.map((instance) => instance.advance()));
-      if (node !== followers[0] || release !== LAST_RELEASE) continue;
+      if (node !== followers[0] || !isLater(release, RELEASE_0_3_0)) continue;
       // As long as some member is not upgraded, an instance can be rolled back to the earlier release.
       for (const [name, library] of Object.entries({ returned: embedded, again: CURRENT })) {
         const leaving = running[place] ?? expect.fail("the copy runs");

@@ -6,9 +6,10 @@ import { CountingWriter } from "../src/counting-writer.ts";
 import {
   hasRelease,
   installRelease,
-  LAST_RELEASE,
-  RELEASE_0_3_0,
+  isLater,
   RELEASE_0_1_0,
+  RELEASE_0_3_0,
+  RELEASE_0_4_0,
   RELEASE_OF_FORMAT_2,
   type EarlierRelease,
 } from "../src/earlier-release.ts";
@@ -102,6 +103,9 @@ export async function describeRollingUpgrade(release: EarlierRelease): Promise<v
 function defineTests(release: EarlierRelease): void {
   let cluster: ProcessCluster;
   let earlierMain: string;
+  // Concurrent writes lead to batches in the log, which would prevent the rollback to release 0.1.0 that is tested
+  // below. So they are made only when upgrading from release 0.4.0 or a later one.
+  const writesInTurns = isLater(release, RELEASE_0_3_0);
 
   beforeAll(async () => {
     earlierMain = (await installRelease(release)).node;
@@ -141,9 +145,7 @@ function defineTests(release: EarlierRelease): void {
     const reader = new LeaseReader();
     await writer.start();
     reader.start(await connect(), writer);
-    // Concurrent writes are made only when upgrading from the last release. They lead to batches in the log, which
-    // would prevent the rollback to release 0.1.0 that is tested below.
-    const stopTurns = release === LAST_RELEASE ? keepWritingInTurns(await connect()) : undefined;
+    const stopTurns = writesInTurns ? keepWritingInTurns(await connect()) : undefined;
     await writer.advancedBy(WRITES_BETWEEN_STEPS);
     for (const step of steps) {
       await step();
@@ -177,7 +179,7 @@ function defineTests(release: EarlierRelease): void {
     else expect(await sharesEntries(client, key)).toBe(false);
   }
 
-  const hasFormat3 = release === LAST_RELEASE || release === RELEASE_0_3_0;
+  const hasFormat3 = release === RELEASE_0_3_0 || release === RELEASE_0_4_0;
   if (hasFormat3) testTimelyWayBack();
   function testTimelyWayBack(): void {
     test("until the last node is replaced, the log has no batches, and the way back goes unnoticed", async () => {
@@ -197,7 +199,7 @@ function defineTests(release: EarlierRelease): void {
       () => replace(1, undefined, LEASES.disabled),
       () => replace(2, undefined, LEASES.impatient),
       () => replace(3, undefined, LEASES.patient),
-      ...(release === LAST_RELEASE ? [() => expectBatches(true)] : []),
+      ...(writesInTurns ? [() => expectBatches(true)] : []),
       () => replace(1, undefined, LEASES.before),
       () => replace(2, undefined, LEASES.disabled),
     ]);

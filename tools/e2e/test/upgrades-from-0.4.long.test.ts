@@ -1,0 +1,16 @@
+import { RELEASE_0_4_0 } from "../src/earlier-release.ts";
+import { testEmbeddedUpgrade, testJoiningInstance, testRefusedReturn } from "./embedded-upgrade.ts";
+import { testMixedClients } from "./mixed-clients.ts";
+import { testQueueUpgrade } from "./queue-upgrade.ts";
+import { testReplicateUpgrade } from "./replicate-upgrade.ts";
+import { describeRollingUpgrade } from "./rolling-upgrade.ts";
+import { testTextUpgrade } from "./text-upgrade.ts";
+
+await describeRollingUpgrade(RELEASE_0_4_0);
+testEmbeddedUpgrade(RELEASE_0_4_0);
+testJoiningInstance(RELEASE_0_4_0);
+testRefusedReturn(RELEASE_0_4_0);
+testMixedClients(RELEASE_0_4_0);
+testQueueUpgrade(RELEASE_0_4_0);
+testReplicateUpgrade(RELEASE_0_4_0);
+testTextUpgrade(RELEASE_0_4_0);
