@@ -1,5 +1,4 @@
 import type { Canary } from "@aspenjs/canary";
-import type { RunChoices } from "@aspenjs/simulation";
 import { BATCH_CANARIES } from "./batch-canaries.ts";
 import { COORDINATION_CANARIES } from "./coordination-canaries.ts";
 import { DEPLOY_CANARIES, DISCOVERY_CANARIES } from "./deploy-canaries.ts";
@@ -16,8 +15,6 @@ export interface SimulationCanary extends Canary {
   readonly stateKind?: StateKind;
   /** The kind of simulation that finds the bug. Default: the general one, `simulateRun`. */
   readonly suite?: SuiteName;
-  /** Narrows the options of the general simulation, if only a few of its faults can show the bug. */
-  readonly choices?: RunChoices;
 }
 
 const CORE = "packages/raft/src/core";
@@ -398,7 +395,6 @@ export const CANARIES: readonly SimulationCanary[] = [
     file: `${CORE}/reads/leader-lease.ts`,
     find: "|| leader.transfer !== undefined || leader.isLeaseForfeited) return false;",
     replace: ") return false;",
-    choices: { everydayMs: 0, faults: ["unheard-handover", "transfer-leadership"] },
   },
   {
     name: "two-sessions-share-an-id",

@@ -1,77 +1,105 @@
+import { drawRunOptions } from "@aspenjs/simulation";
 import type { SimulationCanary } from "./canaries.ts";
+import { PROFILES, type Profile } from "./canary-profiles.ts";
 import { crashText, simulateSeeds } from "./worker-pool.ts";
 import type { SeedResult } from "./worker-message.ts";
+
+/**
+ * The most seeds that a search simulates. It stops at the first find, so only a miss costs them all. If one seed in 50
+ * finds a bug, 1,000 seeds all miss it less than once in 100 million searches.
+ */
+export const SEED_BUDGET = 1_000;
+/** A profile that rejects this many seeds in a row asks for options that are no longer drawn. */
+const REJECTED_SEEDS_MAX = 20_000;
 
 export interface CanarySearch {
   readonly canary: SimulationCanary;
   /** The number of seeds that were simulated. */
   readonly seedCount: number;
-  /** The first result with a violation. `undefined`: the bug was not found. */
-  readonly found: SeedResult | undefined;
+  /** The results with a violation. If it is empty, the bug was not found. */
+  readonly finds: readonly SeedResult[];
+  readonly cpuMs: number;
 }
 
 export interface CanarySearchOptions {
-  /** The seed with which each search starts. Default: 1. */
+  /** Default: 1. */
   readonly firstSeed?: number;
-  readonly seedsMax: number;
+  /** Default: `SEED_BUDGET`. */
+  readonly seedsMax?: number;
+  /** The search stops after this many finds. More than one show the rate at which seeds find the bug. Default: 1. */
+  readonly findsMax?: number;
   readonly workerCount: number;
+  readonly signal?: AbortSignal;
 }
 
-/** Simulates seeds with each planted bug until a checker finds it. */
-export async function searchCanaries(
-  canaries: readonly SimulationCanary[],
-  options: CanarySearchOptions,
-): Promise<readonly CanarySearch[]> {
-  const searches: CanarySearch[] = [];
-  for (const canary of canaries) {
-    const search = await searchCanary(canary, options);
-    console.error(searchText(search));
-    searches.push(search);
-  }
-  return searches;
-}
-
-async function searchCanary(
+/** Simulates seeds with a planted bug until a checker finds it, or the budget is used up. */
+export async function searchCanary(
   canary: SimulationCanary,
-  { firstSeed = 1, seedsMax, workerCount }: CanarySearchOptions,
+  { firstSeed = 1, seedsMax = SEED_BUDGET, findsMax = 1, workerCount, signal }: CanarySearchOptions,
 ): Promise<CanarySearch> {
+  const profile = PROFILES[canary.name];
+  const finds: SeedResult[] = [];
   let seedCount = 0;
-  let found: SeedResult | undefined;
+  let cpuMs = 0;
   await simulateSeeds({
-    seeds: Array.from({ length: seedsMax }, (_, position) => firstSeed + position),
+    seeds: seedsFor(profile, firstSeed).take(seedsMax),
     workerCount,
+    signal,
     isTwice: false,
     canary,
     stateKind: canary.stateKind,
     suite: canary.suite,
-    choices: canary.choices,
+    choices: profile?.choices,
     onResult: (result) => {
       seedCount += 1;
-      if (result.violation !== undefined) found = result;
-      return found === undefined;
+      cpuMs += result.cpuMs;
+      if (result.violation !== undefined) finds.push(result);
+      return finds.length < findsMax;
     },
     onCrash: (crash) => console.error(`${canary.name}: ${crashText(crash)}`),
   });
-  return { canary, seedCount, found };
+  return { canary, seedCount, finds, cpuMs };
+}
+
+/** Yields the seeds that suit the profile, or all seeds if there is none. @throws Error if no more seeds suit it */
+export function* seedsFor(profile: Profile | undefined, firstSeed: number): Generator<number, never> {
+  for (let seed = firstSeed, rejectedCount = 0; rejectedCount < REJECTED_SEEDS_MAX; seed += 1) {
+    const isSuited = profile?.suits(drawRunOptions(seed, profile.choices)) ?? true;
+    rejectedCount = isSuited ? 0 : rejectedCount + 1;
+    if (isSuited) yield seed;
+  }
+  throw new Error(`none of ${REJECTED_SEEDS_MAX} seeds suits the profile: fit it to what drawRunOptions draws`);
 }
 
 /** Formats the results as a Markdown table, with one row for each planted bug. */
 export function canaryTable(searches: readonly CanarySearch[]): string {
-  const rows = searches.map(({ canary, seedCount, found }) => {
-    const result =
-      found === undefined ? ["not found", "", ""] : [seedCount, found.seed, found.violation?.checker ?? ""];
-    return `| ${[canary.name, canary.why, ...result].join(" | ")} |`;
+  const rows = searches.map(({ canary, seedCount, finds }) => {
+    const checkers = new Set(finds.map(({ violation }) => violation?.checker));
+    const cells = [canary.name, canary.why, seedCount, seedsText(finds) || "not found", [...checkers].join(", ")];
+    return `| ${cells.join(" | ")} |`;
   });
   return [
-    "| canary | what goes wrong | seeds needed | found by seed | noticed by |",
+    "| canary | what goes wrong | seeds simulated | found by seed | noticed by |",
     "|---|---|---|---|---|",
     ...rows,
   ].join("\n");
 }
 
-function searchText({ canary, seedCount, found }: CanarySearch): string {
-  if (found?.violation === undefined) return `${canary.name}: NOT FOUND`;
-  const { checker, message } = found.violation;
-  const firstLine = message.split("\n")[0] ?? "";
-  return `${canary.name}: ${seedCount} seeds, found by seed ${found.seed}, ${checker}: ${firstLine.slice(0, 160)}`;
+/** Says how a search ended, and after a miss what to do. */
+export function searchText({ canary: { name, file }, seedCount, finds, cpuMs }: CanarySearch): string {
+  const effort = `${seedCount} seeds in ${Math.round(cpuMs / 1_000)} s of CPU`;
+  const violation = finds[0]?.violation;
+  if (violation === undefined) {
+    return (
+      `${name}: NOT FOUND by ${effort}. Check that the change to ${file} is still a bug, that runs reach it, and that ` +
+      `a checker looks at its effect. If the bug has only become rare, describe the runs that provoke it in ` +
+      `tools/sim/src/canary-profiles.ts, and measure the rate with: pnpm sim canaries --only ${name} --finds 5`
+    );
+  }
+  const firstLine = violation.message.split("\n")[0] ?? "";
+  return `${name}: ${effort}, found by seed ${seedsText(finds)}, ${violation.checker}: ${firstLine.slice(0, 160)}`;
+}
+
+function seedsText(finds: readonly SeedResult[]): string {
+  return finds.map(({ seed }) => seed).join(", ");
 }

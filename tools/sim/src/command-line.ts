@@ -3,7 +3,7 @@ import { drawRunOptions, type RunChoices } from "@aspenjs/simulation";
 import { FAULT_POINTS, FAULTS } from "@aspenjs/simulation/internal";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { CANARIES } from "./canaries.ts";
-import { canaryTable, searchCanaries } from "./canary-search.ts";
+import { canaryTable, searchCanary, searchText, SEED_BUDGET, type CanarySearch } from "./canary-search.ts";
 import { readArtifact } from "./failure-report.ts";
 import { searchSeeds } from "./seed-search.ts";
 import { replayRun, showRun } from "./show-run.ts";
@@ -36,6 +36,7 @@ const SIGINT_EXIT_CODE = 130;
 interface CanaryFlags {
   readonly from: number;
   readonly seeds: number;
+  readonly finds: number;
   readonly only?: readonly string[];
   readonly workers: number;
 }
@@ -87,14 +88,21 @@ export function createCommandLine(): Command {
     .command("canaries")
     .description("plant one bug after another and count the seeds until it is found")
     .option("--from <n>", "first seed", parseWholeNumber, 1)
-    .option("--seeds <n>", "maximal number for each bug", parsePositive, 2_000)
+    .option("--seeds <n>", "maximal number for each bug", parsePositive, SEED_BUDGET)
+    .option("--finds <n>", "go on until this many seeds have found each bug, to measure its rate", parsePositive, 1)
     .option("--only <names>", "only these bugs, separated by commas", parseCanaryNames)
     .option("--workers <n>", "number of processes", parsePositive, availableParallelism())
-    .action(async ({ from, seeds, only, workers }: CanaryFlags) => {
+    .action(async ({ from, seeds, finds, only, workers }: CanaryFlags) => {
       const chosen = CANARIES.filter(({ name }) => only?.includes(name) ?? true);
-      const searches = await searchCanaries(chosen, { firstSeed: from, seedsMax: seeds, workerCount: workers });
+      const options = { firstSeed: from, seedsMax: seeds, findsMax: finds, workerCount: workers };
+      const searches: CanarySearch[] = [];
+      for (const canary of chosen) {
+        const search = await searchCanary(canary, options);
+        console.error(searchText(search));
+        searches.push(search);
+      }
       console.log(canaryTable(searches));
-      if (searches.some(({ found }) => found === undefined)) process.exitCode = FAILED_EXIT_CODE;
+      if (searches.some((search) => search.finds.length === 0)) process.exitCode = FAILED_EXIT_CODE;
     });
   return program;
 }

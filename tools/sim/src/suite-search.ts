@@ -16,7 +16,9 @@ export async function showSuite(suite: SuiteName, seed: number, isTraced: boolea
 
 /** Simulates all seeds, also after a violation. @returns whether all passed, and reached all situations */
 export async function searchSuite(
-  options: Pick<SimulateSeedsOptions, "suite" | "seeds" | "workerCount" | "isTwice" | "signal">,
+  options: Pick<SimulateSeedsOptions, "suite" | "workerCount" | "isTwice" | "signal"> & {
+    readonly seeds: readonly number[];
+  },
 ): Promise<boolean> {
   const tally = new Tally();
   let doneCount = 0;

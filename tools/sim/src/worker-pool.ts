@@ -15,7 +15,7 @@ export interface WorkerOptions {
 }
 
 export interface SimulateSeedsOptions extends WorkerOptions {
-  readonly seeds: readonly number[];
+  readonly seeds: Iterable<number>;
   readonly workerCount: number;
   /** Simulate each seed twice and compare the traces. */
   readonly isTwice: boolean;
@@ -88,7 +88,7 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   const workers = Array.from({ length: options.workerCount }, () => new SimulationWorker(options));
   let isOver = false;
   // All workers take their seeds from one iterator.
-  const remaining = options.seeds.values();
+  const remaining = Iterator.from(options.seeds);
   const work = async (first: SimulationWorker, position: number): Promise<void> => {
     let worker = first;
     let count = 0;

@@ -1,3 +1,5 @@
-import { RARE_BUGS, testPlantedBugs } from "./planted-bugs.ts";
+import { CANARIES } from "../src/canaries.ts";
+import { PROFILES } from "../src/canary-profiles.ts";
+import { testPlantedBugs } from "./planted-bugs.ts";
 
-testPlantedBugs(RARE_BUGS);
+testPlantedBugs(CANARIES.filter(({ name }) => name in PROFILES));

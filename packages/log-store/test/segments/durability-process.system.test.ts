@@ -2,26 +2,16 @@
 import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Canary } from "@aspenjs/canary";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { openSegmentLogStore } from "../../src/segments/index.ts";
 import { commandEntry } from "../../src/testing/sample-entries.ts";
 import { openSegments, segmentNames, STORE_ID, storeOf } from "../temporary-log.ts";
-import { straceProblem, traceProgram, type SystemCall, type TracedRun } from "../strace-program.ts";
+import { straceProblem, traceProgram, type TracedRun } from "../strace-program.ts";
+import { CALLS, writesBeforeAcknowledgements } from "./traced-writes.ts";
 
 const BATCHES = 8;
-const CALLS = "trace=openat,write,writev,pwrite64,pwritev,fdatasync,fsync,rename,renameat,renameat2,unlink,unlinkat";
-/** The write of 12 bytes at offset 32, for which no commit waits. */
-const DURABLE_END = /, 12, 32\b/;
 const problem = straceProblem();
 if (problem !== undefined) console.log(`durability tests skipped: ${problem}`);
-
-const UNSYNCED: Canary = {
-  name: "a commit is acknowledged without its sync",
-  file: "packages/log-store/src/segments/segment-file.ts",
-  find: "return constants.O_DSYNC;",
-  replace: "return 0;",
-};
 
 let directory: string;
 beforeEach(async () => {
@@ -29,32 +19,11 @@ beforeEach(async () => {
 });
 afterEach(() => rm(directory, { recursive: true }));
 
-function append(canary?: Canary): TracedRun {
+function append(): TracedRun {
   return traceProgram("append-batches", [join(directory, "log"), String(BATCHES), "segments"], {
     directory,
     strace: ["-e", CALLS],
-    ...(canary === undefined ? {} : { canary }),
   });
-}
-
-/** For each acknowledgement, the calls on segments since the previous one. A write that syncs itself is `synced`. */
-function writesBeforeAcknowledgements(calls: readonly SystemCall[]): readonly string[] {
-  const selfSyncing = new Set<number>();
-  const found: string[] = [];
-  let writes: string[] = [];
-  for (const { name, text, result } of calls) {
-    if (name === "openat" && text.includes(".segment")) {
-      if (text.includes("O_DSYNC")) selfSyncing.add(result);
-      else selfSyncing.delete(result);
-    } else if (name.includes("write") && text.includes(".segment") && !DURABLE_END.test(text)) {
-      const descriptor = Number(/^\w+\((\d+)</.exec(text)?.[1]);
-      writes.push(selfSyncing.has(descriptor) ? "synced" : "write");
-    } else if (/^write\(1<[^>]*>, "(done|opened)/.test(text)) {
-      found.push(writes.join(" "));
-      writes = [];
-    }
-  }
-  return found.slice(1);
 }
 
 describe.skipIf(problem !== undefined)("durability in system calls", () => {
@@ -84,10 +53,6 @@ describe.skipIf(problem !== undefined)("durability in system calls", () => {
     const store = await openSegments(log);
     expect(await store.verify()).toEqual({ kind: "intact", entryCount: 2 * doneCount });
     await store.close();
-  });
-
-  test("the observation finds this bug: a commit is acknowledged without its sync", () => {
-    expect(writesBeforeAcknowledgements(append(UNSYNCED).calls)).toContain("write");
   });
 
   test("opening writes the last frame again: after a crash only the memory of the system may have it", () => {
