@@ -19,7 +19,7 @@ import { runWithin } from "./time-box.ts";
 const INPUT_MS_MAX = 100;
 /** An input that takes longer than this in wall-clock time is run again, to measure its CPU time. */
 const SUSPICIOUS_MS = INPUT_MS_MAX / 2;
-/** The wall-clock time after which a running decoder is stopped. */
+/** The wall-clock time after which a running decoder is stopped. Tests of endless loops choose a shorter one. */
 const STOP_MS = 1_000;
 /** The limit to which the stop time is doubled. Even a busy machine gives a thread some CPU time within it. */
 const STOP_MS_MAX = 64_000;
@@ -43,10 +43,12 @@ export class Examiner {
   readonly #intrinsics = new Intrinsics();
   readonly #allocationBytesMax: number;
   readonly #onInput: ((input: Uint8Array) => void) | undefined;
+  readonly #stopMs: number;
   #executions = 0;
 
-  constructor(target: AnyTarget, onInput?: (input: Uint8Array) => void) {
+  constructor(target: AnyTarget, onInput?: (input: Uint8Array) => void, stopMs = STOP_MS) {
     this.#target = target;
+    this.#stopMs = stopMs;
     this.#onInput = onInput;
     this.#allocationBytesMax = (target.amplification?.times ?? FRAME_TIMES) * target.frameBytesMax + ALLOWANCE_BYTES;
   }
@@ -66,7 +68,7 @@ export class Examiner {
     };
     while (done < inputs.length && ![...findings.values()].some(({ kind }) => kind === "hang")) {
       const first = done;
-      const collections = collectionCount(() => void runWithin(STOP_MS, look));
+      const collections = collectionCount(() => void runWithin(this.#stopMs, look));
       // A garbage collection hides allocations, so every input of the batch has to be measured by itself.
       if (collections > 0) for (const input of inputs.slice(first, done)) suspects.greedy.add(input);
       const stoppedAt = inputs[done];
@@ -96,7 +98,7 @@ export class Examiner {
       }
     };
     try {
-      const ending = runWithin(STOP_MS, look);
+      const ending = runWithin(this.#stopMs, look);
       if (ending === "stopped" && bytes === undefined) {
         problem = finding("hang", "the encoder does not come to an end", NOTHING);
       }
@@ -182,7 +184,7 @@ export class Examiner {
   #leastCpuMs(input: Uint8Array): { readonly cpuMs: number; readonly problem: Finding | undefined } {
     let cpuMs = Infinity;
     let problem: Finding | undefined;
-    let stopMs = STOP_MS;
+    let stopMs = this.#stopMs;
     for (let tries = 0; tries < TRIES && cpuMs > INPUT_MS_MAX;) {
       this.#executions += 1;
       const before = threadCpuUsage();
@@ -217,7 +219,7 @@ export class Examiner {
     this.#intrinsics.restore();
     let isRepeated = false;
     for (const input of inputs) {
-      runWithin(STOP_MS, () => void this.#judge(input, this.#decode(input)));
+      runWithin(this.#stopMs, () => void this.#judge(input, this.#decode(input)));
       const difference = this.#intrinsics.difference();
       if (difference === undefined) continue;
       isRepeated = true;

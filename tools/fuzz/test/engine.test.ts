@@ -12,6 +12,8 @@ import { bytesOf, textOf } from "../src/text-bytes.ts";
 
 class Refusal extends Error {}
 
+/** How soon the examiner stops a decoder in the tests that wait for that. */
+const STOP_MS = 150;
 const SIXTEEN_MIB = 16 * 1_048_576;
 
 /** Accepts bytes that start with 7, and gives them back. */
@@ -45,8 +47,8 @@ function decoding(effect: (bytes: Uint8Array) => unknown): AnyTarget {
 const BAD = Uint8Array.of(7, 9, 1, 2, 3, 4);
 const GOOD = Uint8Array.of(7, 1);
 
-function kindsOf(target: AnyTarget): readonly string[] {
-  return new Examiner(target).examine([GOOD, BAD, GOOD]).map(({ kind, input }) => {
+function kindsOf(target: AnyTarget, stopMs?: number): readonly string[] {
+  return new Examiner(target, undefined, stopMs).examine([GOOD, BAD, GOOD]).map(({ kind, input }) => {
     expect(input).toBe(BAD);
     return kind;
   });
@@ -77,7 +79,7 @@ describe("an input", () => {
     const long = decoding(() => {
       for (let count = 0; count < 400_000_000; count += 1) if (count < 0) return;
     });
-    expect(kindsOf(endless)).toEqual(["hang"]);
+    expect(kindsOf(endless, STOP_MS)).toEqual(["hang"]);
     expect(kindsOf(long)).toEqual(["hang"]);
   });
 
@@ -130,8 +132,8 @@ describe("an input", () => {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
       throw new TypeError("late");
     });
-    const batch = Array.from({ length: 20 }, () => Uint8Array.from(BAD));
-    expect(new Examiner(waiting).examine(batch)).toHaveLength(batch.length);
+    const batch = Array.from({ length: 5 }, () => Uint8Array.from(BAD));
+    expect(new Examiner(waiting, undefined, STOP_MS).examine(batch)).toHaveLength(batch.length);
   });
 
   test("breaks a promise of the target's own when `check` throws", () => {
@@ -154,7 +156,7 @@ test("a value whose bytes make the decoder loop is found, and its bytes are writ
   const endless = decoding(() => {
     for (;;);
   });
-  const found = new Examiner(endless, (input) => void seen.push(input)).examineValue(BAD);
+  const found = new Examiner(endless, (input) => void seen.push(input), STOP_MS).examineValue(BAD);
   expect(found).toMatchObject({ kind: "hang", input: BAD });
   expect(seen[0]).toEqual(BAD);
 });
