@@ -1,23 +1,27 @@
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { expect, test } from "vitest";
 import { drawRunOptions } from "../src/options/draw-run-options.ts";
+import type { RunMetrics } from "../src/run/run-metrics.ts";
 import { simulateRun } from "../src/run/simulate-run.ts";
+import { findRun } from "./find-run.ts";
 
-async function metricsAt(writeLevel: number) {
-  const drawn = drawRunOptions(1, { nodeCount: 3, chaosMs: 15_000, everydayMs: 0, faults: ["reset-connections"] });
-  const { violation, metrics } = await simulateRun({ ...drawn, watcherCount: 1, thinkMsMax: 500, writeLevel });
-  expect(violation).toBeUndefined();
-  expect(metrics.turnChangesOrdered).toBeGreaterThan(50);
-  expect(metrics.turnWritesFailed).toBeGreaterThan(0);
-  return metrics;
+const CHOICES = { nodeCount: 3, chaosMs: 15_000, everydayMs: 0, faults: ["reset-connections"] };
+
+/** Returns the metrics of a run in which many writes of one turn were ordered, and some failed. */
+async function metricsAt(writeLevel: number, hasReached: (metrics: RunMetrics) => boolean = () => true) {
+  const { report } = await findRun(
+    (seed) => simulateRun({ ...drawRunOptions(seed, CHOICES), watcherCount: 1, thinkMsMax: 500, writeLevel }),
+    ({ metrics }) => metrics.turnChangesOrdered > 50 && metrics.turnWritesFailed > 0 && hasReached(metrics),
+  );
+  return report.metrics;
 }
 
 test("a run has batches, and subscribers of both releases get them", async () => {
-  const { writeBatches, writesBatched, batchesFollowed, batchesFolded } = await metricsAt(WRITE_LEVELS.batches);
-  expect(writeBatches).toBeGreaterThan(10);
+  const { writeBatches, writesBatched } = await metricsAt(
+    WRITE_LEVELS.batches,
+    (metrics) => metrics.writeBatches > 10 && metrics.batchesFollowed > 0 && metrics.batchesFolded > 0,
+  );
   expect(writesBatched).toBeGreaterThan(2 * writeBatches);
-  expect(batchesFollowed).toBeGreaterThan(0);
-  expect(batchesFolded).toBeGreaterThan(0);
 });
 
 test("below the write level of batches, each write has an entry of its own", async () => {

@@ -1,6 +1,7 @@
 import type { LogEntry, NodeId } from "@aspenjs/api";
 import { isLogBatch } from "@aspenjs/protocol/internal";
 import { NEVER, ratio, SeededRandom } from "@aspenjs/runtime/deterministic";
+import { assert } from "@aspenjs/runtime/internal";
 import { compileHashFunctions, World, type WorldOptions } from "../cluster/world.ts";
 import type { SuiteReport } from "../coordination/simulate-coordination.ts";
 import { watchRejections } from "../event-loop/rejections.ts";
@@ -29,19 +30,38 @@ interface Profile {
   readonly hasDiscovery: boolean;
   readonly firstStarts: Readonly<Record<string, Step>>;
   readonly steps: Readonly<Record<string, Step>>;
+  readonly script?: DeployScript;
 }
+
+/** The names of a first start and of the steps after it, which the seed would choose otherwise. */
+export interface DeployScript {
+  readonly hasDiscovery: boolean;
+  readonly firstStart: string;
+  readonly steps: readonly string[];
+}
+
+const WITH_LIST: Profile = { hasDiscovery: false, firstStarts: FIRST_STARTS, steps: STEPS };
+const WITH_DISCOVERY: Profile = {
+  hasDiscovery: true,
+  firstStarts: DISCOVERY_FIRST_STARTS,
+  steps: { ...DISCOVERY_STEPS, ...STEPS },
+};
 
 type OnTraceLine = (line: TraceLine) => void;
 
 /** Simulates deploys: instances of a service embed nodes, and come and go under load, without any operator. */
 export function simulateDeploys(seed: number, onTraceLine?: OnTraceLine): Promise<SuiteReport> {
-  return simulate({ hasDiscovery: false, firstStarts: FIRST_STARTS, steps: STEPS }, seed, onTraceLine);
+  return simulate(WITH_LIST, seed, onTraceLine);
 }
 
 /** Simulates deploys in which the instances have no list of members, and find each other by discovery. */
 export function simulateDiscovery(seed: number, onTraceLine?: OnTraceLine): Promise<SuiteReport> {
-  const steps = { ...DISCOVERY_STEPS, ...STEPS };
-  return simulate({ hasDiscovery: true, firstStarts: DISCOVERY_FIRST_STARTS, steps }, seed, onTraceLine);
+  return simulate(WITH_DISCOVERY, seed, onTraceLine);
+}
+
+/** Simulates the steps of a script. The seed decides only their details, such as timing and the instances they hit. */
+export function simulateScript(script: DeployScript, seed: number): Promise<SuiteReport> {
+  return simulate({ ...(script.hasDiscovery ? WITH_DISCOVERY : WITH_LIST), script }, seed, undefined);
 }
 
 async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine | undefined): Promise<SuiteReport> {
@@ -98,19 +118,31 @@ async function run(deployment: Deployment, profile: Profile, seed: number): Prom
     deployment.isHealthy = true;
     await deployment.pass(random.below(2_000));
   };
-  await take("first start", random.pick(Object.entries(profile.firstStarts)));
+  const { script, firstStarts } = profile;
+  await take("first start", script ? named(firstStarts, script.firstStart) : random.pick(Object.entries(firstStarts)));
   deployment.hasFormed = true;
-  // The first and the last step rotate with the seed, so that a few consecutive seeds cover every step.
-  const inTurn = (all: readonly [string, Step][]) => all.slice(seed % all.length).slice(0, 1);
-  const steps = Object.entries(profile.steps);
-  const drawn = [...inTurn(steps), ...random.shuffled(steps)].slice(0, STEP_COUNT);
-  for (const step of [...drawn, ...inTurn(Object.entries(LAST_STEPS))]) await take("step", step);
+  const steps = script?.steps.map((name) => named(profile.steps, name)) ?? drawSteps(profile, random, seed);
+  for (const step of steps) await take("step", step);
   deployment.load.isPaused = true;
   await expectMembers(deployment);
   await deployment.votersRun();
   await expectValues(deployment);
   for (const copy of deployment.copies) await expectEntries(deployment, copy);
   await passDowntime(deployment);
+}
+
+function drawSteps(profile: Profile, random: SeededRandom, seed: number): readonly [string, Step][] {
+  // The first and the last step rotate with the seed, so that a few consecutive seeds cover every step.
+  const inTurn = (all: readonly [string, Step][]) => all.slice(seed % all.length).slice(0, 1);
+  const steps = Object.entries(profile.steps);
+  const drawn = [...inTurn(steps), ...random.shuffled(steps)].slice(0, STEP_COUNT);
+  return [...drawn, ...inTurn(Object.entries(LAST_STEPS))];
+}
+
+function named(steps: Readonly<Record<string, Step>>, name: string): [string, Step] {
+  const step = steps[name];
+  assert(step !== undefined, `there is a step called "${name}"`);
+  return [name, step];
 }
 
 function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed" | "observers"> {

@@ -18,7 +18,13 @@ function createFailing(options: RunOptions) {
   return { needed, simulated, simulate };
 }
 
-const OPTIONS: RunOptions = { ...drawRunOptions(3), clientCount: 5, groupCount: 3, nodeCount: 3 };
+const PLAN = Array.from({ length: 12 }, (_, seed) => ({
+  atMs: 3_000 * seed,
+  name: "slow-disk",
+  durationMs: 500,
+  seed,
+}));
+const OPTIONS: RunOptions = { ...drawRunOptions(3), plan: PLAN, clientCount: 5, groupCount: 3, nodeCount: 3 };
 
 test("the shrunk run fails in the same way, and has no needless fault or client", async () => {
   const { needed, simulate } = createFailing(OPTIONS);
