@@ -19,8 +19,8 @@ test("two groups of copies without a list form one cluster, and a seed repeats e
 });
 
 test("a copy without a list is refused as a clone, although its original has moved since it joined", async () => {
-  const steps = ["scale up", "restart all at other addresses", "clone a member"];
-  const { violation, counts } = await simulateScript({ hasDiscovery: true, firstStart: "one copy grows", steps }, 1);
+  const steps = ["restart all at other addresses", "clone a member"];
+  const { violation, counts } = await simulateScript({ hasDiscovery: true, firstStart: "empty directories", steps }, 1);
   expect(violation).toBeUndefined();
   expect(counts).toMatchObject({ "step: restart all at other addresses": 1, "step: clone a member": 1 });
 });

@@ -4,6 +4,8 @@ import type { Copy, Running } from "./copy.ts";
 import type { Deployment, Step } from "./deployment.ts";
 
 const COPIES_MAX = 8;
+/** The time in which a node reports its address, the leader writes it to the registry, and all nodes apply that. */
+const REGISTRY_UPDATE_MS = 5_000;
 const ENDS = ["close", "close", "killed", "powerCut"] as const;
 
 /** The steps of a deploy during which enough instances stay ready. `LEAVING_STEPS` has those in which too few stay. */
@@ -97,6 +99,8 @@ export const DEPLOY_STEPS: Readonly<Record<string, Step>> = {
   },
 
   async "clone a member"(deployment) {
+    // Without a list, a clone finds an original that has moved only if the copied registry has the new address.
+    if (deployment.discovery !== undefined) await deployment.pass(REGISTRY_UPDATE_MS);
     const clone = deployment.add(undefined, deployment.random.pick(deployment.copies));
     deployment.start(clone);
     await deployment.until("one-cluster", () => (clone.refusal ? undefined : "the clone of a member is not refused"));

@@ -60,8 +60,8 @@ export function simulateDiscovery(seed: number, onTraceLine?: OnTraceLine): Prom
 }
 
 /** Simulates the steps of a script. The seed decides only their details, such as timing and the instances they hit. */
-export function simulateScript(script: DeployScript, seed: number): Promise<SuiteReport> {
-  return simulate({ ...(script.hasDiscovery ? WITH_DISCOVERY : WITH_LIST), script }, seed, undefined);
+export function simulateScript(script: DeployScript, seed: number, onTraceLine?: OnTraceLine): Promise<SuiteReport> {
+  return simulate({ ...(script.hasDiscovery ? WITH_DISCOVERY : WITH_LIST), script }, seed, onTraceLine);
 }
 
 async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine | undefined): Promise<SuiteReport> {
