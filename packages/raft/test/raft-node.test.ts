@@ -102,22 +102,27 @@ describe("RaftNode", () => {
   });
 
   test("a transfer whose target dies before it is elected fails when the old leader is elected again", async () => {
-    const cluster = new NodeCluster(10);
-    await cluster.form(1, 2, 3);
-    const leader = await cluster.leader();
-    const target = [1, 2, 3].find((nodeId) => nodeId !== leader.nodeId) ?? 0;
-    const voters = [1, 2, 3].filter((nodeId) => nodeId !== target).map((nodeId) => cluster.logDisk(nodeId));
-    // Votes leave when they are durable: the target gets none.
-    for (const disk of voters) disk.setSync("manual");
-    const outcome = leader.raft.transferLeadership(target).then(String, (error: unknown) => error);
-    await cluster.until(() => leader.raft.view.role === "follower", "the leader hears of the election");
-    await cluster.kill(target);
-    for (const disk of voters) {
-      disk.setSync("immediate");
-      disk.completeSync();
+    // Either of the two remaining nodes may win the election, so this searches for a run in which the old leader does.
+    for (let seed = 1; seed <= 50; seed += 1) {
+      const cluster = new NodeCluster(seed);
+      await cluster.form(1, 2, 3);
+      const leader = await cluster.leader();
+      const target = [1, 2, 3].find((nodeId) => nodeId !== leader.nodeId) ?? 0;
+      const voters = [1, 2, 3].filter((nodeId) => nodeId !== target).map((nodeId) => cluster.logDisk(nodeId));
+      // Votes leave when they are durable: the target gets none.
+      for (const disk of voters) disk.setSync("manual");
+      const outcome = leader.raft.transferLeadership(target).then(String, (error: unknown) => error);
+      await cluster.until(() => leader.raft.view.role === "follower", "the leader hears of the election");
+      await cluster.kill(target);
+      for (const disk of voters) {
+        disk.setSync("immediate");
+        disk.completeSync();
+      }
+      if ((await cluster.leader()) !== leader) continue;
+      expect(await cluster.clock.settle(outcome)).toMatchObject({ code: "unavailable" });
+      return;
     }
-    expect(await cluster.leader()).toBe(leader);
-    expect(await cluster.clock.settle(outcome)).toMatchObject({ code: "unavailable" });
+    expect.fail("the old leader was elected again in none of the runs");
   });
 
   test("a log that cannot be written stops the node, and its callers get an error", async () => {
