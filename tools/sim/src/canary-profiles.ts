@@ -26,11 +26,6 @@ const hasBusyClients = ({ thinkMsMax, clientCount }: RunOptions): boolean => thi
 const compactsOften = ({ config: { compactionEntries = Infinity, retainedEntriesMin } }: RunOptions): boolean =>
   compactionEntries <= 30 && retainedEntriesMin === 0;
 
-const LOCKS_UNDER_NEW_LEADERS = profile(
-  ["transfer-leadership", "slow-disk"],
-  (options) => options.lockHolderCount >= 3 && plans(options, "transfer-leadership", 6),
-);
-
 const FULL_WATCH_QUEUES = profile(
   ["flood"],
   (options) =>
@@ -44,12 +39,19 @@ export const PROFILES: Readonly<Record<string, Profile>> = {
   "joint-phase-skipped": profile(["change-membership", "split-cluster", "isolate-leader"], (options) =>
     plans(options, "change-membership", 10),
   ),
-  "keep-alive-without-effect": LOCKS_UNDER_NEW_LEADERS,
+  "keep-alive-without-effect": profile(
+    ["transfer-leadership", "slow-disk"],
+    (options) => options.lockHolderCount >= 3 && plans(options, "transfer-leadership", 6),
+  ),
   "lease-by-own-settings": profile(
     ["isolate-leader", "restart-voters"],
     (options) => options.processSettings.length > 0 && plans(options, "restart-voters", 2),
   ),
-  "lease-ended-unseen": LOCKS_UNDER_NEW_LEADERS,
+  // A renewal must still be on its way through the log when its lease is due.
+  "lease-ended-unseen": profile(
+    ["slow-disk", "bad-network"],
+    (options) => options.lockHolderCount >= 3 && options.pace.workUsMax >= 40_000 && options.plan.length >= 12,
+  ),
   "lease-ignores-drift": profile(
     ["isolate-leader", "clock-drift"],
     (options) =>
