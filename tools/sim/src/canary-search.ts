@@ -42,7 +42,7 @@ export async function searchCanary(
   let seedCount = 0;
   let cpuMs = 0;
   await simulateSeeds({
-    seeds: seedsFor(profile, firstSeed).take(seedsMax),
+    seeds: seedsFor(profile, firstSeed, seedsMax),
     workerCount,
     signal,
     isTwice: false,
@@ -61,14 +61,18 @@ export async function searchCanary(
   return { canary, seedCount, finds, cpuMs };
 }
 
-/** Yields the seeds that suit the profile, or all seeds if there is none. @throws Error if no more seeds suit it */
-export function* seedsFor(profile: Profile | undefined, firstSeed: number): Generator<number, never> {
-  for (let seed = firstSeed, rejectedCount = 0; rejectedCount < REJECTED_SEEDS_MAX; seed += 1) {
-    const isSuited = profile?.suits(drawRunOptions(seed, profile.choices)) ?? true;
-    rejectedCount = isSuited ? 0 : rejectedCount + 1;
-    if (isSuited) yield seed;
+/** Yields this many seeds that suit the profile, if there is one. @throws Error if no more seeds suit it */
+export function* seedsFor(profile: Profile | undefined, firstSeed: number, count: number): Generator<number> {
+  let rejectedCount = 0;
+  for (let seed = firstSeed, left = count; left > 0; seed += 1) {
+    if (profile?.suits(drawRunOptions(seed, profile.choices)) ?? true) {
+      rejectedCount = 0;
+      left -= 1;
+      yield seed;
+    } else if ((rejectedCount += 1) === REJECTED_SEEDS_MAX) {
+      throw new Error(`none of ${REJECTED_SEEDS_MAX} seeds suits the profile: fit it to what drawRunOptions draws`);
+    }
   }
-  throw new Error(`none of ${REJECTED_SEEDS_MAX} seeds suits the profile: fit it to what drawRunOptions draws`);
 }
 
 /** Formats the results as a Markdown table, with one row for each planted bug. */

@@ -88,7 +88,8 @@ export async function simulateSeeds(options: SimulateSeedsOptions): Promise<void
   const workers = Array.from({ length: options.workerCount }, () => new SimulationWorker(options));
   let isOver = false;
   // All workers take their seeds from one iterator.
-  const remaining = Iterator.from(options.seeds);
+  const iterator = options.seeds[Symbol.iterator]();
+  const remaining: Iterable<number> = { [Symbol.iterator]: () => iterator };
   const work = async (first: SimulationWorker, position: number): Promise<void> => {
     let worker = first;
     let count = 0;
