@@ -24,7 +24,8 @@ test.each(runs)("the cluster recovers from %s, one after another", async (_name,
 
 test("drawn plans contain every fault", () => {
   const planned = new Set<string>();
-  for (let seed = 1; seed <= 500 && planned.size < FAULTS.length; seed += 1)
+  for (let seed = 1; seed <= 500 && planned.size < FAULTS.length; seed += 1) {
     for (const { name } of drawRunOptions(seed).plan) planned.add(name);
+  }
   expect([...planned].toSorted()).toEqual(FAULTS.map(({ name }) => name).toSorted());
 });
