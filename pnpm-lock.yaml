@@ -1199,6 +1199,9 @@ importers:
       '@aspenjs/client':
         specifier: workspace:^
         version: link:../../packages/client
+      '@aspenjs/coordination':
+        specifier: workspace:^
+        version: link:../../packages/coordination
       '@aspenjs/docs-crdt':
         specifier: workspace:^
         version: link:../../packages/docs-crdt

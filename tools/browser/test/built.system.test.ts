@@ -44,7 +44,7 @@ function serve<Page>(browsers: Browsers, name: string, options: SiteOptions = {}
   return browsers.site(pathToFileURL(script), { absWorkingDir: project, nodePaths, minify: true, ...options });
 }
 
-function foundIn({ scripts }: Site<unknown>, texts: readonly string[]): string[] {
+function foundIn({ scripts }: Pick<Site<unknown>, "scripts">, texts: readonly string[]): string[] {
   return texts.filter((text) => [...scripts.values()].some((script) => script.includes(text)));
 }
 
@@ -64,29 +64,30 @@ browserTest("the client works as one file, with splitting, and as the light clie
   }
 });
 
-browserTest(
-  "the core client works without the code of the primitives, which a page can import later",
-  async (browsers) => {
-    const [cluster, profile] = await Promise.all([browsers.cluster(), browsers.profile()]);
-    for (const [position, alias] of [{}, LIGHT].entries()) {
-      const site = await serve<typeof CorePage>(browsers, "built-core.page.ts", { alias });
-      expect(foundIn(site, OF_PRIMITIVES)).toEqual([]);
-      const tab = await profile.open(site);
-      expect(await tab.call("tour", cluster.ticket(), `user-${position}`)).toEqual({
-        mirrored: { name: "Ada" },
-        hasLock: false,
-        isRefusalKnown: true,
-      });
-      expect(await cluster.client.get(`user-${position}/profile`)).toBe('{"name":"Ada"}');
-      await tab.close();
-    }
-
-    const site = await serve<typeof LockPage>(browsers, "built-lock.page.ts", { splitting: true });
+browserTest("the core client lacks the primitives, which a page can import later", async (browsers) => {
+  const [cluster, profile] = await Promise.all([browsers.cluster(), browsers.profile()]);
+  for (const [position, alias] of [{}, LIGHT].entries()) {
+    const site = await serve<typeof CorePage>(browsers, "built-core.page.ts", { alias });
+    expect(foundIn(site, OF_PRIMITIVES)).toEqual([]);
     const tab = await profile.open(site);
-    await tab.call("takeLock", cluster.ticket(), "editor");
-    expect(await cluster.client.tryLock("editor")).toBeUndefined();
-  },
-);
+    expect(await tab.call("tour", cluster.ticket(), `user-${position}`)).toEqual({
+      mirrored: { name: "Ada" },
+      hasLock: false,
+      isRefusalKnown: true,
+    });
+    expect(await cluster.client.get(`user-${position}/profile`)).toBe('{"name":"Ada"}');
+    await tab.close();
+  }
+
+  const site = await serve<typeof LockPage>(browsers, "built-lock.page.ts", { splitting: true });
+  const tab = await profile.open(site);
+  const loaded = await tab.call("start", cluster.ticket());
+  expect(loaded).toContain("/page.js");
+  const scripts = new Map([...site.scripts].filter(([path]) => loaded.includes(path)));
+  expect(foundIn({ scripts }, OF_PRIMITIVES)).toEqual([]);
+  await tab.call("takeLock", "editor");
+  expect(await cluster.client.tryLock("editor")).toBeUndefined();
+});
 
 browserTest("a failed assertion, a malformed message and an error of noble have their messages", async (browsers) => {
   const [site, profile] = await Promise.all([
