@@ -14,7 +14,6 @@ overrides:
   "@keyv/test-suite>vitest": "-"
 nodeVersion: 24.21.0
 verifyDepsBeforeRun: install
-provenance: true
 pmOnFail: ignore
 allowBuilds:
   esbuild: false

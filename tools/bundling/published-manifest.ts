@@ -7,7 +7,7 @@ import { SOURCE_CONDITION, type ExportsMap, type Manifest } from "../workspace/w
  */
 const NEXT_TO_PROGRAMS = new Set([...INSTALLED_PACKAGES, "@aspenjs/node", "@aspenjs/tui", "mime-db"]);
 
-/** The manifest of a built package. pnpm calls this before it packs or publishes (`.pnpmfile.mjs`). */
+/** The manifest of a built package. Its dependencies still have the versions of the workspace, such as `workspace:^`. */
 export function publishedManifest({ scripts: _scripts, devDependencies: _tools, ...manifest }: Manifest): Manifest {
   const { bin, dependencies = {}, imports } = manifest;
   const exports = withoutSources(manifest.exports ?? {});
@@ -23,6 +23,14 @@ export function publishedManifest({ scripts: _scripts, devDependencies: _tools, 
     // With `"module": "commonjs"`, TypeScript 5 does not read `exports`.
     typesVersions: { "*": Object.fromEntries(types) },
   };
+}
+
+/** The fields of the root's manifest that serve only a clone. `private` keeps a clone from being published as it is. */
+const CLONE_FIELDS = new Set(["private", "scripts", "devDependencies", "checkout", "packageManager"]);
+
+/** The manifest of the published `aspen`. */
+export function publishedRootManifest(root: Manifest): Manifest {
+  return Object.fromEntries(Object.entries(root).filter(([field]) => !CLONE_FIELDS.has(field)));
 }
 
 /** Replaces each source condition by a `types` condition that names the source's built declaration. */

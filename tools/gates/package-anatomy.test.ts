@@ -4,6 +4,8 @@ import { anatomyProblems, isNamedExportsOnly, type PackageView } from "./package
 
 const rules = { license: "Apache-2.0 OR MIT", nodeRange: ">=22.18.0" };
 
+const prepack = "node ../../tools/packaging/refuse-packing.mjs";
+const testScript = "node ../../tools/test-runner/run-tests.ts";
 const wellFormed: PackageView = {
   folder: "packages/queue",
   manifest: {
@@ -14,7 +16,7 @@ const wellFormed: PackageView = {
     sideEffects: false,
     files: ["dist"],
     engines: { node: rules.nodeRange },
-    scripts: { test: "node ../../tools/test-runner/run-tests.ts" },
+    scripts: { prepack, test: testScript },
     exports: {
       ".": { "@aspenjs/source": "./src/index.ts", types: "./dist/index.d.ts", default: "./dist/index.js" },
       "./package.json": "./package.json",
@@ -51,7 +53,8 @@ test.each<[string, PackageView, string]>([
     withManifest({ repository: { url: "x", directory: "packages/queue" } }),
     "repository.url",
   ],
-  ["no test script", withManifest({ scripts: {} }), "scripts.test is missing"],
+  ["no test script", withManifest({ scripts: { prepack } }), "scripts.test is missing"],
+  ["no prepack script", withManifest({ scripts: { test: testScript } }), "scripts.prepack must be"],
   ["no unit test", { ...wellFormed, files: ["test/queue.system.test.ts"] }, "has no unit test"],
   ["no ./package.json", withManifest({ exports: {} }), "exports must offer ./package.json"],
   ["an entry without source", { ...wellFormed, files: ["tsconfig.json"] }, "which is not there"],

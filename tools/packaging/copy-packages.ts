@@ -14,13 +14,6 @@ export function copyPackages(modules: string): void {
   const root = readManifest(ROOT_DIRECTORY);
   const pinned = { ...root.dependencies, ...root.devDependencies };
   for (const { directory, manifest } of packages) {
-    const copy = join(modules, manifest.name ?? "");
-    for (const file of [...(manifest.files ?? []), "README.md"]) {
-      cpSync(join(directory, file), join(copy, file), { recursive: true });
-    }
-    for (const file of ["LICENSE", "LICENSE.apache", "LICENSE.mit"]) {
-      cpSync(join(ROOT_DIRECTORY, file), join(copy, file));
-    }
     const published = publishedManifest(manifest);
     const dependencies: Record<string, string | undefined> = {};
     const peerDependencies: Record<string, string | undefined> = { ...published.peerDependencies };
@@ -28,9 +21,14 @@ export function copyPackages(modules: string): void {
       if (versions.has(name)) peerDependencies[name] = versions.get(name);
       else if (!(name in peerDependencies)) dependencies[name] = pinned[name];
     }
-    writeFileSync(
-      join(copy, "package.json"),
-      JSON.stringify({ ...published, dependencies, peerDependencies }, null, 2),
-    );
+    const copy = join(modules, manifest.name ?? "");
+    copyPackage(directory, manifest.files ?? [], { ...published, dependencies, peerDependencies }, copy);
   }
+}
+
+/** Fills the folder `copy` with these files of a package, its README, the licences and this manifest. */
+export function copyPackage(directory: string, files: readonly string[], manifest: object, copy: string): void {
+  for (const file of [...files, "README.md"]) cpSync(join(directory, file), join(copy, file), { recursive: true });
+  for (const file of ["LICENSE", "LICENSE.apache", "LICENSE.mit"]) cpSync(join(ROOT_DIRECTORY, file), join(copy, file));
+  writeFileSync(join(copy, "package.json"), JSON.stringify(manifest, null, 2));
 }

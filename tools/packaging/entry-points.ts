@@ -1,4 +1,4 @@
-/** The folders `dist/chunks` and `dist/exports` of the package `aspen`, which `build-install.ts` explains. */
+/** The folders `dist/chunks` and `dist/exports` of the package `aspen`, which `build-aspen.ts` explains. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bundleLibrary } from "../bundling/library-bundle.ts";

@@ -1,20 +1,19 @@
 /** `pnpm release` to a registry of the test's own, and then each package alone. It needs pnpm on the PATH, as scripts have it. */
-import { spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { globSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { onFreePorts } from "../../manual/free-ports.ts";
-import { freePort } from "../../workspace/free-ports.ts";
+import { NPM_VERSIONS } from "../../walk/src/pinned-npm.ts";
 import { readmeExample, readmeInstallation } from "../../workspace/readme-example.ts";
-import { requireCommand, runCommand } from "../../workspace/run-command.ts";
+import { requireCommand, runCommand, type CommandOutcome } from "../../workspace/run-command.ts";
 import { startTrialCluster, type TrialCluster } from "../../workspace/trial-cluster.ts";
 import { readManifest, readWorkspace, ROOT_DIRECTORY, SOURCE_CONDITION } from "../../workspace/workspace.ts";
 import { NPM_FLAGS, PROGRAM_TIMEOUT_MS } from "../checks.ts";
 import { footprintOf } from "../footprint.ts";
+import { blockOf, userEnvironment } from "../user-shell.ts";
+import { createRegistry, hasNamespaces, type LoopbackRegistry } from "./loopback-registry.ts";
 
-const NAMESPACES = ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
 const SETUP_MS_MAX = 1_200_000;
 /** Large dependencies, which these packages once had and do not need. */
 const UNNEEDED: Readonly<Record<string, string>> = {
@@ -22,22 +21,22 @@ const UNNEEDED: Readonly<Record<string, string>> = {
   "@aspenjs/client": "better-sqlite3",
   "@aspenjs/replicate": "lmdb",
 };
-/** Without uplinks it asks no other registry. It runs the command in its arguments, or else until it is stopped. */
-const registryProgram = (port: number): string => `
-  const packages = { "@aspenjs/*": { access: "$all", publish: "$all" } };
-  const settings = { self_path: __filename, storage: __dirname + "/storage", uplinks: {}, packages, max_body_size: "50mb" };
-  const [command, ...words] = process.argv.slice(2);
-  require("verdaccio").runServer({ ...settings, web: { enable: false }, log: { type: "stderr", level: "error" } }).then((server) =>
-    server.listen(${port}, "127.0.0.1", () => {
-      if (command === undefined) console.log("ready");
-      else require("node:child_process").spawn(command, words, { stdio: "inherit" }).on("exit", (code) => process.exit(code ?? 1));
-    }));`;
+/** The registry refuses this package in the first run. Other packages depend on it. */
+const REFUSED = "@aspenjs/cluster";
+/** Leftovers of an earlier build. */
+const STALE_FILES = [
+  "packages/raft/dist/stale.js",
+  "dist/release/raft/dist/stale.js",
+  "dist/release/aspen/dist/stale.js",
+];
 
-describe.skipIf(spawnSync("unshare", [...NAMESPACES, "true"]).status !== 0)("a release, in namespaces of Linux", () => {
+describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
   const table: Record<string, object> = {};
   let scratch: string;
   let scope: string;
-  let registry: ReturnType<typeof spawn> | undefined;
+  let registry: LoopbackRegistry;
+  let runs: Record<"failed" | "repeated", CommandOutcome>;
+  let stopRegistry: (() => void) | undefined;
   let cluster: TrialCluster | undefined;
 
   const newProject = (): string => {
@@ -48,34 +47,89 @@ describe.skipIf(spawnSync("unshare", [...NAMESPACES, "true"]).status !== 0)("a r
 
   beforeAll(async () => {
     scratch = mkdtempSync(join(tmpdir(), "aspen-release-"));
-    const home = newProject();
-    const port = await freePort();
-    const program = join(home, "registry.cjs");
-    scope = `@aspenjs:registry=http://127.0.0.1:${port}/\n`;
-    writeFileSync(program, registryProgram(port));
-    writeFileSync(join(home, ".npmrc"), `${scope}//127.0.0.1:${port}/:_authToken=none\n`);
-    await requireCommand("npm", ["install", ...NPM_FLAGS, "--ignore-scripts", "verdaccio@6.10.4"], { cwd: home });
-    // Nothing can be published elsewhere: this network has only a loopback of its own, and the user's tokens stay outside.
-    const settings = [
-      "pnpm_config_provenance=false",
-      "pnpm_config_verify_deps_before_run=false",
-      "TURBO_TELEMETRY_DISABLED=1",
-    ];
-    const environment = ["env", "-i", `PATH=${process.env["PATH"]}`, `HOME=${home}`, ...settings];
-    const release = ["sh", "-c", 'ip link set lo up && node "$0" pnpm release --no-git-tag', program];
-    await requireCommand("unshare", [...NAMESPACES, ...environment, ...release], { cwd: ROOT_DIRECTORY });
+    registry = await createRegistry(scratch);
+    scope = `@aspenjs:registry=${registry.url}\n`;
+    for (const file of STALE_FILES) {
+      mkdirSync(dirname(join(ROOT_DIRECTORY, file)), { recursive: true });
+      writeFileSync(join(ROOT_DIRECTORY, file), "");
+    }
+    const failed = await registry.runIsolated("pnpm release --no-git-checks", ROOT_DIRECTORY, REFUSED);
+    // The second run leaves out the build, which takes a minute and starts from nothing in every run.
+    const publish = readManifest(ROOT_DIRECTORY).scripts?.["release"]?.split("&&").at(-1);
+    runs = { failed, repeated: await registry.runIsolated(`${publish} --no-git-checks`, ROOT_DIRECTORY) };
+    if (runs.repeated.exitCode !== 0)
+      throw new Error(`the release has failed:\n${failed.output}\n${runs.repeated.output}`);
 
-    const server = (registry = spawn(process.execPath, [program], { stdio: ["ignore", "pipe", "inherit"] }));
-    await once(server.stdout, "readable");
+    stopRegistry = await registry.serve();
     const aspen = [`--conditions=${SOURCE_CONDITION}`, join(ROOT_DIRECTORY, "apps/cli/src/main.ts")];
     cluster = await startTrialCluster(aspen, join(scratch, "cluster"), 1);
   }, SETUP_MS_MAX);
 
   afterAll(async () => {
     console.table(table);
-    registry?.kill("SIGKILL");
+    stopRegistry?.();
     await cluster?.stop();
     rmSync(scratch, { recursive: true });
+  });
+
+  test("a run that fails halfway reports that, and the next publishes the rest", () => {
+    const [first = [], second = []] = [runs.failed, runs.repeated].map(({ output }) =>
+      Array.from(output.matchAll(/Published package (\S+)@/g), ([, name]) => name),
+    );
+    expect(runs.failed.exitCode).toBe(1);
+    expect(first).toContain("@aspenjs/raft");
+    // No package is published before one that it depends on.
+    expect(second).toEqual(expect.arrayContaining([REFUSED, "@aspenjs/embedded"]));
+    const names = ["aspen", ...readWorkspace().map(({ manifest }) => manifest.name)];
+    expect([...first, ...second].toSorted()).toEqual(names.toSorted());
+  });
+
+  describe.each(NPM_VERSIONS)("with npm %i and no compiler", (npm) => {
+    const installAndRun = async (name: string, file: string, program: string): Promise<[string, string]> => {
+      const cwd = newProject();
+      onTestFinished(() => rmSync(cwd, { recursive: true }));
+      const settings = { npm_config_registry: registry.url, npm_config_cache: join(scratch, "cache") };
+      const env = { ...userEnvironment(scratch, { npm, hasGit: false }), ...settings };
+      writeFileSync(join(cwd, file), program);
+      await requireCommand("npm", ["install", name], { cwd, env });
+      const installed = join(cwd, "node_modules", name);
+      expect(readdirSync(installed)).toEqual(expect.arrayContaining(["LICENSE.apache", "LICENSE.mit", "README.md"]));
+      expect(globSync("**/stale.js", { cwd: installed })).toEqual([]);
+      return [installed, await requireCommand("node", [file], { cwd, env, timeoutMs: PROGRAM_TIMEOUT_MS })];
+    };
+
+    test("aspen installs by its name, has a clean manifest, and runs the README's first program", async () => {
+      const [installed, output] = await installAndRun("aspen", "main.mjs", blockOf("README.md", "js", "open("));
+      expect(output).toBe("signed in\n1\n");
+      const manifest = readManifest(installed);
+      expect(manifest).toMatchObject({ description: expect.any(String), keywords: expect.arrayContaining(["raft"]) });
+      for (const field of ["private", "scripts", "checkout", "devDependencies"])
+        expect(manifest).not.toHaveProperty(field);
+      for (const program of Object.keys(manifest.bin ?? {})) {
+        await requireCommand(join(installed, "../.bin", program), ["--help"], { env: { NODE_OPTIONS: "" } });
+      }
+    });
+
+    test("@aspenjs/raft installs alone, and runs its README's example", async () => {
+      const example = blockOf("packages/raft/README.md", "ts", "RaftCore");
+      const [, output] = await installAndRun("@aspenjs/raft", "example.ts", example);
+      expect(output).not.toBe("");
+    });
+  });
+
+  test.each([".", "packages/raft"])("the folder %s of a clone is neither packed nor published", async (folder) => {
+    const out = mkdtempSync(join(scratch, "packed-"));
+    const advice = {
+      [`pnpm pack --pack-destination '${out}'`]: "To build its tarball",
+      [`pnpm pack --pack-destination '${out}' --config.ignore-scripts=true`]: "has only the sources",
+      "pnpm publish --no-git-checks --force": "To build and publish all packages",
+      "npm publish": "To build and publish all packages",
+    };
+    for (const [command, text] of Object.entries(advice)) {
+      const outcome = await registry.runIsolated(command, join(ROOT_DIRECTORY, folder));
+      expect(outcome, command).toMatchObject({ exitCode: 1, output: expect.stringContaining(text) });
+    }
+    expect(readdirSync(out)).toEqual([]);
   });
 
   test.each(readWorkspace())("$folder installs by its name, and its example runs", async ({ directory, manifest }) => {
