@@ -1,4 +1,4 @@
-# Aspen is in no registry. "npm pack git+file:///path/to/aspen" writes the tarball into this folder.
+# Aspen is in no registry. "npm pack --allow-git=all git+file:///path/to/aspen" writes the tarball into this folder.
 FROM node:24-bookworm-slim
 WORKDIR /app
 COPY aspen-*.tgz ./

@@ -1,6 +1,7 @@
 /**
- * Runs `changeset version`, and does the two things that it cannot do. It gives the new version to the root too, which is
- * no member of the workspace, and it writes the summaries into the root's changelog instead of one for each package.
+ * Runs `changeset version`, and does what that cannot do. It gives the new version to the root too, which is no member of
+ * the workspace, and to the commands in the manual. It writes the summaries into the root's changelog instead of one for each
+ * package.
  *
  *     pnpm version-packages
  */
@@ -21,6 +22,9 @@ await requireCommand("changeset", ["version"], { cwd: ROOT_DIRECTORY });
 const version = readWorkspace()[0]?.manifest.version;
 if (version === undefined) throw new Error("the workspace has no package with a version");
 rewrite("package.json", (text) => text.replace(/"version": "[^"]+"/, `"version": "${version}"`));
+for (const page of ["README.md", "docs/operations/install.md", "docs/operations/deploy.md"]) {
+  rewrite(page, (text) => text.replaceAll(/(?<=\baspen-|\baspen-node:)\d+\.\d+\.\d+/g, version));
+}
 rewrite("CHANGELOG.md", (text) => withRelease(text, version, changesets));
 console.log(`The root and all packages have version ${version}. Read its section in CHANGELOG.md, and commit.`);
 

@@ -44,7 +44,7 @@ try {
 
 async function install(directory: string): Promise<Programs> {
   await writeFile(join(directory, "package.json"), "{}");
-  const words = ["install", "--no-audit", "--no-fund", `git+file://${ROOT}`];
+  const words = ["install", "--no-audit", "--no-fund", "--allow-git=all", `git+file://${ROOT}`];
   await promisify(execFile)("npm", words, { cwd: directory, timeout: INSTALL_MS_MAX });
   process.stdout.write("the packages are installed\n");
   const installed = join(directory, "node_modules/aspen");

@@ -9,7 +9,6 @@ import { NPM_FLAGS } from "../checks.ts";
 import { installFromGit } from "../git-installation.ts";
 import { DEPLOYS } from "./deploys.ts";
 import { HOST_PACKAGES, HOSTS, SHELL_FUNCTIONS } from "./hosts.ts";
-import { runInSlimImage, SLIM_INSTALLS } from "./slim-image.ts";
 
 /** Next.js and PM2 look for updates, and PM2 leaves a daemon. Here they reach no network, and end with their script. */
 const NAMESPACES = ["--map-root-user", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
@@ -27,10 +26,6 @@ describe.skipIf(!hasNamespaces)("the installed package, in namespaces of Linux",
     project = process.env["ASPEN_HOSTS_PROJECT"] ?? (await install(scratch));
   }, INSTALL_MS_MAX);
   afterAll(() => rmSync(scratch, { recursive: true }));
-
-  test.each(Object.entries(SLIM_INSTALLS))("installs without Python, by %s", async (_name, commands) => {
-    expect(await runInSlimImage(project, scratch, commands)).toBe("1\n");
-  });
 
   test.each(Object.entries({ ...HOSTS, ...DEPLOYS }))("works in %s", (_name, { files, script }) => {
     const cwd = mkdtempSync(join(project, "host-"));

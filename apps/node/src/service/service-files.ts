@@ -116,7 +116,7 @@ function imageName(version: string): string {
 function dockerfile({ version }: ProgramPlace): string {
   const tarball = `aspen-${version}.tgz`;
   return `# Save this as Dockerfile in an empty directory, and run there, with the URL from which you installed Aspen:
-# npm pack git+file:///path/to/aspen    # writes ${tarball}
+# npm pack --allow-git=all git+file:///path/to/aspen    # writes ${tarball}
 # docker build --tag ${imageName(version)} .
 # docker run --detach --name aspen --publish ${PORT}:${PORT} --volume aspen:/var/lib/aspen --stop-timeout ${STOP_SECONDS} \\
 #   --read-only --tmpfs /tmp --cap-drop ALL --security-opt no-new-privileges --restart on-failure:3 --ulimit nofile=65536 \\
