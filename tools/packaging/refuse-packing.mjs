@@ -1,8 +1,6 @@
 // The script `prepack` of the root and of every package. A tarball of such a folder would lack the build, or have an old
 // one, and its manifest would refer to the workspace. npm does not run this script when it packs a git URL.
-import { readFileSync } from "node:fs";
-
-const { name } = JSON.parse(readFileSync("package.json", "utf8"));
+const name = process.env.npm_package_name ?? "aspen";
 const pack =
   name === "aspen"
     ? "npm pack --allow-git=all git+file:///path/to/aspen    (or another git URL of Aspen)"

@@ -57,8 +57,9 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
     // The second run leaves out the build, which takes a minute and starts from nothing in every run.
     const publish = readManifest(ROOT_DIRECTORY).scripts?.["release"]?.split("&&").at(-1);
     runs = { failed, repeated: await registry.runIsolated(`${publish} --no-git-checks`, ROOT_DIRECTORY) };
-    if (runs.repeated.exitCode !== 0)
+    if (runs.repeated.exitCode !== 0) {
       throw new Error(`the release has failed:\n${failed.output}\n${runs.repeated.output}`);
+    }
 
     stopRegistry = await registry.serve();
     const aspen = [`--conditions=${SOURCE_CONDITION}`, join(ROOT_DIRECTORY, "apps/cli/src/main.ts")];
@@ -74,13 +75,13 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
 
   test("a run that fails halfway reports that, and the next publishes the rest", () => {
     const [first = [], second = []] = [runs.failed, runs.repeated].map(({ output }) =>
-      Array.from(output.matchAll(/Published package (\S+)@/g), ([, name]) => name),
+      Array.from(output.matchAll(/Published package (\S+)@/g), ([, name = ""]) => name),
     );
     expect(runs.failed.exitCode).toBe(1);
     expect(first).toContain("@aspenjs/raft");
     // No package is published before one that it depends on.
     expect(second).toEqual(expect.arrayContaining([REFUSED, "@aspenjs/embedded"]));
-    const names = ["aspen", ...readWorkspace().map(({ manifest }) => manifest.name)];
+    const names = ["aspen", ...readWorkspace().map(({ manifest }) => manifest.name ?? "")];
     expect([...first, ...second].toSorted()).toEqual(names.toSorted());
   });
 
@@ -103,8 +104,9 @@ describe.skipIf(!hasNamespaces)("a release, in namespaces of Linux", () => {
       expect(output).toBe("signed in\n1\n");
       const manifest = readManifest(installed);
       expect(manifest).toMatchObject({ description: expect.any(String), keywords: expect.arrayContaining(["raft"]) });
-      for (const field of ["private", "scripts", "checkout", "devDependencies"])
+      for (const field of ["private", "scripts", "checkout", "devDependencies"]) {
         expect(manifest).not.toHaveProperty(field);
+      }
       for (const program of Object.keys(manifest.bin ?? {})) {
         await requireCommand(join(installed, "../.bin", program), ["--help"], { env: { NODE_OPTIONS: "" } });
       }
