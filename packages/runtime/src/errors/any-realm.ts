@@ -21,5 +21,5 @@ export function isErrorOf<Kind extends Error>(value: unknown, kind: new (...give
 
 /** Whether the value is a promise of any realm. Other objects with a method `then` are not. */
 export function isPromise(value: unknown): value is Promise<unknown> {
-  return typeof value === "object" && (value as Partial<Promise<unknown>> | null)?.[Symbol.toStringTag] === "Promise";
+  return typeof value === "object" && value !== null && Reflect.get(value, Symbol.toStringTag) === "Promise";
 }
