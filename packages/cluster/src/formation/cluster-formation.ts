@@ -49,6 +49,8 @@ export class ClusterFormation {
   readonly #stopping = new AbortController();
   readonly #fetch: ContentFetch;
   #ready: Promise<void> | undefined;
+  /** Whether `run` was called. `#ready` cannot tell, because the first step runs before it is assigned. */
+  #isForming = false;
 
   constructor(deps: ClusterFormationDeps) {
     this.#deps = deps;
@@ -60,7 +62,7 @@ export class ClusterFormation {
    * or with discovery.
    */
   get isInstance(): boolean {
-    return this.#ready !== undefined && this.#deps.view().reports.length > 0;
+    return this.#isForming && this.#deps.view().reports.length > 0;
   }
 
   /**
@@ -70,11 +72,12 @@ export class ClusterFormation {
   isDependable(): boolean {
     this.#fetch.start({ mayFail: !this.isNew });
     if (this.#fetch.state.kind !== "complete") return false;
-    return this.#ready === undefined ? this.#deps.raft.metrics().role !== "learner" : this.state?.kind === "ready";
+    return this.#isForming ? this.state?.kind === "ready" : this.#deps.raft.metrics().role !== "learner";
   }
 
   /** Resolves when the node can be used. Only the first call starts anything. */
   run(onWaiting: (reason: string) => void): Promise<void> {
+    this.#isForming = true;
     this.#ready ??= this.#becomeReady(onWaiting).finally(() => (this.#deps.survey.isUrgent = false));
     return this.#ready;
   }
