@@ -1,4 +1,7 @@
 import { membershipOf } from "@aspenjs/api";
+import { BLOBS_PROTOCOL } from "@aspenjs/blobs";
+import { ANNOUNCEMENT_PROTOCOL } from "@aspenjs/discovery";
+import { DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL } from "@aspenjs/docs-crdt";
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { RELAY_PROTOCOL, RELAYED_PROTOCOL } from "@aspenjs/transport/internal";
 import { expect, test } from "vitest";
@@ -88,4 +91,105 @@ test("an unauthenticated peer may send little at once, any other peer what the t
 test("a node keeps a connection to every other member", () => {
   const directory = directoryOf(1, 2, 3);
   expect(directory.addressesOfOthers(2).map(({ peerId }) => peerId)).toEqual(["peer-1", "peer-3"]);
+});
+
+const { watch, log, logWrites, values, backup } = PROTOCOL_IDS;
+const NODES = ["peer-2", "peer-3", "admitted"];
+
+/** Node 2 is a member, and node 3 has just been removed. */
+function directoryOfAllKinds(): PeerDirectory {
+  const directory = directoryOf(1, 2, 3);
+  directory.update(membershipOf([1, 2], [], recordsOf(1, 2)));
+  directory.admit("admitted", 8);
+  directory.noteGreeted("client");
+  directory.noteDocumentReader("reader");
+  return directory;
+}
+
+test.each([
+  [
+    [admission, client, DOCUMENTS_PROTOCOL, PRESENCE_PROTOCOL],
+    [...NODES, "client", "reader", "stranger"],
+  ],
+  [[watch, log, logWrites, values, backup], ["client"]],
+  [[cluster], ["admitted"]],
+  [[BLOBS_PROTOCOL], [...NODES, "reader"]],
+  [[raft, snapshot, space, ANNOUNCEMENT_PROTOCOL, RELAYED_PROTOCOL], NODES],
+  [[RELAY_PROTOCOL], [...NODES, "client"]],
+])("the protocols %j are open to %j, and a proof ends with its connection", (protocols, allowed) => {
+  for (const protocol of protocols) {
+    const directory = directoryOfAllKinds();
+    const peerIds = [...NODES, "client", "reader", "stranger"];
+    expect(peerIds.filter((peerId) => directory.mayUse(peerId, protocol))).toEqual(allowed);
+    for (const peerId of ["admitted", "client", "reader"]) {
+      directory.forget(peerId);
+      expect(directory.mayUse(peerId, protocol)).toBe(allowed.includes("stranger"));
+    }
+  }
+});
+
+test("KP1: ids are found for members, former members and admitted peers, and the membership wins", () => {
+  const directory = directoryOfAllKinds();
+  expect([2, 3, 8, 9].map((nodeId) => directory.peerIdOf(nodeId))).toEqual([...NODES, undefined]);
+  expect([...NODES, "client"].map((peerId) => directory.nodeIdOf(peerId))).toEqual([2, 3, 8, undefined]);
+  expect(NODES.map((peerId) => directory.isMember(peerId))).toEqual([true, false, false]);
+  const membership = membershipOf([8, 9], [], [...recordsOf(8), { nodeId: 9, peerId: "admitted", addresses: [] }]);
+  directory.update(membership);
+  expect([directory.peerIdOf(8), directory.nodeIdOf("admitted"), directory.membership]).toEqual([
+    "peer-8",
+    9,
+    membership,
+  ]);
+});
+
+test("anyone may connect, and a reader of a document is not limited like a stranger", () => {
+  const directory = directoryOfAllKinds();
+  expect([directory.mayConnect(), directory.heldBytesMax("reader")]).toEqual([true, undefined]);
+});
+
+const SOCKET = "/dns/proxy/tcp/443/wss";
+
+function directoryWith(recorded: string[], latest?: string[]): PeerDirectory {
+  const directory = new PeerDirectory();
+  directory.update(membershipOf([2], [], [{ nodeId: 2, peerId: "peer-2", addresses: recorded }]));
+  if (latest !== undefined) directory.noteAddresses([{ peerId: "peer-2", addresses: latest }]);
+  return directory;
+}
+
+test.each([
+  [["/old", SOCKET], undefined, ["/old", SOCKET]],
+  [["/old", SOCKET], ["/new"], ["/new", "/old"]],
+  [[SOCKET], ["/new"], ["/new", SOCKET]],
+])("a member that has recorded %j, and announces %j, is dialled at %j", (recorded, latest, addresses) => {
+  expect(directoryWith(recorded, latest).addressesOfOthers(1)).toEqual([{ peerId: "peer-2", addresses }]);
+});
+
+test("the registry's addresses count as changed only if those of a node differ", () => {
+  const directory = new PeerDirectory();
+  const note = (...addresses: string[]) => directory.noteAddresses([...recordsOf(1), { peerId: "peer-2", addresses }]);
+  expect([note("/a"), note("/a"), note("/a", "/b")]).toEqual([true, false, true]);
+});
+
+test.each([
+  { addresses: ["/old", SOCKET] },
+  { latest: ["/new"], addresses: ["/new", "/old"] },
+  { latest: ["/new"], isTrusted: true, addresses: ["/new"] },
+  { latest: ["/new"], described: ["/newest"], isTrusted: true, addresses: ["/newest"] },
+  { described: ["/newest"], addresses: ["/newest", "/old"] },
+  { described: ["/newest"], isForgotten: true, addresses: ["/old", SOCKET] },
+  { described: ["/newest"], localPeerId: "peer-2", addresses: ["/own", "/old"] },
+])("a ticket has the newest addresses of a member first: %j", (row) => {
+  const { latest, described, isTrusted, isForgotten, localPeerId = "peer-1", addresses } = row;
+  const directory = directoryWith(["/old", SOCKET], latest);
+  if (isTrusted) directory.trustsAnnouncements = true;
+  if (described) directory.noteDescribed({ peerId: "peer-2", addresses: described });
+  if (isForgotten) directory.forget("peer-2");
+  expect(directory.membersForTicket({ localPeerId, addresses: ["/own"] })).toEqual([{ peerId: "peer-2", addresses }]);
+});
+
+test("a ticket names the voters before the learners", () => {
+  const directory = new PeerDirectory();
+  directory.update({ voters: [2, 4], outgoingVoters: [], learners: [1, 3], nodes: recordsOf(1, 2, 3, 4) });
+  const members = directory.membersForTicket({ localPeerId: "peer-1", addresses: [] });
+  expect(members.map(({ peerId }) => peerId)).toEqual(["peer-2", "peer-4", "peer-1", "peer-3"]);
 });

@@ -34,3 +34,30 @@ test("a peer is disconnected when its time is over, unless it has authenticated 
   expect(disconnected).toEqual(["says nothing"]);
   expect(clock.pendingTimers).toBe(0);
 });
+
+test("a peer gets no more time by being added again, and a new timeout when it comes back", async () => {
+  const { clock, peers, disconnected } = createPeers();
+  peers.add("silent");
+  await clock.advance(1);
+  peers.add("silent");
+  await clock.advance(limits.unauthenticatedPeerMs - 1);
+  expect([disconnected, clock.pendingTimers]).toEqual([["silent"], 0]);
+  peers.add("silent");
+  expect(clock.pendingTimers).toBe(1);
+});
+
+test("clear ends all timeouts, and forgets their peers", () => {
+  const { clock, peers } = createPeers();
+  for (const peerId of ["a", "b"]) peers.add(peerId);
+  peers.clear();
+  expect(clock.pendingTimers).toBe(0);
+  peers.add("a");
+  expect(clock.pendingTimers).toBe(1);
+});
+
+test("a peer that was added twice has no timeout left once it has authenticated itself", () => {
+  const { clock, peers } = createPeers();
+  for (const _ of [1, 2]) peers.add("a");
+  for (const _ of [1, 2]) peers.remove("a");
+  expect(clock.pendingTimers).toBe(0);
+});
