@@ -1,5 +1,12 @@
 import { AspenError } from "@aspenjs/api";
-import { commandsOfEntry, decodeLogCommand, logCommandCells } from "@aspenjs/protocol/internal";
+import {
+  commandsOfEntry,
+  decodeLogBatch,
+  decodeLogCommand,
+  encodeLogBatch,
+  logCommandCells,
+  PIPELINED_WRITES,
+} from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { BATCH_WEIGHT_MAX } from "./batch-weight.ts";
 import { WriteBatcher } from "./write-batcher.ts";
@@ -41,4 +48,93 @@ test("a batch with an unknown outcome is not proposed again", async () => {
   const outcomes = Promise.all(["a", "b"].map((key) => batcher.proposeBatched(groupOf(key))));
   await Promise.resolve();
   expect([entries, (await outcomes).flat()]).toEqual([["ab"], ["a", "b"].map(() => ({ kind: "failed", error }))]);
+});
+
+/** A group of one deletion for each letter. */
+function itemsOf(keys) {
+  const parts = keys.split("").map((key) => groupOf(key));
+  return { kind: "items", bytes: decodeLogBatch(encodeLogBatch(parts, 0)).items, writeCount: keys.length, weight: 2 };
+}
+
+/** A batcher whose proposals wait until the test answers them. */
+function setUpWaiting() {
+  const proposals = [];
+  const logClock = { timeMs: 1, nowMs: () => logClock.timeMs };
+  const propose = (proposal) => new Promise((resolve, reject) => void proposals.push({ ...proposal, resolve, reject }));
+  return { proposals, logClock, batcher: new WriteBatcher({ raft: { propose }, logClock }) };
+}
+
+test("KWB3: groups of several writes get exactly their own results", async () => {
+  const { batcher } = setUp();
+  const outcomes = await Promise.all(["ab", "c", "def"].map((keys) => batcher.proposeBatched(itemsOf(keys))));
+  expect(outcomes).toEqual([["a", "b"], ["c"], ["d", "e", "f"]]);
+});
+
+test.each([
+  { sizes: [64, 64, 1], entriesKib: [128, 1] },
+  { sizes: [100, 29, 99, 1], entriesKib: [100, 128, 1] },
+])("groups of $sizes KiB make entries of $entriesKib KiB", async ({ sizes, entriesKib }) => {
+  const { proposals, batcher } = setUpWaiting();
+  for (const size of sizes) void batcher.proposeBatched({ ...groupOf("a"), bytes: new Uint8Array(size * 1_024) });
+  await Promise.resolve();
+  expect(proposals.map(({ byteLength }) => byteLength / 1_024)).toEqual(entriesKib);
+});
+
+test("KWB2: each batch leaves without waiting for the answer to the one before", async () => {
+  const { proposals, batcher } = setUpWaiting();
+  for (const count of [1, 2, 3]) {
+    void batcher.proposeBatched(groupOf("a", BATCH_WEIGHT_MAX));
+    await Promise.resolve();
+    expect(proposals).toHaveLength(count);
+  }
+});
+
+test("a group that fits no batch is a bug", () => {
+  expect(() => setUp().batcher.proposeBatched(groupOf("a", BATCH_WEIGHT_MAX + 1))).toThrow();
+});
+
+test.each([
+  [PIPELINED_WRITES - 1, false],
+  [PIPELINED_WRITES, true],
+])("an entry of %i writes tells consensus that more may follow: %s", async (count, isPipelined) => {
+  const { proposals, batcher } = setUpWaiting();
+  for (const writeCount of [1, count - 1]) void batcher.proposeBatched({ ...groupOf("a"), writeCount });
+  await Promise.resolve();
+  expect(proposals).toMatchObject([{ isPipelined }]);
+});
+
+test("an entry gets the log time at which it takes its place in the log, and not that of its proposal", () => {
+  const { proposals, logClock, batcher } = setUpWaiting();
+  void batcher.proposeBatched(groupOf("a"));
+  void batcher.proposeAlone(cellsOf("b"));
+  logClock.timeMs = 50;
+  expect(proposals.map(({ seal }) => decodeLogCommand(commandsOfEntry(seal())[0]).logTimeMs)).toEqual([50, 50]);
+  expect(proposals[1].byteLength).toBe(cellsOf("b").byteLength);
+});
+
+const errorOf = (code, outcome) => new AspenError(code, "refused", { details: { outcome } });
+
+test.each([errorOf("corrupt", "unknown"), errorOf("corrupt"), errorOf("not_leader", "not_applied")])(
+  "the error $code with $details is the outcome of every write of the batch, and none is repeated",
+  async (error) => {
+    const { entries, batcher } = setUp(error);
+    const outcomes = await Promise.all(["ab", "c"].map((keys) => batcher.proposeBatched(itemsOf(keys))));
+    const failure = { kind: "failed", error };
+    expect([entries, outcomes]).toEqual([["abc"], [[failure, failure], [failure]]]);
+  },
+);
+
+test("KWB3: when one write needs a damaged part of the state, the others of its batch still take effect", async () => {
+  const error = errorOf("corrupt", "not_applied");
+  const entries = [];
+  const propose = async ({ seal }) => {
+    const keys = commandsOfEntry(seal()).map((command) => decodeLogCommand(command).action.key);
+    entries.push(keys.join(""));
+    if (keys.includes("X")) throw error;
+    return keys[0];
+  };
+  const batcher = new WriteBatcher({ raft: { propose }, logClock: { nowMs: () => 1 } });
+  const outcomes = await Promise.all([itemsOf("aXb"), groupOf("c")].map((group) => batcher.proposeBatched(group)));
+  expect(entries).toEqual(["aXbc", "a", "X", "b", "c"]);
+  expect(outcomes).toEqual([["a", { kind: "failed", error }, "b"], ["c"]]);
 });

@@ -41,3 +41,64 @@ test.each([
 test("a transaction that cannot be nested once more is in no batch", () => {
   expect(batchWeightOf(nested(limits.transactionDepthMax))).toBeGreaterThan(BATCH_WEIGHT_MAX);
 });
+
+const DELETE = { kind: "delete", key: "k" };
+const ONE = Uint8Array.of(1);
+const stepsOf = (...writes) => foldBatches(writes.map(recordAt(1)))[0].action.success;
+
+test.each([
+  [{ kind: "absent" }, { target: "version", number: 0 }],
+  [
+    { kind: "value", value: ONE },
+    { target: "value", value: ONE },
+  ],
+  [
+    { kind: "modRevision", modRevision: 7 },
+    { target: "modRevision", number: 7 },
+  ],
+])("a write that expects %j keeps its condition", (expected, compare) => {
+  const compares = [{ key: "k", operator: "=", ...compare }];
+  const writes = [
+    { ...set("k", 2), kind: "compareAndSwap", expected },
+    { ...DELETE, kind: "compareAndDelete", expected },
+  ];
+  expect(stepsOf(...writes)).toEqual([transaction(compares, [set("k", 2)]), transaction(compares, [DELETE])]);
+});
+
+test("of the changes to one key, all but the last are nested, and all keep their order", () => {
+  const pairs = ["k", "b"].map((key) => ({ key, value: ONE }));
+  const inner = transaction([], [set("k", 3)]);
+  expect(stepsOf(set("k", 2), { kind: "setMulti", pairs }, DELETE, inner, nested(1))).toEqual([
+    transaction([], [set("k", 2)]),
+    transaction([], [set("k")]),
+    set("b"),
+    DELETE,
+    inner,
+    nested(1),
+  ]);
+});
+
+test.each([
+  [[false, false], false],
+  [[false, true], true],
+  [[true, false], true],
+])("a batch whose writes are partial as in %j is partial: %s", (flags, isPartial) => {
+  const records = flags.map((flag) => ({ ...recordAt(1)(set("k")), isPartial: flag }));
+  expect(foldBatches(records)).toMatchObject([{ isPartial }]);
+});
+
+test("neighbouring batches stay apart", () => {
+  const folded = foldBatches([1, 1, 2, 2].map((index, position) => recordAt(index)(set(`k${position}`))));
+  const batch = (index, ...keys) =>
+    recordAt(index)(
+      transaction(
+        [],
+        keys.map((key) => set(key)),
+      ),
+    );
+  expect(folded).toEqual([batch(1, "k0", "k1"), batch(2, "k2", "k3")]);
+});
+
+test("a write that no step can express is never dropped in silence", () => {
+  expect(() => stepsOf(set("k"), { kind: "leaseRevoke", leaseId: 1 })).toThrow();
+});

@@ -1,0 +1,413 @@
+import { AspenError } from "@aspenjs/api";
+import { writeRefusalError } from "@aspenjs/api/internal";
+import { decodeClientCall, encodeClientAnswer, protocolLimits } from "@aspenjs/protocol";
+import { decodeBatchItems } from "@aspenjs/protocol/internal";
+import { expect, test } from "vitest";
+import { ScriptedCluster, set } from "../../test/scripted-cluster.ts";
+import { assembleParts } from "../connect-client.ts";
+import { ClusterAccess } from "../connections/cluster-access.ts";
+import { limits } from "../limits.ts";
+import { WriteSession } from "./write-session.ts";
+
+const WRITTEN = { kind: "written", result: { kind: "set", revision: 9 } };
+const EXPIRED = { kind: "sessionExpired" };
+const TOO_EARLY = { kind: "sequenceRefused", reason: "tooFarAhead" };
+/** This error proves that an attempt had no effect, and `LOST` does not. */
+const BUSY = new AspenError("resource_exhausted", "the node is busy");
+const LOST = new AspenError("timeout", "no answer");
+const LARGE = "x".repeat(limits.smallRequestBytesMax);
+
+/** A session whose requests wait until the test answers them. A scripted node answers only the greeting. */
+async function connect(time = {}) {
+  const cluster = await new ScriptedCluster().start(1);
+  const { clock, random } = cluster;
+  const transport = await cluster.transport("client");
+  const writes = [];
+  const openings = [];
+  const greet = transport.request.bind(transport);
+  transport.request = (peerId, protocol, body, options) => {
+    const { request } = decodeClientCall(body);
+    if (!["write", "writeBatch", "openSession"].includes(request.kind)) return greet(peerId, protocol, body, options);
+    const { promise, resolve, reject } = Promise.withResolvers();
+    /** By default, enough time passes after the answer for the client to retry. */
+    const answer = (outcome, thenMs = 2 * limits.backOffBaseMsMax) => {
+      if (outcome instanceof AspenError) reject(outcome);
+      else resolve(encodeClientAnswer(request.kind, outcome));
+      return clock.advance(thenMs);
+    };
+    (request.kind === "openSession" ? openings : writes).push({ ...request, answer });
+    return promise;
+  };
+  const access = new ClusterAccess({ transport, random });
+  access.use(cluster.ticket());
+  const { driver } = assembleParts({ transport, clock, random }, access);
+  await clock.settle(driver.run({ repeatability: "repeatable" }, (call) => driver.connect(call)));
+  const session = new WriteSession(driver, clock, random, time);
+  /** The `outcome` of the returned object becomes the result or the error. */
+  const write = (command, options = { deadlineMs: 60_000 }, storing) => {
+    const state = { outcome: "pending" };
+    const note = (outcome) => void (state.outcome = outcome);
+    session.write(typeof command === "string" ? set(command) : command, options, storing).then(note, note);
+    return state;
+  };
+  /** Each attempt as `key session:sequence`, followed by the numbers that it must come after. */
+  const sent = () =>
+    writes.map(({ command, session: { sessionId, sequence, after } }) =>
+      [command.key ?? command.kind, `${sessionId}:${sequence}`, ...(after ? ["after", ...after] : [])].join(" "),
+    );
+  return { clock, driver, session, writes, openings, write, sent };
+}
+
+/** The session has the id 7, and has used the number 1. */
+async function open(time) {
+  const scene = await connect(time);
+  const first = scene.write("first");
+  await scene.openings.pop().answer(7);
+  await scene.writes.pop().answer(WRITTEN);
+  expect(first.outcome).toEqual(WRITTEN.result);
+  return scene;
+}
+
+test("the first writes open one session, and leave in the order of their calls", async () => {
+  const { write, writes, openings, sent } = await connect();
+  const [first, second] = [write("a"), write("b")];
+  expect([openings.length, sent()]).toEqual([1, []]);
+  await openings[0].answer(7);
+  expect(sent()).toEqual(["a 7:1", "b 7:2"]);
+  await writes[1].answer(WRITTEN);
+  expect([first.outcome, second.outcome]).toEqual(["pending", WRITTEN.result]);
+});
+
+test("a refused session fails the writes that wait for it, and the next write asks again", async () => {
+  const { write, openings } = await connect();
+  const waiting = write("a");
+  await openings[0].answer(new AspenError("forbidden", "no"));
+  expect(waiting.outcome).toMatchObject({ code: "forbidden" });
+  write("b");
+  expect(openings).toHaveLength(2);
+});
+
+test("a write with a long deadline outlasts an opening of the session that times out", async () => {
+  const { clock, write, openings, sent } = await connect();
+  write("a");
+  await clock.advance(limits.deadlineMsDefault);
+  await openings[1].answer(8);
+  expect(sent()).toEqual(["a 8:1"]);
+});
+
+test("a write that times out before the session is open says why, and is never sent", async () => {
+  const { write, openings, sent } = await connect();
+  const waiting = write("a", { deadlineMs: 700 });
+  await openings[0].answer(BUSY);
+  await openings[1].answer(LOST);
+  expect(waiting.outcome).toMatchObject({ cause: LOST, details: { outcome: "not_applied" } });
+  expect(waiting.outcome.message).toContain(BUSY.message);
+  await openings.at(-1).answer(7);
+  expect(sent()).toEqual([]);
+});
+
+test.each([LOST, BUSY])("CS1: a write is repeated with its session and number after $code", async (error) => {
+  const { write, writes, sent } = await open();
+  const state = write("a");
+  await writes[0].answer(error);
+  await writes[1].answer(error);
+  await writes[2].answer(WRITTEN);
+  expect([sent(), state.outcome]).toEqual([["a 7:2", "a 7:2", "a 7:2"], WRITTEN.result]);
+});
+
+test.each([
+  [{ kind: "refused", reason: "leaseNotFound" }, { code: writeRefusalError("leaseNotFound").code }],
+  [
+    { kind: "sequenceRefused", reason: "acknowledged" },
+    { code: "internal", details: { outcome: "unknown" } },
+  ],
+  [{ kind: "sessionClosed" }, { code: "internal", details: { outcome: "unknown" } }],
+  [new AspenError("invalid_request", "no"), { code: "invalid_request" }],
+  [new AspenError("unsupported", "no"), { code: "unsupported" }],
+])("CS3: the answer %j ends the write, and frees its number and its key", async (answer, error) => {
+  const { write, writes, sent } = await open();
+  const state = write("a");
+  await writes[0].answer(answer);
+  write("a");
+  expect(state.outcome).toMatchObject(error);
+  expect([sent(), writes[1].session.acknowledgedThrough]).toEqual([["a 7:2", "a 7:3"], 2]);
+});
+
+test("CS3: a number is acknowledged only when its write and all before it have ended, answered or not", async () => {
+  const { clock, write, writes } = await open();
+  write("a", { deadlineMs: 5_000 });
+  write("b");
+  await writes[1].answer(WRITTEN);
+  write("c");
+  await clock.advance(5_000);
+  write("d");
+  expect(writes.map(({ session }) => session.acknowledgedThrough)).toEqual([1, 1, 1, 3]);
+});
+
+test("a write waits while an unanswered one is a whole window behind", async () => {
+  const { clock, session, write, writes, openings, sent } = await connect();
+  for (let count = 0; count < limits.callsInFlightMax; count += 1) write(`k${count}`);
+  await openings[0].answer(7);
+  await Promise.all(writes.slice(1).map(({ answer }) => answer(WRITTEN, 0)));
+  write("late");
+  await clock.advance(1_000);
+  expect([writes.length, session.closingReference()]).toEqual([limits.callsInFlightMax, undefined]);
+  await writes[0].answer(WRITTEN);
+  expect(sent().at(-1)).toBe(`late 7:${limits.callsInFlightMax + 1}`);
+});
+
+test("CS2: writes that meet an expired session at their first attempt all move to one new session", async () => {
+  const { write, writes, openings, sent } = await open();
+  write("a");
+  write("b");
+  await writes[0].answer(EXPIRED);
+  await openings[0].answer(8);
+  await writes[1].answer(EXPIRED);
+  expect([sent(), openings.length]).toEqual([["a 7:2", "b 7:3", "a 8:1", "b 8:2"], 1]);
+});
+
+test("CS4: a write that may have taken effect is not repeated in another session", async () => {
+  const { write, writes, openings, sent } = await open();
+  const state = write("a");
+  await writes[0].answer(LOST);
+  await writes[1].answer(EXPIRED);
+  expect(state.outcome).toMatchObject({ code: "timeout", retryable: false, details: { outcome: "unknown" } });
+  write("b");
+  await openings[0].answer(8);
+  expect(sent()).toEqual(["a 7:2", "a 7:2", "b 8:1"]);
+});
+
+test.each([
+  { name: "the lowest number exchanges it", keys: "a", before: [], again: "a 7:3" },
+  { name: "a higher number keeps it", keys: "xa", before: [], again: "a 7:3" },
+  { name: "an attempt in doubt keeps its number", keys: "a", before: [LOST], again: "a 7:2" },
+])("CS2: when the node has too many results, a write with $name after a pause", async ({ keys, before, again }) => {
+  const { clock, write, writes, sent } = await open();
+  for (const key of keys) write(key);
+  for (const error of before) await writes.at(-1).answer(error);
+  const count = writes.length;
+  await writes.at(-1).answer(TOO_EARLY, 0);
+  expect(writes).toHaveLength(count);
+  await clock.advance(1_000);
+  expect(sent().slice(count)).toEqual([again]);
+  expect(writes.at(-1).session.acknowledgedThrough).toBe(keys === "a" && before.length === 0 ? 2 : 1);
+});
+
+const transaction = (success, failure = []) => ({ kind: "transaction", compares: [], success, failure });
+const move = (from, to) => ({ kind: "move", from, ...(to && { to }), limit: 1 });
+
+test.each([
+  ["the same key", set("a/1"), [2]],
+  ["another key", set("c"), undefined],
+  ["two of the keys", { kind: "deleteMulti", keys: ["a/1", "b/1"] }, [2, 3]],
+  ["a range", { kind: "deleteRange", range: { kind: "prefix", prefix: "b/" } }, [3]],
+  ["the source of a move", transaction([move("a/", "c/")]), [2]],
+  ["the target of a move in the failure branch", transaction([], [move("c/", "b/")]), [3]],
+  ["the source of a nested move without a target", transaction([transaction([move("b/")])]), [3]],
+])("CO2: a write to %s leaves at once, and names the writes that it follows", async (_name, command, after) => {
+  const { write, writes } = await open();
+  for (const each of ["a/1", "b/1", command]) write(each);
+  expect(writes[2].session.after).toEqual(after);
+});
+
+test.each([
+  [protocolLimits.earlierWritesMax, 1],
+  [protocolLimits.earlierWritesMax + 1, 0],
+])("CO2: a write behind %i others is sent %i times before they are answered", async (count, times) => {
+  const { write, writes } = await open();
+  const keys = Array.from({ length: count }, (_, position) => `k${position}`);
+  for (const key of keys) write(key);
+  write({ kind: "deleteMulti", keys });
+  expect(writes).toHaveLength(count + times);
+  await Promise.all(writes.slice(0, count).map(({ answer }) => answer(WRITTEN, 0)));
+  expect(writes).toHaveLength(count + 1);
+});
+
+test.each([
+  ["a small write waits for a large one, which it would overtake", LARGE, "v", ["a 7:2"]],
+  ["a large write follows a small one", "v", LARGE, ["a 7:2", "a 7:3 after 2"]],
+  ["a large write follows a large one", LARGE, LARGE, ["a 7:2", "a 7:3 after 2"]],
+])("CO2: %s", async (_name, first, second, atOnce) => {
+  const { clock, write, writes, sent } = await open();
+  write(set("a", first));
+  write(set("a", second));
+  await clock.advance(0);
+  expect(sent()).toEqual(atOnce);
+  await writes[0].answer(WRITTEN);
+  expect(writes).toHaveLength(2);
+});
+
+test("CO1: a write waits while an earlier one stores its blobs, and until that one is answered", async () => {
+  const { clock, write, writes, sent } = await open();
+  const storing = Promise.withResolvers();
+  write(set("a", "large"), undefined, storing.promise);
+  write(set("a", LARGE));
+  await clock.advance(100);
+  expect(sent()).toEqual([]);
+  storing.resolve(set("a", "reference"));
+  await clock.advance(100);
+  expect(writes.map(({ command }) => new TextDecoder().decode(command.value))).toEqual(["reference"]);
+  await writes[0].answer(WRITTEN);
+  expect(sent()).toEqual(["a 7:2", "a 7:3"]);
+});
+
+test("a write whose blobs cannot be stored fails, and lets the next one go", async () => {
+  const { clock, write, sent } = await open();
+  const failing = write("a", undefined, Promise.reject(BUSY));
+  write("a");
+  await clock.advance(0);
+  expect([failing.outcome, sent()]).toEqual([BUSY, ["a 7:2"]]);
+});
+
+test("CO2: a write that arrives too early follows each new attempt of the earlier one, but only so often", async () => {
+  const { write, writes, sent } = await open();
+  write("a");
+  write("a");
+  const expected = [];
+  for (let round = 0; round < limits.earlyArrivalsMax; round += 1) {
+    expected.push("a 7:2", "a 7:3 after 2");
+    await writes.at(-1).answer(TOO_EARLY);
+    expect(sent()).toEqual(expected);
+    await writes.at(-2).answer(BUSY);
+  }
+  expect(sent()).toEqual([...expected, "a 7:2"]);
+  await writes.at(-1).answer(WRITTEN);
+  expect(sent().at(-1)).toMatch(/^a 7:\d$/);
+  expect(writes).toHaveLength(expected.length + 2);
+});
+
+test("CO2: a retry waits for the retry of the write that it follows", async () => {
+  const { write, writes, sent } = await open();
+  write("a");
+  write("a");
+  await writes[1].answer(LOST);
+  expect(writes).toHaveLength(2);
+  await writes[0].answer(LOST);
+  expect(sent().slice(2)).toEqual(["a 7:2", "a 7:3 after 2"]);
+});
+
+test("a refused write takes a new number when the write that it follows has taken a higher one", async () => {
+  const { write, writes, sent } = await open();
+  for (const command of ["a", "b", { kind: "deleteMulti", keys: ["a", "b"] }]) write(command);
+  await writes[2].answer(TOO_EARLY);
+  await writes[1].answer(BUSY);
+  await writes[0].answer(TOO_EARLY);
+  expect(sent().slice(3)).toEqual(["b 7:3", "a 7:5", "deleteMulti 7:6 after 5 3"]);
+});
+
+test("CO1: a write never names a number of an earlier session, which another write has in its own", async () => {
+  const { write, writes, openings, sent } = await open();
+  write("a");
+  write("x");
+  await writes[1].answer(EXPIRED);
+  await openings[0].answer(8);
+  write("y");
+  write("a");
+  expect(sent().slice(2)).toEqual(["x 8:1", "y 8:2", "a 8:3 after 3"]);
+});
+
+test.each(["invalid_request", "unsupported"])(
+  "CO2: when an ordered write is refused as %s, the client orders writes itself for a while",
+  async (code) => {
+    const { clock, write, writes, sent } = await open();
+    write("a");
+    const second = write("a");
+    await writes[1].answer(new AspenError(code, "no"), 0);
+    await writes[0].answer(WRITTEN, limits.unorderedClusterMs - 1);
+    write("b");
+    write("b");
+    await clock.advance(1);
+    write("c");
+    write("c");
+    expect([second.outcome, ...sent().slice(2)]).toEqual(["pending", "a 7:3", "b 7:4", "c 7:5", "c 7:6 after 5"]);
+  },
+);
+
+test("an ordered write that is refused for another reason fails", async () => {
+  const { write, writes } = await open();
+  write("a");
+  const second = write("a");
+  await writes[1].answer(new AspenError("forbidden", "no"));
+  expect(second.outcome).toMatchObject({ code: "forbidden" });
+});
+
+test.each([
+  ["is in doubt is followed until its number is acknowledged", undefined, "a 7:4 after 3"],
+  ["was refused holds back nothing", new AspenError("forbidden", "no"), "a 7:4"],
+])("CO3: a failed write that %s", async (_name, answer, next) => {
+  const { clock, write, writes, sent } = await open();
+  write("slow");
+  write("a", { deadlineMs: 100 });
+  await (answer === undefined ? clock.advance(100) : writes[1].answer(answer));
+  write("a");
+  expect(sent().at(-1)).toBe(next);
+  await writes[2].answer(answer === undefined ? TOO_EARLY : WRITTEN);
+  await writes[0].answer(WRITTEN);
+  expect(writes.slice(3).map(({ session }) => session.after)).toEqual(answer === undefined ? [undefined] : []);
+  for (const { session } of writes.slice(3)) expect(session.acknowledgedThrough).toBeGreaterThanOrEqual(3);
+});
+
+test("CO1: a write with a date is sent with a duration, and keeps its place while the time is read", async () => {
+  const reading = Promise.withResolvers();
+  const { clock, write, writes, sent } = await open({ convert: () => reading.promise });
+  write({ ...set("a"), expiresAt: 5 });
+  write("a");
+  await clock.advance(100);
+  reading.resolve({ ...set("a"), ttlMs: 3_000 });
+  await clock.advance(0);
+  expect([sent(), writes[0].command.ttlMs]).toEqual([["a 7:2", "a 7:3 after 2"], 3_000]);
+});
+
+test.each([
+  ["was aborted before it began", set("a"), { signal: AbortSignal.abort() }],
+  ["cannot be encoded", { ...set("a"), value: undefined }, undefined],
+])("a write that %s fails, and holds back no other", async (_name, command, options) => {
+  const { clock, write, writes } = await open();
+  const failing = write(command, options);
+  write("a");
+  await clock.advance(0);
+  expect(failing.outcome).toBeInstanceOf(Error);
+  expect(writes.map(({ session }) => session.after)).toEqual([undefined]);
+});
+
+async function openWithBatches() {
+  const scene = await open();
+  scene.driver.openConnection().hasBatches = true;
+  const keysOf = (request) =>
+    (request.items ? decodeBatchItems(request.items) : [request]).map(({ command }) => command.key);
+  return { ...scene, requests: () => scene.writes.map((request) => keysOf(request).join("")) };
+}
+
+test("CWB2: a write with blobs leaves alone, after the open batch", async () => {
+  const { clock, write, requests } = await openWithBatches();
+  for (const key of "ab") write(key);
+  write("C", undefined, Promise.resolve(set("C")));
+  await clock.advance(0);
+  expect(requests()).toEqual(["ab", "C"]);
+});
+
+test("CS1: the writes of a batch whose answer is lost are repeated alone, with their numbers", async () => {
+  const { clock, write, writes, requests } = await openWithBatches();
+  for (const key of "ab") write(key);
+  await clock.advance(0);
+  await writes[0].answer(LOST);
+  expect(
+    writes
+      .slice(1)
+      .map(({ command, session }) => `${command.key}${session.sequence}`)
+      .toSorted(),
+  ).toEqual(["a2", "b3"]);
+  await writes[2].answer(TOO_EARLY, 0);
+  clock.runNext();
+  write("c");
+  await clock.advance(0);
+  expect(requests().map(({ length }) => length)).toEqual([2, 1, 1, 1, 1]);
+});
+
+test("the request that closes a session has a number of its own, and the session stays usable", async () => {
+  expect((await connect()).session.closingReference()).toBeUndefined();
+  const { session, write, writes } = await open();
+  expect(session.closingReference()).toEqual({ sessionId: 7, sequence: 2, acknowledgedThrough: 1 });
+  write("a");
+  expect(writes[0].session).toEqual({ sessionId: 7, sequence: 3, acknowledgedThrough: 2 });
+});
