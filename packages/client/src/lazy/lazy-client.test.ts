@@ -18,6 +18,7 @@ async function setUp(route = {}, options = {}, nodeCount = 1) {
   const host = createManualHost(clock);
   const steps = [];
   const before = mockFunction(async () => {});
+  const onStop = mockFunction();
   const failure = new AbortController();
   const start = async (context) => {
     steps.push("start");
@@ -26,6 +27,7 @@ async function setUp(route = {}, options = {}, nodeCount = 1) {
     await context.connect({ ticket: cluster.ticket(), transport, ...withAddress(route) }, context.signal);
     const stop = async () => {
       await transport.stop();
+      await onStop();
       steps.push(`stop with ${cluster.log.sessions.size} sessions`);
     };
     return { failure: failure.signal, stop };
@@ -33,7 +35,7 @@ async function setUp(route = {}, options = {}, nodeCount = 1) {
   const client = createLazyClient(host, () => ({ ...withAddress(options), start }));
   const outcomeOf = (call) => clock.settle(call).catch((error) => error);
   const stopIdle = () => host.runOutOfWork().then(() => clock.advance(100));
-  return { cluster, clock, host, steps, before, failure, client, outcomeOf, stopIdle };
+  return { cluster, clock, host, steps, before, onStop, failure, client, outcomeOf, stopIdle };
 }
 
 test("CY1, CY2: nothing starts before the first call, and calls that wait for the start keep their order", async () => {
@@ -252,4 +254,22 @@ test.each([
   await outcomeOf(client.ready());
   await stopIdle();
   expect(unsubscribe).toHaveBeenCalledTimes(1);
+});
+
+test("close fails if the connection cannot be stopped", async () => {
+  const { client, onStop, outcomeOf } = await setUp();
+  onStop.mockRejectedValue(BROKEN);
+  await outcomeOf(client.ready());
+  expect(await outcomeOf(client.close())).toBe(BROKEN);
+});
+
+test("a timeout does not name what an earlier start has waited for", async () => {
+  const { before, client, outcomeOf } = await setUp();
+  before.mockReturnValue(new Promise(() => {})).mockImplementationOnce(({ onWaiting }) => {
+    onWaiting("the lock");
+    throw BROKEN;
+  });
+  await outcomeOf(client.ready());
+  const { code, message } = await outcomeOf(client.get("k", { deadlineMs: 50 }));
+  expect([code, message]).toEqual(["timeout", expect.not.stringContaining("the lock")]);
 });

@@ -22,7 +22,7 @@ function setUp(hasBatches = true, isLocal = false) {
   const driver = {
     isLocal,
     routeOfWrite: () => ({ endpoint: "first", connection: { hasBatches } }),
-    takeTurn: () => true,
+    takeTurn: (call, byteLength) => call instanceof PendingCall && byteLength > 0,
     send(call, { endpoint }, { request: { kind }, body, isUrgent }, signal) {
       urgent.push(isUrgent);
       const { request, deadlineMs } = decodeClientCall(body);
@@ -129,7 +129,7 @@ test("a single write travels with its own deadline and signal, and no caller can
     for (const key of turn) add(key, undefined, { signal, deadlineMs: 70 });
     await clock.advance(0);
   }
-  expect(attempts.map(({ deadlineMs }) => deadlineMs)).toEqual([70, 70]);
+  expect(attempts).toMatchObject([70, 70].map((deadlineMs) => ({ deadlineMs, endpoint: "first" })));
   expect(attempts[0].signal).toBe(signal);
   expect(attempts[1].signal).toBeUndefined();
 });

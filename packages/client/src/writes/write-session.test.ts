@@ -349,7 +349,9 @@ test.each([
 
 test("CO1: a write with a date is sent with a duration, and keeps its place while the time is read", async () => {
   const reading = Promise.withResolvers();
-  const { clock, write, writes, sent } = await open({ convert: () => reading.promise });
+  const { clock, write, writes, sent } = await open({
+    convert: (_call, { expiresAt }) => expiresAt === 5 && reading.promise,
+  });
   write({ ...set("a"), expiresAt: 5 });
   write("a");
   await clock.advance(100);
@@ -410,4 +412,19 @@ test("the request that closes a session has a number of its own, and the session
   expect(session.closingReference()).toEqual({ sessionId: 7, sequence: 2, acknowledgedThrough: 1 });
   write("a");
   expect(writes[0].session).toEqual({ sessionId: 7, sequence: 3, acknowledgedThrough: 2 });
+});
+
+test("a new session is opened even when the writes that need it have taken every place for a call", async () => {
+  const { write, writes, openings } = await open();
+  for (let count = 0; count < limits.callsInFlightMax; count += 1) write(`k${count}`);
+  await writes[0].answer(EXPIRED, 0);
+  expect(openings).toHaveLength(1);
+});
+
+test("a write that times out behind an earlier one gives the error of that one, and is known to have no effect", async () => {
+  const { write, writes } = await open();
+  write(set("a", LARGE));
+  const waiting = write("a", { deadlineMs: 100 });
+  await writes[0].answer(BUSY);
+  expect(waiting.outcome).toMatchObject({ cause: BUSY, details: { outcome: "not_applied" } });
 });

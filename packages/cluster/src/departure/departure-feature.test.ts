@@ -228,3 +228,18 @@ test.each([
   expect(content.handOver).toHaveBeenCalledTimes(others === "gone gone" ? 0 : 1);
   if (others === "gone gone") expect(formation.announce).not.toHaveBeenCalled();
 });
+
+test.each([
+  ["sendDocuments", "closing closing"],
+  ["census", "gone gone"],
+])("MF6: a node does not stop before the step %s has ended", async (step, others) => {
+  const { clock, content, depart } = setUp(others);
+  content[step].mockImplementation(() => sleep(clock, 300));
+  expect(await depart()).toBe(300);
+});
+
+test("MF6: a copy that keeps failing is the reason that the program hears", async () => {
+  const { content, reasons, depart } = setUp();
+  content.handOver.mockRejectedValue(new AspenError("unavailable", "no member"));
+  expect([await depart(), reasons]).toEqual([LAST_MS, ["content cannot be copied: no member"]]);
+});

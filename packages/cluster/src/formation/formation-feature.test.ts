@@ -138,7 +138,7 @@ test.each([
   ["ran alone, and has a list", membershipOf([1]), { discovery: { members: ["/listed"] } }, ["/listed"]],
   ["is a member", membershipOf([2, 1]), {}, [addressOf(1)]],
   ["is a member without a search", THREE, { knownPeers: {} }, [addressOf(1)]],
-  ["is a member that searches", THREE, SEARCH, [addressOf(1), "/moved"]],
+  ["is a member that searches", membershipOf([1, 2]), SEARCH, [addressOf(1), "/moved"]],
   ["is not in its own log yet", membershipOf([2, 3]), {}, []],
 ])("a node that %s looks for its clone before it starts", async (_name, membership, parts, addresses) => {
   const { clock, feature, transport } = setUp(membership, parts);

@@ -150,7 +150,7 @@ test.each([
   ["ran alone, and searches without a number", ALONE, [SELF], searching({ foundingNodeCount: undefined }), READY],
   ["knows no leader", THREE, MEMBERS, { hasLeader: false }, wait(/^the voters are electing a leader$/)],
   ["reaches no majority", THREE, MEMBERS, { hasLeader: false, connectedPeers: [] }, wait(/^2 of 3 voters are missing/)],
-  ["is in a change of voters", membershipOf([1, 2, 3], [], [1, 2, 4]), MEMBERS, {}, wait(/being changed/)],
+  ["is in a change of voters", membershipOf([1, 2, 3], [], [1]), MEMBERS, {}, wait(/being changed/)],
   ["is a learner", membershipOf([2], [1]), MEMBERS, {}, READY],
   ["is a learner without a leader", membershipOf([2], [1]), MEMBERS, { hasLeader: false }, wait(/electing/)],
   ["is not in its own log yet", membershipOf([2, 3]), MEMBERS, {}, wait(/catching up/)],

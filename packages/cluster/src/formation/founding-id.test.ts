@@ -36,3 +36,9 @@ test("a node keeps its founding id while its state is damaged, and does not hide
   expect(foundingId.value).toBe(value);
   expect(() => foundingId.value).toThrow(TypeError);
 });
+
+test("a leader hears if the founding id cannot be stored", async () => {
+  const state = createState();
+  state.propose.mockRejectedValue(new AspenError("not_leader", "another node leads"));
+  await expect(new FoundingId(state, new SeededRandom(1)).ensure()).rejects.toMatchObject({ code: "not_leader" });
+});

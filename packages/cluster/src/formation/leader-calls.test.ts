@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { ClusterSecret, encodeClientAnswer, encodeClientTicket } from "@aspenjs/protocol";
 import { leaderHintOf, notMemberError } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
 import { empty, strangerOf, viewOf, withLog } from "../../test/formation-views.ts";
@@ -181,4 +182,27 @@ test("under a leader of an earlier release, an empty instance asks to join, and 
   peers.joinAsLearner.mockRejectedValue(FINAL);
   expect(await calls.announce(announcementOf(1, { phase: "empty" }))).toEqual(failed(FINAL));
   expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [addressOf(2), addressOf(3)]]]);
+});
+
+test("under a leader of an earlier release, an instance hears why it got no vote, and closes its client", async () => {
+  const { calls, client } = setUp({ membership: membershipOf([2, 3], [1]), leader: 2, answers: { 2: UNKNOWN } });
+  client.cluster.promoteLearner.mockRejectedValue(FINAL);
+  expect([await calls.announce(announcementOf(1)), client.close.mock.calls.length]).toEqual([failed(FINAL), 1]);
+});
+
+test("under a leader of an earlier release, an empty instance asks a member for the leader, and tries that first", async () => {
+  const { calls, peers, clients, transport } = setUp({
+    reports: [withLog(2), withLog(3)],
+    answers: { 2: UNKNOWN, 3: UNKNOWN },
+  });
+  const fields = { id: "00".repeat(16), clusterId: "own", addresses: [addressOf(1)] };
+  const key = ClusterSecret.fromBytes(new Uint8Array(32).fill(1)).ticketKey();
+  clients.issuer = {
+    issueClientTicket: ({ access, keyPrefixes }) => encodeClientTicket({ ...fields, access, keyPrefixes }, key),
+  };
+  const hello = { clusterId: "own", nodeId: 2, leader: 5, nodes: [4, 5].map(recordOf) };
+  transport.request = mockFunction(async () => encodeClientAnswer("hello", hello));
+  await calls.announce(announcementOf(1, { phase: "empty" }));
+  expect(transport.request.mock.calls.map(([peerId]) => peerId)).toEqual(["peer-2"]);
+  expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [5, 2, 3].map(addressOf)]]);
 });

@@ -283,3 +283,35 @@ test("a leader that lowers the number of voters keeps its own vote", async () =>
   await clock.advance(2 * limits.promotionPollMs);
   expect(changes).toEqual(["voters 2 1", "voters 1"]);
 });
+
+test.each([
+  ["roster", "update", [], {}, "complete"],
+  ["foundingId", "ensure", [], {}, "complete"],
+  ["roster", "invite", [], { 5: { flow: "lost" } }, "fetching"],
+  ["controller", "removeNode", ["invite 5"], { 5: { flow: "lost" } }, "fetching"],
+  ["controller", "changeMembership", [], {}, "complete"],
+  ["controller", "setVotersWithoutContent", [], { 3: { flow: "lost" } }, "fetching"],
+])("while %s.%s is under way, the leader begins nothing else", async (part, method, expected, peers, phase) => {
+  const scene = setUp([1, 2, 3], [4, 5]);
+  await scene.announce(4, phase);
+  const step = mockFunction(() => new Promise(() => {}));
+  scene[part][method] = step;
+  for (const [nodeId, fields] of Object.entries(peers)) Object.assign(scene.peer(nodeId), fields);
+  await scene.announce(2, "leaving");
+  await scene.clock.advance(3 * limits.promotionPollMs);
+  expect([step.mock.calls.length, scene.changes]).toEqual([1, expected]);
+});
+
+test("an instance hears why it could not be added", async () => {
+  const { controller, announce } = setUp([1, 2, 3]);
+  controller.addLearner.mockRejectedValue(REFUSAL);
+  await expect(announce(4, "empty")).rejects.toBe(REFUSAL);
+});
+
+test("a change that has succeeded leaves neither its hold nor an earlier failure behind", async () => {
+  const { clock, controller, announce } = setUp([1], [2]);
+  controller.promoteLearner.mockRejectedValueOnce(REFUSAL);
+  await announce(2);
+  await clock.advance(limits.promotionPollMs);
+  expect([await announce(2), await announce(2, "leaving")]).toEqual(["agreed", expect.stringMatching(/has come$/)]);
+});

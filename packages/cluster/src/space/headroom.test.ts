@@ -90,3 +90,9 @@ test.each([
 ])("FS6: a measured growth of twice the limit overrules the estimates: %j", (state, verdict) => {
   expect(new Headroom(stateOf(0), 0).take(upkeep(1), state, 0)).toBe(verdict);
 });
+
+test("FS6: the room that a measurement has freed can be used without further waits", () => {
+  const headroom = new Headroom(stateOf(MIB), 0);
+  const take = (bytes, nowMs) => headroom.take(upkeep(bytes), stateOf(MIB), nowMs);
+  expect([take(256 * KIB, 0), take(1, 1_000), take(256 * KIB - 1, 1_000)]).toEqual(["fits", "fits", "fits"]);
+});

@@ -66,6 +66,9 @@ async function start(availableBytes, members = []) {
   const consensus = { view: { role: "leader" }, compactLog: mockFunction(async () => {}) };
   guard.attach(consensus);
   await guard.start();
+  expect(guard.describe() !== undefined, "a guard has measured before the first write").toBe(
+    availableBytes !== undefined,
+  );
   await clock.advance(1_000);
   /** Returns "fits", or "retry" or "refuse" with the node that lacks the room. */
   const admit = (command, commandBytes = 100) => {

@@ -58,6 +58,7 @@ test.each([
   ["the largest key of a lock", transaction([set("new", 1_059, LEASED)]), { upkeepBytes: 1_059 }],
   ["a larger leased key", transaction([set("new", 1_060, LEASED)]), { dataBytes: 1_060 }],
   ["a claim of more jobs than there are", transaction([move(64, 30)]), { upkeepBytes: 20 * 64, slackBytes: SLACK }],
+  ["the smallest claim", transaction([move(1, 1)]), { upkeepBytes: 1, slackBytes: SLACK }],
   ["a claim of some jobs", transaction([move(64, 5)]), { upkeepBytes: 5 * 64, slackBytes: SLACK }],
   ["a move to a long name", transaction([move(65, 5)]), { dataBytes: 5 * 65, slackBytes: SLACK }],
   ["a move to a shorter name", transaction([move(-1, 5)]), { slackBytes: SLACK }],
