@@ -100,8 +100,10 @@ describe.each(NPM_VERSIONS)("npm %i", (npm) => {
     const { cwd, run } = newProject({ npm });
     await commitCurrentFiles(cwd);
     const hello = blockOf("README.md", "sh", " hello").split("\n")[0];
-    // The usual cache may have a pnpm whose install script another npm has run.
-    expect(await run(`npm_config_cache="$PWD/../cache" ${hello}`)).toContain(FIRST_RUN);
+    // The pnpm that runs the tests tells its children to install nothing. The usual cache of npm may have a pnpm whose install
+    // script another npm has run.
+    const settings = 'unset pnpm_config_verify_deps_before_run; export npm_config_cache="$PWD/../cache"';
+    expect(await run(`${settings}; ${hello}`)).toContain(FIRST_RUN);
   });
 });
 
