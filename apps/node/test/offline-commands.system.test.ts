@@ -8,6 +8,7 @@ import type { AspenNode } from "@aspenjs/cluster";
 import { openDefaultNode, readSecretFile } from "@aspenjs/cluster/default";
 import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createProgramFolder, NodeProgram } from "./node-program.ts";
 
@@ -21,6 +22,8 @@ const SERVICE_ID = 65_534;
 const RECOVER = ["recover", "--new-cluster", "--yes"];
 /** A test opens the directory of each step. */
 const STEPS_MS_MAX = 300_000;
+/** Starting a node on a step takes most of the time, so only the long tier starts one on every step. */
+const STEP_STRIDE = amount({ small: 4, large: 1 });
 
 async function withNode<Result>(dataDirectory: string, use: (node: AspenNode) => Promise<Result>): Promise<Result> {
   const config = { heartbeatMs: 50, electionMsMin: 400, electionMsMax: 800, failoverMsMax: 60 };
@@ -85,7 +88,7 @@ async function stepsOf(root: string, words: readonly string[]): Promise<readonly
   }
   // The steps must include moments at which the new files are only staged.
   expect([...different.keys()].join()).toMatch(/upgrade\/|state\/state\.sqlite\.\w+ [1-9]/);
-  return [...different.values()];
+  return [...different.values()].filter((_, step) => (different.size - 1 - step) % STEP_STRIDE === 0 || step === 0);
 }
 
 function emptyBackup(blobBytes = 0): Uint8Array {

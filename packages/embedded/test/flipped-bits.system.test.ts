@@ -2,12 +2,13 @@
 import { cpSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, test } from "vitest";
 import { edit, flip, followAdvice, STATE, writeSample } from "./damaged-node.ts";
 import { scratchDirectory } from "./places.ts";
 
 const { ASPEN_FLIPS, ASPEN_FLIPS_SEED = 1 } = process.env;
-const TRIALS = Number(ASPEN_FLIPS ?? 6);
+const TRIALS = Number(ASPEN_FLIPS ?? amount({ small: 3, large: 30 }));
 const kindOf = (file: string): string => file.replace(/\/(content\/|snapshots\/)?[^.]*\d[^.]*/, "/$1*");
 
 /** Most bits of a file are unused zeros or values, so every third flip is among the first bytes of a page. */

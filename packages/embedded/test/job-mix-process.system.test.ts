@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openForTest, scratchDirectory } from "./places.ts";
 
@@ -11,6 +12,10 @@ const SEEDS = process.env["SEED"]?.split(",").map(Number) ?? [1];
 const KINDS = ["plain", "sleeps", "fails", "slow", "parallel", "conflicts"];
 const OPTIONS = { quotaBytes: 2 ** 20, rateLimit: { limit: 100, perMs: 1_000, burst: 10 } };
 const JOB_COUNT = 150;
+const SIGNALS = amount<NodeJS.Signals[]>({
+  small: ["SIGTERM", "SIGKILL"],
+  large: ["SIGTERM", "SIGKILL", "SIGKILL", "SIGTERM", "SIGKILL"],
+});
 
 /** @returns the kind of each job that must end, by its id */
 async function fill(directory: string, random: SeededRandom): Promise<Map<string, string>> {
@@ -60,7 +65,7 @@ test.for(SEEDS)(
     const directory = await scratchDirectory();
     const kinds = await fill(directory, random);
     const runs: string[][][] = [];
-    for (const signal of ["SIGTERM", "SIGKILL", "SIGKILL", "SIGTERM", "SIGKILL"] as const) {
+    for (const signal of SIGNALS) {
       runs.push(await runService(directory, 10 + random.below(100), signal));
     }
     runs.push(await runService(directory, Infinity, "SIGTERM"));

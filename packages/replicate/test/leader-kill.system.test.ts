@@ -3,10 +3,11 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFinished, test } from "vitest";
 import { freePorts } from "@aspenjs/workspace/free-ports";
 
-const COUNT = 3_000;
+const COUNT = amount({ small: 1_000, large: 3_000 });
 
 function told<Value>(child: ChildProcess, name: string): Promise<Value> {
   return new Promise((resolve, reject) => {
