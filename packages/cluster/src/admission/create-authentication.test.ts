@@ -1,7 +1,7 @@
 import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { expect, test, vi } from "vitest";
-import { createConnections } from "../../test/member-fakes.ts";
+import { createConnections, membershipOf } from "../../test/member-fakes.ts";
 import { mockFunction } from "../../test/mock-function.ts";
 import { limits } from "../limits.ts";
 import { MemorySecretStore } from "../secrets/secret-store.ts";
@@ -64,4 +64,15 @@ test("strangers cannot flood the log", async () => {
   expect(transport.disconnect).toHaveBeenCalledTimes(50);
   expect(logger.log).toHaveBeenCalled();
   expect(logger.log.mock.calls.length).toBeLessThanOrEqual(limits.unauthenticatedLinesPerSecondMax);
+});
+
+test.each([
+  ["a client is disconnected", "client", [["client"]]],
+  ["a member stays connected, because Raft uses the same connection", "peer-2", []],
+])("when the ticket that it has shown expires, %s", (_name, peerId, disconnected) => {
+  const { clock, transport, directory, tickets } = createNode(1, "ours", 1);
+  directory.update(membershipOf([1, 2]));
+  tickets.remember(peerId, { id: "00".repeat(8), expiresAtMs: clock.wallMs() });
+  tickets.disconnectInvalid();
+  expect([transport.disconnect.mock.calls, tickets.clientCount]).toEqual([disconnected, 0]);
 });

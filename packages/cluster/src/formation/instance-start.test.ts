@@ -262,3 +262,16 @@ test("a founding that has failed is reported with its reason", async () => {
   await clock.advance(0);
   expect(reasons).toEqual(["the cluster is not founded yet: down"]);
 });
+
+test.each([
+  ["a new instance keeps waiting for its content", {}, "pending"],
+  ["a member opens without its content", THREE, undefined],
+])("if a probe of readiness has started a fetch that always fails, %s", async (_name, fields, outcome) => {
+  const { clock, view, formation, content, run } = setUp(MEMBERS, fields);
+  content.fetch.mockRejectedValue(DOWN);
+  const start = run();
+  expect(formation.isDependable()).toBe(false);
+  Object.assign(view, THREE, { hasLeader: true });
+  await clock.advance(12 * limits.blobKeepMs);
+  expect([start.outcome, formation.isDependable()]).toEqual([outcome, false]);
+});

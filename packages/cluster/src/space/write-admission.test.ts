@@ -317,3 +317,22 @@ test("FS1: a large value must fit every member too", async () => {
     details: { nodeId: 2 },
   });
 });
+
+test("files count towards the 4 MiB that bring a measurement forward, and count only once", async () => {
+  const { clock, disk, guard, measureDisk, admit } = await start(2 ** 40);
+  disk.documentBytes = 3 * MIB;
+  admit(SET, 2 * MIB);
+  await guard.content.admitDocumentCopies();
+  measureDisk.mockClear();
+  await clock.advance(25);
+  expect(measureDisk).toHaveBeenCalledTimes(1);
+  admit(SET);
+  await clock.advance(100);
+  expect(measureDisk).toHaveBeenCalledTimes(1);
+});
+
+test("a backup's copies of the documents must fit the disk as it is now", async () => {
+  const { clock, disk, guard } = await start(RESERVE + 70 * MIB);
+  disk.documentBytes = 200 * MIB;
+  await expect(clock.settle(guard.content.admitDocumentCopies())).rejects.toMatchObject({ code: "resource_exhausted" });
+});

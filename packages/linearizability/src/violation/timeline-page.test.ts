@@ -119,6 +119,7 @@ test("recorded values stay text, and the page loads nothing", () => {
 });
 
 test("the page is well formed", () => {
+  expect(page).toMatch(/<html.*<svg.*<\/html>/s);
   const open: string[] = [];
   for (const [, slash, name = "", selfClosing] of page.matchAll(/<(\/?)([a-z0-9]+)[^>]*?(\/?)>/g)) {
     if (selfClosing === "/" || name === "meta") continue;
