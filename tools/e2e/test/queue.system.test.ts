@@ -36,8 +36,9 @@ test(`${WORKERS} workers drain ${JOBS} jobs while workers and the leader are kil
   const leaderKills: number[] = [];
   const restarts: Promise<unknown>[] = [];
   for (let kill = 1; kill <= WORKER_KILLS; kill += 1) {
-    while ((await doneCount()) < doneAtStart + ((JOBS - doneAtStart) * kill) / (WORKER_KILLS + 3))
+    while ((await doneCount()) < doneAtStart + ((JOBS - doneAtStart) * kill) / (WORKER_KILLS + 3)) {
       await sleep(JOBS / 200);
+    }
     workers[kill]?.kill("SIGKILL");
     restarts.push(startWorker().then((child) => (workers[kill] = child)));
     if (kill % 4 !== 1) continue;
