@@ -14,8 +14,9 @@ const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
   join(import.meta.dirname, "tools/test-runner", name),
 );
 
-/** Unit tests of whole nodes and programs, and those that replace modules or globals, need modules of their own. */
+/** Unit tests of whole nodes and programs need a process of their own. */
 const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/test\//;
+/** Tests that replace modules or globals need a process of their own too, and Vitest's loader for all modules. */
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
 /** Unit and system tests that take the seed of the run. They get a fixed one, and the search tier repeats them with a new one. */
 const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
@@ -23,12 +24,19 @@ const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
 const TAKES_AMOUNT = /from "@aspenjs\/workspace\/amount"/;
 /** These long tests compute on both cores, so they run apart from the tests of processes. */
 const USES_BOTH_CORES = /^tools\/(sim|fuzz)\//;
+/**
+ * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
+ * loader compiles them again for each test file, and makes every use of an import a call.
+ */
+const SOURCES = /\/packages\/[^/]+\/src\/.*(?<!\.test)\.ts$/;
+/** Node.js loads these in every test, so that `use-build.mjs` can replace them. */
+const SCRIPTS = /\.script\.ts$/;
 
 function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const filesOf = (tier: Tier): string[] => filesOfTier(root, tier, process.env[FOLDER_VARIABLE]);
   const textOf = (file: string): string => readFileSync(join(root, file), "utf8");
   const { shared = [], isolated = [] } = Object.groupBy(filesOf("unit"), (file) =>
-    WHOLE_PROGRAMS.test(file) || REPLACES_MODULES.test(textOf(file)) ? "isolated" : "shared",
+    WHOLE_PROGRAMS.test(file) ? "isolated" : "shared",
   );
   const quick = [...filesOf("unit"), ...filesOf("system")];
   const seeded = quick.filter((file) => TAKES_SEED.test(textOf(file)));
@@ -56,7 +64,15 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
       maxConcurrency: 2,
       maxWorkers: 1,
     },
-  ].map((test, groupOrder) => ({ extends: true, test: { ...test, sequence: { groupOrder } } }));
+  ].flatMap((project, groupOrder) => {
+    const { plain = [], mocking = [] } = Object.groupBy(project.include, (file) =>
+      REPLACES_MODULES.test(textOf(file)) ? "mocking" : "plain",
+    );
+    return [
+      { include: plain, server: { deps: { external: [SOURCES] } } },
+      { name: `${project.name}-mocking`, include: mocking, isolate: true, server: { deps: { external: [SCRIPTS] } } },
+    ].map((part) => ({ extends: true, test: { ...project, ...part, sequence: { groupOrder } } }));
+  });
 }
 
 /** The tests of the runner use it for another root. */
@@ -66,8 +82,6 @@ export const configOf = (root: string): ViteUserConfig =>
     ssr: { resolve: { conditions } },
     test: {
       execArgv: ["--conditions=@aspenjs/source"],
-      // Node.js loads these modules itself, so that `use-build.mjs` can replace them.
-      server: { deps: { external: [/\.script\.ts$/] } },
       // Threads and processes that tests start may run the sources. Each would strip the types from them again, in WebAssembly,
       // which takes longer than most tests; and V8 sometimes crashes where many such threads come and go.
       env: { NODE_COMPILE_CACHE: join(import.meta.dirname, "node_modules/.cache/compiled-sources") },

@@ -20,7 +20,7 @@ const directory = oldestNodeDirectory();
 if (directory === undefined) {
   console.log("skipped: the oldest Node.js is pinned for Linux only");
 } else {
-  const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=unit*", "--project=system", ...NETWORK_TESTS];
+  const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project=unit*", "--project=system*", ...NETWORK_TESTS];
   const env = { PATH: [directory, process.env["PATH"]].join(delimiter) };
   const { exitCode } = await runCommand(join(directory, "node"), vitest, { cwd: ROOT_DIRECTORY, env, isEchoed: true });
   process.exitCode = exitCode ?? 1;
