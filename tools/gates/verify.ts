@@ -3,12 +3,15 @@
  * prints the first failing lines of each, and ends with 1 when any failed. `pnpm fix` corrects formatting and simple
  * lint.
  *
- *     node tools/gates/verify.ts [--only step,step] [--skip step,step] [--list]
+ *     node tools/gates/verify.ts [--only step,step] [--skip step,step] [--list] [--large]
+ *
+ * With `--large`, the steps use the large amounts of `tools/workspace/amount.ts`.
  */
 import { mkdtempSync, rmdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs, stripVTControlCharacters } from "node:util";
+import { LARGE_AMOUNTS_VARIABLE } from "../workspace/amount.ts";
 import { runCommand } from "../workspace/run-command.ts";
 import { ROOT_DIRECTORY } from "../workspace/workspace.ts";
 
@@ -96,6 +99,15 @@ const steps: readonly Step[] = [
 
 // A compile cache saves time, because most steps start Node.js many times with the same modules.
 process.env["NODE_COMPILE_CACHE"] ??= join(ROOT_DIRECTORY, "node_modules/.cache/compiled-sources");
+const { values } = parseArgs({
+  options: {
+    only: { type: "string" },
+    skip: { type: "string" },
+    list: { type: "boolean" },
+    large: { type: "boolean" },
+  },
+});
+if (values.large === true) process.env[LARGE_AMOUNTS_VARIABLE] = "1";
 const chosen = chooseSteps();
 const logDirectory = mkdtempSync(join(tmpdir(), "aspen-verify-"));
 const startedAtMs = performance.now();
@@ -145,9 +157,6 @@ function firstFailingLines(step: Step, output: string): string[] {
 }
 
 function chooseSteps(): Step[] {
-  const { values } = parseArgs({
-    options: { only: { type: "string" }, skip: { type: "string" }, list: { type: "boolean" } },
-  });
   if (values.list === true) {
     for (const step of steps) console.log(`${step.name.padEnd(10)} ${step.purpose}`);
     process.exit(0);

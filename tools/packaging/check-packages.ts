@@ -8,8 +8,7 @@
  * The single packages: packs them from that installation, judges them with publint, imports every entry point and runs the
  * examples of earlier releases. `test/release.long.test.ts` publishes them, and installs each alone.
  *
- * In both it does what the main README tells a newcomer to do, on the oldest and the current Node.js, and measures
- * the bundles of web pages.
+ * In both it does what the main README tells a newcomer to do, and measures the bundles of web pages.
  *
  *     pnpm check-packages
  */
@@ -20,6 +19,7 @@ import { checkManual } from "../manual/check-manual.ts";
 import { useInstallation } from "../manual/installation.ts";
 import { oldestNodeDirectory } from "../walk/src/oldest-node.ts";
 import { listCommands, walkCommands } from "../walk/src/walk.ts";
+import { amount } from "../workspace/amount.ts";
 import { requireCommand } from "../workspace/run-command.ts";
 import { allOf, failedChecks, record } from "./checks.ts";
 import { checkEmbeddedDashboard } from "./embedded-dashboard.ts";
@@ -38,7 +38,7 @@ process.env["GOGC"] ??= "800";
 try {
   const fromGit = await installFromGit(scratch);
   if (fromGit !== undefined) {
-    await allOf([checkCommands(fromGit).then(() => checkPackages(fromGit)), checkPrograms(fromGit)]);
+    await allOf([checkCommands(fromGit), checkPackages(fromGit), checkPrograms(fromGit)]);
   }
 } finally {
   rmSync(scratch, { recursive: true });
@@ -78,11 +78,16 @@ async function checkPrograms(directory: string): Promise<void> {
   await allOf([checkManual(installation), checkNotesExample(installation)]);
 }
 
-/** Runs a check on the oldest supported Node.js and on the current one, at the same time. */
+/**
+ * Runs a check on the oldest supported Node.js, because the system tests run the same programs on the current one.
+ * `pnpm test:all` runs it on both, at the same time.
+ */
 async function onEachNode(title: string, problemsOn: (nodeDirectory: string) => Promise<string[]>): Promise<void> {
   const oldest = oldestNodeDirectory();
   if (oldest === undefined) console.log(`skipped ${title} on the oldest Node.js, which is pinned for Linux only`);
-  const runs = [dirname(process.execPath), ...(oldest === undefined ? [] : [oldest])].map(async (nodeDirectory) => {
+  const current = dirname(process.execPath);
+  const directories = oldest === undefined ? [current] : amount({ small: [oldest], large: [current, oldest] });
+  const runs = directories.map(async (nodeDirectory) => {
     const version = await requireCommand(join(nodeDirectory, "node"), ["--version"]);
     const problems = await problemsOn(nodeDirectory).catch((error: unknown) => [String(error)]);
     record(`${title}, Node ${version.trim()}`, problems);
