@@ -3,17 +3,23 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFailed, onTestFinished, test } from "vitest";
 import { freePorts, scratchDirectory, SECRET } from "./places.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/deployed-instance.ts");
+const PEAK = amount({ small: 5, large: 8 });
+/** How many instances are replaced in each order: the new one starts first, or the old one stops first. */
+const REPLACED = amount({ small: 1, large: 3 });
+
+const numbers = (first: number, length: number) => Array.from({ length }, (_, offset) => first + offset);
 
 test(
-  "under load, 3 instances grow to 8, shrink to 3, and are all replaced in both orders",
+  `under load, 3 instances grow to ${PEAK}, shrink to 3, and are replaced in both orders`,
   { timeout: 600_000 },
   async () => {
     const root = await scratchDirectory();
-    const addresses = (await freePorts(14)).map((port) => `127.0.0.1:${port}`);
+    const addresses = (await freePorts(PEAK + 2 * REPLACED)).map((port) => `127.0.0.1:${port}`);
     const [acknowledged, reasons, instances] = [[], [], []];
     const history = [];
     const note = (number: number, event: string) => {
@@ -60,20 +66,20 @@ test(
       };
     }
 
-    await Promise.all([0, 1, 2].map((number) => start(number, [0, 1, 2])));
-    await Promise.all([3, 4, 5, 6, 7].map((number) => start(number, [0, 1, 2, 3, 4, 5, 6, 7])));
-    // All three voters are among those that go.
-    await Promise.all([0, 1, 2, 3, 4].map((number) => instances[number].remove()));
-    for (const old of [5, 6, 7]) {
-      await start(old + 3, [old + 1, old + 2, old + 3]);
+    await Promise.all(numbers(0, 3).map((number) => start(number, numbers(0, 3))));
+    await Promise.all(numbers(3, PEAK - 3).map((number) => start(number, numbers(0, PEAK))));
+    // The first instances are the voters, so a majority of the voters or all of them go at once.
+    await Promise.all(numbers(0, PEAK - 3).map((number) => instances[number].remove()));
+    for (const old of numbers(PEAK - 3, REPLACED)) {
+      await start(old + 3, numbers(old + 1, 3));
       await instances[old].remove();
     }
-    for (const old of [8, 9, 10]) {
+    for (const old of numbers(PEAK - 3 + REPLACED, REPLACED)) {
       await instances[old].remove();
-      await start(old + 3, [old + 1, old + 2, old + 3]);
+      await start(old + 3, numbers(old + 1, 3));
     }
 
-    const last = instances.slice(11);
+    const last = instances.slice(-3);
     await Promise.all(last.map((instance) => instance.ask([])));
     const voters = last.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right);
     for (const instance of last) {

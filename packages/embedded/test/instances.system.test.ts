@@ -86,11 +86,13 @@ test("aspen-node forms a cluster with embedded nodes, and each runs the director
   await one.store.write({ kind: "set", key: "key", value: Uint8Array.of(1) });
   await Promise.all([service.kill(), one.close(), two.close()]);
 
-  startNode(1);
+  const second = startNode(1);
   await openForTest({ ...optionsOf(0), secret });
   const ticket = await readFile(join(optionsOf(0).directory, "ticket"), "utf8");
   await using client = await connect({ ticket, endpoint: peers[1] ?? "", deadlineMs: 60_000 });
   expect((await client.store.get({ key: "key" })).entry?.value).toEqual(Uint8Array.of(1));
+  // While the other voter runs, the instance would wait for a successor when it closes.
+  await second.kill();
 });
 
 test("two directories that each ran alone are refused, and keep their data", async () => {

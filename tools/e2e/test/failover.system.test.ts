@@ -1,6 +1,7 @@
 import type { KeyValueStore } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { searchSeed } from "@aspenjs/search";
+import { amount } from "@aspenjs/workspace/amount";
 import { afterEach, expect, test } from "vitest";
 import { CountingWriter, readCounter } from "../src/counting-writer.ts";
 import { ProcessCluster } from "../src/process-cluster.ts";
@@ -12,6 +13,7 @@ afterEach(async () => {
   cluster = undefined;
 });
 
+const ROUNDS = amount({ small: 1, large: 2 });
 const QUICK_MS = 2_000;
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -30,7 +32,7 @@ test.each(["SIGKILL", "SIGSTOP"] as const)(
     const writer = new CountingWriter(client.store, "counter");
     await writer.start();
     const random = new SeededRandom(searchSeed).child(signal);
-    for (let round = 0; round < 2; round += 1) {
+    for (let round = 0; round < ROUNDS; round += 1) {
       const leader = await cluster.leader(client);
       await writer.advancedBy(50);
       // At a random instant of a write, not right after an acknowledgement.
@@ -53,7 +55,7 @@ test("a write that every follower holds when the leader dies before it could ans
   const client = await cluster.connect({ deadlineMs: 60_000 });
   const writer = new CountingWriter(client.store, "counter");
   await writer.start();
-  for (let round = 0; round < 2; round += 1) {
+  for (let round = 0; round < ROUNDS; round += 1) {
     await writer.advancedBy(10);
     const leader = await cluster.leader(client);
     const followers = [...cluster.nodes.values()].filter((node) => node !== leader);
