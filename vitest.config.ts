@@ -93,6 +93,8 @@ export const configOf = (root: string): ViteUserConfig =>
       hookTimeout: 120_000,
       expect: { poll: { timeout: 30_000 } },
       teardownTimeout: 30_000,
+      // Projects that share a server would all use the loader of the first.
+      sharedViteServer: false,
       projects: projectsOf(root),
     },
   });
