@@ -1,5 +1,8 @@
+import { amount } from "@aspenjs/workspace/amount";
 import { LAST_RELEASE } from "../src/earlier-release.ts";
-import { testEmbeddedUpgrade, testJoiningInstance } from "./embedded-upgrade.ts";
+import { PAUSE_MS, testEmbeddedUpgrade, testJoiningInstance } from "./embedded-upgrade.ts";
 
-testEmbeddedUpgrade(LAST_RELEASE);
-testJoiningInstance(LAST_RELEASE);
+const pauseMs = amount({ small: 5 * PAUSE_MS, large: PAUSE_MS });
+
+testEmbeddedUpgrade(LAST_RELEASE, pauseMs);
+testJoiningInstance(LAST_RELEASE, pauseMs);

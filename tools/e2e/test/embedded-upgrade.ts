@@ -15,9 +15,11 @@ const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
 const CURRENT = { module: join(import.meta.dirname, "../../../packages/embedded/src/index.ts"), version: "current" };
 const STEP_MS_MAX = 90_000;
 const WRITES_BETWEEN_STEPS = 10;
+/** The pause between the writes of an instance. At this rate, three instances keep two cores busy. */
+export const PAUSE_MS = 20;
 
-function startInstance({ module, version }: typeof CURRENT, name: string, options: OpenOptions) {
-  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), version];
+function startInstance({ module, version }: typeof CURRENT, name: string, options: OpenOptions, pauseMs = PAUSE_MS) {
+  const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), version, `${pauseMs}`];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
   const kill = async (): Promise<void> => {
@@ -79,7 +81,7 @@ async function prepareRelease(release: EarlierRelease, skip: TestContext["skip"]
   return { embedded: { module: embedded, version: release.version }, root };
 }
 
-export function testEmbeddedUpgrade(release: EarlierRelease): void {
+export function testEmbeddedUpgrade(release: EarlierRelease, pauseMs = PAUSE_MS): void {
   test(`copies of release ${release.version} are upgraded in turn: no call fails, nothing is lost, each job counts once`, async ({
     skip,
   }) => {
@@ -87,7 +89,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
     const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
     const shared = { peers, secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
     const earlier = peers.map((listen, place) =>
-      startInstance(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }),
+      startInstance(embedded, `earlier-${place}`, { ...shared, listen, directory: join(root, String(place)) }, pauseMs),
     );
     const running = [...earlier];
     await Promise.all(running.map((instance) => instance.advance()));
@@ -117,7 +119,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
         await holder.cluster.transferLeadership(followers[0]?.nodeId);
         await advanceOthers();
       }
-      running[place] = startInstance(CURRENT, `current-${place}`, old.options);
+      running[place] = startInstance(CURRENT, `current-${place}`, old.options, pauseMs);
       await Promise.all(running.map((instance) => instance.advance()));
       if (node !== followers[0] || !isLater(release, RELEASE_0_3_0)) continue;
       // As long as some member is not upgraded, an instance can be rolled back to the earlier release.
@@ -125,7 +127,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
         const leaving = running[place] ?? expect.fail("the copy runs");
         await leaving.stop();
         earlier.push(leaving);
-        running[place] = startInstance(library, name, old.options);
+        running[place] = startInstance(library, name, old.options, pauseMs);
         await Promise.all(running.map((instance) => instance.advance()));
       }
     }
@@ -153,7 +155,7 @@ export function testEmbeddedUpgrade(release: EarlierRelease): void {
   }, 900_000);
 }
 
-export function testJoiningInstance(release: EarlierRelease): void {
+export function testJoiningInstance(release: EarlierRelease, pauseMs = PAUSE_MS): void {
   test(`a new copy joins copies of release ${release.version} whose leader it does not list, and takes that one's vote`, async ({
     skip,
   }) => {
@@ -161,7 +163,12 @@ export function testJoiningInstance(release: EarlierRelease): void {
     const [added = "", ...peers] = (await freePorts(4)).map((port) => `127.0.0.1:${port}`);
     const shared = { secret: "5a".repeat(32), deadlineMs: STEP_MS_MAX, callDeadlineMs: 60_000 };
     const earlier = peers.map((listen, place) =>
-      startInstance(embedded, `earlier-${place}`, { ...shared, peers, listen, directory: join(root, String(place)) }),
+      startInstance(
+        embedded,
+        `earlier-${place}`,
+        { ...shared, peers, listen, directory: join(root, String(place)) },
+        pauseMs,
+      ),
     );
     await Promise.all(earlier.map((instance) => instance.advance()));
     await using observer = await connect(await readFile(join(root, "0/ticket"), "utf8"));

@@ -1,10 +1,12 @@
 import { searchSeed } from "@aspenjs/search";
+import { amount } from "@aspenjs/workspace/amount";
 import { expect, test } from "vitest";
 import { CutCluster } from "../src/ext4-cuts/cut-cluster.ts";
 import { loopDiskProblem } from "../src/ext4-cuts/loop-disks.ts";
 
-/** One of three successive seeds also cuts the power during the start. */
-const ROUNDS = 3;
+const ROUNDS = amount({ small: 1, large: 3 });
+/** A round whose seed is a multiple of three also cuts the power during the start. */
+const FIRST_SEED = searchSeed - (searchSeed % 3);
 
 const problem = loopDiskProblem();
 if (problem !== undefined) console.log(`power cuts on ext4 skipped: ${problem}`);
@@ -16,7 +18,7 @@ test.skipIf(problem !== undefined)(
     try {
       await cluster.form(searchSeed);
       for (let round = 0; round < ROUNDS; round += 1) {
-        expect((await cluster.round(searchSeed + round)).keys).toBeGreaterThan(0);
+        expect((await cluster.round(FIRST_SEED + round)).keys).toBeGreaterThan(0);
       }
     } catch (error) {
       throw new Error(`seed ${searchSeed}: ${String(error)}\n${cluster.logs}`, { cause: error });

@@ -1,15 +1,13 @@
 /**
- * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, and the
- * module's release. Until its input ends, it works on a queue, adds keys and jobs, and prints how many are
- * acknowledged. If any call fails, it exits with code 1.
+ * One instance of a service. Its arguments are the module that exports `open`, a name, the options as JSON, the
+ * module's release, and the pause between writes. Until its input ends, it works on a queue, adds keys and jobs, and
+ * prints how many are acknowledged. If any call fails, it exits with code 1.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Embedded from "@aspenjs/embedded";
 
-const PAUSE_MS = 20;
-
-const [module = "", name = "", options = "", version = ""] = process.argv.slice(2);
+const [module = "", name = "", options = "", version = "", pauseMs = ""] = process.argv.slice(2);
 const { open } = (await import(pathToFileURL(module).href)) as typeof Embedded;
 /** Release 0.3.0 does not keep the order of a client's concurrent writes to one key when the leader changes. */
 const keepsWriteOrder = version !== "0.3.0";
@@ -28,6 +26,6 @@ for (let count = 0; !process.stdin.readableEnded; count += 1) {
   if (!keepsWriteOrder) await firstPut;
   await Promise.all([firstPut, aspen.put(key, "1"), queue.add(`${name}/${count}`)]);
   process.stdout.write(`${count + 1}\n`);
-  await sleep(PAUSE_MS);
+  await sleep(Number(pauseMs));
 }
 await worker.close();
