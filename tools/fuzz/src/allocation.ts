@@ -4,7 +4,10 @@
  * Between two collections the growth of heap and external memory is the sum of all allocations. V8's profiler reports
  * every collection with the figures before and after it, so the sum does not depend on when garbage is collected.
  */
-import { GCProfiler, getHeapStatistics } from "node:v8";
+import { GCProfiler, getHeapStatistics, setFlagsFromString } from "node:v8";
+
+// By default another thread frees dead buffers some time after a collection, which hides what is allocated meanwhile.
+setFlagsFromString("--no-concurrent-array-buffer-sweeping");
 
 export interface MemoryFigures {
   readonly usedHeapSize: number;

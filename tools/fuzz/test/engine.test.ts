@@ -188,6 +188,13 @@ test("what is allocated is counted, garbage and memory outside of the heap inclu
   expect(filled).toBeGreaterThanOrEqual(SIXTEEN_MIB);
 });
 
+test("buffers that an earlier call has left as garbage hide no allocation", () => {
+  for (let round = 0; round < 100; round += 1) {
+    for (let count = 0; count < 9 * round; count += 1) Buffer.alloc(5_000);
+    expect(allocatedBytes(() => void Buffer.alloc(SIXTEEN_MIB))).toBeGreaterThanOrEqual(SIXTEEN_MIB);
+  }
+});
+
 test("a finding becomes as small as it can be", () => {
   const target = targetOf({
     decode: (bytes) => {
