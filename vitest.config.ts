@@ -18,6 +18,8 @@ const globalSetup = ["bundle-programs.ts", "run-directory.ts"].map((name) =>
 const WHOLE_PROGRAMS = /^(packages\/(cluster|simulation)|(apps|tools)\/[^/]+)\/test\//;
 /** Tests that replace modules or globals need a process of their own too, and Vitest's loader for all modules. */
 const REPLACES_MODULES = /\bvi\.(mock|doMock|resetModules|stubGlobal)\(/;
+/** After such a test, the others in its process could no longer use the compile cache. */
+const SETS_ENGINE_FLAGS = /\bsetFlagsFromString\(/;
 /** Unit and system tests that take the seed of the run. They get a fixed one, and the search tier repeats them with a new one. */
 const TAKES_SEED = /from "(fast-check|@aspenjs\/search)"/;
 /** Unit and system tests that the long tier repeats with large amounts. */
@@ -36,7 +38,7 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const filesOf = (tier: Tier): string[] => filesOfTier(root, tier, process.env[FOLDER_VARIABLE]);
   const textOf = (file: string): string => readFileSync(join(root, file), "utf8");
   const { shared = [], isolated = [] } = Object.groupBy(filesOf("unit"), (file) =>
-    WHOLE_PROGRAMS.test(file) ? "isolated" : "shared",
+    WHOLE_PROGRAMS.test(file) || SETS_ENGINE_FLAGS.test(textOf(file)) ? "isolated" : "shared",
   );
   const quick = [...filesOf("unit"), ...filesOf("system")];
   const seeded = quick.filter((file) => TAKES_SEED.test(textOf(file)));
