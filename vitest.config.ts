@@ -70,10 +70,14 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
     const { plain = [], mocking = [] } = Object.groupBy(project.include, (file) =>
       REPLACES_MODULES.test(textOf(file)) ? "mocking" : "plain",
     );
+    const test = { ...project, include: plain, server: { deps: { external: [SOURCES] } }, sequence: { groupOrder } };
+    if (mocking.length === 0) return [{ extends: true, test }];
+    const own = { name: `${test.name}-mocking`, include: mocking, server: { deps: { external: [SCRIPTS] } } };
     return [
-      { include: plain, server: { deps: { external: [SOURCES] } } },
-      { name: `${project.name}-mocking`, include: mocking, isolate: true, server: { deps: { external: [SCRIPTS] } } },
-    ].map((part) => ({ extends: true, test: { ...project, ...part, sequence: { groupOrder } } }));
+      { extends: true, test },
+      // Projects share one server, and with it the choice of the loader, unless they set an option of Vite.
+      { extends: true, resolve: { conditions }, test: { ...test, ...own, isolate: true } },
+    ];
   });
 }
 
@@ -95,8 +99,6 @@ export const configOf = (root: string): ViteUserConfig =>
       hookTimeout: 120_000,
       expect: { poll: { timeout: 30_000 } },
       teardownTimeout: 30_000,
-      // Projects that share a server would all use the loader of the first.
-      sharedViteServer: false,
       projects: projectsOf(root),
     },
   });
