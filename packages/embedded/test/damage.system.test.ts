@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, trunc
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { examineDataDirectory, prepareRecovery } from "@aspenjs/data-directory/fs";
+import { amount } from "@aspenjs/workspace/amount";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import {
   edit,
@@ -54,7 +55,7 @@ async function damaged(ending: string, damage: Damage, source = sample.stopped) 
 
 const DOCUMENT = "documents/.*sqlite";
 
-test.each<[string, string, Damage, number]>([
+const DAMAGES: readonly [string, string, Damage, number][] = [
   ["an old log entry", "segment", inText("value-5-", 7), 0],
   ["a missing log", "segment", rmSync, 0],
   ["one bit of a value", STATE, inText("value-500-", 1), 0],
@@ -79,7 +80,11 @@ test.each<[string, string, Damage, number]>([
   ["the schema format of a document", DOCUMENT, atByte(47, 1), 0],
   ["the format of a document", DOCUMENT, atByte(61, 4), 0],
   ["an entry of a document", DOCUMENT, inText("text-7-", 7), 1],
-])("damage costs only what is reported: %s", async (_name, ending, damage, lostCount) => {
+];
+/** Every third row still reaches the log, the state, the identity, the catalog of blobs and a document. */
+const CHOSEN = amount({ small: DAMAGES.filter((_, row) => row % 3 === 0), large: DAMAGES });
+
+test.each(CHOSEN)("damage costs only what is reported: %s", async (_name, ending, damage, lostCount) => {
   const { directory } = await damaged(ending, damage);
   const { lost, unreported } = await followAdvice(sample, directory);
   expect(unreported).toEqual([]);
