@@ -40,7 +40,7 @@ interface Uses {
 /** Adds formation to a node: it founds or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
   const { identity, discovery } = node;
-  const { clients, controller, founding } = uses;
+  const { clients, controller, founding, registry } = uses;
   const logger = node.logger.child({ part: "formation" });
   const survey = createSurvey(node);
   const search = createSearch(node, survey);
@@ -70,7 +70,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
       bootstrap?.stop();
     },
     onApplied: () => node.nextApply.noteApplied(),
-    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, foundingId, logger }, term)),
+    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, registry, foundingId, logger }, term)),
     peerHandlers: {
       describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),

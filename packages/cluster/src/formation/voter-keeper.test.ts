@@ -53,6 +53,7 @@ function setUp(voters, learners = [], config = CONFIG) {
     roster,
     controller,
     transport,
+    registry: { absencesMs: () => new Map() },
     state: { freshen: mockFunction(async () => {}) },
     foundingId: { ensure: mockFunction(async () => {}) },
   };

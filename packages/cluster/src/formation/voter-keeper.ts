@@ -4,6 +4,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { LocalController } from "../membership/local-controller.ts";
 import type { Needs } from "../node/feature.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
 import type { FoundingId } from "./founding-id.ts";
 import { timing } from "./timing.ts";
@@ -22,6 +23,7 @@ export interface VoterKeeperDeps extends Needs<
   "nodeId" | "raft" | "state" | "roster" | "transport" | "config" | "clock" | "logger"
 > {
   readonly controller: LocalController;
+  readonly registry: Pick<RegistryKeeper, "absencesMs">;
   readonly foundingId: Pick<FoundingId, "ensure">;
 }
 
@@ -41,6 +43,11 @@ export class VoterKeeper {
   readonly #startMs: number;
   readonly #heard = new Map<NodeId, Heard>();
   readonly #substitutes = new Map<NodeId, NodeId>();
+  /**
+   * How long members had been absent when this term began, until they connect. Raft counts silence only from the
+   * election, and with frequent deploys no leader would last long enough to forget a departed instance.
+   */
+  readonly #earlierAbsencesMs: Map<NodeId, number>;
   #isBusy = false;
   #change: VoterChange | undefined;
   /** The last change that failed. It delays the next attempt, and its message is passed on to waiting instances. */
@@ -50,6 +57,7 @@ export class VoterKeeper {
     this.#deps = deps;
     this.#term = term;
     this.#startMs = deps.clock.nowMs();
+    this.#earlierAbsencesMs = deps.registry.absencesMs();
     this.#repeat();
   }
 
@@ -63,6 +71,7 @@ export class VoterKeeper {
    */
   async receive(announcement: Announcement): Promise<Verdict> {
     const { node, phase } = announcement;
+    this.#earlierAbsencesMs.delete(node.nodeId);
     if (!this.#isMember(node)) return phase === "leaving" ? AGREED : this.#add(announcement);
     const before = this.#heard.get(node.nodeId);
     const atMs = this.#deps.clock.nowMs();
@@ -199,12 +208,15 @@ export class VoterKeeper {
       const heard = this.#heard.get(nodeId);
       const flow = leading?.peers.find((peer) => peer.nodeId === nodeId)?.flow;
       const contactMs = flow === "lost" ? undefined : peers.find((peer) => peer.nodeId === nodeId)?.lastContactMs;
+      const isVoter = membership.membership.voters.includes(nodeId);
+      if (connectedPeers.includes(peerId)) this.#earlierAbsencesMs.delete(nodeId);
+      const earlierMs = isVoter || isNewLeader ? 0 : (this.#earlierAbsencesMs.get(nodeId) ?? 0);
       // One tick is added, because Raft measures the time of the last contact only in whole ticks.
-      const silenceMs = nodeId === leader ? 0 : (contactMs ?? Infinity) + config.tickMs;
+      const silenceMs = nodeId === leader ? 0 : earlierMs + (contactMs ?? Infinity) + config.tickMs;
       const isPresent = nodeId === leader || (connectedPeers.includes(peerId) && silenceMs < config.electionMsMax);
       return {
         nodeId,
-        isVoter: membership.membership.voters.includes(nodeId),
+        isVoter,
         isInstance: roster.has(nodeId),
         presence: isPresent ? "present" : silenceMs < awayMs ? "silent" : "away",
         silenceMs,

@@ -7,8 +7,9 @@
  *      they change. Whether a member is up, the leader knows from consensus.
  * KR2  The registry is written when something has changed, at most once per `registryPeriodMs`, and otherwise once per
  *      `lastSeenPeriodMs`.
- * KR3  The registry is for people, except that members are also dialled at the addresses in it. Every node has it on
- *      its disk, so a node that starts finds members that have moved. Without a leader it stays as it is.
+ * KR3  The registry is for people, except that members are also dialled at the addresses in it, and that a new
+ *      leader learns from it how long an instance has been absent. Every node has it on its disk, so a node that
+ *      starts finds members that have moved. Without a leader it stays as it is.
  * KR4  A removed node hears from no leader, and may not have the entry that says so. It learns of its removal from the
  *      leader's answer to a report, which it then sends to all members that it knows.
  *
@@ -134,6 +135,16 @@ export class RegistryKeeper {
     const registry = createRegistryValue(state, logger, () => {});
     this.#refreshIfReadable(registry);
     return registry.value?.nodes.find((node) => node.nodeId === nodeId)?.addresses ?? [];
+  }
+
+  /** How long ago the leaders last saw each member that they have listed as stopped or offline. */
+  absencesMs(): Map<NodeId, number> {
+    this.#refreshIfReadable();
+    const wallMs = this.#deps.clock.wallMs();
+    const absent = this.#registry.value?.nodes.filter(({ status }) => status === "stopped" || status === "offline");
+    return new Map(
+      absent?.map(({ nodeId, lastSeenWallMs = wallMs }) => [nodeId, Math.max(0, wallMs - lastSeenWallMs)]),
+    );
   }
 
   #refreshIfReadable(registry = this.#registry): void {
