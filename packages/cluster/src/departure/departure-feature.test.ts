@@ -39,6 +39,7 @@ function setUp(others = "staying staying") {
       current: mockFunction(() => current),
       exchange: step("tell", Promise.resolve()),
       start: mockFunction(),
+      findForgotten: async () => {},
       stop: step("stop standings"),
       noteClosing: mockFunction(),
     },

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { addressOf, createConnections, observe, recordOf } from "../../test/member-fakes.ts";
+import { addressOf, createConnections, membershipOf, observe, recordOf } from "../../test/member-fakes.ts";
 import { mockFunction } from "../../test/mock-function.ts";
 import { limits } from "../limits.ts";
 import { MemberStandings } from "./member-standings.ts";
@@ -15,7 +15,11 @@ function setUp() {
   const clock = createVirtualClock({ startMs: 100_000 });
   const transport = Object.assign(createConnections(PEER, "peer-3"), { probe: mockFunction(silent) });
   const members = [recordOf(1), { ...recordOf(2), addresses: [`${addressOf(2)}/p2p/${PEER}`, "/other"] }, recordOf(3)];
-  const directory = { members, isMember: (peerId) => members.some((member) => member.peerId === peerId) };
+  const directory = {
+    members,
+    membership: membershipOf([1, 2, 3]),
+    isMember: (peerId) => members.some((member) => member.peerId === peerId),
+  };
   const peers = { request: mockFunction(async () => false) };
   const standings = new MemberStandings({ nodeId: 1, transport, directory, peers, clock });
   standings.start();

@@ -1,10 +1,15 @@
-import { AspenError, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/api";
+import { AspenError, isMember, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/api";
 import { contactOfFailure } from "@aspenjs/api/internal";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import { withoutPeerId } from "../formation/formation-plan.ts";
 import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { Standing } from "./departure-plan.ts";
+
+interface Deps extends Needs<"nodeId" | "transport" | "directory" | "roster" | "peers" | "clock"> {
+  readonly registry: Pick<RegistryKeeper, "list">;
+}
 
 /** What has happened to a member since it last connected. */
 interface Contact {
@@ -17,14 +22,19 @@ interface Contact {
 /**
  * Finds out which members keep running while this node closes. It asks them directly and needs no leader, because the
  * cluster loses its leader while all instances stop.
+ *
+ * An instance that the cluster has forgotten counts like a member if it shows a sign of life, because it joins again by
+ * itself, and its program relies on the cluster meanwhile.
  */
 export class MemberStandings {
-  readonly #deps: Needs<"nodeId" | "transport" | "directory" | "peers" | "clock">;
+  readonly #deps: Deps;
   readonly #contacts = new Map<PeerId, Contact>();
   readonly #questions = new Map<PeerId, Promise<void>>();
+  /** The nodes that were members, or were found running, since this node began to close. */
+  readonly #met = new Map<PeerId, NodeRecord>();
   #unsubscribe = (): void => {};
 
-  constructor(deps: Needs<"nodeId" | "transport" | "directory" | "peers" | "clock">) {
+  constructor(deps: Deps) {
     this.#deps = deps;
   }
 
@@ -37,7 +47,7 @@ export class MemberStandings {
   }
 
   noteClosing(peerId: PeerId): void {
-    if (this.#deps.directory.isMember(peerId)) this.#contactOf(peerId).hasSaidClosing = true;
+    if (this.#isTracked(peerId)) this.#contactOf(peerId).hasSaidClosing = true;
   }
 
   /** Whether the connection to a member has ended so recently that a new connection or a restart may follow. */
@@ -60,6 +70,7 @@ export class MemberStandings {
    */
   async exchange(): Promise<void> {
     const { connectedPeers } = this.#deps.transport;
+    this.#noteMet();
     const answers = this.#others.flatMap((member) => {
       const { peerId } = member;
       const isConnected = connectedPeers.includes(peerId);
@@ -71,8 +82,45 @@ export class MemberStandings {
     await waitAtMost(this.#deps.clock, limits.farewellMs, Promise.all(answers));
   }
 
+  /**
+   * Dials the forgotten instances if no member stays, because one whose outage has just ended may not have connected
+   * yet. It takes `farewellMs` at most.
+   */
+  async findForgotten(): Promise<void> {
+    const { registry, transport, clock } = this.#deps;
+    if ([...this.current(clock.nowMs()).values()].includes("staying")) return;
+    const options = { deadlineMs: limits.farewellMs };
+    const probe = async (node: NodeRecord, address: string): Promise<void> => {
+      if ((await transport.probe(withoutPeerId(address), options)) !== node.peerId) return;
+      this.#met.set(node.peerId, node);
+      this.#contactOf(node.peerId).lostAtMs = clock.nowMs();
+    };
+    const forgotten = registry.list().filter((node) => this.#isForgotten(node));
+    // A probe that fails is the usual answer, because most forgotten instances have ended.
+    await Promise.allSettled(forgotten.flatMap((node) => node.addresses.map((address) => probe(node, address))));
+  }
+
+  #noteMet(): void {
+    const { directory, transport } = this.#deps;
+    for (const member of directory.members) this.#met.set(member.peerId, member);
+    for (const peerId of transport.connectedPeers) {
+      const nodeId = this.#met.has(peerId) ? undefined : directory.nodeIdOf(peerId);
+      if (nodeId !== undefined) this.#met.set(peerId, { nodeId, peerId, addresses: [] });
+    }
+  }
+
+  #isForgotten({ nodeId }: NodeRecord): boolean {
+    const { directory, roster } = this.#deps;
+    return !isMember(directory.membership, nodeId) && roster.isInvited(nodeId);
+  }
+
+  #isTracked(peerId: PeerId): boolean {
+    return this.#deps.directory.isMember(peerId) || this.#met.has(peerId);
+  }
+
   get #others(): readonly NodeRecord[] {
-    return this.#deps.directory.members.filter(({ nodeId }) => nodeId !== this.#deps.nodeId);
+    const forgotten = [...this.#met.values()].filter((node) => this.#isForgotten(node));
+    return [...this.#deps.directory.members, ...forgotten].filter(({ nodeId }) => nodeId !== this.#deps.nodeId);
   }
 
   #standingOf(peerId: PeerId, closingSinceMs: number): Standing {
@@ -109,13 +157,12 @@ export class MemberStandings {
   }
 
   #note({ kind, peerId }: PeerEvent): void {
-    const { directory, clock } = this.#deps;
     // Forget what is known about a peer that connects, because it may be a new process. A member that is still closing
     // says so again.
     if (kind === "connected") return void this.#contacts.delete(peerId);
-    if (!directory.isMember(peerId)) return;
-    for (const known of this.#contacts.keys()) if (!directory.isMember(known)) this.#contacts.delete(known);
-    this.#contactOf(peerId).lostAtMs = clock.nowMs();
+    if (!this.#isTracked(peerId)) return;
+    for (const known of this.#contacts.keys()) if (!this.#isTracked(known)) this.#contacts.delete(known);
+    this.#contactOf(peerId).lostAtMs = this.#deps.clock.nowMs();
   }
 
   #contactOf(peerId: PeerId): Contact {

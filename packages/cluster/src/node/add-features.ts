@@ -52,7 +52,7 @@ export function addFeatures(foundation: NodeFoundation) {
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
   const { controller, founding, content } = membership;
-  const standings = new MemberStandings(node);
+  const standings = new MemberStandings({ ...node, registry });
   const warnings = new NodeWarnings();
   const shared = { registry, content, standings, warnings };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
