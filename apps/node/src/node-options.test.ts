@@ -123,6 +123,7 @@ quota-bytes = 200000000
 unreliable-clock = true
 [membership]
 membership-cooldown-ms = 15
+hand-over-ms = 1500
 promote-learners = true
 [limits]
 clients-max = 151
@@ -149,6 +150,7 @@ watch-queue-bytes-max = 18`;
     memoryBytesMax: 300_000_000,
     cacheBytesMax: 145,
     membershipCooldownMs: 15,
+    handOverMs: 1500,
     isPromotingLearners: true,
     clientsMax: 151,
     watchesMax: 152,

@@ -1,6 +1,7 @@
 import { AspenError, limits as apiLimits, type NodeId } from "@aspenjs/api";
 import type { LogRetention } from "@aspenjs/data-directory";
 import { LOG_RETENTION_DEFAULTS } from "@aspenjs/data-directory/internal";
+import { protocolLimits } from "@aspenjs/protocol";
 import type { RaftNodeOptions } from "@aspenjs/raft";
 import { raftOptionsProblem } from "@aspenjs/raft/internal";
 import { limits } from "./limits.ts";
@@ -44,6 +45,11 @@ export interface NodeConfig extends LogRetention {
    * must run at the first start. Default: as many as vote now, and at least 3.
    */
   readonly voters?: number | undefined;
+  /**
+   * How long a node that stops may wait for other nodes to take over its vote and content, from 1,000 to 3,600,000.
+   * Set it 6 s below the time after which the process is killed. Default 24,000.
+   */
+  readonly handOverMs?: number | undefined;
   /** Whether the leader promotes learners to voters by itself when they have caught up. */
   readonly isPromotingLearners: boolean;
   /**
@@ -104,6 +110,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   readsMax: 65_536,
   membershipCooldownMs: 0,
   voters: undefined,
+  handOverMs: limits.departureMs,
   isPromotingLearners: false,
   isClockUnreliable: false,
   clientsMax: limits.clientsMax,
@@ -121,7 +128,11 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
 export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>): NodeConfig {
   const config = { ...NODE_CONFIG_DEFAULTS, ...overrides };
   const limitProblem =
-    spaceSettingsProblem(config) ?? clientProblem(config) ?? voterProblem(config) ?? memoryProblem(config);
+    spaceSettingsProblem(config) ??
+    clientProblem(config) ??
+    voterProblem(config) ??
+    memoryProblem(config) ??
+    handOverProblem(config);
   if (limitProblem !== undefined) throw new AspenError("invalid_request", limitProblem);
   const problem = raftOptionsProblem(raftOptions(nodeId, config)) ?? watchProblem(config) ?? blobProblem(config);
   if (problem === undefined) return config;
@@ -134,7 +145,7 @@ export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions
   const { clientsMax: _clients, watchesMax: _watches, voters: _voters, isClockUnreliable: _clock, ...others } = most;
   const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
-  const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, ...timing } = rest;
+  const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, handOverMs: _handOver, ...timing } = rest;
   return {
     nodeId,
     ...timing,
@@ -172,6 +183,19 @@ export function memoryProblem({ memoryBytesMax = MEMORY_BYTES_MIN }: Partial<Nod
 function voterProblem({ voters = 1 }: NodeConfig): string | undefined {
   const isValid = Number.isInteger(voters) && voters >= 1 && voters <= apiLimits.peersMax;
   return isValid ? undefined : `voters must be an integer from 1 to ${apiLimits.peersMax}`;
+}
+
+export function handOverMsOf({ handOverMs = limits.departureMs }: Pick<NodeConfig, "handOverMs">): number {
+  return handOverMs;
+}
+
+const HAND_OVER_MS_MIN = 1_000;
+
+function handOverProblem(config: NodeConfig): string | undefined {
+  const handOverMs = handOverMsOf(config);
+  const { deadlineMsMax } = protocolLimits;
+  const isValid = Number.isInteger(handOverMs) && handOverMs >= HAND_OVER_MS_MIN && handOverMs <= deadlineMsMax;
+  return isValid ? undefined : `handOverMs must be an integer from ${HAND_OVER_MS_MIN} to ${deadlineMsMax}`;
 }
 
 function watchProblem({ watchQueueBytesMax }: NodeConfig): string | undefined {

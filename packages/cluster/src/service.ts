@@ -13,6 +13,8 @@ export interface Service {
   readonly start?: () => Promise<void> | void;
   /** Also called if the service was never started. */
   readonly stop?: (reason: StopReason) => Promise<void> | void;
+  /** How much longer than `serviceStopMs` its stop may take. */
+  readonly extraStopMs?: number;
 }
 
 /** Makes a service of a part that has `start` and `stop`. @param part `undefined` if this node lacks it */
@@ -35,10 +37,15 @@ export async function startServices(services: readonly Service[]): Promise<void>
  */
 export async function stopServices(services: readonly Service[], reason: StopReason, clock: Clock): Promise<void> {
   const failures: { readonly name: string; readonly error: unknown }[] = [];
-  for (const { name, stop } of services.toReversed()) {
+  for (const { name, stop, extraStopMs = 0 } of services.toReversed()) {
     if (stop === undefined) continue;
     try {
-      await waitFor(Promise.resolve(stop(reason)), clock, { deadlineMs: limits.serviceStopMs }, "not stopped");
+      await waitFor(
+        Promise.resolve(stop(reason)),
+        clock,
+        { deadlineMs: limits.serviceStopMs + extraStopMs },
+        "not stopped",
+      );
     } catch (error) {
       failures.push({ name, error });
     }

@@ -39,6 +39,7 @@ export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "
 const EXAMPLE =
   'open({ directory: "data" }), or open({ directory: "data", listen: ":7600", peers: ["a:7600", "b:7600", "c:7600"], secret })';
 const PEERS_MAX = 64;
+const HAND_OVER_MS_MIN = 1_000;
 
 const { is } = argumentChecks;
 const texts = is.where("a string or an array of them", (value) =>
@@ -63,6 +64,11 @@ const SHAPES = {
   callDeadlineMs: is.satisfying(
     `a number of milliseconds above 0 and at most ${protocolLimits.deadlineMsMax}`,
     (value) => typeof value === "number" && value > 0 && value <= protocolLimits.deadlineMsMax,
+  ),
+  handOverMs: is.satisfying(
+    `a whole number of milliseconds from ${HAND_OVER_MS_MIN} to ${protocolLimits.deadlineMsMax}`,
+    (value) =>
+      Number.isInteger(value) && Number(value) >= HAND_OVER_MS_MIN && Number(value) <= protocolLimits.deadlineMsMax,
   ),
   signal: CALL_FIELDS.signal,
   logger: is.satisfying(

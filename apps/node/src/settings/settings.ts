@@ -253,6 +253,13 @@ export const SETTINGS = {
     unset: "3, or as many as vote now",
     help: "how many of the nodes with peers vote; with one name for all of them, the first start waits for this many",
   },
+  handOverMs: {
+    ...MILLISECONDS,
+    section: "membership",
+    min: 1_000,
+    default: defaults.handOverMs,
+    help: "how long a stopping node waits for others to take its vote and data; allow the process 6 s more",
+  },
   promoteLearners: {
     kind: "switch",
     section: "membership",

@@ -48,7 +48,10 @@ function setUp(others = "staying staying") {
   };
   const transport = createConnections("peer-2", "peer-3");
   const directory = { membership: membershipOf([1, 2, 3]) };
-  const feature = departureFeature({ nodeId: 1, raft, transport, directory, clock, logger: SILENT_LOGGER }, uses);
+  const feature = departureFeature(
+    { nodeId: 1, raft, transport, directory, config: {}, clock, logger: SILENT_LOGGER },
+    uses,
+  );
   const reasons = [];
   const elapsedMs = () => clock.nowMs() - 50_000;
   /** Resolves with the time that the departure has taken. */

@@ -1,3 +1,5 @@
+import { limits } from "../limits.ts";
+import { handOverMsOf } from "../node-config.ts";
 import type { Feature, Needs } from "../node/feature.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { Departure, type DepartureDeps } from "./departure.ts";
@@ -11,7 +13,7 @@ interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings"
  * stay.
  */
 export function departureFeature(
-  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger">,
+  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "config" | "clock" | "logger">,
   uses: Uses,
 ) {
   const { standings, registry } = uses;
@@ -22,6 +24,7 @@ export function departureFeature(
   const feature = {
     name: "departure",
     start: () => standings.start(),
+    extraStopMs: Math.max(0, handOverMsOf(node.config) - limits.departureMs),
     async stop(reason) {
       try {
         if (reason === "failed") return;

@@ -16,7 +16,16 @@ const done = (asOfMs) => ({ kind: "done", asOfMs });
 function viewOf(others, fields = {}) {
   const standings = new Map(others.split(" ").flatMap((standing, index) => (standing ? [[index + 2, standing]] : [])));
   const membership = membershipOf([1, 2, 3]);
-  return { nodeId: 1, membership, standings, elapsedMs: 600, leader: WAIT, content: PENDING, ...fields };
+  return {
+    nodeId: 1,
+    membership,
+    standings,
+    handOverMs: limits.departureMs,
+    elapsedMs: 600,
+    leader: WAIT,
+    content: PENDING,
+    ...fields,
+  };
 }
 
 test.each([
@@ -94,8 +103,8 @@ test.each([
 });
 
 test.each([
-  [WAIT, "handingOverVote", "not yet (after 24 s)"],
-  [AGREED, "handingOverContent", "copying (after 24 s)"],
+  [WAIT, "handingOverVote", "not yet (the option handOverMs allows 24 s)"],
+  [AGREED, "handingOverContent", "copying (the option handOverMs allows 24 s)"],
 ])("MF6: a node gives up in time to find out what only its disk has: %j", (leader, kind, reason) => {
   const stateAt = (elapsedMs) => planDeparture(viewOf("staying staying", { leader, elapsedMs }));
   expect([stateAt(LAST_MS - 1).kind, stateAt(LAST_MS)]).toEqual([kind, { kind: "failed", reason }]);

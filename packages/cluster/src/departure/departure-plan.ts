@@ -7,12 +7,11 @@
  *
  * Invariant
  * MF6  While another member may stay, an instance stops only with the consent of the leader, and after the members that
- *      stay have its content. If it cannot get both, it stops at the end of `departureMs`, and its program is told.
+ *      stay have its content. If it cannot get both, it stops at the end of `handOverMs`, and its program is told.
  */
 import type { Membership, NodeId } from "@aspenjs/api";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";
 import { timing } from "../formation/timing.ts";
-import { limits } from "../limits.ts";
 import { isQuorum } from "../secrets/rotation-steps.ts";
 
 /** What a closing node knows about another member. */
@@ -42,6 +41,8 @@ export interface DepartureView {
   readonly standings: ReadonlyMap<NodeId, Standing>;
   /** The time since the call of `close`. All other times in this view count from that call too. */
   readonly elapsedMs: number;
+  /** The time that the whole hand-over may take. */
+  readonly handOverMs: number;
   /**
    * The leader's latest answer to the request to leave, and since when its answers have been of that kind. `undefined`
    * until it was asked.
@@ -65,7 +66,6 @@ export type DepartureState =
   | { readonly kind: "failed"; readonly reason: string };
 
 export function planDeparture(view: DepartureView): DepartureState {
-  const { elapsedMs } = view;
   const state = handOverState(view);
   if (state.kind === "handedOver") return state;
   const mayAnyStay = membersThatAre(view, "staying", "unheard").length > 0;
@@ -73,8 +73,18 @@ export function planDeparture(view: DepartureView): DepartureState {
   if (!mayAnyStay || !isMajority(view, "staying", "unheard", "closing")) {
     return { kind: "failed", reason: "the cluster has no majority" };
   }
-  if (elapsedMs < limits.departureMs - timing.censusMs) return state;
-  return { kind: "failed", reason: `${state.reason} (after ${limits.departureMs / 1_000} s)` };
+  if (remainingMs(view) > 0) return state;
+  return { kind: "failed", reason: `${state.reason} (the option handOverMs allows ${view.handOverMs / 1_000} s)` };
+}
+
+/** How much longer the node may wait for the others. */
+export function remainingMs(view: DepartureView): number {
+  return view.handOverMs - stepMs(view, timing.censusMs) - view.elapsedMs;
+}
+
+/** Limits a step of a fixed length to a quarter of the hand-over, so that a short one has time left for its work. */
+export function stepMs({ handOverMs }: DepartureView, usualMs: number): number {
+  return Math.min(usualMs, handOverMs / 4);
 }
 
 /** Whether the cluster loses its majority unless this node, or another one that has left with its vote, comes back. */
@@ -116,7 +126,7 @@ function deferralMs(view: DepartureView): number {
   const { voters } = view.membership;
   const hasSuccessor = membersThatAre(view, "staying").some((nodeId) => !voters.includes(nodeId));
   if (!voters.includes(view.nodeId) || !hasSuccessor) return 0;
-  return isMajority(view, "closing", "left") ? timing.majorityDeferralMs : timing.voteDeferralMs;
+  return stepMs(view, isMajority(view, "closing", "left") ? timing.majorityDeferralMs : timing.voteDeferralMs);
 }
 
 /** Whether this node and the members with these standings are a majority of the voters. */

@@ -202,3 +202,24 @@ test.each([3, 5])("MF9: of %i voters, a majority is replaced by instances that c
   const stored = [1, ...drained.map((nodeId) => nodeId + 10)].flatMap((nodeId) => cluster.blobStoreOf(nodeId).list());
   expect(new Set(stored.filter(({ isComplete }) => isComplete).map(({ hash }) => hash)).size).toBe(30);
 });
+
+test.each([5_000, 90_000])(
+  "MF6: a hand-over lasts for a handOverMs of %i, and its warning names it",
+  async (handOverMs) => {
+    await Promise.all(LIST.map((name, position) => start(position + 1, name, LIST, { config: { handOverMs } })));
+    await expectVoters(1, 2, 3);
+    await close(3);
+    expect(await close(2)).toSatisfy((tookMs) => tookMs >= handOverMs - 1_000 && tookMs <= handOverMs + 1_000);
+    expect(warnings).toMatchObject([{ message: expect.stringContaining(`handOverMs allows ${handOverMs / 1_000} s`) }]);
+  },
+);
+
+test("a short handOverMs leaves the only voter the time to move its vote", async () => {
+  const config = { voters: 1, handOverMs: 2_000 };
+  await start(1, "a", ["a"], { config });
+  await expectVoters(1);
+  await start(2, "b", ["a"], { config });
+  await reach(2, /^ready$/);
+  expect(await close(1)).toBeLessThan(2_000);
+  expect([(await membershipAt(2)).voters, warnings]).toEqual([[2], []]);
+});

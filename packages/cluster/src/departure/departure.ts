@@ -7,12 +7,15 @@ import { timing } from "../formation/timing.ts";
 import { limits } from "../limits.ts";
 import { transferLeadershipBeforeStop } from "../membership/leadership-transfer.ts";
 import type { MemberContent } from "../membership/member-content.ts";
+import { handOverMsOf } from "../node-config.ts";
 import type { Needs } from "../node/feature.ts";
 import type { NodeWarnings } from "../node/node-warnings.ts";
 import {
   isVoteNeeded,
   membersThatAre,
   planDeparture,
+  remainingMs,
+  stepMs,
   type ContentHandOver,
   type DepartureState,
   type DepartureView,
@@ -20,7 +23,9 @@ import {
 import { leftoversText } from "./leftovers.ts";
 import type { MemberStandings } from "./member-standings.ts";
 
-export interface DepartureDeps extends Needs<"nodeId" | "raft" | "transport" | "directory" | "clock" | "logger"> {
+export interface DepartureDeps extends Needs<
+  "nodeId" | "raft" | "transport" | "directory" | "config" | "clock" | "logger"
+> {
   readonly formation: Pick<ClusterFormation, "isInstance" | "isNew" | "state" | "announce" | "stop">;
   readonly content: MemberContent;
   readonly standings: MemberStandings;
@@ -84,12 +89,13 @@ export class Departure {
   }
 
   get #view(): DepartureView {
-    const { nodeId, directory, standings, clock } = this.#deps;
+    const { nodeId, directory, standings, config, clock } = this.#deps;
     return {
       nodeId,
       membership: directory.membership,
       standings: standings.current(this.#startMs),
       elapsedMs: clock.nowMs() - this.#startMs,
+      handOverMs: handOverMsOf(config),
       leader: this.#leader,
       content: this.#hasContent ? this.#content : { kind: "done", asOfMs: Infinity },
     };
@@ -121,7 +127,7 @@ export class Departure {
   async #askLeader(): Promise<void> {
     const { formation, clock } = this.#deps;
     if (!formation.isInstance) return;
-    const timeoutMs = Math.min(limits.departureContactMs, limits.departureMs - timing.censusMs - this.#view.elapsedMs);
+    const timeoutMs = Math.min(limits.departureContactMs, remainingMs(this.#view));
     const answer: LeaderAnswer = (await waitAtMost(clock, Math.max(1, timeoutMs), formation.announce())) ?? {
       kind: "failed",
       error: new AspenError("timeout", "its answer is late"),
@@ -133,9 +139,9 @@ export class Departure {
   async #copyContent(): Promise<void> {
     const { content, clock } = this.#deps;
     const { signal } = this.#ending;
-    const asOfMs = this.#view.elapsedMs;
+    const { elapsedMs: asOfMs, handOverMs: deadlineMs } = this.#view;
     try {
-      await content.handOver({ staying: () => membersThatAre(this.#view, "staying"), signal });
+      await content.handOver({ staying: () => membersThatAre(this.#view, "staying"), signal, deadlineMs });
       this.#content = { kind: "done", asOfMs };
     } catch (error) {
       this.#content = { kind: "pending", reason: `content cannot be copied: ${asAspenError(error).message}` };
@@ -153,7 +159,7 @@ export class Departure {
     else {
       logger.log("info", "all copies stop, so their directories have the only data");
       // The next start may have fewer instances, so the latest changes of documents are sent to all that still run.
-      if (this.#hasContent) await content.sendDocuments(timing.censusMs);
+      if (this.#hasContent) await content.sendDocuments(stepMs(this.#view, timing.censusMs));
     }
     await farewell;
   }
@@ -162,7 +168,9 @@ export class Departure {
     const { formation, content, logger, warnings } = this.#deps;
     const view = this.#view;
     const staying = membersThatAre(view, "staying");
-    const census = this.#hasContent ? await content.census(staying, timing.censusMs).catch(asAspenError) : undefined;
+    const census = this.#hasContent
+      ? await content.census(staying, stepMs(view, timing.censusMs)).catch(asAspenError)
+      : undefined;
     const stays = leftoversText(formation.isInstance && isVoteNeeded(view), census);
     if (stays === undefined) {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });

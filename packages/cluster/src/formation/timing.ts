@@ -21,6 +21,6 @@ export const timing = {
   voteDeferralMs: 1_000,
   /** How long a closing voter waits before it offers its vote if most voters are closing. */
   majorityDeferralMs: 3_000,
-  /** The last part of `departureMs`, which a node keeps free to find out which data only its disk has. */
+  /** The last part of a hand-over, which a node keeps free to find out which data only its disk has. */
   censusMs: 1_000,
 } as const;

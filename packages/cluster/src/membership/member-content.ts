@@ -6,7 +6,7 @@
  * KMC1  A node becomes a voter only when it has its content, unless an operator forces that, or the cluster would
  *       otherwise lose its majority (MF9).
  * KMC2  A running member is removed only when the voters that answer have their content. A member that stops waits for
- *       the same, and until a member that stays has each of its large values, but no longer than `departureMs`.
+ *       the same, and until a member that stays has each of its large values, but no longer than `handOverMs`.
  */
 import {
   AspenError,
@@ -25,7 +25,6 @@ import type { ContentRequest } from "../blobs/blob-keeper.ts";
 import { fetchEach } from "../blobs/fetch-each.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
-import { limits } from "../limits.ts";
 import type { Needs } from "../node/feature.ts";
 import { FETCHES_CONTENT } from "../peers/features.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
@@ -44,6 +43,14 @@ export interface ContentCensus {
   /** The keys whose large values may be on no other disk. */
   readonly loneKeys: readonly string[];
   readonly areDocumentsSent: boolean;
+}
+
+interface HandOverRequest {
+  /** The members that run, and do not close. */
+  readonly staying: () => readonly NodeId[];
+  readonly signal: AbortSignal;
+  /** How long a voter may take to fetch its share. */
+  readonly deadlineMs: number;
 }
 
 export class MemberContent {
@@ -108,18 +115,17 @@ export class MemberContent {
   /**
    * Makes sure that the members that stay have this node's large values and documents, because the directory of a
    * stopping node may never be used again (KMC2).
-   * @param staying the members that run, and do not close
    * @throws AspenError
    */
-  async handOver({ staying, signal }: { staying: () => readonly NodeId[]; signal: AbortSignal }): Promise<void> {
-    await settled([this.#equalizeDocuments(signal), this.#handOverValues(staying, signal)]);
+  async handOver(request: HandOverRequest): Promise<void> {
+    await settled([this.#equalizeDocuments(request.signal), this.#handOverValues(request)]);
   }
 
   /**
    * Hands over large values. Those that only this node has go first, because the time may not suffice for all that the
    * voters lack.
    */
-  async #handOverValues(staying: () => readonly NodeId[], signal: AbortSignal): Promise<void> {
+  async #handOverValues({ staying, signal, deadlineMs }: HandOverRequest): Promise<void> {
     const { directory, largeValues, clock } = this.#deps;
     const stayingNodes = () => directory.members.filter(({ nodeId }) => staying().includes(nodeId));
     const values = largeValues?.findLoneValues();
@@ -131,7 +137,7 @@ export class MemberContent {
       return this.#storeOnAny(blob, [...nodes.splice(position % Math.max(1, nodes.length)), ...nodes]);
     });
     const { voters } = directory.membership;
-    const failures = await this.#askVoters({ voters, nodes: stayingNodes() }, limits.departureMs);
+    const failures = await this.#askVoters({ voters, nodes: stayingNodes() }, deadlineMs);
     const failure = failures.find(({ isAway }) => !isAway);
     if (failure !== undefined) throw failure.cause;
   }

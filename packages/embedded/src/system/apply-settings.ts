@@ -40,7 +40,7 @@ export async function openWithSettings(
   upgrades: NodeBuilderOptions["upgrades"],
 ): Promise<AspenNode> {
   const { listen, announce, allowedOrigins, peers, secret, logStore } = settings;
-  const config = configOf(settings.config);
+  const config = configOf({ ...settings.config, handOverMs: settings.handOverMs });
   await makeDirectory(directory);
   await closeToGroup(directory);
   // `NodeBuilder` checks the log store too, but its error would name the setting of `aspen-node` instead of the option.

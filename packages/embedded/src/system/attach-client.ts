@@ -174,8 +174,11 @@ function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
 
 function threadStartOf(options: CheckedOptions): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
-  const config = { ...options.config, voters };
-  for (const [name, value] of Object.entries(config)) {
+  // `handOverMs` is kept out of `config`, which a process of an earlier release adopts when it shares the directory,
+  // and refuses if it has an unknown field.
+  const { handOverMs: configuredMs, ...config } = { ...options.config, voters };
+  const { handOverMs = configuredMs } = options;
+  for (const [name, value] of Object.entries({ ...config, handOverMs })) {
     // Objects and functions are refused here, because they may not survive being sent to the thread, which checks
     // everything else.
     if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
@@ -183,7 +186,16 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
   return {
     // The path is made absolute, because the program may change its working directory while the node runs.
     directory: resolve(options.directory),
-    settings: { ...options.backends, listen, peers, announce, allowedOrigins, config, secret: secret?.format() },
+    settings: {
+      ...options.backends,
+      listen,
+      peers,
+      announce,
+      allowedOrigins,
+      handOverMs,
+      config,
+      secret: secret?.format(),
+    },
     isShared: options.shared === true,
     isTakeover: false,
     hasLogger: options.logger !== undefined,
