@@ -10,6 +10,8 @@ const FAULT_CODES: Readonly<Record<StorageFault["code"], ErrorCode>> = {
 
 /** Converts the fault of a failed disk operation into an `AspenError`. */
 export function faultError(fault: StorageFault): AspenError {
+  // The fault for a directory that is gone brings its own error.
+  if (AspenError.isCode(fault.cause, "conflict")) return fault.cause;
   const details = fault.code === "in_use" ? { reason: "alreadyOpen" } : {};
   return new AspenError(FAULT_CODES[fault.code], fault.message, { cause: fault.cause, details });
 }

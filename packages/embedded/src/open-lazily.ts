@@ -12,7 +12,7 @@ import type { LazyClient } from "@aspenjs/client/libp2p";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import { checkOptions, type CheckedOptions } from "./open-options.ts";
 import { loadNodeCode, type open } from "./open.ts";
-import type { BackgroundNode } from "./system/attach-client.ts";
+import type { BackgroundNode, KnownDirectory } from "./system/attach-client.ts";
 import { assertUpgrade, refuseUpgrade } from "./system/upgrade-event.ts";
 
 /**
@@ -71,9 +71,11 @@ export function openLazily(
 }
 
 function starterOf(options: CheckedOptions): (context: StartContext) => Promise<BackgroundNode> {
+  let known: KnownDirectory | undefined;
   return async (context) => {
     context.onWaiting("the node is starting");
-    const { attachLazyClient } = await loadNodeCode();
-    return attachLazyClient(options, context);
+    const code = await loadNodeCode();
+    known ??= new code.KnownDirectory(options.directory);
+    return code.attachLazyClient(options, known, context);
   };
 }

@@ -22,18 +22,16 @@ async function places(count: number) {
 }
 
 test(
-  "a needed voter serves the processes that share its directory, and then tells its program",
+  "a needed voter says why its close waits, and then tells its program to keep the disk",
   { timeout: 180_000 },
   async () => {
     const { start, warnings } = await places(3);
     const all = [0, 1, 2];
-    const instances = await Promise.all(all.map((index) => start(index, all, { shared: true })));
-    const guest = await start(1, all, { shared: true });
+    const instances = await Promise.all(all.map((index) => start(index, all, { handOverMs: 15_000 })));
     await instances[2].close();
     const closing = instances[1].close();
     await expect.poll(() => warnings.length, { timeout: 20_000 }).toBe(1);
-    await guest.put("meanwhile", "written");
-    await guest.close();
+    await instances[0].put("meanwhile", "written");
     await closing;
     expect(warnings).toEqual([
       { code: "ASPEN_CLOSE_WAITS", message: expect.stringContaining("the other voters are no majority") },

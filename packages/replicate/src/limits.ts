@@ -61,4 +61,6 @@ export const limits = {
   startWarningMs: 10_000,
   strangerMs: 10_000,
   strangerBytesMax: 16_384,
+  /** How often a node checks that its directory still exists, besides before each write. */
+  directoryCheckMs: 1_000,
 } as const;

@@ -23,6 +23,8 @@ export interface NodeDeps
   readonly snapshot: Uint8Array | undefined;
   readonly logStore: LogStore;
   readonly logger: Logger;
+  /** Returns a fault once the directory is gone. */
+  readonly guard?: Record<"findLoss" | "findLossQuickly", () => StorageFault | undefined>;
   /** Closes the log, and whatever else was opened for the node. */
   readonly release: () => Promise<void>;
   readonly onWaiting: (reason: string, waitedMs: number) => void;
@@ -103,6 +105,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
       await transport.start();
       parts.raft.start();
       parts.group.start(parts.raft);
+      void this.#watchDirectory();
       await runCall(this.#calls, options, (hasEnded) => this.#openSession(parts, hasEnded));
       parts.group.isStarting = false;
     } catch (error) {
@@ -214,6 +217,7 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
         ...deps,
         stateMachine: replica,
         peers: group,
+        findLoss: deps.guard?.findLossQuickly,
         listener: {
           onRoleChanged: (role, _term, leader) => proposer.noteLeader(leader, role === "leader"),
           onFailed: (failure: RaftFailure) =>
@@ -274,8 +278,22 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
     return sleep(this.#deps.clock, limits.retryMs);
   }
 
-  #fail(error: unknown): void {
+  /** Stops a node whose directory is gone, even if it has nothing to write. */
+  async #watchDirectory(): Promise<void> {
+    const { guard, clock } = this.#deps;
+    const { stopped } = this.#calls;
+    if (guard === undefined) return;
+    while (!stopped.aborted) {
+      const loss = guard.findLoss();
+      if (loss !== undefined) return this.#fail(loss.cause);
+      await sleep(clock, limits.directoryCheckMs, stopped);
+    }
+  }
+
+  #fail(noticed: unknown): void {
     if (this.#calls.stopped.aborted) return;
+    // Any part may be the first to stumble over a missing directory, and its error would hide the cause.
+    const error = this.#deps.guard?.findLoss()?.cause ?? noticed;
     this.#failure = error instanceof AspenError ? error : new AspenError("internal", reasonOf(error), { cause: error });
     const failure = this.#failure;
     // The failure is reported to `onError` even if closing fails, because `close` gives that error to its own caller.

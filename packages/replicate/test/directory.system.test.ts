@@ -96,3 +96,15 @@ test("three nodes find each other by host name, and one whose port is taken says
   ]);
   await Promise.all(nodes.map((node) => node.close()));
 }, 60_000);
+
+test.each(["busy", "idle"])("a node that is %s stops when its directory is removed", async (name) => {
+  const directory = join(root, name);
+  const { promise: failure, resolve: onError } = Promise.withResolvers();
+  await using counter = await replicate(COUNTER, { directory, onError });
+  await counter.submit(1);
+  await rm(directory, { recursive: true });
+  const gone = { code: "conflict", message: expect.stringContaining(`${directory} is gone`) };
+  if (name === "idle") await failure;
+  await expect(counter.submit(1)).rejects.toMatchObject(gone);
+  expect(await failure).toMatchObject(gone);
+});

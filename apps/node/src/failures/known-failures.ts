@@ -52,6 +52,12 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
     remedy: "stop that process, or give this node a directory of its own with --data-dir",
   },
   {
+    message: "conflict: the data directory … is gone…",
+    meaning: "The directory, its log or its state was removed, renamed or replaced while the node ran.",
+    remedy: "put the directory back, and start the node; without it, replace the member or restore a backup",
+    isSaid: true,
+  },
+  {
     message: "forbidden: this user may not write to …",
     meaning: "The data belongs to another user: the node once ran as that user, or root copied the files.",
     remedy: "run the node as the user that owns the files, or give them to this user: chown -R USER DIR",

@@ -10,12 +10,14 @@ import { AspenError, type Clock, type TransportStream, type ValueBlob } from "@a
 import { addDirectoryStream, type BlobHold, type BlobStore } from "@aspenjs/blobs";
 import { freeBytes, isError } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
+import type { StorageWatch } from "../node/storage-watch.ts";
 import type { SpaceClaim } from "../space/content-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 
 export interface ValueUploadsDeps {
   readonly store: BlobStore;
   readonly space?: Pick<SpaceGuard, "content">;
+  readonly storageWatch?: StorageWatch;
   readonly clock: Clock;
   /**
    * Called after each chunk of an upload, with the total and the newly added bytes.
@@ -39,6 +41,7 @@ export class ValueUploads {
    */
   open(name: string, isDirectory: boolean): Upload {
     if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
+    this.#deps.storageWatch?.assertPresent();
     const known = this.#uploads.get(name);
     if (known !== undefined) return known;
     if (this.#uploads.size >= limits.valueStreamsMax) this.#endOldest();

@@ -28,7 +28,7 @@ import {
 } from "@aspenjs/data-directory/internal/fs";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import { isShortage } from "@aspenjs/runtime/internal/fs";
+import { DirectoryGuard, isShortage } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
@@ -107,6 +107,8 @@ export interface NodeBuilderOptions extends Omit<DefaultNodeOptions, "listen"> {
   readonly listen?: readonly string[];
   /** Whether clients on this machine have outlived the last run of the node, and so may still hold leases. @internal */
   readonly isTakeover?: boolean;
+  /** Asks whether another process will run this node next, which ends a hand-over that is held up. @internal */
+  readonly willBeTakenOver?: (() => Promise<boolean>) | undefined;
   /** A source of sockets that another HTTP server has accepted, which the transport serves as WebSockets. @internal */
   readonly upgrades?: Libp2pTransportOptions["upgrades"];
   /** How an instance without a list of members searches for the other instances. @internal */
@@ -258,6 +260,7 @@ export class NodeBuilder {
         ...(onFailed === undefined ? {} : { onFailed }),
         onClosed: () => lock.release(),
         isTakeover: this.#options.isTakeover,
+        willBeTakenOver: this.#options.willBeTakenOver,
         traceStep: this.#options.traceStep,
       },
       config,
@@ -289,11 +292,20 @@ export class NodeBuilder {
     closers.push(() => logStore.close());
     await identityStore.recordLogMade();
     const logger = this.#logger.child({ part: "state" });
+    const storageGuard = new DirectoryGuard(dataDirectory);
     const stateMachine = await (this.#openStateMachine === undefined
-      ? openSqliteState({ version, cacheBytesMax: cacheBytesOf(config ?? {}) }, logStore, { dataDirectory, logger })
+      ? openSqliteState({ version, cacheBytesMax: cacheBytesOf(config ?? {}), storageGuard }, logStore, {
+          dataDirectory,
+          logger,
+        })
       : this.#openStateMachine({ dataDirectory, logger }));
     closers.push(() => stateMachine.close());
-    return { logStore, stateMachine };
+    const ownParts = [
+      ...(this.#openLogStore ? [] : ["log"]),
+      ...(this.#openStateMachine ? [] : ["state", "state/state.sqlite"]),
+    ];
+    storageGuard.watch(["identity.json", ...ownParts], this.#openLogStore ? "node.lock" : "log/claim");
+    return { logStore, stateMachine, storageGuard };
   }
 
   #openTransport(
@@ -393,8 +405,14 @@ const PREPARED_SQL_PROCESSES = 2;
  */
 const SQL_PREPARATION_DELAY_MS = 500;
 
+interface StateSettings {
+  readonly version: number;
+  readonly cacheBytesMax: number | undefined;
+  readonly storageGuard: DirectoryGuard;
+}
+
 async function openSqliteState(
-  { version, cacheBytesMax }: { readonly version: number; readonly cacheBytesMax: number | undefined },
+  { version, cacheBytesMax, storageGuard }: StateSettings,
   log: LogStore,
   { dataDirectory, logger }: StateMachineContext,
 ): Promise<KeyValueStateMachine> {
@@ -408,6 +426,7 @@ async function openSqliteState(
     log,
     format,
     ...cache,
+    findLoss: storageGuard.findLoss,
     sqlProcessesPrepared: PREPARED_SQL_PROCESSES,
     sqlPreparationDelayMs: SQL_PREPARATION_DELAY_MS,
   });

@@ -13,7 +13,7 @@ interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings"
  * stay.
  */
 export function departureFeature(
-  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "config" | "clock" | "logger">,
+  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "config" | "willBeTakenOver" | "clock" | "logger">,
   uses: Uses,
 ) {
   const { standings, registry } = uses;

@@ -8,6 +8,7 @@
  * Invariant
  * MF6  While another member may stay, an instance stops only with the consent of the leader, and after the members that
  *      stay have its content. If it cannot get both, it stops at the end of `handOverMs`, and its program is told.
+ *      A process that takes over its directory inherits this duty.
  */
 import type { Membership, NodeId } from "@aspenjs/api";
 import type { LeaderAnswer } from "../formation/leader-calls.ts";

@@ -30,6 +30,8 @@ export interface DepartureDeps extends Needs<
   readonly content: MemberContent;
   readonly standings: MemberStandings;
   readonly onWaiting: (reason: string) => void;
+  /** Asks whether another process will run this node next, and so takes on the duty to hand over. */
+  readonly willBeTakenOver?: (() => Promise<boolean>) | undefined;
   readonly warnings: NodeWarnings;
 }
 
@@ -102,14 +104,17 @@ export class Departure {
   }
 
   async #handOver(): Promise<Ending> {
-    const { standings, clock, logger, onWaiting } = this.#deps;
+    const { standings, clock, logger, onWaiting, willBeTakenOver } = this.#deps;
     for (let lastReason: string | undefined; ;) {
       // The leader is asked in every round, even after it has consented, because the node may leave only on a fresh
       // consent.
       const { kind } = planDeparture(this.#view);
       if (kind !== "deferring" && kind !== "allStop" && kind !== "failed") await this.#askLeader();
       const state = planDeparture(this.#view);
-      if (state.kind === "handedOver" || state.kind === "allStop" || state.kind === "failed") return state;
+      if (state.kind === "handedOver" || state.kind === "allStop") return state;
+      const isHeldUp = state.kind === "failed" || this.#view.elapsedMs >= timing.takeoverDeferralMs;
+      if (isHeldUp && willBeTakenOver !== undefined && (await willBeTakenOver())) return { kind: "handedOver" };
+      if (state.kind === "failed") return state;
       if (state.reason !== lastReason && this.#view.elapsedMs >= timing.voteDeferralMs) {
         logger.log("info", "waiting before the stop", { reason: state.reason });
         onWaiting(state.reason);

@@ -24,6 +24,7 @@ import type { PeerClient } from "../peers/peer-client.ts";
 import { RepeatingTask } from "../repeating-task.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { settled } from "../service.ts";
+import type { StorageWatch } from "../node/storage-watch.ts";
 import { documentRoom, exchangeWithinRoom } from "../space/document-space.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { DocumentBytes } from "./replicas/replica-index.ts";
@@ -46,6 +47,7 @@ import { KeyTransfers } from "./transfers/key-transfers.ts";
 export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoked" | "isLeading"> {
   readonly files: DocumentFiles;
   readonly space?: SpaceGuard;
+  readonly storageWatch?: StorageWatch;
   readonly discovery?: Pick<NodeDiscovery, "documentGossip"> | undefined;
   /** `undefined` on a node without a blob store. The values of documents are then limited to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
@@ -111,7 +113,7 @@ export class NodeDocuments {
     const knowsDocuments = (member: NodeRecord) => peers.knowsDocuments(sync, member);
     const members = (this.members = new MemberReplicas({ ...deps, sync, knowsDocuments }));
     const repairs = (this.#repairs = new DocumentRepairs({ ...deps, peers, sync }));
-    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId));
+    const room = space && documentRoom(space.content, (peerId) => directory.isMember(peerId), deps.storageWatch);
     const replicas = (this.replicas = new OpenReplicas({
       ...deps,
       repairs,

@@ -21,6 +21,11 @@ export const timing = {
   voteDeferralMs: 1_000,
   /** How long a closing voter waits before it offers its vote if most voters are closing. */
   majorityDeferralMs: 3_000,
+  /**
+   * How long a closing node tries to hand over before it leaves that to a process that shares its directory. The
+   * processes of one instance often stop together, and each takeover would start the node in vain.
+   */
+  takeoverDeferralMs: 2_000,
   /** The last part of a hand-over, which a node keeps free to find out which data only its disk has. */
   censusMs: 1_000,
 } as const;

@@ -13,7 +13,16 @@ import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
 /** The parts that `MemoryStorage` does not provide, because their own packages have in-memory implementations. */
 type Ports = "transport" | "logStore" | "stateMachine" | "random" | "logger";
-type Hooks = "testClock" | "isTakeover" | "relayIds" | "onFailed" | "onClosed" | "traceStep" | "observer";
+type Hooks =
+  | "testClock"
+  | "isTakeover"
+  | "willBeTakenOver"
+  | "relayIds"
+  | "storageGuard"
+  | "onFailed"
+  | "onClosed"
+  | "traceStep"
+  | "observer";
 
 const DISK_BYTES = 2 ** 40;
 const NO_FILES = { totalBytes: DISK_BYTES, walBytes: 0, snapshotBytes: 0, incomingBytes: 0, documentBytes: 0 };

@@ -18,6 +18,7 @@ import { AspenNode } from "./aspen-node.ts";
 import { addFeatures } from "./add-features.ts";
 import { NextApply } from "./next-apply.ts";
 import type { AspenNodeParts } from "./node-parts.ts";
+import { StorageWatch } from "./storage-watch.ts";
 
 /** A node that is ready to be started, or the fault of storage that prevented creating it. */
 export type CreateAspenNodeOutcome =
@@ -37,6 +38,10 @@ export async function createAspenNode(
   const config = resolveNodeConfig(nodeId, overrides);
   const parts = { ...given, logger: given.logger.child({ nodeId }) };
   const { transport, directory, logStore, stateMachine, discovery, clock, random, logger, observer } = parts;
+  // All features need Raft, so Raft is created before the node that it reports to, which is filled in below. Raft
+  // reports nothing before its start.
+  const reportTo: { node?: AspenNode } = {};
+  const storageWatch = new StorageWatch(parts.storageGuard, (failure) => reportTo.node?.noteFailure(failure));
   const space = new SpaceGuard({ ...parts, nodeId, config });
   const logClock = new LogClock(parts.testClock ?? clock, stateMachine);
   const blobs = referencedBlobs(parts, config);
@@ -46,9 +51,6 @@ export async function createAspenNode(
     if (knownPeers !== undefined) knownPeers.dialMembers();
     else transport.setDesiredPeers(directory.addressesOfOthers(nodeId));
   };
-  // All features need Raft, so Raft is created before the node that it reports to, which is filled in below. Raft
-  // reports nothing before its start.
-  const reportTo: { node?: AspenNode } = {};
   const listener: RaftListener = {
     onRoleChanged: (role, term, leader) => {
       if (role === "leader") logClock.start();
@@ -65,7 +67,7 @@ export async function createAspenNode(
       reportTo.node?.noteApplied();
       observer?.onApplied?.(index);
     },
-    onFailed: (failure) => reportTo.node?.noteFailure(failure),
+    onFailed: (failure) => storageWatch.fail(failure),
   };
   const clientLoad = new ClientLoad(transport);
   const traced = new WriteTrace(parts.traceStep);
@@ -80,6 +82,7 @@ export async function createAspenNode(
       logger: logger.child({ part: "raft" }),
       listener,
       room: space,
+      findLoss: parts.storageGuard?.findLossQuickly,
       electionGraceMs: () => clientLoad.electionGraceMs,
     },
     raftOptions(nodeId, config),
@@ -90,7 +93,7 @@ export async function createAspenNode(
   const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
   const consensus = { raft, gate, state, logClock, comparisonPoint };
-  const foundation = { ...consensus, space, clientLoad, config, blobs, knownPeers, dialMembers };
+  const foundation = { ...consensus, space, storageWatch, clientLoad, config, blobs, knownPeers, dialMembers };
   const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
   const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
   reportTo.node = node;

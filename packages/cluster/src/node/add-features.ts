@@ -72,6 +72,7 @@ export function addFeatures(foundation: NodeFoundation) {
     spaceFeature(node, { documents }),
     serviceOf("consensus", raft),
     { name: "polls", onApplied: () => pollScheduler.noteApplied() },
+    node.storageWatch.polling(pollScheduler),
     timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
     writeLevels,

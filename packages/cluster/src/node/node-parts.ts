@@ -34,6 +34,7 @@ import type { DiskUsage } from "../space/space-budget.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import type { TermGate } from "../time/term-gate.ts";
 import type { NextApply } from "./next-apply.ts";
+import type { StorageGuard, StorageWatch } from "./storage-watch.ts";
 
 /**
  * The parts that a node is made of. The node owns the transport, the log store and the state machine, and closes them
@@ -51,6 +52,8 @@ export interface AspenNodeParts {
   readonly documentFiles?: DocumentFiles | undefined;
   /** Measures the disk. Without it the node keeps no reserve of disk space and no quota. */
   readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
+  /** Notices that the data directory is gone. @internal */
+  readonly storageGuard?: StorageGuard | undefined;
   readonly identityStore: IdentityStore;
   readonly secrets: SecretStore;
   readonly clock: Clock;
@@ -61,6 +64,8 @@ export interface AspenNodeParts {
   readonly testClock?: Pick<Clock, "nowMs"> | undefined;
   /** Whether clients on this machine have outlived the last run of the node, and so may still hold leases. @internal */
   readonly isTakeover?: boolean | undefined;
+  /** Asks whether another process will run this node next, which ends a hand-over that is held up. @internal */
+  readonly willBeTakenOver?: (() => Promise<boolean>) | undefined;
   readonly random: Random;
   readonly logger: Logger;
   /** Finds peers. Without it the node knows only the addresses that the cluster has recorded. */
@@ -104,6 +109,7 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly logClock: LogClock;
   readonly gate: TermGate;
   readonly space: SpaceGuard;
+  readonly storageWatch: StorageWatch;
   readonly faults: BackgroundFaults;
   readonly roster: InstanceRoster;
   readonly clientLoad: ClientLoad;

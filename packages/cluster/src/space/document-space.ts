@@ -1,5 +1,6 @@
 import type { PeerId } from "@aspenjs/api";
 import type { DocumentOptions, DocumentSync } from "@aspenjs/docs-crdt";
+import type { StorageWatch } from "../node/storage-watch.ts";
 import type { ContentSpace } from "./content-space.ts";
 
 type ValueExchange = NonNullable<ConstructorParameters<typeof DocumentSync>[0]["exchange"]>;
@@ -11,10 +12,17 @@ type ValueExchange = NonNullable<ConstructorParameters<typeof DocumentSync>[0]["
 export function documentRoom(
   content: ContentSpace,
   isMember: (peerId: PeerId) => boolean,
+  storageWatch?: StorageWatch,
 ): NonNullable<DocumentOptions["room"]> {
   return {
-    admitWrite: (byteLength, isDeletion) => content.admitDocumentWrite(byteLength, isDeletion),
-    admitEntries: (byteLength, peerId) => content.admitDocumentEntries(byteLength, isMember(peerId)),
+    admitWrite: async (byteLength, isDeletion) => {
+      storageWatch?.assertPresent();
+      await content.admitDocumentWrite(byteLength, isDeletion);
+    },
+    admitEntries: (byteLength, peerId) => {
+      storageWatch?.assertPresent();
+      content.admitDocumentEntries(byteLength, isMember(peerId));
+    },
   };
 }
 

@@ -37,7 +37,7 @@ export async function openWithSettings(
   { directory, settings, isTakeover }: ThreadStart,
   logger: Logger,
   onFailed: (error: AspenError) => void,
-  upgrades: NodeBuilderOptions["upgrades"],
+  hooks: Pick<NodeBuilderOptions, "upgrades" | "willBeTakenOver">,
 ): Promise<AspenNode> {
   const { listen, announce, allowedOrigins, peers, secret, logStore } = settings;
   const config = configOf({ ...settings.config, handOverMs: settings.handOverMs });
@@ -56,7 +56,7 @@ export async function openWithSettings(
     config,
     logger,
     isTakeover,
-    upgrades,
+    ...hooks,
     logStore,
     secret:
       secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),
@@ -64,6 +64,7 @@ export async function openWithSettings(
     search: isSearching ? { foundingNodeCount: settings.foundingNodes ?? config.voters } : undefined,
     onFailed: (cause) => {
       const error = cause.kind === "storage" ? faultError(cause.fault) : cause.error;
+      if (AspenError.isCode(error, "conflict") && error.details["reason"] === "directoryGone") return onFailed(error);
       const reason = isError(error) ? error.message : String(error);
       const code = cause.kind === "storage" && error instanceof AspenError ? error.code : "internal";
       const message = `the node in ${directory} has stopped: ${reason}`;

@@ -14,9 +14,12 @@ import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { CachedReads } from "./cached-reads.ts";
 import { DirectorySharing } from "./directory-sharing.ts";
+import { KnownDirectory } from "./known-directory.ts";
 import type { NodeEvents } from "./thread-handle.ts";
 import type { ThreadStart } from "./thread-messages.ts";
 import { Upgrades } from "./upgrades.ts";
+
+export { KnownDirectory };
 
 const SILENCE_WARNING_MS = 10_000;
 
@@ -25,7 +28,7 @@ export async function attachClient(
 ): Promise<AspenClient & { readonly nodeId: number; readonly handleUpgrade: Upgrades["handle"] }> {
   const { logger, callDeadlineMs } = options;
   const clock = createSystemClock();
-  const node = new NodeLink(options, clock, false);
+  const node = new NodeLink(options, new KnownDirectory(options.directory), clock, false);
   const { opening, failure } = node;
   let stop = (): Promise<void> => node.stop();
   try {
@@ -63,9 +66,13 @@ export interface BackgroundNode {
 }
 
 /** Performs one start of a client from `openLazily`. Nothing that it creates keeps the process alive. */
-export async function attachLazyClient(options: CheckedOptions, context: StartContext): Promise<BackgroundNode> {
+export async function attachLazyClient(
+  options: CheckedOptions,
+  known: KnownDirectory,
+  context: StartContext,
+): Promise<BackgroundNode> {
   const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
-  const node = new NodeLink({ ...options, signal }, context.clock, true, context.onWaiting);
+  const node = new NodeLink({ ...options, signal }, known, context.clock, true, context.onWaiting);
   const { opening, failure } = node;
   let stop = (): Promise<void> => node.stop();
   try {
@@ -102,7 +109,13 @@ class NodeLink {
   readonly #sharing: DirectorySharing;
   #stopping: Promise<void> | undefined;
 
-  constructor(options: CheckedOptions, clock: Clock, isBackground: boolean, onWaiting?: (reason: string) => void) {
+  constructor(
+    options: CheckedOptions,
+    known: KnownDirectory,
+    clock: Clock,
+    isBackground: boolean,
+    onWaiting?: (reason: string) => void,
+  ) {
     assertFilesCanSync();
     const { logger } = options;
     const start = threadStartOf(options);
@@ -118,7 +131,7 @@ class NodeLink {
         this.opening.note(reason);
       },
       onCachePart: (part) => this.#cache.add(part),
-      onFailed: (error) => failure.abort(error),
+      onFailed: (error) => failure.abort(known.findLoss() ?? error),
     };
     this.opening = new Opening({ ...options, clock, failure: failure.signal, warn });
     this.upgrades = new Upgrades(start.directory, logger);
@@ -126,7 +139,7 @@ class NodeLink {
     this.failure.addEventListener("abort", () => this.#cache.close());
     this.#options = options;
     this.#clock = clock;
-    this.#sharing = new DirectorySharing(start, events, clock, isBackground);
+    this.#sharing = new DirectorySharing(start, known, events, clock, isBackground);
   }
 
   /**
@@ -140,7 +153,8 @@ class NodeLink {
     const openStream = (signal: AbortSignal) => this.#sharing.openStream(signal, silence);
     const local = await this.opening.repeat((call) => connectLocal(openStream, call, silence, this.#clock));
     const wrapReads: CachedReads["inFrontOf"] = (ordinary) => this.#cache.inFrontOf(ordinary);
-    return { nodeId, route: { ...local, wrapReads } };
+    const obstacle = (): AspenError | undefined => local.obstacle() ?? this.#sharing.obstacle;
+    return { nodeId, route: { ...local, obstacle, wrapReads } };
   }
 
   /** Releases the node. Repeated calls share one stop. @param closeClient runs first, while the node still serves */

@@ -10,9 +10,10 @@
  */
 import type { Duplex } from "node:stream";
 import { AspenError, type Clock } from "@aspenjs/api";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import { dialDirectory, OwnerSilence, readLine, writeLine } from "@aspenjs/transport/internal/system";
 import { assertSameLogStore } from "../backend-options.ts";
+import type { KnownDirectory } from "./known-directory.ts";
 import { ThreadHandle, type NodeEvents } from "./thread-handle.ts";
 import { asAspenError, type Progress, type Ready, type ThreadStart } from "./thread-messages.ts";
 
@@ -21,24 +22,44 @@ const RETRY_MS = 500;
 const CHECK_MS = 2_000;
 /** How long a directory may be locked by a process that does not answer, before `open` gives up. */
 const UNANSWERED_MS_MAX = 20_000;
+/** How long `close` waits for a takeover that this caller has promised. */
+const PROMISED_TAKEOVER_MS = 5_000;
 const SHARING =
   "To use it from several processes, or from a module that is loaded again, give every open { shared: true }";
 
 export class DirectorySharing {
   #start: ThreadStart;
+  readonly #known: KnownDirectory;
   readonly #events: NodeEvents;
   readonly #clock: Clock;
   readonly #isBackground: boolean;
   readonly #stopping = new AbortController();
   #thread: ThreadHandle | undefined;
   #stream: Duplex | undefined;
+  #isClosing = false;
+  /** The latest takeover that this caller has promised to a closing node (EN4). */
+  #promised: Promise<void> | undefined;
+  /** What a running takeover waits for. */
+  #takeoverReason: string | undefined;
 
   /** @param isBackground if true, neither the node nor the sockets to it keep the process alive */
-  constructor(start: ThreadStart, events: NodeEvents, clock: Clock, isBackground: boolean) {
+  constructor(start: ThreadStart, known: KnownDirectory, events: NodeEvents, clock: Clock, isBackground: boolean) {
     this.#start = start;
-    this.#events = events;
+    this.#known = known;
+    const onWaiting = (reason: string): void => {
+      if (this.#takeoverReason !== undefined) this.#takeoverReason = reason;
+      events.onWaiting(reason);
+    };
+    this.#events = { ...events, onWaiting };
     this.#clock = clock;
     this.#isBackground = isBackground;
+  }
+
+  /** Why calls get no answer during a takeover. Their own errors would only name an address that cannot be dialled. */
+  get obstacle(): AspenError | undefined {
+    if (this.#takeoverReason === undefined) return undefined;
+    const problem = `the node in ${this.#start.directory} is being taken over from a process that has ended or closed it`;
+    return new AspenError("unavailable", `${problem}: ${this.#takeoverReason}`);
   }
 
   /**
@@ -46,12 +67,20 @@ export class DirectorySharing {
    * @throws AspenError
    */
   async reach(): Promise<Ready> {
+    this.#known.assertPresent();
+    const ready = await this.#runOrJoin();
+    this.#known.noteReached(ready.nodeId);
+    return ready;
+  }
+
+  async #runOrJoin(): Promise<Ready> {
     const { isShared, isTakeover, directory } = this.#start;
     const { signal } = this.#stopping;
     for (let conflictMs = Infinity; ;) {
       const other = isShared ? await this.#joinRunningNode() : undefined;
       signal.throwIfAborted();
       if (other !== undefined) return other;
+      this.#known.assertPresent();
       this.#thread = new ThreadHandle(this.#start, this.#events, this.#isBackground);
       try {
         return await this.#thread.ready;
@@ -80,6 +109,8 @@ export class DirectorySharing {
     for (;;) {
       signal.throwIfAborted();
       if (this.#thread?.isReady === true) return this.#thread.openStream();
+      // A copy of the directory has the same identity, so the client would accept a node that runs in it (EN3).
+      this.#known.assertPresent();
       const socket = await dialDirectory(this.#start.directory, signal, silence, this.#isBackground);
       if (socket !== undefined) return socket;
       await sleep(this.#clock, POLL_MS, signal);
@@ -87,9 +118,20 @@ export class DirectorySharing {
   }
 
   async stop(): Promise<void> {
+    this.#isClosing = true;
+    if (this.#promised !== undefined) await this.#keepPromise(this.#promised);
     this.#stopping.abort(new AspenError("shutting_down", "the client is closed"));
     this.#stream?.destroy();
     await this.#thread?.stop();
+  }
+
+  /** Waits for the next node, because the previous one has left its hand-over to it (EN4). */
+  async #keepPromise(takeover: Promise<void>): Promise<void> {
+    const ended = takeover.then(() => true);
+    if (await waitAtMost(this.#clock, PROMISED_TAKEOVER_MS, ended)) return;
+    const problem = `the hand-over may be incomplete: ${this.#takeoverReason ?? "the previous node has not stopped"}`;
+    const message = `${this.#start.directory}: ${problem}. Keep this disk, and start the copy on it again`;
+    process.emitWarning(message, { type: "AspenWarning", code: "ASPEN_HAND_OVER" });
   }
 
   /**
@@ -101,7 +143,7 @@ export class DirectorySharing {
     const stream = (this.#stream = await this.#dialPatiently(signal));
     if (stream === undefined) return undefined;
     const closed = new Promise((resolve) => void stream.once("close", resolve));
-    writeLine(stream, {});
+    writeLine(stream, { canTakeOver: true });
     for (let reason: string | undefined; ;) {
       const reading = new AbortController();
       void this.#checkOwner(reason, reading.signal);
@@ -112,8 +154,13 @@ export class DirectorySharing {
       if (progress.kind === "waiting") this.#events.onWaiting((reason = progress.reason));
       else {
         const ready = this.#adoptSettings(progress);
-        stream.on("data", () => stream.destroy());
-        void closed.then(() => this.#takeOver());
+        const takeover = closed.then(() => this.#takeOver());
+        // All that a ready node sends is the question whether this caller takes over (see `successors.ts`).
+        stream.once("data", () => {
+          if (this.#isClosing) return;
+          this.#promised = takeover;
+          writeLine(stream, {});
+        });
         return ready;
       }
     }
@@ -183,9 +230,12 @@ export class DirectorySharing {
     const { signal } = this.#stopping;
     try {
       signal.throwIfAborted();
+      this.#takeoverReason = "the node is starting";
       await this.reach();
     } catch (error) {
       if (!signal.aborted) this.#events.onFailed(asAspenError(error));
+    } finally {
+      this.#takeoverReason = undefined;
     }
   }
 }

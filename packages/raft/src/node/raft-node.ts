@@ -111,8 +111,7 @@ export class RaftNode<Result> {
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
     this.#loneReads = new LoneReads(deps.stateMachine);
     this.#pipeline = new LogPipeline({
-      logStore: deps.logStore,
-      clock: deps.clock,
+      ...deps,
       latency: this.#logWriteLatency,
       onPersisted: (sequence) => this.#enqueue({ kind: "persisted", sequence }, this.#core.isAwaitingWrite),
       onSend: (send) => this.#transmit(send),

@@ -4,6 +4,7 @@ import { AspenError, type Logger, type LogStore, type PeerId } from "@aspenjs/ap
 import { openSegmentLogStore } from "@aspenjs/log-store/segments";
 import {
   assertChecksum,
+  DirectoryGuard,
   ifPresent,
   ignoreInGit,
   makeDirectory,
@@ -39,6 +40,7 @@ interface DirectoryRecord {
 export interface Directory {
   readonly privateKey: Uint8Array;
   readonly founders: readonly PeerId[] | undefined;
+  readonly guard: DirectoryGuard;
   readonly logStore: LogStore;
   readonly snapshot: Uint8Array | undefined;
   readonly writeFounders: (founders: readonly PeerId[]) => Promise<void>;
@@ -67,14 +69,21 @@ export async function openDirectory(path: string, peers: readonly PeerEntry[], l
     const identity = { storeId: privateKey.subarray(-16).toString("hex"), mustExist: record.group !== undefined };
     const opened = await openSegmentLogStore({ directory: join(path, "log"), ...identity, logger });
     if (opened.kind === "fault") throw faultError(opened.fault);
+    const guard = new DirectoryGuard(path);
+    guard.watch([RECORD_FILE, "log"], "log/claim");
+    // These files are written by their paths, which may lead into another node's directory by now.
+    const write = (work: () => Promise<void>): Promise<void> => {
+      const loss = guard.findLoss();
+      return loss === undefined ? outlastShortage(work, { logger }) : Promise.reject(loss.cause);
+    };
     return {
       privateKey,
+      guard,
       founders: record.group?.founders,
       logStore: opened.store,
       snapshot,
-      writeFounders: (founders) =>
-        outlastShortage(() => writeRecord(path, { ...record, group: { founders, peers } }), { logger }),
-      writeSnapshot: (bytes) => outlastShortage(() => replaceFile(join(path, SNAPSHOT_FILE), bytes), { logger }),
+      writeFounders: (founders) => write(() => writeRecord(path, { ...record, group: { founders, peers } })),
+      writeSnapshot: (bytes) => write(() => replaceFile(join(path, SNAPSHOT_FILE), bytes)),
       release: async () => {
         try {
           await opened.store.close();

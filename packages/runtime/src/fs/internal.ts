@@ -1,6 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { assertChecksum, withChecksum } from "./checked-record.ts";
 export { CheckedTable } from "./checked-table/checked-table.ts";
+export { DirectoryGuard } from "./directory-guard.ts";
 export {
   createEmptyFile,
   assertFilesCanSync,

@@ -15,6 +15,7 @@ export interface MachineParts extends Pick<
 > {
   /** Aborted when the state machine closes, which ends any wait for free file descriptors or threads. */
   readonly closing?: AbortController;
+  readonly findLoss?: (() => StorageFault | undefined) | undefined;
   readonly lock: Pick<FileLock, "release">;
   readonly live: LiveState;
   readonly snapshots: SnapshotDirectory;

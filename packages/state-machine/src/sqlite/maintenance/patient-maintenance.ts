@@ -1,4 +1,5 @@
 import { access, constants } from "node:fs/promises";
+import type { StorageFault } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { isShortage, outlastShortage, systemErrorCode, type ShortageWait } from "@aspenjs/runtime/internal/fs";
 import { originOf, type ErrorOrigin } from "../sqlite-fault.ts";
@@ -11,15 +12,20 @@ import type { Maintenance, MaintenanceOutcome, MaintenanceTask } from "./mainten
  */
 const NOT_OPENED = /^SQLITE_(CANTOPEN|READONLY)/;
 
+interface MaintenanceConditions extends ShortageWait {
+  /** Returns a fault if the state's directory is gone. */
+  readonly findLoss?: (() => StorageFault | undefined) | undefined;
+}
+
 /**
  * Repeats a task that has failed for a passing shortage, such as of file descriptors or threads, so that this is no
  * fault (MQ3). If the abort signal ends the wait, the outcome is the fault `closed`.
  */
 export class PatientMaintenance implements Maintenance {
   readonly #inner: Maintenance;
-  readonly #wait: ShortageWait;
+  readonly #wait: MaintenanceConditions;
 
-  constructor(inner: Maintenance, wait: ShortageWait) {
+  constructor(inner: Maintenance, wait: MaintenanceConditions) {
     this.#inner = inner;
     this.#wait = wait;
   }
@@ -27,6 +33,9 @@ export class PatientMaintenance implements Maintenance {
   async run<Kind extends MaintenanceTask["kind"]>(
     task: Extract<MaintenanceTask, { kind: Kind }>,
   ): Promise<MaintenanceOutcome<Kind>> {
+    // A task opens the state by its path, so it would write into a directory that has taken the place of this one.
+    const fault = this.#wait.findLoss?.();
+    if (fault !== undefined) return { kind: "fault", fault };
     const known: MaintenanceTask = task;
     if (known.kind === "write") {
       // A write cannot be repeated, because it transfers its buffers to the thread. So an empty write goes first, and
