@@ -42,7 +42,7 @@ export function assertNodeIsPermitted(directory: string, usesSockets: boolean): 
   });
 }
 
-function missingDirectoryFlags(directory: string): string[] {
+export function missingDirectoryFlags(directory: string): string[] {
   if (!("permission" in process)) return [];
   // Without the star, a flag covers the content of a directory only if that exists when the program starts.
   const isPermitted = (access: string): boolean => process.permission.has(`fs.${access}`, `${directory}/any/file`);

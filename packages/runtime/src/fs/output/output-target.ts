@@ -1,9 +1,10 @@
 /** What a path that a user has named leads to. */
 import type { Stats } from "node:fs";
 import { readlink, realpath, stat } from "node:fs/promises";
-import { basename, dirname, isAbsolute, join, sep } from "node:path";
+import { basename, dirname, isAbsolute, join, resolve, sep } from "node:path";
 import { AspenError } from "../../errors/aspen-error.ts";
 import { ifPresent, systemErrorCode } from "../file-access.ts";
+import { missingDirectoryFlags } from "../runtime-flags.ts";
 
 /**
  * The kind of thing at an output path. `path` has its symbolic links resolved; for `missing`, it is where the file will
@@ -78,7 +79,15 @@ async function followLinks(start: string): Promise<string> {
 /** Explains an error of the system that the user can avoid with another path. Returns other errors as they are. */
 export function outputError(path: string, error: unknown): unknown {
   const code = systemErrorCode(error);
+  if (code === "ERR_ACCESS_DENIED") return notPermitted(path, error);
   return code in CAUSES ? cannotWrite(path, code, error) : error;
+}
+
+/** Names the flags for the whole folder, because the content is first written under a temporary name beside the path. */
+function notPermitted(path: string, cause: unknown): AspenError {
+  const flags = missingDirectoryFlags(dirname(resolve(path)));
+  const problem = flags.length > 0 ? `also needs ${flags.join(" ")}` : `is refused: ${String(cause)}`;
+  return new AspenError("forbidden", `under --permission, writing ${path} ${problem}`, { retryable: false, cause });
 }
 
 export function cannotWrite(path: string, code: string, cause?: unknown): AspenError {

@@ -1,0 +1,20 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+
+const PROGRAM = `
+import { writePrivateOutput } from ${JSON.stringify(new URL("private-output.ts", import.meta.url).href)};
+await writePrivateOutput(process.argv[1], []).catch(({ code, message }) => console.log(code, message));`;
+
+test.each(["other", "backup"])("under --permission to write only the file %s, the error names the flag", (name) => {
+  const folder = mkdtempSync(join(tmpdir(), "aspen-output-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const flags = ["--permission", "--allow-fs-read=*", `--allow-fs-write=${join(folder, name)}`, "--input-type=module"];
+  const words = [...flags, "-e", PROGRAM, join(folder, "backup")];
+  const output = execFileSync(process.execPath, words, { encoding: "utf8", env: {} });
+  expect(output).toMatch(/^forbidden /);
+  expect(output).toContain(`--allow-fs-write="${folder}/*"`);
+  expect(readdirSync(folder)).toEqual([]);
+});
