@@ -85,7 +85,7 @@ export function remainingMs(view: DepartureView): number {
 
 /** Limits a step of a fixed length to a quarter of the hand-over, so that a short one has time left for its work. */
 export function stepMs({ handOverMs }: DepartureView, usualMs: number): number {
-  return Math.min(usualMs, handOverMs / 4);
+  return Math.min(usualMs, Math.floor(handOverMs / 4));
 }
 
 /** Whether the cluster loses its majority unless this node, or another one that has left with its vote, comes back. */

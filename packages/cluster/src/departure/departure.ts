@@ -68,7 +68,7 @@ export class Departure {
     if (formation.isInstance || this.#hasContent) await standings.exchange();
     await transferLeadershipBeforeStop(this.#deps);
     if (isOutside) return;
-    if (formation.isInstance) await standings.findForgotten();
+    if (formation.isInstance) await standings.findForgotten(stepMs(this.#view, limits.voterAwayMs));
     const { term } = raft.view.hardState;
     const ending = await this.#handOver();
     this.#ending.abort(new AspenError("shutting_down", "the node stops"));

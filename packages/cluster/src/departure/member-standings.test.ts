@@ -21,7 +21,8 @@ function setUp() {
     isMember: (peerId) => members.some((member) => member.peerId === peerId),
   };
   const peers = { request: mockFunction(async () => false) };
-  const standings = new MemberStandings({ nodeId: 1, transport, directory, peers, clock });
+  const known = { roster: { isInvited: () => true }, registry: { list: () => [1, 2, 3].map(recordOf) } };
+  const standings = new MemberStandings({ nodeId: 1, ...known, transport, directory, peers, clock });
   standings.start();
   const standing = (closingSinceMs = clock.nowMs()) => standings.current(closingSinceMs).get(2);
   const events = {
@@ -29,7 +30,7 @@ function setUp() {
     disconnects: () => transport.close(PEER),
     connects: () => transport.open(PEER),
   };
-  return { clock, transport, members, peers, standings, standing, events };
+  return { clock, transport, directory, members, peers, standings, standing, events };
 }
 
 test.each([
@@ -165,4 +166,21 @@ test("stop ends the subscription to the transport", () => {
   const { transport, standings } = setUp();
   standings.stop();
   expect(transport.listeners.size).toBe(0);
+});
+
+test.each([
+  [["disconnects"], "unheard"],
+  [["closes", "disconnects"], undefined],
+])("a forgotten instance that %j, and answers a dial only after 2 s, counts as %s", async (history, expected) => {
+  const { clock, transport, directory, members, standings, standing, events } = setUp();
+  for (const name of history) events[name]();
+  members.splice(1, 1);
+  directory.membership = membershipOf([1, 3]);
+  transport.close("peer-3");
+  transport.probe.mockImplementation((_address, { deadlineMs }) =>
+    deadlineMs < 2_000 ? silent() : Promise.resolve(PEER),
+  );
+  await clock.advance(2 * limits.copyGoneMs);
+  await standings.findForgotten(limits.voterAwayMs);
+  expect(standing()).toBe(expected);
 });

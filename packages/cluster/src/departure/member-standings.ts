@@ -84,20 +84,32 @@ export class MemberStandings {
 
   /**
    * Dials the forgotten instances if no member stays, because one whose outage has just ended may not have connected
-   * yet. It takes `farewellMs` at most.
+   * yet.
+   * @param patienceMs how long to wait for one that has vanished without notice. The others have most likely ended, and
+   * get `farewellMs`, because the address of a deleted machine stays silent.
    */
-  async findForgotten(): Promise<void> {
+  async findForgotten(patienceMs: number): Promise<void> {
     const { registry, transport, clock } = this.#deps;
     if ([...this.current(clock.nowMs()).values()].includes("staying")) return;
-    const options = { deadlineMs: limits.farewellMs };
+    const found = Promise.withResolvers<void>();
     const probe = async (node: NodeRecord, address: string): Promise<void> => {
+      const hasVanished = this.#contacts.get(node.peerId)?.hasSaidClosing === false;
+      const options = { deadlineMs: hasVanished ? patienceMs : limits.farewellMs };
       if ((await transport.probe(withoutPeerId(address), options)) !== node.peerId) return;
-      this.#met.set(node.peerId, node);
+      // What it said before this node began to close came from an earlier process.
+      if (!this.#met.has(node.peerId)) this.#contacts.delete(node.peerId);
       this.#contactOf(node.peerId).lostAtMs = clock.nowMs();
+      this.#met.set(node.peerId, node);
+      found.resolve();
     };
     const forgotten = registry.list().filter((node) => this.#isForgotten(node));
     // A probe that fails is the usual answer, because most forgotten instances have ended.
-    await Promise.allSettled(forgotten.flatMap((node) => node.addresses.map((address) => probe(node, address))));
+    const probes = Promise.allSettled(
+      forgotten.flatMap((node) => node.addresses.map((address) => probe(node, address))),
+    );
+    await Promise.race([probes, found.promise]);
+    // An instance may have connected by itself meanwhile.
+    this.#noteMet();
   }
 
   #noteMet(): void {
@@ -161,7 +173,11 @@ export class MemberStandings {
     // says so again.
     if (kind === "connected") return void this.#contacts.delete(peerId);
     if (!this.#isTracked(peerId)) return;
-    for (const known of this.#contacts.keys()) if (!this.#isTracked(known)) this.#contacts.delete(known);
+    for (const [known, { hasSaidClosing }] of this.#contacts) {
+      if (this.#isTracked(known)) continue;
+      const mayReturn = !hasSaidClosing && this.#deps.registry.list().some((node) => node.peerId === known);
+      if (!mayReturn) this.#contacts.delete(known);
+    }
     this.#contactOf(peerId).lostAtMs = this.#deps.clock.nowMs();
   }
 
