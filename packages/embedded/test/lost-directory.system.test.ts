@@ -17,12 +17,14 @@ async function place() {
 test.each([
   ["a put", (aspen) => aspen.put("a", "2")],
   ["a large put", (aspen) => aspen.put("a", "x".repeat(2_000_000))],
+  ["the first change of a document", (aspen, name = "unused") => aspen.documents.open(name).put("a", "2")],
   ["a change of a document", (aspen) => aspen.documents.open("notes").put("a", "2")],
 ])("%s fails after the directory was removed, and does not create it again", async (_name, write) => {
   const { directory, options, failure, gone } = await place();
   const aspen = await openForTest(options);
   await aspen.documents.create("notes");
-  await write(aspen);
+  await aspen.documents.create("unused");
+  await write(aspen, "notes");
   remove(directory);
   await expect(write(aspen)).rejects.toMatchObject({ name: "AspenError" });
   expect(await failure).toMatchObject(gone);
@@ -71,5 +73,6 @@ test("a member that loses its directory stops, and the other two continue", asyn
   remove(places[0].directory);
   await other.put("a", "1");
   expect(await places[0].failure).toMatchObject(places[0].gone);
+  expect(existsSync(places[0].directory)).toBe(false);
   expect(await other.get("a")).toBe("1");
 });

@@ -232,7 +232,7 @@ export class NodeBuilder {
       graceMs: config.blobGraceMs ?? NODE_CONFIG_DEFAULTS.blobGraceMs,
     });
     closers.push(() => blobStore.close());
-    const documentFiles = new DocumentDirectory(dataPaths(dataDirectory).documents);
+    const documentFiles = new DocumentDirectory(dataPaths(dataDirectory).documents, stores.storageGuard);
     await documentFiles.removeTemporaryFiles();
     const { identity, privateKey } = identityStore;
     const directory = new PeerDirectory();

@@ -7,6 +7,7 @@ import { copyClosedFile } from "@aspenjs/docs-crdt/internal/sqlite";
 import { openDocument, repairDocument, SqliteStore, type RepairDocumentOptions } from "@aspenjs/docs-crdt/sqlite";
 import { isError } from "@aspenjs/runtime/internal";
 import {
+  type DirectoryGuard,
   ifPresent,
   isShortage,
   makeDirectory,
@@ -18,12 +19,14 @@ import type { ClosedFiles, DocumentFiles } from "../../documents/document-files.
 
 /** Stores this node's replicas of documents, one SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {
+  readonly #guard: DirectoryGuard | undefined;
   readonly #path: string;
   readonly #temporaryPath: string;
   readonly #progressPath: string;
 
   readonly closed: ClosedFiles = {
     openIndex: async (isReset) => {
+      this.#assertPresent();
       const path = join(this.#path, "index");
       if (isReset) await onDisk(() => removeDatabase(path));
       return SqliteStore.open(path, { isDirectoryLocked: true });
@@ -54,21 +57,25 @@ export class DocumentDirectory implements DocumentFiles {
     },
   };
 
-  constructor(path: string) {
+  constructor(path: string, guard?: DirectoryGuard) {
+    this.#guard = guard;
     this.#path = path;
     this.#temporaryPath = join(path, "temporary");
     this.#progressPath = join(path, "transfers");
   }
 
-  open(documentId: string, options: DocumentOptions): Promise<SharedDocument> {
-    return openDocument({ path: this.#pathOf(documentId), isDirectoryLocked: true, ...options });
+  async open(documentId: string, options: DocumentOptions): Promise<SharedDocument> {
+    this.#assertPresent();
+    return await openDocument({ path: this.#pathOf(documentId), isDirectoryLocked: true, ...options });
   }
 
-  repair(documentId: string, options: Omit<RepairDocumentOptions, "path">): Promise<void> {
-    return onDisk(() => repairDocument({ path: this.#pathOf(documentId), ...options }));
+  async repair(documentId: string, options: Omit<RepairDocumentOptions, "path">): Promise<void> {
+    this.#assertPresent();
+    await onDisk(() => repairDocument({ path: this.#pathOf(documentId), ...options }));
   }
 
   async remove(documentId: string): Promise<void> {
+    this.#assertPresent();
     const path = this.#pathOf(documentId);
     await onDisk(async () => {
       // The document's own file is removed last, so that an interrupted removal is noticed and repeated.
@@ -81,6 +88,7 @@ export class DocumentDirectory implements DocumentFiles {
   }
 
   async writeProgress(bytes: Uint8Array): Promise<void> {
+    this.#assertPresent();
     await onDisk(async () => {
       await makeDirectory(this.#path);
       await replaceFile(this.#progressPath, bytes);
@@ -88,6 +96,7 @@ export class DocumentDirectory implements DocumentFiles {
   }
 
   async createTemporaryDirectory(): Promise<string> {
+    this.#assertPresent();
     return await onDisk(async () => {
       await makeDirectory(this.#temporaryPath);
       return mkdtemp(join(this.#temporaryPath, "copies-"));
@@ -100,6 +109,12 @@ export class DocumentDirectory implements DocumentFiles {
    */
   async removeTemporaryFiles(): Promise<void> {
     await onDisk(() => rm(this.#temporaryPath, { recursive: true, force: true }));
+  }
+
+  /** Keeps the node from creating a removed directory again, and from changing one that has taken its place. */
+  #assertPresent(): void {
+    const loss = this.#guard?.findLossQuickly();
+    if (loss !== undefined) throw loss.cause;
   }
 
   #pathOf(documentId: string): string {
