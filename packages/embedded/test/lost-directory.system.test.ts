@@ -68,9 +68,11 @@ test("a member that loses its directory stops, and the other two continue", asyn
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const places = await Promise.all(peers.map(place));
   const [, other] = await Promise.all(
-    places.map(({ options }, index) => openForTest({ ...options, listen: peers[index], peers, secret: SECRET })),
+    places.map(({ options }, index) =>
+      openForTest({ ...options, listen: peers[index], peers, secret: SECRET, handOverMs: 1_000 }),
+    ),
   );
-  remove(places[0].directory);
+  renameSync(places[0].directory, `${places[0].directory}.moved`);
   await other.put("a", "1");
   expect(await places[0].failure).toMatchObject(places[0].gone);
   expect(existsSync(places[0].directory)).toBe(false);

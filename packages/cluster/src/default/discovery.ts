@@ -8,6 +8,7 @@ import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
+import type { StorageGuard } from "../node/storage-watch.ts";
 import type { NodeDiscovery } from "../peers/known-peers.ts";
 import type { OwnSettings } from "../peers/own-addresses.ts";
 import { answeringPeers } from "./answering-peers.ts";
@@ -59,6 +60,7 @@ export interface DhtOptions {
 
 export interface DiscoveryContext {
   readonly dataDirectory: string;
+  readonly storageGuard?: StorageGuard;
   readonly clusterId: string;
   /** The node's key in libp2p's form. It signs the node's announcements and its stored peer book. */
   readonly privateKey: Uint8Array;
@@ -76,7 +78,12 @@ export async function openDiscovery(options: DiscoveryOptions, context: Discover
   const { localPeerId: peerId } = transport;
   const members = options.members?.map((address) => parseNodeAddress(address));
   const key = SigningKey.fromIdentity(privateKey);
-  const file = await PeerBookFile.open({ ...context, key, path: dataPaths(dataDirectory).peers });
+  const file = await PeerBookFile.open({
+    ...context,
+    key,
+    findLoss: context.storageGuard?.findLoss,
+    path: dataPaths(dataDirectory).peers,
+  });
   const { book } = file;
   const signing = {
     ...context,

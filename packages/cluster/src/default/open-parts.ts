@@ -239,7 +239,7 @@ export class NodeBuilder {
     directory.trustsAnnouncements =
       this.#options.discovery?.members !== undefined || Boolean(this.#options.announce?.length);
     const transport = await this.#openTransport({ privateKey, gate: directory, clock, random }, config.clientsMax);
-    const ports = { transport, directory, clock, random, logger };
+    const ports = { transport, directory, clock, random, logger, storageGuard: stores.storageGuard };
     // Discovery uses the current stored secret, because the one in the options may have been retired while the node was
     // away.
     const [present = secret] = secrets.held.secrets;

@@ -45,7 +45,7 @@ test("MF6: the only voter keeps waiting for an instance that it forgets while it
 });
 
 test.each([
-  ["stays away", () => {}],
+  ["stays away", async () => {}],
   ["closes too", () => (cluster.network.healAll(), cluster.node(2).stop())],
 ])("the only voter does not wait for a forgotten instance that %s", async (_name, act) => {
   await forgetSecond("reset");

@@ -39,15 +39,14 @@ export class StorageWatch {
     throw new AspenError("shutting_down", fault.message);
   }
 
-  /** Returns the service that checks periodically, for a node without writes. */
-  polling(timers: Pick<Clock, "setTimer">): Service {
+  /** Starts and stops the periodic check, for a node without writes. */
+  polling(timers: Pick<Clock, "setTimer">): Pick<Service, "start" | "stop"> {
     const rounds = new RepeatingTask();
     const check = async (): Promise<void> => {
       const fault = this.#guard?.findLoss();
       if (fault !== undefined) this.fail({ kind: "storage", fault });
     };
     return {
-      name: "storage watch",
       start: () => this.#guard && rounds.start(timers, PERIOD_MS, check),
       stop: () => void rounds.stop(),
     };

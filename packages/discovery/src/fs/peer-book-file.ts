@@ -20,6 +20,8 @@ import { PeerBook, type PeerBookContents } from "../peer-book/peer-book.ts";
 
 /** Where a peer book is saved, and the key that signs the file. */
 export interface PeerBookFileOptions {
+  /** Returns a fault if the directory is gone, which saving the book would create again. @internal */
+  readonly findLoss?: (() => StorageFault | undefined) | undefined;
   readonly path: string;
   /** The key of this node, which signs the file. */
   readonly key: SigningKey;
@@ -87,6 +89,8 @@ export class PeerBookFile {
   async #save(): Promise<StorageOutcome> {
     const { path, key, logger } = this.#options;
     this.#hasUnsavedChanges = false;
+    const loss = this.#options.findLoss?.();
+    if (loss !== undefined) return { kind: "fault", fault: loss };
     try {
       await replaceFile(path, encodePeerBook(this.book.contents(), key));
       this.#fault = undefined;
