@@ -44,7 +44,11 @@ function setUp(membership, parts = {}) {
     ...parts,
   };
   const uses = {
-    registry: { list: mockFunction(() => []), storedOwnAddresses: () => ["/moved/p2p/peer-1"] },
+    registry: {
+      absencesMs: () => new Map(),
+      list: mockFunction(() => []),
+      storedOwnAddresses: () => ["/moved/p2p/peer-1"],
+    },
     controller: { addLearner: mockFunction(async () => "added"), init: mockFunction(() => Promise.reject(DOWN)) },
     founding: { agree: mockFunction(async () => undefined) },
     standings: { noteClosing: mockFunction() },
