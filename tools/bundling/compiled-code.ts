@@ -41,6 +41,8 @@ const CHECKSUM_BYTES = 4;
 const EXTENSION = ".code";
 /** The most code files to keep. Each release of Aspen or Node.js has its own, and writes it again if it was removed. */
 const FILES_MAX = 32;
+/** The most bytes of all code files in a directory, which is enough for the nodes of three releases. */
+const BYTES_MAX = 12 * 1_048_576;
 
 /**
  * @param codePrefix the path of the file with the code, up to the part that identifies the source; `undefined` to keep none.
@@ -116,7 +118,11 @@ function removeOldCode(directory: string): void {
   const files = readdirSync(directory)
     .filter((name) => name.includes(EXTENSION))
     .map((name) => join(directory, name))
-    .map((path) => ({ path, writtenMs: lstatSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
-    .sort((left, right) => right.writtenMs - left.writtenMs);
-  for (const { path } of files.slice(FILES_MAX)) rmSync(path, { force: true });
+    .map((path) => ({ path, stats: lstatSync(path, { throwIfNoEntry: false }) }))
+    .sort((left, right) => (right.stats?.mtimeMs ?? 0) - (left.stats?.mtimeMs ?? 0));
+  let bytes = 0;
+  for (const [position, { path, stats }] of files.entries()) {
+    bytes += stats?.size ?? 0;
+    if (position >= FILES_MAX || bytes > BYTES_MAX) rmSync(path, { force: true });
+  }
 }

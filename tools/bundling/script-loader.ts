@@ -25,6 +25,8 @@ const codePrefix = KEEPS_COMPILED_CODE ? findCodePrefix() : undefined;
 const parts = new Map<string, { exports: unknown }>();
 const scripts: CompiledScript[] = [];
 
+// `hostFile` in `packages/runtime/src/fs/scripts.ts` reads this for the scripts which this one starts.
+Object.assign(globalThis, { aspenHostFile: hostFile });
 if (KEEPS_COMPILED_CODE) {
   // `keepCompiledCode` in `packages/embedded/src/system/apply-settings.ts` calls this.
   Object.assign(globalThis, { aspenKeepCompiledCode: () => scripts.forEach((script) => script.keep()) });
@@ -41,8 +43,8 @@ function load(name: string): unknown {
     const [text, byteLength] = packed;
     // With one more byte than it needs, zlib fills a single buffer.
     const source = inflateRawSync(Buffer.from(text, "base64"), { chunkSize: Math.max(byteLength + 1, 64) });
-    // Stacks show this name. It begins with the host file, so that the scripts which this one starts find packages from there too.
-    const script = compileScript(source, `${hostFile}[${name.slice("./".length)}]`, codePrefix);
+    // Stacks show this name. It has no path, so that a deploy into a new folder can use the compiled code of the last one.
+    const script = compileScript(source, `aspen[${name.slice("./".length)}]`, codePrefix);
     scripts.push(script);
     (script.run() as (...parameters: unknown[]) => void)(part, load, importInstalled);
   }

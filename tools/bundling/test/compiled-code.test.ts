@@ -112,3 +112,12 @@ test("the oldest files go when there are too many, and other files stay", () => 
   expect(names).toContain("other");
   expect(names).not.toContain("0.code");
 });
+
+test("the oldest files go when all together are too large", () => {
+  for (const age of [1, 2, 3, 4]) {
+    writeFileSync(join(directory, `${age}.code`), Buffer.alloc(5_000_000));
+    utimesSync(join(directory, `${age}.code`), age, age);
+  }
+  compile(sourceOf("text")).keep();
+  expect(readdirSync(directory).sort()).toEqual(["3.code", "4.code", expect.stringMatching(/^script-/)]);
+});

@@ -75,6 +75,17 @@ test("starts at the same time leave code that the next start uses, also for what
   expect(kept()).toEqual(files);
 });
 
+test("a deploy into another folder uses the code of the last one", async () => {
+  const { home, start, kept } = newUser();
+  await start();
+  const files = kept();
+  const cwd = mkdtempSync(join(root, "release-"));
+  for (const name of readdirSync(root)) if (name.endsWith(".js")) cpSync(join(root, name), join(cwd, name));
+  const env = { HOME: home, USE_ALL: "1" };
+  const { stdout } = await promisify(execFile)(process.execPath, ["main.js", join(cwd, "data"), "{}"], { cwd, env });
+  expect([stdout, kept()]).toEqual(["2\n", files]);
+});
+
 test("a program that is never closed keeps its code too", async () => {
   const { start, kept } = newUser();
   const running = start({ STAY: "1" });

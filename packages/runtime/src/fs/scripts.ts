@@ -72,6 +72,9 @@ function programOf({ code, trace }: Extract<Script, { kind: "text" }>): string {
  */
 function hostFile(trace: () => Error): string {
   if (isSingleExecutable()) return process.execPath;
+  // The stacks of a script name no file, so a script that starts another passes on the file that it was given.
+  const { aspenHostFile } = globalThis as { readonly aspenHostFile?: string };
+  if (aspenHostFile !== undefined) return aspenHostFile;
   const name = firstFrameOf(trace) ?? "";
   const file = name.startsWith("file:") ? fileURLToPath(name) : name;
   // Code that a development server has evaluated has no file, so modules are then resolved from the main script.
