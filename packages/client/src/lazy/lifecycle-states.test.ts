@@ -305,3 +305,21 @@ test.each([
   await end(scene);
   expect(scene.clock.pendingTimers).toBe(0);
 });
+
+test("starts that keep failing are paused for up to a second, until one succeeds", async () => {
+  const { clock, host, start, lifecycle, wait } = await reach("new");
+  const startsMs = [];
+  start.mockImplementation(async () => {
+    if (startsMs.push(clock.nowMs()) !== 8) throw BROKEN;
+    return { stop: async () => {} };
+  });
+  const call = () => clock.settle(new Promise((resolve) => void lifecycle.wait(resolve)));
+  for (let count = 0; count < 8; count += 1) await call();
+  await host.runOutOfWork();
+  for (let count = 0; count < 2; count += 1) await call();
+  const pausesMs = startsMs.slice(1).map((atMs, index) => atMs - startsMs[index]);
+  expect(pausesMs).toEqual([0, 100, 200, 400, 800, 1_000, 1_000, 0, 0]);
+  wait();
+  await lifecycle.close();
+  expect([startsMs.length, clock.pendingTimers]).toEqual([10, 0]);
+});

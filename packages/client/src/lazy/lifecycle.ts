@@ -12,7 +12,7 @@
  * CY5  A start runs in no caller's asynchronous context.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/api";
-import { onAbort, outsideContext } from "@aspenjs/runtime/internal";
+import { onAbort, outsideContext, sleep, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Host, HostAttachment } from "./host.ts";
 
 /**
@@ -26,6 +26,12 @@ export const LINGER_MS = 1_000;
  * stops, the process exits without an orderly stop.
  */
 export const INTERRUPTED_STOPS_MAX = 2;
+/**
+ * The pauses between starts that keep failing. Each start may cost a thread or a request for a ticket, and a busy
+ * program would otherwise cause one after the other. The pauses are short, because calls wait for them.
+ */
+const RESTART_PAUSE_MS_MIN = 100;
+const RESTART_PAUSE_MS_MAX = 1_000;
 
 /** The running connection that a successful start of a lazy client returns. */
 export interface Connection {
@@ -61,6 +67,8 @@ export class Lifecycle {
    */
   #postponed: Set<() => void> | undefined;
   #interruptedStops = 0;
+  /** When the last start has failed, and how long the next one must wait from then. A successful start clears it. */
+  #failedStart: { readonly atMs: number; readonly pauseMs: number } | undefined;
   /**
    * Cancels the timer that stops an idle client. It is set only if the connection keeps the process alive by itself.
    */
@@ -166,7 +174,7 @@ export class Lifecycle {
       const abort = new AbortController();
       // The start is deferred by a microtask, because it may call the program's callbacks, which must see the state
       // `starting`.
-      const started = Promise.resolve().then(() => this.#options.start(abort.signal));
+      const started = this.#pause(abort.signal).then(() => this.#options.start(abort.signal));
       const starting = { kind: "starting", abort, started } as const;
       this.#state = starting;
       started.then(
@@ -176,7 +184,16 @@ export class Lifecycle {
     });
   }
 
+  async #pause(signal: AbortSignal): Promise<void> {
+    if (this.#failedStart === undefined) return;
+    const { backgroundClock } = this.#options.host;
+    const leftMs = this.#failedStart.atMs + this.#failedStart.pauseMs - backgroundClock.nowMs();
+    if (leftMs > 0) await sleep(backgroundClock, leftMs, signal);
+    throwIfAborted(signal);
+  }
+
   #onStarted(connection: Connection): void {
+    this.#failedStart = undefined;
     const ready = { kind: "ready", connection } as const;
     const { failure } = connection;
     this.#state = ready;
@@ -189,6 +206,10 @@ export class Lifecycle {
   }
 
   #onStartFailed({ code, message, retryable, details, cause }: AspenError): void {
+    const lastMs = this.#failedStart?.pauseMs;
+    const pauseMs =
+      lastMs === undefined ? 0 : Math.min(RESTART_PAUSE_MS_MAX, Math.max(RESTART_PAUSE_MS_MIN, 2 * lastMs));
+    this.#failedStart = { atMs: this.#options.host.backgroundClock.nowMs(), pauseMs };
     this.#becomeStopped();
     // The mark tells a worker to try again, although the same code from a running cluster would end it.
     this.#fail(new AspenError(code, message, { retryable, cause, details: { ...details, isFailedStart: true } }));
