@@ -229,3 +229,17 @@ test("a relative directory is the one at the time of openLazily", async () => {
   await aspen.put("a", "1");
   expect([first, second].map((folder) => existsSync(join(folder, "data")))).toEqual([true, false]);
 });
+
+test("a client without a worker adds the jobs of its schedules, also after its worker has closed", async () => {
+  const queue = lazily({ directory: await scratchDirectory() }).queue("reports");
+  const waiting = async (): Promise<number> => (await queue.counts()).waiting;
+  await queue.schedule("rare", { cron: "0 0 29 2 *" }, {});
+  await queue.schedule("often", { everyMs: 50 }, {});
+  await expect.poll(waiting).toBeGreaterThan(2);
+  const ran = Promise.withResolvers<void>();
+  const worker = queue.work(() => ran.resolve());
+  await ran.promise;
+  await worker.close();
+  const before = await waiting();
+  await expect.poll(waiting).toBeGreaterThan(before + 2);
+});

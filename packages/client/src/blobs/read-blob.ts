@@ -28,7 +28,9 @@ export async function* readBlob(
           const piece = bytes.subarray(Math.max(0, position - offset), end - offset);
           position += piece.byteLength;
           transfer.noteMoved(piece.byteLength);
+          transfer.pause();
           yield piece;
+          transfer.resume();
         }
         if (position < end) throw new AspenError("unavailable", "the node ended the stream too early");
       } catch (error) {

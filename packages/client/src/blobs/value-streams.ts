@@ -55,11 +55,13 @@ export class ValueStreams {
     const { signal } = options;
     if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
     const deadlineMs = deadlineOf(options, this.options.deadlineMsDefault);
-    const transfer = new Transfer(this.options, options, deadlineMs, () => {
-      if (this.#transfers.delete(transfer)) this.options.gate?.endWork();
-    });
+    const transfer: Transfer = new Transfer(
+      this.options,
+      options,
+      deadlineMs,
+      () => void this.#transfers.delete(transfer),
+    );
     this.#transfers.add(transfer);
-    this.options.gate?.beginWork();
     return transfer;
   }
 
@@ -103,6 +105,8 @@ export class Transfer {
    */
   #failingSinceMs: number | undefined;
   #isReading = false;
+  /** Whether the transfer keeps the process of a lazy client alive. */
+  #isWork = false;
   /** The endpoint of the last stream. The next stream uses it too if the transfer stays on that node. */
   #endpoint: Endpoint | undefined;
   #next: Endpoint | undefined;
@@ -126,6 +130,19 @@ export class Transfer {
     this.#onAbort = () => signal && this.end(abandonedError(signal));
     signal?.addEventListener("abort", this.#onAbort);
     this.#watch();
+    this.#setWork(true);
+  }
+
+  /**
+   * Lets a lazy client stop while a download waits for the program, which may never read on. If it does, the download
+   * continues as after any lost connection.
+   */
+  pause(): void {
+    this.#setWork(false);
+  }
+
+  resume(): void {
+    this.#setWork(this.#endError === undefined);
   }
 
   /** Opens a stream to the best node that this transfer has not tried yet. @throws AspenError */
@@ -258,6 +275,14 @@ export class Transfer {
     this.#signal?.removeEventListener("abort", this.#onAbort);
     this.#chunks = undefined;
     this.#onClosed();
+    this.#setWork(false);
+  }
+
+  #setWork(isWork: boolean): void {
+    if (isWork === this.#isWork) return;
+    this.#isWork = isWork;
+    if (isWork) this.#options.gate?.beginWork();
+    else this.#options.gate?.endWork();
   }
 
   #drop(error: AspenError): void {

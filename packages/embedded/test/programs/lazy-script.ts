@@ -77,6 +77,20 @@ const SCENARIOS: Record<string, () => Promise<unknown>> = {
       say(await aspen.withLock("one", () => aspen.counter("late").add(1)));
     }
   },
+  leftovers: async () => {
+    const worker = mails.work(() => {});
+    await mails.schedule("nightly", { cron: "30 2 * * *" }, {});
+    await worker.close();
+    await aspen.put("large", "x".repeat(20_000_000));
+    const value = await aspen.store.getStream({ key: "large" });
+    let byteLength = 0;
+    for await (const piece of value ?? []) {
+      // The client stops at the first event, and has stopped at the second.
+      if (byteLength === 0) await once(process, "beforeExit").then(() => once(process, "beforeExit"));
+      byteLength += piece.byteLength;
+    }
+    say(byteLength);
+  },
   heartbeat: async () => {
     await aspen.ready();
     // It calls only when the node has begun to stop, so that the process runs out of work again and again.

@@ -2,15 +2,19 @@
  * Adds the jobs of a queue's schedules when the clocks of the cluster say so. Any number of processes may do it at
  * once.
  *
+ * A scheduler watches the schedules, and so keeps the process alive. A script that only defines schedules with a lazy
+ * client must be able to end. So until such a client has a worker, its scheduler polls, on timers that hold nothing.
+ *
  * Invariants
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
 import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
-import { retryInOutage } from "../../retry.ts";
+import { retryInOutage, type Timing } from "../../retry.ts";
 import { retryUntilStored } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
@@ -27,6 +31,9 @@ import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-sched
  * sleeps.
  */
 const TIMER_MS_MAX = 600_000;
+/** How often a scheduler without a watch looks for schedules that other processes have defined. */
+const POLL_MS = 60_000;
+const REST_MS = 10;
 const SKIP_AFTER_MS = 60_000;
 const JOBS_MAX = 100;
 /**
@@ -37,53 +44,78 @@ const WRITES_AT_A_TIME = 64;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
 type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
-/** What keeps a scheduler running: a worker, or the id of a schedule that this context has defined. */
+/** What keeps a scheduler running: a worker, or the key of a schedule that this context has defined. */
 type User = object | string;
+type Report = (error: unknown) => void;
 
 class Schedulers {
   readonly byQueue = new Map<string, Scheduler>();
 }
 
 /** Runs one scheduler for the queue in this context, until all users have released it or the context closes. */
-export function useScheduler(parts: Parts, user: User, report: (error: unknown) => void): void {
-  const all = parts.context.state.get(Schedulers).byQueue;
-  const before = all.get(parts.keys.prefix);
-  const scheduler =
-    before?.isRunning === true ? before : outsideContext(() => new Scheduler(parts, report, before?.users));
-  all.set(parts.keys.prefix, scheduler);
-  scheduler.users.add(user);
+export function useScheduler(parts: Parts, user: User, report: Report): void {
+  const before = parts.context.state.get(Schedulers).byQueue.get(parts.keys.prefix);
+  const users = (before?.users ?? new Map<User, Report>()).set(user, report);
+  if (before?.isRunning !== true || (before.isPolling && typeof user !== "string")) {
+    void before?.stop();
+    startScheduler(parts, report, users);
+  } else if (typeof user === "string") before.noteChanged(user);
 }
 
-export async function releaseScheduler({ context, keys }: Parts, user: User): Promise<void> {
-  const all = context.state.get(Schedulers).byQueue;
-  const scheduler = all.get(keys.prefix);
-  scheduler?.users.delete(user);
-  if (scheduler?.users.size !== 0) return;
-  all.delete(keys.prefix);
+export async function releaseScheduler(parts: Parts, user: User): Promise<void> {
+  const all = parts.context.state.get(Schedulers).byQueue;
+  const scheduler = all.get(parts.keys.prefix);
+  if (scheduler === undefined) return;
+  const { users, isRunning, isPolling } = scheduler;
+  users.delete(user);
+  const [report] = users.values();
+  if (report === undefined) all.delete(parts.keys.prefix);
+  else if (isRunning && !isPolling && shouldPoll(parts, users)) startScheduler(parts, report, users);
+  else return;
   await scheduler.stop();
 }
 
+function startScheduler(parts: Parts, report: Report, users: Map<User, Report>): void {
+  const scheduler = outsideContext(() => new Scheduler(parts, report, users));
+  parts.context.state.get(Schedulers).byQueue.set(parts.keys.prefix, scheduler);
+}
+
+function shouldPoll({ context }: Parts, users: ReadonlyMap<User, Report>): boolean {
+  return context.clock.background !== undefined && [...users.keys()].every((user) => typeof user === "string");
+}
+
 class Scheduler {
-  readonly users: Set<User>;
+  readonly users: Map<User, Report>;
+  readonly isPolling: boolean;
+  readonly #timing: Timing & Pick<Parts["context"], "clock">;
   readonly #parts: Parts;
-  readonly #report: (error: unknown) => void;
+  readonly #report: Report;
   readonly #stopping: AnySignal;
   readonly #stopped: Promise<unknown>;
-  /** The schedules by key. One that was due is removed from here until the watch reports its new state. */
+  /** The schedules by key. One that was due is removed from here until its new state is known. */
   readonly #known = new Map<string, Known>();
   readonly #ahead = new Set<string>();
+  /** The keys that a scheduler without a watch has to read again. */
+  readonly #changed = new Set<string>();
+  #pollAtMs = -Infinity;
   #sleep: AnySignal | undefined;
 
-  constructor(parts: Parts, report: (error: unknown) => void, users = new Set<User>()) {
+  constructor(parts: Parts, report: Report, users: Map<User, Report>) {
+    const { context } = parts;
     this.users = users;
+    this.isPolling = shouldPoll(parts, users);
+    // The client's own background timers would not do, because they rest while an idle client is disconnected.
+    const clock = { ...context.clock, ...BACKGROUND_CLOCK };
+    this.#timing = this.isPolling ? { clock, retryClock: clock, random: context.random } : context;
     this.#parts = parts;
     this.#report = report;
-    this.#stopping = new AnySignal(parts.context.closing);
+    this.#stopping = new AnySignal(context.closing);
     const onError = (error: unknown): void => {
       if (this.isRunning) report(error);
       this.#stopping.abort();
     };
-    this.#stopped = Promise.all([this.#follow().catch(onError), this.#run().catch(onError)]);
+    const following = this.isPolling ? Promise.resolve() : this.#follow().catch(onError);
+    this.#stopped = Promise.all([following, this.#run().catch(onError)]);
   }
 
   get isRunning(): boolean {
@@ -95,6 +127,36 @@ class Scheduler {
     await this.#stopped;
   }
 
+  noteChanged(key: string): void {
+    if (!this.isPolling) return;
+    this.#changed.add(key);
+    this.#sleep?.abort();
+  }
+
+  async #poll(): Promise<void> {
+    const { store, clock } = this.#parts.context;
+    const changed = [...this.#changed];
+    const isAll = clock.nowMs() >= this.#pollAtMs || changed.length > WRITES_AT_A_TIME;
+    const { signal } = this.#stopping;
+    this.#changed.clear();
+    await retryInOutage(this.#timing, signal, async () => {
+      if (isAll) return this.#readAll();
+      for (const key of changed) {
+        const { entry } = await store.get({ key }, { signal });
+        if (entry !== undefined) await this.#note(entry);
+      }
+    });
+    if (isAll) this.#pollAtMs = clock.nowMs() + POLL_MS;
+  }
+
+  async #readAll(): Promise<void> {
+    const { context, keys } = this.#parts;
+    const range = prefixRange(keys.schedules);
+    const { signal } = this.#stopping;
+    this.#known.clear();
+    for await (const entry of scanAll(context.store, { range }, { signal })) await this.#note(entry);
+  }
+
   #follow(): Promise<void> {
     const { context, keys } = this.#parts;
     const { signal } = this.#stopping;
@@ -104,8 +166,7 @@ class Scheduler {
         // The watch starts before the full scan, so it may report older states again. That is harmless, because jobs
         // are added only if the stored schedule is unchanged (QC1).
         const { revision } = await context.store.scan({ range, limit: 1, keysOnly: true }, { signal });
-        this.#known.clear();
-        for await (const entry of scanAll(context.store, { range }, { signal })) await this.#note(entry);
+        await this.#readAll();
         this.#sleep?.abort();
         return { key: keys.schedules, revision };
       },
@@ -132,16 +193,17 @@ class Scheduler {
   }
 
   async #run(): Promise<void> {
-    const { context } = this.#parts;
-    const { clock, store } = context;
+    const { store } = this.#parts.context;
+    const { clock } = this.#timing;
     const { signal } = this.#stopping;
     while (this.isRunning) {
       const sleeping = new AnySignal(this.#stopping.signal);
       this.#sleep = sleeping;
+      if (this.isPolling) await this.#poll();
       let nextMs = Infinity;
       const isAsking = this.#known.size > 0 && store.clusterTime !== undefined;
       const clusterMs = isAsking
-        ? await retryInOutage(context, signal, async () => store.clusterTime?.({ signal }))
+        ? await retryInOutage(this.#timing, signal, async () => store.clusterTime?.({ signal }))
         : undefined;
       const startMs = clusterMs ?? clock.wallMs();
       const localStartMs = clock.nowMs();
@@ -156,6 +218,9 @@ class Scheduler {
         }
       }
       await Promise.all(writes);
+      if (this.isPolling) nextMs = Math.min(nextMs, nowMs() + this.#pollAtMs - clock.nowMs());
+      // Even a schedule that is always due leaves a moment without a call, in which the process can end.
+      if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + REST_MS);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleeping.signal, resolve));
       else await sleep(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - nowMs())), sleeping.signal);
       sleeping.detach();
@@ -174,6 +239,7 @@ class Scheduler {
     const isUnchanged = { key, target: "modRevision", operator: "=", number: schedule.modRevision } as const;
     try {
       await this.#write(transaction(this.#stepsOf(key, schedule, nowMs), [isUnchanged]));
+      if (this.isPolling) this.#changed.add(key);
     } catch (error) {
       // One schedule that this process cannot run, perhaps for its time zone, must not stop the others.
       if (!AspenError.isCode(error, "invalid_request")) throw error;
@@ -185,7 +251,7 @@ class Scheduler {
   async #write(command: TransactionCommand): Promise<void> {
     const { context } = this.#parts;
     const { signal } = this.#stopping;
-    await retryUntilStored(context, signal, this.#report, () => context.store.write(command, { signal }));
+    await retryUntilStored(this.#timing, signal, this.#report, () => context.store.write(command, { signal }));
   }
 
   #stepsOf(key: string, { header, payload }: Known, nowMs: number): TransactionOperation[] {

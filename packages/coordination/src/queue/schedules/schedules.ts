@@ -26,13 +26,13 @@ export async function addSchedule<Job>(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   await define(parts, keyOf(parts, id), definition, signal);
-  useScheduler(parts, id, (error) => warnOf(parts.name, "a schedule has stopped", error));
+  useScheduler(parts, keyOf(parts, id), (error) => warnOf(parts.name, "a schedule has stopped", error));
 }
 
 export async function removeSchedule(parts: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
   assertOptions(options, ["signal"]);
   const { deletedCount } = await parts.context.store.write({ kind: "delete", key: keyOf(parts, id) }, options);
-  await releaseScheduler(parts, id);
+  await releaseScheduler(parts, keyOf(parts, id));
   return deletedCount > 0;
 }
 
