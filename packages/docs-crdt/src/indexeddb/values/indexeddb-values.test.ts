@@ -99,3 +99,14 @@ test("DI5: writes and deletions give up when a frozen tab holds the lock of the 
   const timeout = { reason: { code: "timeout" } };
   expect(await outcomes).toMatchObject([timeout, timeout, { status: "fulfilled" }]);
 });
+
+test("a visit of one second removes the values that earlier visits have left", async () => {
+  const { records, values, document } = createReplica();
+  const clock = createVirtualClock();
+  await values.add(new Uint8Array(5_000));
+  const collecting = collectValueGarbage(values, document, clock);
+  await clock.advance(1_000);
+  expect(records.size).toBe(0);
+  await document.close();
+  await collecting;
+});

@@ -7,6 +7,9 @@ import type { SharedDocument } from "../../document/shared-document.ts";
 import { limits } from "../../limits.ts";
 import type { IndexedDbValues } from "./indexeddb-values.ts";
 
+/** The first run comes soon, because every visit of a page may be short, but lets the page do its first reads. */
+const FIRST_DELAY_MS = 250;
+
 /** Collects unused large values until the document is closed or has failed, and then closes `values`. */
 export async function collectValueGarbage(
   values: IndexedDbValues,
@@ -14,7 +17,7 @@ export async function collectValueGarbage(
   clock: Clock,
 ): Promise<void> {
   const { replica } = document;
-  let cancel: CancelTimer | undefined;
+  let cancel: CancelTimer | undefined = clock.setTimer(FIRST_DELAY_MS, () => void collect());
   // `inTurn` sees what all tabs have committed, and resolves only if all that it has seen is durable.
   const findNeeded = () => replica.inTurn(() => new Set(Array.from(document.references(), ({ hash }) => hash)));
   const collect = async (): Promise<void> => {
