@@ -60,8 +60,14 @@ test("a fetch reports its progress roughly, and is not complete when the node st
     throw FAILURE;
   });
   fetching.start({ mayFail: false });
-  expect(fetching.state.reason).toMatch(/about 1000 values/);
+  expect(fetching.state.reason).toMatch(/about 1000 large values/);
   stopping.abort();
   await clock.advance(5_000);
   expect([fetching.state.kind, content.fetch.mock.calls.length, clock.pendingTimers]).toEqual(["fetching", 1, 0]);
+});
+
+test("a fetch that has found nothing to fetch names neither large values nor documents", () => {
+  const { fetching } = setUp((timers) => sleep(timers, 100));
+  fetching.start({ mayFail: false });
+  expect(fetching.state.reason).not.toMatch(/values|documents/);
 });

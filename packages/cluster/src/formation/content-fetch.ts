@@ -17,12 +17,12 @@ export interface ContentFetchDeps extends Needs<"raft" | "clock" | "logger"> {
   readonly signal: AbortSignal;
 }
 
-const FETCHING = "this node fetches large values and documents";
+const CATCHING_UP = "this node catches up with the other members";
 const FAILURES_MAX = 10;
 
 /** Fetches what a node lacks after its start, and tries again until it has all. */
 export class ContentFetch {
-  state: ContentState = { kind: "fetching", reason: FETCHING };
+  state: ContentState = { kind: "fetching", reason: CATCHING_UP };
   readonly #deps: ContentFetchDeps;
   #hasStarted = false;
 
@@ -62,7 +62,8 @@ export class ContentFetch {
    */
   async #catchUp(): Promise<void> {
     const { content, clock, signal } = this.#deps;
-    const onLeft = (count: number): void => this.#noteProgress(`about ${Number(count.toPrecision(1))} values are left`);
+    const onLeft = (count: number): void =>
+      this.#noteProgress(`about ${Number(count.toPrecision(1))} large values are left`);
     for (let lastMs = Infinity; ;) {
       const startMs = clock.nowMs();
       await content.fetch({ signal, onLeft });
@@ -73,6 +74,6 @@ export class ContentFetch {
   }
 
   #noteProgress(progress: string): void {
-    if (this.state.kind === "fetching") this.state = { kind: "fetching", reason: `${FETCHING}: ${progress}` };
+    if (this.state.kind === "fetching") this.state = { kind: "fetching", reason: `${CATCHING_UP}: ${progress}` };
   }
 }

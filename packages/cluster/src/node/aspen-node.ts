@@ -181,8 +181,9 @@ export class AspenNode {
    * @throws AspenError `conflict`: the list names another cluster; `unauthorized`: all others have another secret;
    * `forbidden`: the node was removed; `invalid_request`: the setting `voters` is needed; `shutting_down`
    */
-  formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
-    return this.#node.formation.run(onWaiting);
+  async formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
+    await this.#node.formation.run(onWaiting);
+    await this.#node.time.awaitExpiry(onWaiting);
   }
 
   /** What the user should know about the cluster that `formCluster` has found. @internal */

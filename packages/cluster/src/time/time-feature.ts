@@ -1,4 +1,4 @@
-import { AspenError, type Term } from "@aspenjs/api";
+import { AspenError, type Logger, type Term } from "@aspenjs/api";
 import { asAspenError } from "../background-faults.ts";
 import type { Outage } from "../leases/lease-timing.ts";
 import { endOverdue } from "../leases/overdue-leases.ts";
@@ -14,6 +14,8 @@ import { deleteRecord, lastCommandOf, type LastCommand } from "./void-record.ts"
 type TimeNeeds = Needs<"nodeId" | "config" | "raft" | "state" | "gate" | "logClock" | "testClock"> &
   Needs<"logStore" | "isTakeover" | "transport" | "peers" | "clock" | "logger">;
 
+const MANY_KEYS = 100;
+
 /**
  * Adds timekeeping to a node: a new leader counts the downtime and deletes expired keys before it serves, and tells
  * clients the cluster's date.
@@ -24,6 +26,7 @@ export function timeFeature(node: TimeNeeds) {
   const state = new ConsensusGateway({ raft, machine: node.state.machine, logClock });
   const isCounting = node.config.isClockUnreliable !== true && node.testClock === undefined;
   let current: { readonly term: LeaderTerm; readonly keeper: TimeKeeper; outage?: Outage } | undefined;
+  const timeSet = Promise.withResolvers<void>();
   let lastCommand: LastCommand = { kind: "compacted", term: 0 };
   // Remember the difference between the wall clock and the monotonic clock, which changes only when the wall clock is
   // set.
@@ -38,6 +41,7 @@ export function timeFeature(node: TimeNeeds) {
     }
     const own = current;
     own.outage ??= await own.keeper.catchUp();
+    timeSet.resolve();
     try {
       await own.keeper.record();
       const isAlone = raft.view.membership.membership.voters.length === 1;
@@ -50,12 +54,7 @@ export function timeFeature(node: TimeNeeds) {
     if (!term.isOver) gate.open();
   };
   const openUncountedTerm: LeaderDuty = async (term) => {
-    try {
-      await deleteRecord(state);
-    } catch (error) {
-      if (!isLasting(error)) throw error;
-      logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });
-    }
+    await tryToDeleteRecord(state, logger);
     if (!term.isOver) gate.open();
   };
   const duties = node.testClock === undefined ? [isCounting ? openTerm : openUncountedTerm] : [];
@@ -84,7 +83,40 @@ export function timeFeature(node: TimeNeeds) {
     handlers: { getTime: () => gate.asLeader(() => current?.keeper.wallMs()) },
     peerHandlers: { awaitLeader: () => gate.asLeader(() => undefined) },
   } satisfies Feature;
-  return { ...feature, time: { noteRole, outage: () => current?.outage } };
+  const awaitExpiry = (onWaiting: (reason: string) => void) => untilExpired(node, timeSet.promise, onWaiting);
+  return { ...feature, time: { noteRole, awaitExpiry, outage: () => current?.outage } };
+}
+
+/**
+ * Waits while this node, as a new leader, deletes many expired keys, and says so. The first read would wait just as
+ * long, but could not tell why.
+ */
+async function untilExpired(
+  node: TimeNeeds,
+  timeSet: Promise<void>,
+  onWaiting: (reason: string) => void,
+): Promise<void> {
+  const { raft, gate, state, logClock, logger } = node;
+  if (gate.isOpen || raft.view.role !== "leader") return;
+  try {
+    // Which keys are due is known only when log time includes the downtime.
+    await Promise.race([timeSet, gate.asLeader(() => {})]);
+    if (gate.isOpen || state.machine.leasesDueBy(logClock.nowMs(), MANY_KEYS).length < MANY_KEYS) return;
+    onWaiting("this node deletes the keys that have expired while the cluster was down");
+    await gate.asLeader(() => {});
+  } catch (error) {
+    // The node is a member all the same, and its calls report a lost leadership or a damaged state themselves.
+    logger.log("debug", "the wait for expired keys has ended early", { reason: asAspenError(error).message });
+  }
+}
+
+async function tryToDeleteRecord(state: ConsensusGateway, logger: Logger): Promise<void> {
+  try {
+    await deleteRecord(state);
+  } catch (error) {
+    if (!isLasting(error)) throw error;
+    logger.log("warn", "the record of the clocks cannot be deleted", { reason: error.message });
+  }
 }
 
 /**
