@@ -68,6 +68,8 @@ export class ReferencedBlobs {
   #nextIndex: LogIndex;
   #isScanned = false;
   #replacedCount = 0;
+  #scanning: Promise<void> | undefined;
+  #isStopped = false;
 
   constructor(deps: ReferencedBlobsDeps) {
     this.#deps = deps;
@@ -118,15 +120,29 @@ export class ReferencedBlobs {
 
   /**
    * Finds all references by reading all keys, page by page. A state that never held a large value is not read.
+   * Concurrent calls share one scan.
    * @throws AspenError
    */
-  async scan(): Promise<void> {
+  scan(): Promise<void> {
+    return (this.#scanning ??= this.#scan().finally(() => (this.#scanning = undefined)));
+  }
+
+  /** Ends a running scan, which could otherwise delay the stop of the node for seconds. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  async #scan(): Promise<void> {
     const { machine } = this.#deps;
     const { index } = machine.appliedState.lastApplied;
     const replacedCount = this.#replacedCount;
+    // From here on, only a snapshot that arrives during this scan shows as a gap in the indexes.
+    if (index >= this.#nextIndex) this.#isScanned = false;
+    this.#nextIndex = Math.max(this.#nextIndex, index + 1);
     const range = { kind: "prefix", prefix: "" } as const;
     let isDone = machine.get(LARGE_VALUE_MEMBERS_KEY) === undefined;
     for (let after: string | undefined; !isDone;) {
+      if (this.#isStopped) throw new AspenError("shutting_down", "the node stops");
       const page = machine.scan({ range, limit: SCAN_PAGE_KEYS, reverse: false, keysOnly: false, after });
       for (const { key, value } of page.entries) this.#noteValue(key, value, index);
       after = page.entries.at(-1)?.key;
@@ -134,7 +150,6 @@ export class ReferencedBlobs {
       await this.#nextTurn();
     }
     if (replacedCount !== this.#replacedCount) throw new AspenError("unavailable", "the state was replaced");
-    this.#nextIndex = Math.max(this.#nextIndex, index + 1);
     this.#isScanned = true;
   }
 
@@ -147,6 +162,7 @@ export class ReferencedBlobs {
       if (count < TURN_KEYS) continue;
       count = 0;
       await this.#nextTurn();
+      if (this.#isStopped) return;
     }
   }
 
@@ -192,7 +208,7 @@ export class ReferencedBlobs {
     const [first] = entries;
     if (first === undefined) return;
     // A gap in the indexes means that a snapshot has replaced the state, so the keys must be scanned again.
-    if (first.index > this.#nextIndex) this.#isScanned = false;
+    if (first.index > this.#nextIndex) this.noteStateReplaced();
     this.#nextIndex = first.index + entries.length;
     if (!mayHaveReference(entries)) return;
     for (const { index, payload } of entries) {
