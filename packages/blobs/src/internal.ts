@@ -20,3 +20,4 @@ export { memoryContent } from "./tree/memory-content.ts";
 export { readSlice } from "./tree/slice-encoder.ts";
 export { SliceVerifier } from "./tree/slice-verifier.ts";
 export { limits } from "./limits.ts";
+export { noteUsed } from "./store/unused-blobs.ts";

@@ -23,6 +23,8 @@ export interface BlobRecord {
   readonly place: BlobPlace;
   /** When the content was last added, in milliseconds since 1970. Garbage collection spares recent content. */
   readonly addedMs: number;
+  /** When a garbage collection first found the blob unprotected, in milliseconds since 1970. */
+  readonly unusedSinceMs?: number;
 }
 
 /** A name that keeps a blob from garbage collection until the tag is deleted. */

@@ -24,7 +24,8 @@ const NO_BYTES = new Uint8Array(0);
 type StoredPlace =
   | Exclude<BlobPlace, { kind: "partial" }>
   | { readonly kind: "partial"; readonly file: string; readonly synced: string; readonly touched: string };
-type StoredRecord = readonly [byteLength: number, addedMs: number, place: StoredPlace];
+/** Releases up to 0.5.0 ignore the last member. */
+type StoredRecord = readonly [byteLength: number, addedMs: number, place: StoredPlace, unusedSinceMs?: number];
 
 export class CatalogRows {
   readonly #table: CheckedTable;
@@ -118,20 +119,22 @@ function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString();
 }
 
-function encodeRecord({ byteLength, addedMs, place }: BlobRecord): Uint8Array {
+function encodeRecord({ byteLength, addedMs, place, unusedSinceMs }: BlobRecord): Uint8Array {
   const base64 = (ranges: GroupRanges): string => Buffer.from(encodeRanges(ranges)).toString("base64");
   const stored: StoredPlace =
     place.kind === "partial" ? { ...place, synced: base64(place.synced), touched: base64(place.touched) } : place;
-  return Buffer.from(JSON.stringify([byteLength, addedMs, stored] satisfies StoredRecord));
+  const always = [byteLength, addedMs, stored] as const;
+  const row: StoredRecord = unusedSinceMs === undefined ? always : [...always, unusedSinceMs];
+  return Buffer.from(JSON.stringify(row));
 }
 
 /** Decodes a record without validating it, because the table's checksum shows that `encodeRecord` wrote these bytes. */
 function decodeRecord(hash: BlobHash, value: Uint8Array): BlobRecord {
-  const [byteLength, addedMs, stored] = JSON.parse(textOf(value)) as StoredRecord;
+  const [byteLength, addedMs, stored, unusedSinceMs] = JSON.parse(textOf(value)) as StoredRecord;
   const ranges = (text: string): GroupRanges => decodeRanges(Buffer.from(text, "base64"));
   const place =
     stored.kind === "partial" ? { ...stored, synced: ranges(stored.synced), touched: ranges(stored.touched) } : stored;
-  return { hash, byteLength, place, addedMs };
+  return { hash, byteLength, place, addedMs, ...(unusedSinceMs !== undefined && { unusedSinceMs }) };
 }
 
 function decodeTag(name: string, value: Uint8Array): BlobTag {

@@ -312,6 +312,15 @@ export class BlobStore {
     return report;
   }
 
+  /** Like `collectGarbage`, but the grace period counts from the call that first finds a blob unused (WG3). @internal */
+  async collectLongUnused(): Promise<GarbageReport> {
+    const nowMs = this.#parts.wallMs();
+    const mayRemove = ({ unusedSinceMs = nowMs }: BlobRecord) => unusedSinceMs <= nowMs - this.#parts.options.graceMs;
+    const report = await this.#sweep({ isDryRun: false, mayRemove, unusedSinceMs: nowMs });
+    await this.files.removeOrphans((file) => this.catalog.hasFile(file));
+    return report;
+  }
+
   /**
    * Opens a blob to receive its content from peers, and continues a partial one. The caller must have verified
    * `byteLength` against the hash.

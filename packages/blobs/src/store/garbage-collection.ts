@@ -10,6 +10,7 @@
 import type { BlobHash, BlobReference } from "../hash/blob-hash.ts";
 import { limits } from "../limits.ts";
 import type { BlobCatalog, BlobRecord } from "../ports/catalog.ts";
+import { setUnusedSince } from "./unused-blobs.ts";
 
 /** What a garbage collection has removed, or would remove in a dry run. */
 export interface GarbageReport {
@@ -33,6 +34,8 @@ export interface SweepOptions {
   readonly isDryRun: boolean;
   /** Whether a blob that nothing protects may be removed. */
   readonly mayRemove: (record: BlobRecord) => boolean;
+  /** If it is given, unprotected blobs that stay are recorded as unused since this time, unless they are already. */
+  readonly unusedSinceMs?: number;
 }
 
 export class GarbageCollection {
@@ -68,7 +71,7 @@ export class GarbageCollection {
     return this.#sweep(options);
   }
 
-  async #sweep({ isDryRun, mayRemove }: SweepOptions): Promise<GarbageReport> {
+  async #sweep({ isDryRun, mayRemove, unusedSinceMs }: SweepOptions): Promise<GarbageReport> {
     const { catalog, removeFiles } = this.#sources;
     const report = { removedBlobs: 0, removedBytes: 0, keptBlobs: 0 };
     for (let after: string | undefined; ;) {
@@ -80,7 +83,7 @@ export class GarbageCollection {
       after = records.at(-1)?.hash;
       if (after === undefined) return report;
       const garbage = records.filter((record) => !this.#marked.has(record.hash) && mayRemove(record));
-      if (garbage.length > 0 && !isDryRun) catalog.write(garbage.map(({ hash }) => ({ kind: "remove", hash })));
+      if (!isDryRun) this.#write(records, new Set(garbage), unusedSinceMs);
       report.removedBlobs += garbage.length;
       report.keptBlobs += records.length - garbage.length;
       for (const { byteLength } of garbage) report.removedBytes += byteLength;
@@ -88,6 +91,16 @@ export class GarbageCollection {
       await catalog.flush();
       await removeFiles(garbage);
     }
+  }
+
+  #write(records: readonly BlobRecord[], garbage: ReadonlySet<BlobRecord>, unusedSinceMs: number | undefined): void {
+    const { catalog } = this.#sources;
+    const changes = records.flatMap((record) => {
+      if (garbage.has(record)) return { kind: "remove", hash: record.hash } as const;
+      const sinceMs = this.#marked.has(record.hash) ? undefined : (record.unusedSinceMs ?? unusedSinceMs);
+      return setUnusedSince(catalog, record, sinceMs);
+    });
+    if (changes.length > 0) catalog.write(changes);
   }
 
   async #markChildren(): Promise<void> {

@@ -1,26 +1,16 @@
 /**
- * Keeps the blobs of this node as the applied state needs them: fetches what is missing, and removes what no key names.
+ * Keeps the blobs of this node as the applied state needs them: fetches what is missing, and has the rest collected.
  *
- * Invariants
- * KX1  Garbage is collected only when this node knows all references, as of a moment at which it had applied everything
- *      that was acknowledged. Blobs of writes that were admitted later are protected by `BlobsUnderWay`.
+ * Invariant
  * KX2  A failure leaves the blobs as they are, and the work is tried again.
  */
-import {
-  AspenError,
-  type BlobCollection,
-  type BlobRepairs,
-  type Clock,
-  type Logger,
-  type NodeId,
-  type ValueBlob,
-} from "@aspenjs/api";
+import { AspenError, type BlobRepairs, type Clock, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { limits } from "../limits.ts";
 import { RepeatingTask } from "../repeating-task.ts";
-import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
+import type { BlobCollector } from "./blob-collector.ts";
 import type { BlobReplicas } from "./blob-replicas.ts";
 import type { BlobsUnderWay } from "./blobs-under-way.ts";
 import { fetchEach } from "./fetch-each.ts";
@@ -29,7 +19,7 @@ import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
 export interface BlobKeeperDeps {
   readonly store: BlobStore;
-  readonly state: Pick<ConsensusGateway, "freshen">;
+  readonly collector: Pick<BlobCollector, "noteRound">;
   readonly references: ReferencedBlobs;
   readonly underWay: BlobsUnderWay;
   readonly replicas: BlobReplicas;
@@ -37,8 +27,6 @@ export interface BlobKeeperDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
-  /** Resolves when the blobs of all documents are protected from garbage collection. @throws AspenError */
-  readonly protectDocuments: () => Promise<void>;
   readonly graceMs: number;
 }
 
@@ -50,10 +38,7 @@ export interface ContentRequest {
   readonly onLeft: (count: number) => void;
 }
 
-export type CollectedBlobs = Omit<BlobCollection, "nodeId">;
-
 const REVIEW = "the search for missing large values";
-const COLLECTION = "the garbage collection of large values";
 const REPAIR = "the repair of large values";
 
 export class BlobKeeper {
@@ -66,7 +51,6 @@ export class BlobKeeper {
   readonly #unstored = new Set<string>();
   #damagedCount = 0;
   #repairedCount = 0;
-  #collectAtMs: number;
   #reviewAtMs = 0;
   #homesKey = "";
   readonly #stopping = new AbortController();
@@ -74,7 +58,6 @@ export class BlobKeeper {
 
   constructor(deps: BlobKeeperDeps) {
     this.#deps = deps;
-    this.#collectAtMs = deps.clock.nowMs() + this.#collectPeriodMs;
   }
 
   start(): void {
@@ -130,36 +113,15 @@ export class BlobKeeper {
   }
 
   /**
-   * Removes the blobs that nothing references any more.
-   * @throws AspenError `unavailable` if this node does not know the current state
-   */
-  async collect(isDryRun: boolean): Promise<CollectedBlobs> {
-    const { store, state, references, underWay } = this.#deps;
-    await state.freshen("linearizable");
-    if (!references.isScanned) await references.scan();
-    await references.refresh();
-    await this.#deps.protectDocuments();
-    underWay.releaseExpired();
-    return await store.collectGarbage({ isDryRun });
-  }
-
-  get #collectPeriodMs(): number {
-    return Math.min(limits.blobCollectMs, Math.max(limits.blobKeepMs, this.#deps.graceMs));
-  }
-
-  /**
    * Runs one round: finds missing blobs, collects garbage and repairs. A step that fails is tried again in a later
    * round (KX2), and does not stop the other steps once the references are known.
    */
   async #work(): Promise<void> {
-    const { references, store, clock, faults } = this.#deps;
+    const { references, collector, clock, faults } = this.#deps;
     const nowMs = clock.nowMs();
     await this.#findMissing(nowMs).catch((error: unknown) => faults.note(REVIEW, error));
     if (!references.isScanned) return;
-    if (nowMs >= this.#collectAtMs) {
-      this.#collectAtMs = nowMs + this.#collectPeriodMs;
-      await faults.run(COLLECTION, async () => store.list({ limit: 1 }).length > 0 && (await this.collect(false)));
-    }
+    collector.noteRound();
     await this.#repair();
   }
 

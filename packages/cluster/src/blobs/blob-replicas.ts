@@ -22,6 +22,7 @@ import {
   type ValueBlob,
 } from "@aspenjs/api";
 import type { BlobExchange, BlobStore, FetchProgress } from "@aspenjs/blobs";
+import { noteUsed } from "@aspenjs/blobs/internal";
 import { throwIfAborted, unlessAborted, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
@@ -157,9 +158,20 @@ export class BlobReplicas {
 
   /** Fetches what this node lacks of a blob, first from these members. @throws AspenError `disk_full`, `unavailable` */
   async fetchHere(blob: ValueBlob, first: readonly PeerId[] = [], signal?: AbortSignal): Promise<void> {
+    const { store, clock } = this.#deps;
+    if (!(await this.isHere(blob))) await this.#fetch(blob, first, signal);
+    // A write may rely on this blob from now on, so a collection right after a restart must not remove it (KX3).
+    const hashes = [blob.hash, ...(blob.format === undefined ? [] : await store.childrenOf(blob.hash))];
+    for (let start = 0; start < hashes.length; start += CHILDREN_PER_TURN) {
+      if (start > 0) await new Promise<void>((resolve) => clock.defer(resolve));
+      noteUsed(store.catalog, hashes.slice(start, start + CHILDREN_PER_TURN));
+    }
+    // Flush even if nothing has changed, because a concurrent call may have recorded the blob without syncing yet.
+    await store.catalog.flush();
+  }
+
+  async #fetch(blob: ValueBlob, first: readonly PeerId[], signal: AbortSignal | undefined): Promise<void> {
     const { exchange, directory, transport, nodeId } = this.#deps;
-    // Flush even if the blob is present, because a concurrent call may have recorded it without syncing yet.
-    if (await this.isHere(blob)) return this.#deps.store.catalog.flush();
     await this.assertRoom(blob.byteLength);
     const connected = new Set(transport.connectedPeers);
     const others = directory.members.filter((member) => member.nodeId !== nodeId && connected.has(member.peerId));

@@ -44,7 +44,8 @@ export function blobsFeature(node: BlobNeeds, uses: Uses) {
     verifyMemberBlobs: ({ isStarting }) => blobs().verifyHere(isStarting),
   } satisfies Partial<PeerHandlers>;
   const offers = largeValues?.features ?? [];
-  return { ...serviceOf("large values", largeValues), handlers, peerHandlers, offers, largeValues };
+  const onApplied = (): void => largeValues?.collector.noteApplied();
+  return { ...serviceOf("large values", largeValues), handlers, peerHandlers, offers, onApplied, largeValues };
 }
 
 function createLargeValues(node: BlobNeeds, { registry, documents }: Uses): LargeValues | undefined {

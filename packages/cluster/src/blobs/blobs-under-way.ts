@@ -48,6 +48,10 @@ export class BlobsUnderWay {
     if (blob !== undefined) blob.untilMs = Math.min(blob.untilMs, this.#clock.nowMs() + graceMs);
   }
 
+  get isEmpty(): boolean {
+    return this.#blobs.size === 0;
+  }
+
   isAddedBy(hash: string, ticketId: string): boolean {
     return this.#blobs.get(hash)?.ticketIds.has(ticketId) === true;
   }

@@ -28,7 +28,8 @@ import type { PeerClient } from "../peers/peer-client.ts";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../space/space-guard.ts";
 import { BlobReplicas } from "./blob-replicas.ts";
-import { BlobKeeper, type CollectedBlobs, type ContentRequest } from "./blob-keeper.ts";
+import { BlobCollector, type CollectedBlobs } from "./blob-collector.ts";
+import { BlobKeeper, type ContentRequest } from "./blob-keeper.ts";
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
 import { LargeValueGate, type BlobClientTicket } from "./large-value-gate.ts";
@@ -71,6 +72,7 @@ export interface LargeValuesDeps {
 export class LargeValues {
   readonly features: readonly string[] = [LARGE_VALUES];
   readonly lost: LostValues;
+  readonly collector: BlobCollector;
   readonly #deps: LargeValuesDeps;
   readonly #keeper: BlobKeeper;
   readonly #scrub: BlobScrub;
@@ -111,7 +113,9 @@ export class LargeValues {
       mayRead: (hash, ticket) => this.#mayRead(hash, ticket),
     });
     this.lost = new LostValues({ ...shared, replicas: this.#replicas });
-    this.#keeper = new BlobKeeper({ ...shared, replicas: this.#replicas, lost: this.lost });
+    this.collector = new BlobCollector(shared);
+    deps.space?.content.onLack(() => this.collector.makeRoom());
+    this.#keeper = new BlobKeeper({ ...shared, replicas: this.#replicas, lost: this.lost, collector: this.collector });
   }
 
   get exchange(): BlobExchange {
@@ -125,6 +129,7 @@ export class LargeValues {
   }
 
   async stop(): Promise<void> {
+    this.#deps.references.stop();
     await Promise.all([this.#keeper.stop(), this.#scrub.stop(), this.#service?.stop(), this.#provided?.stop()]);
   }
 
@@ -232,7 +237,7 @@ export class LargeValues {
   }
 
   collectHere(isDryRun: boolean): Promise<CollectedBlobs> {
-    return this.#keeper.collect(isDryRun);
+    return this.collector.collect(isDryRun);
   }
 
   verifyHere(isStarting: boolean): BlobVerification {

@@ -4,7 +4,6 @@ import type { Needs } from "../node/feature.ts";
 import { DOCUMENTS } from "../peers/features.ts";
 import type { PeerHandlers } from "../peers/peer-service.ts";
 import type { LeaderTerm } from "../replication/leader-terms.ts";
-import { serviceOf } from "../service.ts";
 import { documentHandlers } from "./document-handlers.ts";
 import { NodeDocuments } from "./node-documents.ts";
 
@@ -29,7 +28,16 @@ export function documentsFeature(node: DocumentNeeds, { largeValues }: { largeVa
       },
     });
   return {
-    ...serviceOf("documents", documents),
+    name: "documents",
+    // A collection of blobs asks the documents which ones they need, so it starts after them and stops before them.
+    async start() {
+      await documents?.start();
+      largeValues?.collector.start();
+    },
+    async stop() {
+      await largeValues?.collector.stop();
+      await documents?.stop();
+    },
     handlers: documentHandlers(documents && { ...node, documents }),
     peerHandlers: {
       hasDocumentContent: async (question) => (await documents?.hasContent(question)) === true,

@@ -1,7 +1,7 @@
 import { AspenError, type Clock, type NodeId, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { GROUP_BYTES } from "@aspenjs/blobs/internal";
-import { sleep } from "@aspenjs/runtime/internal";
+import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { OwnReading } from "./own-space.ts";
 import { costOfFile, marginOf, sumOf, type Cost } from "./space-budget.ts";
 import type { SpaceLedger } from "./space-ledger.ts";
@@ -47,9 +47,15 @@ const DOCUMENT_AMPLIFICATION = 3;
  */
 export class ContentSpace {
   readonly #deps: ContentSpaceDeps;
+  #makeRoom: (() => Promise<void>) | undefined;
 
   constructor(deps: ContentSpaceDeps) {
     this.#deps = deps;
+  }
+
+  /** Sets the function that frees space before content is refused for good. */
+  onLack(makeRoom: () => Promise<void>): void {
+    this.#makeRoom = makeRoom;
   }
 
   /**
@@ -204,7 +210,11 @@ export class ContentSpace {
    */
   async #whenFitting(refusalOf: () => AspenError | undefined, take: () => unknown = () => {}): Promise<void> {
     for (let retries = 0; ; retries += 1) {
-      const refusal = refusalOf();
+      let refusal = refusalOf();
+      if (refusal?.retryable === false && this.#makeRoom !== undefined) {
+        await waitAtMost(this.#deps.clock, RETRIES_MAX * RETRY_MS, this.#makeRoom());
+        refusal = refusalOf();
+      }
       if (refusal === undefined) return void take();
       if (!refusal.retryable) throw refusal;
       // After the last retry the error is made final, because otherwise a client would send the content again and

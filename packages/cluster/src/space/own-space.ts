@@ -79,6 +79,13 @@ export class OwnSpace {
     this.#reclaiming ??= this.#reclaim(reading.budget).finally(() => (this.#reclaiming = undefined));
   }
 
+  /** Like `refresh`, but uses no measurement and no count of the blobs that began before the call. */
+  async recount(): Promise<void> {
+    await this.#measuring;
+    this.#blobs.countAgainAtMs = -Infinity;
+    await this.refresh();
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#reclaiming;

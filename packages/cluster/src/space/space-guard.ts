@@ -124,6 +124,11 @@ export class SpaceGuard {
     await this.#own?.stop();
   }
 
+  /** Measures the disk at once, after blobs were removed. */
+  async recount(): Promise<void> {
+    await this.#own?.recount();
+  }
+
   describe(): NodeSpace | undefined {
     return this.#own?.reading?.space;
   }
