@@ -1,4 +1,5 @@
 import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { decodeClientCall } from "@aspenjs/protocol";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
@@ -15,13 +16,9 @@ const transport: Partial<ClientTransport> = {
     ),
 };
 
-test.each([
-  [["/tcp", "/ws"], "unavailable"],
-  [["/ws", "/tcp"], "unavailable"],
-  [["/ws"], "unsupported"],
-])("CR6: a node that does not answer at %j is %s", async (addresses, code) => {
+function dial(over: Partial<ClientTransport>, addresses: readonly string[]) {
   const connections = new NodeConnections({
-    transport: transport as ClientTransport,
+    transport: over as ClientTransport,
     clock: createSystemClock(),
     random: new SeededRandom(1),
     logger: SILENT_LOGGER,
@@ -29,6 +26,28 @@ test.each([
     ticket: () => new Uint8Array(),
     clusterId: () => "",
   });
-  const outcome = await connections.dial({ key: "node 1", node: { nodeId: 1, peerId: "p1" }, addresses });
+  return connections.dial({ key: "node 1", node: { nodeId: 1, peerId: "p1" }, addresses });
+}
+
+test.each([
+  ["local", ["hello", "exchangeFeatures"]],
+  ["remote", ["hello"]],
+])("a %s client sends %j before its ticket is accepted", async (place, expected) => {
+  const sent: string[] = [];
+  const request: ClientTransport["request"] = (_peerId, _protocol, body) => {
+    sent.push(decodeClientCall(body).request.kind);
+    return Promise.reject(new AspenError("unauthorized", "refused"));
+  };
+  const refusing = { ...transport, isLocal: place === "local", connect: async () => "p1", request };
+  expect(await dial(refusing, ["/tcp"])).toMatchObject({ kind: "ticketRefused" });
+  expect(sent).toEqual(expected);
+});
+
+test.each([
+  [["/tcp", "/ws"], "unavailable"],
+  [["/ws", "/tcp"], "unavailable"],
+  [["/ws"], "unsupported"],
+])("CR6: a node that does not answer at %j is %s", async (addresses, code) => {
+  const outcome = await dial(transport, addresses);
   expect(outcome).toMatchObject({ kind: "unreachable", error: { code } });
 });

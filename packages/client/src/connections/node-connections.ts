@@ -274,12 +274,17 @@ export class NodeConnections {
     const { transport, endpoints, ticket, clusterId, logger } = this.#options;
     const deadlineMs = limits.helloTimeoutMs;
     const body = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket() } });
-    const hello = readHello(await transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs }));
+    const greeted = transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
+    // A node of release 0.5.0 or earlier forgets the features of all its local callers at the hello of one, so the
+    // features leave in the same write. A failure is handled by `#learnFeatures`, unless the hello has failed too.
+    const announced = transport.isLocal === true ? this.#announceFeatures(peerId) : undefined;
+    announced?.catch(() => {});
+    const hello = readHello(await greeted);
     if (hello.clusterId !== undefined && hello.clusterId !== clusterId()) {
       return { kind: "ticketRefused", error: ticketError("otherCluster") };
     }
     if (!transport.connectedPeers.includes(peerId)) return unreachable("the connection was lost");
-    const features = this.#learnFeatures(peerId);
+    const features = this.#learnFeatures(peerId, announced);
     const connection: NodeConnection = { kind: "open", peerId, nodeId: hello.nodeId, features };
     this.#byPeer.set(peerId, connection);
     this.#byNode.set(hello.nodeId, connection);
@@ -293,8 +298,8 @@ export class NodeConnections {
    * Starts the exchange of features at once, because the node must know the client's features before its next requests.
    * The returned function gives the result, and repeats the exchange if it has failed.
    */
-  #learnFeatures(peerId: PeerId): NodeConnection["features"] {
-    let asked = this.#exchangeFeatures(peerId);
+  #learnFeatures(peerId: PeerId, announced: Promise<Uint8Array> | undefined): NodeConnection["features"] {
+    let asked = this.#exchangeFeatures(peerId, announced);
     asked.catch(() => {});
     return () => {
       asked = asked.catch(() => this.#exchangeFeatures(peerId));
@@ -302,20 +307,21 @@ export class NodeConnections {
     };
   }
 
+  #announceFeatures(peerId: PeerId): Promise<Uint8Array> {
+    const deadlineMs = limits.featuresTimeoutMs;
+    const features = [LARGE_VALUES, ...writeLevelFeatures(COMMAND_LEVEL_MAX)];
+    const body = encodeClientCall({ deadlineMs, request: { kind: "exchangeFeatures", features } });
+    return this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
+  }
+
   /**
    * Tells the node the client's features, and returns the node's. A node of release 0.1.0 refuses the request, and has
    * none.
    */
-  async #exchangeFeatures(peerId: PeerId): Promise<readonly string[]> {
+  async #exchangeFeatures(peerId: PeerId, announced?: Promise<Uint8Array>): Promise<readonly string[]> {
     this.#askedFeaturesMs = this.#options.clock.nowMs();
-    const deadlineMs = limits.featuresTimeoutMs;
-    const request = {
-      kind: "exchangeFeatures",
-      features: [LARGE_VALUES, ...writeLevelFeatures(COMMAND_LEVEL_MAX)],
-    } as const;
     try {
-      const body = encodeClientCall({ deadlineMs, request });
-      const answer = await this.#options.transport.request(peerId, PROTOCOL_IDS.client, body, { deadlineMs });
+      const answer = await (announced ?? this.#announceFeatures(peerId));
       const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", answer);
       this.inlineValueBytesMax = inlineValueBytesMax;
       const connection = this.#byPeer.get(peerId);
