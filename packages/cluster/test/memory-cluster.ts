@@ -227,6 +227,22 @@ export class MemoryCluster {
     return { client, transport };
   }
 
+  /**
+   * Replaces the cluster secret, and returns an administrator with a ticket of the new one.
+   * @param meanwhile runs while both secrets are valid
+   */
+  async rotateSecret(admin: AspenClient, meanwhile?: () => Promise<void>): Promise<AspenClient> {
+    const secretName = (await admin.rotateSecret({ step: "look" })).rotation.current;
+    await this.eventually(async () => {
+      const { rotation } = await admin.rotateSecret({ step: "begin", secretName });
+      assert(rotation.phase === "shared", "every member holds the new secret");
+    });
+    await meanwhile?.();
+    const next = await this.connect(await admin.issueTicket({ access: "admin" }));
+    await next.rotateSecret({ step: "finish", secretName });
+    return next;
+  }
+
   blobStoreOf(nodeId: NodeId): BlobStore {
     const store = this.#blobStores.get(nodeId);
     assert(store !== undefined, "the node stores large values");

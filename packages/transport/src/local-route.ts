@@ -6,7 +6,7 @@ import type { PeerId, ProtocolHandlers } from "@aspenjs/api";
  */
 export interface LocalRoute {
   readonly peerId: PeerId;
-  /** The peer id under which the protocol handlers see the client. */
+  /** The peer id under which the protocol handlers see the client. No other route has it. */
   readonly callerId: PeerId;
   readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
   /** Returns an administrator's ticket for the client, signed with the cluster's current secret. */
@@ -16,4 +16,6 @@ export interface LocalRoute {
    * @returns a function that removes the listener
    */
   onLost(listener: () => void): () => void;
+  /** Makes the node forget the client. Call it when a connection that was served has ended. */
+  close(): void;
 }

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { MessageChannel } from "node:worker_threads";
 import { AspenError, SILENT_LOGGER, type ProtocolHandlers } from "@aspenjs/api";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readLine } from "../src/system/local-streams.ts";
 import { connectLocal, serveLocal } from "../src/system/same-machine-sessions.ts";
 import { PortStream, portStream } from "../src/system/port-stream.ts";
@@ -17,12 +17,21 @@ async function connectTo(handlers: ProtocolHandlers) {
     handlers: new Map([[ECHO, handlers]]),
     ticket: () => "ticket",
     onLost: () => () => {},
+    close: vi.fn<() => void>(),
   };
   const served = readLine(stream).then(() => serveLocal(stream, "/local", async () => route, SILENT_LOGGER));
   const { transport } = await connectLocal(async () => portStream(port1), PROMPT);
   onTestFinished(() => transport.stop().then(() => served));
-  return { transport, nodePort };
+  return { transport, nodePort, route, served };
 }
+
+test("the route of a client is closed when its connection has ended", async () => {
+  const { transport, route, served } = await connectTo({});
+  expect(route.close).not.toHaveBeenCalled();
+  await transport.stop();
+  await served;
+  expect(route.close).toHaveBeenCalledOnce();
+});
 
 test("a port that always has another message leaves turns to the program, and keeps the order", async () => {
   const { port1, port2 } = new MessageChannel();

@@ -4,6 +4,7 @@ import { AdmissionService } from "./admission-service.ts";
 import { PeerConnections } from "./peer-connections.ts";
 import { UnauthenticatedPeers } from "./unauthenticated-peers.ts";
 import { limits } from "../limits.ts";
+import { isLocalCaller } from "../local-client/local-callers.ts";
 import { PeerClient } from "../peers/peer-client.ts";
 import { Keyring } from "../secrets/keyring.ts";
 import { RevokedTickets } from "../tickets/revoked-tickets.ts";
@@ -52,6 +53,9 @@ export function createAuthentication(foundation: NodeFoundation) {
         if (!directory.isMember(peerId)) await transport.disconnect(peerId);
       },
     },
+    // An admitted member that cannot prove the new secret after a rotation is disconnected by `readmit`.
+    makesOwnTickets: (peerId) =>
+      isLocalCaller(transport.localPeerId, peerId) || (directory.isMember(peerId) && directory.isAdmitted(peerId)),
     clock,
     logger: peerLogger.child({ part: "client" }),
   });

@@ -1,7 +1,7 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError, type PeerId } from "@aspenjs/api";
 import { limits } from "../limits.ts";
+import { isLocalCaller } from "../local-client/local-callers.ts";
 import { LocalClient } from "../local-client/local-client.ts";
-import { localClientIdOf } from "../local-client/local-transport.ts";
 import type { Needs } from "../node/feature.ts";
 import { ActivityRecorder } from "../observation/activity-recorder.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
@@ -31,10 +31,14 @@ export function createClientEntrance(
     Promise.reject(
       raft.view.membership.membership.nodes.length === 1 ? withLoneAdvice(explain(error)) : explain(error),
     );
-  const local = new LocalClient({ transport, directory, issuer, refuse, clock, random, logger });
+  const forget = (callerId: PeerId): void => {
+    tickets.forget(callerId);
+    directory.forget(callerId);
+  };
+  const local = new LocalClient({ transport, directory, issuer, refuse, forget, clock, random, logger });
   const places = new Places("clients", config.clientsMax ?? limits.clientsMax, logger);
-  const localClientId = localClientIdOf(transport.localPeerId);
-  const connected = new ConnectedClients(places, (peerId) => peerId === localClientId || directory.isNode(peerId));
+  const isExempt = (peerId: PeerId) => isLocalCaller(transport.localPeerId, peerId) || directory.isNode(peerId);
+  const connected = new ConnectedClients(places, isExempt);
   transport.onPeerEvent(({ kind, peerId }) => {
     if (kind === "disconnected") connected.remove(peerId);
   });

@@ -191,18 +191,23 @@ test("under a leader of an earlier release, an instance hears why it got no vote
 });
 
 test("under a leader of an earlier release, an empty instance asks a member for the leader, and tries that first", async () => {
-  const { calls, peers, clients, transport } = setUp({
+  const { calls, peers, clients } = setUp({
     reports: [withLog(2), withLog(3)],
     answers: { 2: UNKNOWN, 3: UNKNOWN },
   });
   const fields = { id: "00".repeat(16), clusterId: "own", addresses: [addressOf(1)] };
   const key = ClusterSecret.fromBytes(new Uint8Array(32).fill(1)).ticketKey();
   clients.issuer = {
-    issueClientTicket: ({ access, keyPrefixes }) => encodeClientTicket({ ...fields, access, keyPrefixes }, key),
+    issueClientTicket: mockFunction(({ access, keyPrefixes }) =>
+      encodeClientTicket({ ...fields, access, keyPrefixes }, key),
+    ),
   };
   const hello = { clusterId: "own", nodeId: 2, leader: 5, nodes: [4, 5].map(recordOf) };
-  transport.request = mockFunction(async () => encodeClientAnswer("hello", hello));
+  const request = mockFunction(async () => encodeClientAnswer("hello", hello));
+  clients.local.borrowed = { request };
   await calls.announce(announcementOf(1, { phase: "empty" }));
-  expect(transport.request.mock.calls.map(([peerId]) => peerId)).toEqual(["peer-2"]);
+  // A weaker ticket would take rights from the local callers that share the connection.
+  expect(clients.issuer.issueClientTicket.mock.calls).toMatchObject([[{ access: "admin" }]]);
+  expect(request.mock.calls.map(([peerId]) => peerId)).toEqual(["peer-2"]);
   expect(peers.joinAsLearner.mock.calls).toEqual([[recordOf(1), [5, 2, 3].map(addressOf)]]);
 });

@@ -136,16 +136,17 @@ export class LeaderCalls {
    * where the leader is.
    */
   async #leaderKnownTo(peerId: PeerId): Promise<readonly PeerAddress[]> {
-    const { clients, transport } = this.#deps;
+    const { clients } = this.#deps;
+    // The ticket replaces that of the local callers, which share this connection, so it must allow as much as theirs.
     const ticket = clientTicketBytes(
-      clients.issuer.issueClientTicket({ access: "read", keyPrefixes: [], ttlMs: undefined }),
+      clients.issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
     );
     assert(ticket.kind === "bytes", "a node can read its own ticket");
     const deadlineMs = limits.clusterCallMs;
     const hello = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket.bytes } });
     const { nodes, leader } = decodeClientAnswer(
       "hello",
-      await transport.request(peerId, PROTOCOL_IDS.client, hello, { deadlineMs }),
+      await clients.local.borrowed.request(peerId, PROTOCOL_IDS.client, hello, { deadlineMs }),
     );
     return nodes.filter(({ nodeId }) => nodeId === leader);
   }

@@ -1,10 +1,11 @@
-import type { PeerId, ProtocolHandlers, Transport, TransportStream } from "@aspenjs/api";
+import type { PeerId, ProtocolHandlers, TransportStream } from "@aspenjs/api";
 import { protocolLimits } from "@aspenjs/protocol";
 import { asAspenError } from "../background-faults.ts";
 import { limits } from "../limits.ts";
+import type { BorrowedConnections } from "./borrowed-connections.ts";
 
 /** Passes the requests and streams of a local client on to a member, over the node's own connection. */
-export function forwardingTo(transport: Transport, peerId: PeerId, protocol: string): ProtocolHandlers {
+export function forwardingTo(transport: BorrowedConnections, peerId: PeerId, protocol: string): ProtocolHandlers {
   return {
     // The request gets the longest possible deadline, because the signal aborts at the caller's real one.
     onRequest: ({ body, signal }) =>

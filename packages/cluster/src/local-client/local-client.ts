@@ -3,6 +3,7 @@ import {
   type Clock,
   type LargeValueStore,
   type Logger,
+  type PeerId,
   type ProtocolHandlers,
   type Random,
   type Transport,
@@ -14,8 +15,10 @@ import type { LocalRoute } from "@aspenjs/transport/internal";
 import type { PeerDirectory } from "../admission/peer-directory.ts";
 import { limits } from "../limits.ts";
 import type { TicketIssuer } from "../tickets/ticket-issuer.ts";
+import { borrowConnections, type BorrowedConnections } from "./borrowed-connections.ts";
 import { forwardingTo } from "./forwarding.ts";
-import { localClientIdOf, LocalTransport } from "./local-transport.ts";
+import { localCallerId } from "./local-callers.ts";
+import { LocalTransport } from "./local-transport.ts";
 
 export interface LocalClientDeps {
   readonly transport: Transport;
@@ -23,6 +26,8 @@ export interface LocalClientDeps {
   readonly issuer: TicketIssuer;
   /** Rejects with the error of a stream, extended by what the node knows about its cause. */
   readonly refuse: (error: unknown) => Promise<never>;
+  /** Drops what the node keeps for a connection that has ended. */
+  readonly forget: (callerId: PeerId) => void;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -32,13 +37,16 @@ export type LocalClientOptions = Pick<ConnectClientOptions, "deadlineMs" | "fail
 
 /** The client of the program that runs this node. It is created when the program first asks for its store. */
 export class LocalClient {
+  readonly borrowed: BorrowedConnections;
   readonly #deps: LocalClientDeps;
   readonly #handlers = new Map<string, ProtocolHandlers>();
   #client: CoreClient | undefined;
+  #callerCount = 0;
   #isStopped = false;
 
   constructor(deps: LocalClientDeps) {
     this.#deps = deps;
+    this.borrowed = borrowConnections(deps.transport);
   }
 
   /**
@@ -70,6 +78,11 @@ export class LocalClient {
     await this.#client?.close();
   }
 
+  #nextCallerId(): PeerId {
+    this.#callerCount += 1;
+    return localCallerId(this.#deps.transport.localPeerId, this.#callerCount);
+  }
+
   #open(): CoreClient {
     if (this.#client === undefined && this.#isStopped) throw new AspenError("shutting_down", "the node has stopped");
     this.#client ??= this.createClient();
@@ -82,32 +95,39 @@ export class LocalClient {
    * @throws AspenError
    */
   async route(address: string | undefined): Promise<LocalRoute> {
-    const { transport, issuer } = this.#deps;
+    const { transport, issuer, forget } = this.#deps;
     const { localPeerId } = transport;
     const peerId =
       address === undefined ? localPeerId : await transport.connect(address, { deadlineMs: limits.dialMs });
-    const forwarded = [...this.#handlers.keys()].map((name) => [name, forwardingTo(transport, peerId, name)] as const);
+    const forwarded = [...this.#handlers.keys()].map(
+      (name) => [name, forwardingTo(this.borrowed, peerId, name)] as const,
+    );
+    const callerId = this.#nextCallerId();
     return {
       peerId,
-      callerId: localClientIdOf(localPeerId),
+      callerId,
       handlers: address === undefined ? this.#handlers : new Map(forwarded),
       ticket: () => issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
       onLost: (listener) =>
         transport.onPeerEvent((event) => {
           if (event.kind === "disconnected" && event.peerId === peerId) listener();
         }),
+      close: () => forget(callerId),
     };
   }
 
   /** Creates a further in-process client, which the caller closes. It connects when it is first used. */
   createClient(options: LocalClientOptions = {}): CoreClient {
-    const { transport: network, directory, issuer, clock, random, logger } = this.#deps;
+    const { transport: network, directory, issuer, forget, clock, random, logger } = this.#deps;
     const { localPeerId } = network;
     const recorded = () => directory.members.find(({ peerId }) => peerId === localPeerId)?.addresses ?? [];
     const ownAddresses = () => [...network.addresses, ...recorded()];
     const handlers = this.#handlers;
     const transport = new LocalTransport({
       transport: network,
+      borrowed: this.borrowed,
+      callerId: this.#nextCallerId(),
+      forget,
       handlers,
       ownAddresses,
       gate: directory,

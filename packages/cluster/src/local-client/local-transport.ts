@@ -11,12 +11,18 @@ import type {
 } from "@aspenjs/api";
 import type { ConnectClientOptions } from "@aspenjs/client";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
+import type { BorrowedConnections } from "./borrowed-connections.ts";
 
 type ClientTransport = ConnectClientOptions["transport"];
 
 export interface LocalTransportOptions {
   /** The node's network transport. The node connects it and stops it; this client only borrows it. */
   readonly transport: Transport;
+  readonly borrowed: BorrowedConnections;
+  /** The peer id under which the node sees this client. */
+  readonly callerId: PeerId;
+  /** Called when the connection to the node has ended. */
+  readonly forget: (callerId: PeerId) => void;
   /** The handlers with which the node serves its clients, by protocol. */
   readonly handlers: ReadonlyMap<string, ProtocolHandlers>;
   /** The addresses at which other nodes and clients reach this node. */
@@ -40,12 +46,15 @@ export class LocalTransport implements ClientTransport {
 
   constructor(options: LocalTransportOptions) {
     this.#options = options;
-    const { transport, handlers, gate } = options;
+    const { transport, handlers, gate, callerId, forget } = options;
     const network = createMemoryNetwork(options);
     this.nodeAddress = network.addressOf(transport.localPeerId);
     this.#server = network.createTransport(transport.localPeerId, { gate });
     for (const [protocol, served] of handlers) this.#server.handle(protocol, served);
-    this.#client = network.createTransport(localClientIdOf(transport.localPeerId), { gate: OPEN_GATE });
+    this.#server.onPeerEvent(({ kind }) => {
+      if (kind === "disconnected") forget(callerId);
+    });
+    this.#client = network.createTransport(callerId, { gate: OPEN_GATE });
     this.#started = Promise.all([this.#server.start(), this.#client.start()]);
   }
 
@@ -87,17 +96,9 @@ export class LocalTransport implements ClientTransport {
     await Promise.all([this.#client.stop(), this.#server.stop()]);
   }
 
-  #to(peerId: PeerId): Transport {
-    return peerId === this.#server.localPeerId ? this.#client : this.#options.transport;
+  #to(peerId: PeerId): BorrowedConnections {
+    return peerId === this.#server.localPeerId ? this.#client : this.#options.borrowed;
   }
-}
-
-/**
- * Returns the peer id of a node's in-process client. No peer of the network can have this id, because theirs are
- * derived from keys.
- */
-export function localClientIdOf(nodePeerId: PeerId): PeerId {
-  return `client-of-${nodePeerId}`;
 }
 
 const OPEN_GATE: PeerGate = { mayConnect: () => true, mayUse: () => true };

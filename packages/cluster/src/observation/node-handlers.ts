@@ -37,8 +37,8 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
   const { inlineValueBytesMax } = config;
   return {
     exchangeFeatures({ features }, { incoming }) {
-      if (features.includes(LARGE_VALUES)) tickets.noteLargeValues(incoming.peerId);
-      tickets.noteWriteLevel(incoming.peerId, writeLevelOfFeatures(features));
+      const knowsLargeValues = features.includes(LARGE_VALUES);
+      tickets.noteFeatures(incoming.peerId, { knowsLargeValues, writeLevel: writeLevelOfFeatures(features) });
       const writes = writeLevelFeatures(COMMAND_LEVEL_MAX);
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
       return {

@@ -24,7 +24,8 @@ export function watchesFeature(
   const log = new LogFeed(raft);
   const freshen = () => state.freshen("linearizable").catch(clients.refuse);
   const hasLeader = () => raft.view.leader !== undefined;
-  const knowsLargeValues = (peerId: PeerId) => tickets.ticketWith("read", peerId).knowsLargeValues === true;
+  // This must not throw for a client that has just left, because the hub asks while it hands a change to all watchers.
+  const knowsLargeValues = (peerId: PeerId) => tickets.featuresOf(peerId).knowsLargeValues;
   serveWatches({
     transport,
     hub: watches,
@@ -47,7 +48,7 @@ export function watchesFeature(
       return asked.length === 0 ? keyPrefixes : asked;
     },
     knowsLargeValues,
-    isEarlierClient: (peerId) => (tickets.ticketWith("read", peerId).writeLevel ?? 0) === 0,
+    isEarlierClient: (peerId) => tickets.featuresOf(peerId).writeLevel === 0,
     freshIndex: async () => (await freshen()).appliedState.lastApplied.index,
     committedIndex: () => raft.view.committed,
     hasLeader,

@@ -3,8 +3,11 @@
  * regularly while it is connected.
  *
  * Invariants
- * KV1  A ticket is valid while it has not expired, is not revoked, and the secret that signed it is valid.
+ * KV1  A ticket is valid while it has not expired, is not revoked, and the secret that signed it is valid. On an open
+ *      connection of a member or of a local caller, it outlasts its secret, because they can get a new one at any time.
  * KV2  When a ticket is no longer valid, the connections that showed it end, and with them their streams.
+ * KV3  The features of a client belong to its connection. They last until it ends, whatever is sent on it later, because
+ *      several callers share the connection of a member.
  */
 import { AspenError, type CancelTimer, type Clock, type Logger, type PeerId, type Transport } from "@aspenjs/api";
 import {
@@ -25,17 +28,22 @@ export interface TicketCheckerDeps {
   readonly keyring: Keyring;
   readonly revoked: RevokedTickets;
   readonly transport: Pick<Transport, "disconnect">;
+  /** Whether the peer is a member or a local caller, which get their tickets from their own node. */
+  readonly makesOwnTickets: (peerId: PeerId) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-export interface ShownTicket extends ClientTicket {
-  /** The name of the cluster secret that signed the ticket. */
-  readonly secretName: string;
+interface ClientFeatures {
   /** The client has announced that it can read references to blobs. */
   readonly knowsLargeValues?: boolean;
   /** The client can decode the commands of this write level. Default 0. */
   readonly writeLevel?: number;
+}
+
+export interface ShownTicket extends ClientTicket, ClientFeatures {
+  /** The name of the cluster secret that signed the ticket. */
+  readonly secretName: string;
 }
 
 export class TicketChecker {
@@ -65,7 +73,7 @@ export class TicketChecker {
 
   /** Stores the ticket of a connection, so that its later requests are checked against it. */
   remember(peerId: PeerId, ticket: ShownTicket): void {
-    this.#shown.set(peerId, ticket);
+    this.#shown.set(peerId, { ...ticket, ...this.featuresOf(peerId) });
     this.#checkLater();
   }
 
@@ -73,21 +81,27 @@ export class TicketChecker {
   ticketWith(access: TicketAccess, peerId: PeerId): ShownTicket {
     const ticket = this.#shown.get(peerId);
     if (ticket === undefined) throw new AspenError("unauthorized", "send a hello with a ticket first");
-    const refusal = this.#refusalOf(ticket);
+    const refusal = this.#refusalOf(peerId, ticket);
     if (refusal !== undefined) throw ticketError(refusal);
     if (!allows(ticket.access, access)) throw new AspenError("forbidden", `this needs a ticket with ${access} access`);
     return ticket;
   }
 
-  /** Records that the client of this connection can read references to blobs. */
-  noteLargeValues(peerId: PeerId): void {
-    const ticket = this.#shown.get(peerId);
-    if (ticket !== undefined) this.#shown.set(peerId, { ...ticket, knowsLargeValues: true });
+  /** What the client of this connection has announced. It does not check the ticket. */
+  featuresOf(peerId: PeerId): Required<ClientFeatures> {
+    const { knowsLargeValues = false, writeLevel = 0 } = this.#shown.get(peerId) ?? {};
+    return { knowsLargeValues, writeLevel };
   }
 
-  noteWriteLevel(peerId: PeerId, writeLevel: number): void {
+  /** Adds to the features of the connection (KV3). */
+  noteFeatures(peerId: PeerId, { knowsLargeValues, writeLevel }: Required<ClientFeatures>): void {
     const ticket = this.#shown.get(peerId);
-    if (ticket !== undefined) this.#shown.set(peerId, { ...ticket, writeLevel });
+    if (ticket === undefined) return;
+    this.#shown.set(peerId, {
+      ...ticket,
+      knowsLargeValues: knowsLargeValues || ticket.knowsLargeValues === true,
+      writeLevel: Math.max(writeLevel, ticket.writeLevel ?? 0),
+    });
   }
 
   forget(peerId: PeerId): void {
@@ -105,7 +119,7 @@ export class TicketChecker {
     const ticketIds = new Set(Array.from(this.#shown.values(), ({ id }) => id));
     const revokedIds = new Set([...ticketIds].filter((id) => revoked.covers(id)));
     for (const [peerId, ticket] of this.#shown) {
-      const reason = this.#refusalOf(ticket) ?? (revokedIds.has(ticket.id) ? "revoked" : undefined);
+      const reason = this.#refusalOf(peerId, ticket) ?? (revokedIds.has(ticket.id) ? "revoked" : undefined);
       if (reason === undefined) continue;
       this.#shown.delete(peerId);
       logger.log("info", "a client is disconnected: its ticket is no longer valid", {
@@ -151,9 +165,9 @@ export class TicketChecker {
   }
 
   /** Returns why a ticket is no longer valid: it has expired, its secret was retired, or it is revoked (KV1). */
-  #refusalOf({ id, expiresAtMs, secretName }: ShownTicket): TicketRefusal | undefined {
+  #refusalOf(peerId: PeerId, { id, expiresAtMs, secretName }: ShownTicket): TicketRefusal | undefined {
     if (expiresAtMs !== undefined && expiresAtMs <= this.#deps.clock.wallMs()) return "expired";
-    if (!this.#deps.keyring.isAccepted(secretName)) return "badSignature";
+    if (!this.#deps.keyring.isAccepted(secretName) && !this.#deps.makesOwnTickets(peerId)) return "badSignature";
     return this.#deps.revoked.has(id) ? "revoked" : undefined;
   }
 

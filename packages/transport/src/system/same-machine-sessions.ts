@@ -90,6 +90,7 @@ export async function serveLocal(
   await closed;
   unsubscribe();
   await endpoint.stop();
+  route.close();
 }
 
 /**
