@@ -152,7 +152,13 @@ export {
 export { allows } from "./tickets/client-ticket.ts";
 export { decodeDocumentIssuers, documentIssuersKey, encodeDocumentIssuers } from "./tickets/document-issuers.ts";
 export { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "./tickets/lease-owner.ts";
-export { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "./tickets/revocation-list.ts";
+export {
+  decodeRevocations,
+  encodeRevocations,
+  REVOCATION_CHECKPOINT_KEY,
+  REVOCATIONS_KEY,
+  type Revocation,
+} from "./tickets/revocation-list.ts";
 export { decodeSessionKey, encodeSessionKey, SESSION_KEY_KEY } from "./tickets/session-key.ts";
 export { isOfOtherCluster } from "./tickets/ticket-text.ts";
 export {

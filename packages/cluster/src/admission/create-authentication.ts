@@ -19,7 +19,7 @@ export function createAuthentication(foundation: NodeFoundation) {
   const { identity } = identityStore;
   const peerLogger = createPeerLogger(foundation);
   const keyring = new Keyring({ store: foundation.secrets, state });
-  const revoked = new RevokedTickets(state, clock);
+  const revoked = new RevokedTickets(state, keyring, clock);
   const unauthenticated = new UnauthenticatedPeers({
     clock,
     logger: peerLogger,

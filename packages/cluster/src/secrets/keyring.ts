@@ -117,6 +117,21 @@ export class Keyring {
   }
 
   /**
+   * Makes sure that a secret which is no longer in use cannot return (KS2). One that operators have replaced while all
+   * nodes were stopped is not retired yet.
+   * @returns whether the secret is retired
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async retireIfReplaced(name: string): Promise<boolean> {
+    const isRetired = (): boolean => this.#rotation.value?.retired.includes(name) === true;
+    await this.updateRotation((present) => {
+      if (isRetired() || present.current === name || this.isAccepted(name)) return undefined;
+      return present.retired.includes(name) ? present : { ...present, retired: withRetired(present.retired, name) };
+    });
+    return isRetired();
+  }
+
+  /**
    * Stores the offered secrets, but only those that the replicated state names, so that a peer cannot introduce one of
    * its own (KS1).
    * @returns whether this node holds all that members are to hold

@@ -2,9 +2,8 @@ import type { Feature, Needs } from "../node/feature.ts";
 import { SecretRotator } from "./secret-rotator.ts";
 
 export function secretsFeature(
-  node: Needs<
-    "keyring" | "admission" | "nodeId" | "raft" | "state" | "directory" | "peers" | "clock" | "random" | "logger"
-  >,
+  node: Needs<"keyring" | "admission" | "revoked" | "nodeId" | "raft" | "state" | "directory" | "peers"> &
+    Needs<"clock" | "random" | "logger">,
 ) {
   const rotator = new SecretRotator({
     ...node,
@@ -18,7 +17,12 @@ export function secretsFeature(
     start: () => rotator.resume(),
     stop: () => rotator.stop(),
     leaderDuty: () => rotator.resume(),
-    handlers: { rotateSecret: (request, { ticket }) => rotator.serve(request, ticket.secretName) },
+    handlers: {
+      async rotateSecret(request, { ticket }) {
+        if (request.step === "begin") await node.revoked.beforeRotation();
+        return rotator.serve(request, ticket.secretName);
+      },
+    },
     peerHandlers: { holdSecrets: async ({ secrets }) => ({ isHolding: await rotator.hold(secrets) }) },
   } satisfies Feature;
 }

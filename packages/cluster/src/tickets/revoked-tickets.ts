@@ -3,6 +3,8 @@ import { protocolLimits } from "@aspenjs/protocol";
 import { decodeRevocations, encodeRevocations, REVOCATIONS_KEY, type Revocation } from "@aspenjs/protocol/internal";
 import type { ConsensusGateway } from "../replication/consensus-gateway.ts";
 import { SystemValue } from "../replication/system-value.ts";
+import type { Keyring } from "../secrets/keyring.ts";
+import { ObsoleteRevocations } from "./obsolete-revocations.ts";
 import { issuersOf, nameOfTicket } from "./ticket-lineage.ts";
 
 const NONE: readonly Revocation[] = [];
@@ -12,10 +14,11 @@ export class RevokedTickets {
   readonly #state: ConsensusGateway;
   readonly #clock: Pick<Clock, "wallMs">;
   readonly #list: SystemValue<readonly Revocation[]>;
+  readonly #obsolete: ObsoleteRevocations;
   #ticketIds: ReadonlySet<string> = new Set();
   #names: ReadonlySet<string> = new Set();
 
-  constructor(state: ConsensusGateway, clock: Pick<Clock, "wallMs">) {
+  constructor(state: ConsensusGateway, keyring: Keyring, clock: Pick<Clock, "wallMs" | "defer">) {
     this.#state = state;
     this.#clock = clock;
     this.#list = new SystemValue(state, {
@@ -27,6 +30,11 @@ export class RevokedTickets {
         this.#names = new Set(Array.from(this.#ticketIds, nameOfTicket));
       },
     });
+    const readList = (): readonly Revocation[] => {
+      this.refresh();
+      return this.list;
+    };
+    this.#obsolete = new ObsoleteRevocations({ state, keyring, clock, readList });
   }
 
   /** The revocations as of the last `refresh`. The array is a new object after each change. */
@@ -53,7 +61,16 @@ export class RevokedTickets {
   }
 
   /**
-   * Revokes a ticket, and drops the revocations of tickets that have expired meanwhile.
+   * Records which revocations the rotation that is about to begin will make obsolete.
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async beforeRotation(): Promise<void> {
+    await this.#state.freshen("linearizable");
+    await this.#obsolete.beforeRotation();
+  }
+
+  /**
+   * Revokes a ticket, and drops the revocations of tickets that have expired or ended with their secret (KTK5).
    * @param callerId the ticket that asks for it
    * @returns how many tickets are revoked now
    * @throws AspenError `conflict`, `resource_exhausted`; as `RaftNode.propose`
@@ -64,6 +81,7 @@ export class RevokedTickets {
       const remedy = 'use a ticket from "aspen cluster ticket --access admin --secret-file FILE", or rotate the secret';
       throw new AspenError("conflict", `the ticket in use descends from that one, and would end with it; ${remedy}`);
     }
+    await this.#obsolete.beforeRevoking(revocation.ticketId);
     await this.#list.update(() => this.#listWith(revocation));
     return this.#ticketIds.size;
   }
@@ -76,7 +94,9 @@ export class RevokedTickets {
       .toSorted((left, right) => (left.ticketId < right.ticketId ? -1 : 1));
     const max = protocolLimits.revocationsMax;
     if (list.length <= max) return list;
-    const message = `at most ${max} tickets are revoked at a time; replace the cluster secret instead`;
+    const remedy =
+      'replace the cluster secret with "aspen cluster rotate-secret", which makes room when it is finished';
+    const message = `at most ${max} tickets are revoked at a time; ${remedy}`;
     throw new AspenError("resource_exhausted", message, { details: { max } });
   }
 }

@@ -11,7 +11,7 @@ import { protocolLimits } from "../limits.ts";
 import { NODE_REGISTRY_KEY } from "../nodes/node-registry.ts";
 import { FOUNDING_ID_KEY, ROSTER_KEY } from "../nodes/roster.ts";
 import { SECRET_ROTATION_KEY } from "../secrets/secret-rotation.ts";
-import { REVOCATIONS_KEY } from "../tickets/revocation-list.ts";
+import { REVOCATION_CHECKPOINT_KEY, REVOCATIONS_KEY } from "../tickets/revocation-list.ts";
 import { SESSION_KEY_KEY } from "../tickets/session-key.ts";
 
 /** A lease in a backup. Its deadline is not stored, so a restored lease starts with its full time to live. */
@@ -31,6 +31,7 @@ export const KEYS_WITHOUT_BACKUP: readonly string[] = [
   FOUNDING_ID_KEY,
   SECRET_ROTATION_KEY,
   REVOCATIONS_KEY,
+  REVOCATION_CHECKPOINT_KEY,
   SESSION_KEY_KEY,
 ];
 

@@ -122,6 +122,14 @@ describe("a backup", () => {
 
   test("PB4: leaves out what describes nodes, tickets and sessions", () => {
     const names = KEYS_WITHOUT_BACKUP.map((key) => key.slice(1));
-    expect(names).toEqual(["nodes", "roster", "founding", "secret-rotation", "revoked-tickets", "session-key"]);
+    expect(names).toEqual([
+      "nodes",
+      "roster",
+      "founding",
+      "secret-rotation",
+      "revoked-tickets",
+      "revocation-checkpoint",
+      "session-key",
+    ]);
   });
 });

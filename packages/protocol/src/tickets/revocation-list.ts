@@ -18,6 +18,8 @@ export interface Revocation {
 }
 
 export const REVOCATIONS_KEY = `${SYSTEM_KEY_PREFIX}revoked-tickets`;
+/** The entry with the name of a secret, followed by the list as it was while only that secret was valid. */
+export const REVOCATION_CHECKPOINT_KEY = `${SYSTEM_KEY_PREFIX}revocation-checkpoint`;
 
 const VERSION = 1;
 const { ticketIdBytes, revocationsMax, revocationListBytesMax } = protocolLimits;
