@@ -260,7 +260,7 @@ class RemoteClient extends TextCalls {
 
 /** Frees the session on the cluster early. Without this request it would expire after some time without writes. */
 export async function closeSession({ session, driver, transport, logger }: RemoteClientParts): Promise<void> {
-  const reference = session.closingReference();
+  const reference = session.leave();
   const connection = driver.openConnection();
   if (reference === undefined || connection === undefined) return;
   const deadlineMs = limits.closeSessionTimeoutMs;

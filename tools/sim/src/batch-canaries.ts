@@ -44,7 +44,7 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
   },
   {
     name: "retry-overtakes-a-write",
-    why: "a write of a batch that is repeated alone overtakes an earlier write to its key",
+    why: "a repeated write overtakes an earlier write to its key",
     file: "packages/client/src/writes/write-session.ts",
     find: "this.#order.enter(reachOf(command));",
     replace: "this.#order.enter({ keys: [], ranges: [] });",

@@ -3,13 +3,10 @@
  * answer or the call has ended.
  *
  * CD1  Nothing is sent for a call that has ended.
- * CD2  A call ends immediately at its deadline, when its signal aborts and when the client is closed, even while an
- *      attempt is pending.
  */
 import {
   AspenError,
   type CallOptions,
-  type Clock,
   type ClusterState,
   type Logger,
   type NodeId,
@@ -17,7 +14,6 @@ import {
   type Random,
   type WriteCommand,
 } from "@aspenjs/api";
-import { BORROWS_VALUES } from "@aspenjs/api/internal";
 import {
   encodeClientCall,
   PROTOCOL_IDS,
@@ -26,51 +22,30 @@ import {
   type ClientRequest,
   type RequestKind,
 } from "@aspenjs/protocol";
-import { leaderHintOf, operationOf, type Repeatability, type Routing } from "@aspenjs/protocol/internal";
-import { abandonedError, assert, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
+import { leaderHintOf, operationOf, type Routing } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import type { ClientTransport } from "../client-transport.ts";
-import { startAfter, type ConnectionGate } from "../connections/connection-gate.ts";
 import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-pacing.ts";
-import type { Candidates, Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
+import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
-import { CallSlots, type Slot } from "./call-slots.ts";
+import { CallTable, type CallTableOptions } from "./call-table.ts";
 import { explainRefusal } from "./earlier-node.ts";
-import { LargeRequests } from "./large-requests.ts";
 import { MemberRefresh } from "./member-refresh.ts";
-import { deadlineOf, PendingCall, sharedCallOf } from "./pending-call.ts";
+import type { PendingCall } from "./pending-call.ts";
 import { readAnswer } from "./read-answer.ts";
 import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
+import { SharedBackOffs } from "./shared-back-offs.ts";
 
 /** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
 const ABORTED_SILENCE_MS_MIN = 200;
 
-export interface CallDriverOptions {
+export interface CallDriverOptions extends CallTableOptions {
   readonly transport: ClientTransport;
-  readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly endpoints: EndpointSelector;
   readonly connections: NodeConnections;
-  readonly deadlineMsDefault: number;
-  readonly obstacle?: (() => AspenError | undefined) | undefined;
-  readonly gate?: ConnectionGate | undefined;
-}
-
-export interface RunOptions extends CallOptions {
-  readonly repeatability: Repeatability;
-  /**
-   * Whether the call bypasses the limit on concurrent calls. The client's own calls do, because other calls wait for
-   * them.
-   */
-  readonly isInternal?: boolean;
-  /**
-   * Whether the call is the last step of a lazy client's start. Such a call does not wait for the start to end, and
-   * does not keep the process alive.
-   */
-  readonly isStart?: boolean;
-  /** Which nodes the call may try. The default, `responsive`, skips nodes that have recently stopped answering. */
-  readonly candidates?: Candidates;
 }
 
 /** A node with an open connection, and the endpoint by which it was chosen. */
@@ -84,6 +59,8 @@ interface EncodedRequest<Kind extends RequestKind> {
   readonly body: Uint8Array;
   /** Whether the transport sends the request at once, instead of at the end of the current turn of the event loop. */
   readonly isUrgent?: boolean;
+  /** The least time to wait for the answer, if the deadline allows it. */
+  readonly patienceMsMin?: number;
 }
 
 type SentOutcome<Answer> = { readonly kind: "answer"; readonly answer: Answer } | AttemptFailure;
@@ -102,15 +79,10 @@ export interface FailedAttempt {
 
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
-export class CallDriver {
+export class CallDriver extends CallTable {
   readonly #options: CallDriverOptions;
-  readonly #slots = new CallSlots(limits.callsInFlightMax, limits.callsQueuedMax);
-  readonly #calls = new NumberMap<PendingCall>();
-  #lastNumber = 0;
-  #hasLastBegunAlone = false;
-  readonly #deadlines: DeadlineTimer;
-  readonly #largeRequests = new LargeRequests<PendingCall>(limits.largeRequestsBytesMax);
   readonly #members: MemberRefresh;
+  readonly #backOffs: SharedBackOffs;
   /** The total size of the unanswered requests to each peer. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
   /**
@@ -118,27 +90,17 @@ export class CallDriver {
    * answer.
    */
   readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
-  #isClosed = false;
-  #failure: AspenError | undefined;
 
   constructor(options: CallDriverOptions) {
+    super(options);
     this.#options = options;
     this.#members = new MemberRefresh(options, (state) => this.learnState(state));
-    this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
+    this.#backOffs = new SharedBackOffs(options.clock, options.random);
   }
 
   /** Whether the node runs on this machine, so that a request costs little. */
   get isLocal(): boolean {
     return this.#options.transport.isLocal === true;
-  }
-
-  get callCount(): number {
-    return this.#calls.size;
-  }
-
-  /** Whether the program makes one call at a time: none is under way, and none was when the last one began. */
-  get isSequential(): boolean {
-    return this.#hasLastBegunAlone && this.#calls.size === 0;
   }
 
   /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
@@ -147,91 +109,16 @@ export class CallDriver {
     return this.run({ ...options, repeatability }, (call) => this.request(call, request.kind, () => request));
   }
 
-  /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
-  run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      this.begin(options, resolve, reject, (call: PendingCall<Answer>) => {
-        body(call).then(
-          (answer) => call.answer(answer),
-          (error: unknown) => call.fail(error),
-        );
-      });
-    });
-  }
-
-  /**
-   * Creates a call, and starts it when the limit on concurrent calls allows. This method never throws, and the call
-   * ends with exactly one of `resolve` and `reject`.
-   * @param start must ensure that the call is eventually answered or fails
-   */
-  begin<Answer>(
-    options: RunOptions,
-    resolve: (answer: Answer) => void,
-    reject: (error: unknown) => void,
-    start: (call: PendingCall<Answer>) => void,
-  ): void {
-    let made: PendingCall<Answer> | undefined;
-    try {
-      if (this.#isClosed) throw this.#failure ?? new AspenError("shutting_down", "the client is closed");
-      const { repeatability, candidates = "responsive" } = options;
-      // A JavaScript caller may pass `null` for no signal.
-      const signal = options.signal ?? undefined;
-      const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
-      if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
-      const { clock, obstacle } = this.#options;
-      const number = this.#lastNumber + 1;
-      this.#lastNumber = number;
-      const gate = options.isStart === true ? undefined : this.#options.gate;
-      let slot: Slot | undefined;
-      const release = (): void => {
-        this.#calls.delete(number);
-        this.#largeRequests.release(call);
-        if (slot !== undefined) this.#slots.release(slot);
-        gate?.endWork();
-      };
-      const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
-      const call = new PendingCall(given, release);
-      made = call;
-      gate?.beginWork();
-      call.sharesBytes = BORROWS_VALUES in options;
-      this.#hasLastBegunAlone = this.#calls.size === 0;
-      this.#calls.set(number, call);
-      this.#deadlines.ensure(call.expiresAtMs);
-      if (options.isInternal === true) startAfter(gate, call, start);
-      else slot = this.#slots.take(() => startAfter(gate, call, start));
-      // If the call ended synchronously in `start`, `release` ran before `slot` was assigned, so the slot is released
-      // here.
-      if (slot !== undefined && call.isEnded) this.#slots.release(slot);
-    } catch (error) {
-      if (made === undefined) reject(error);
-      else made.fail(error);
-    }
-  }
-
-  /**
-   * Sends the request, to one node after another, until a node has answered it.
-   * @param failed an attempt that the caller has made itself, with `send`
-   */
+  /** Sends the request, to one node after another, until a node has answered it. */
   async request<Request extends ClientRequest>(
     call: PendingCall,
     kind: Request["kind"],
     request: () => Request,
-    failed?: FailedAttempt,
   ): Promise<AnswerOf<Request>> {
     const { retry, routing } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
-    let endpoint =
-      failed === undefined
-        ? this.#chooseFirst(call, routing)
-        : await this.#nextEndpoint(call, failed.endpoint, failed.failure);
+    let endpoint = this.#chooseFirst(call, routing);
     for (;;) {
-      for (let wait = call.order?.wait(); wait !== undefined; wait = call.order?.wait()) {
-        await wait;
-        call.assertPending();
-        // The endpoint is chosen again, because the earlier write that this call waited for may have found the leader.
-        call.policy.beginRound();
-        endpoint = this.#chooseFirst(call, routing);
-      }
       const outcome = await this.#attempt(call, endpoint, request);
       call.assertPending();
       if (outcome.kind === "answer") {
@@ -239,8 +126,7 @@ export class CallDriver {
         return outcome.answer;
       }
       if (outcome.kind === "mustWait") {
-        call.blockedBy = sharedCallOf(this.#largeRequests.running);
-        await this.#largeRequests.wait(call, outcome.requestBytes);
+        await this.waitForTurn(call, outcome.requestBytes);
         // The endpoint is chosen again, because the leader may have changed during the wait.
         endpoint = this.#chooseFirst(call, routing);
       } else {
@@ -265,23 +151,6 @@ export class CallDriver {
     }
   }
 
-  /** Ends all pending calls, and refuses new ones, with `shutting_down` or this failure. */
-  close(failure?: AspenError): void {
-    this.#failure ??= failure;
-    this.#isClosed = true;
-    this.#deadlines.stop();
-    this.failAll(failure);
-  }
-
-  /** Ends all pending calls with this failure, or else with `shutting_down`. */
-  failAll(failure?: AspenError): void {
-    // The newest calls are failed first, so that a slot that a running call releases does not start a call that still
-    // waits.
-    for (const call of this.#calls.values().toReversed()) {
-      call.fail(failure ?? new AspenError("shutting_down", "the client was closed"));
-    }
-  }
-
   learnState(state: ClusterState): void {
     this.#options.endpoints.learnNodes(state.membership.nodes);
     this.learnLeader(state.leader);
@@ -296,15 +165,6 @@ export class CallDriver {
     const { endpoints, connections, clock } = this.#options;
     const endpoint = endpoints.choose(NONE_TRIED, clock.nowMs());
     return endpoint === undefined ? undefined : connections.find(endpoint);
-  }
-
-  #expire(nowMs: number): number | undefined {
-    let nextMs: number | undefined;
-    for (const call of this.#calls.values()) {
-      if (call.expiresAtMs <= nowMs) call.expire();
-      else if (nextMs === undefined || call.expiresAtMs < nextMs) nextMs = call.expiresAtMs;
-    }
-    return nextMs;
   }
 
   /**
@@ -328,7 +188,6 @@ export class CallDriver {
       const body = encodeClientCall({ deadlineMs, request });
       if (!this.takeTurn(call, body.byteLength)) return { kind: "mustWait", requestBytes: body.byteLength };
       call.policy.onSent(body.byteLength);
-      call.order?.onSent?.(body.byteLength);
       return this.send<Request["kind"]>(call, { endpoint, connection }, { request, body }, call.signal);
     };
     const open = connections.find(endpoint);
@@ -342,9 +201,25 @@ export class CallDriver {
     return connection && { endpoint, connection };
   }
 
-  /** Whether the request may be sent now: it is small, or it has its turn among the large ones. */
-  takeTurn(call: PendingCall, requestBytes: number): boolean {
-    return requestBytes <= limits.smallRequestBytesMax || this.#largeRequests.take(call, requestBytes);
+  /**
+   * Connects for the next attempt of a write, which the caller makes itself with `send`.
+   * @param failed the previous attempt, from which the retry policy decides when and where to go on
+   * @throws AspenError if the policy gives up
+   */
+  async nextRoute(call: PendingCall, failed?: FailedAttempt): Promise<Route> {
+    for (let last = failed; ;) {
+      const endpoint = last ? await this.#nextEndpoint(call, last.endpoint, last.failure) : this.#choose(call);
+      const connection = await this.#connection(call, endpoint);
+      call.assertPending();
+      if (connection.kind === "open") return { endpoint, connection };
+      last = { endpoint, failure: connection };
+    }
+  }
+
+  /** Waits before the next attempt of a call, for longer each time. */
+  async backOff(call: PendingCall): Promise<void> {
+    const pacedMs = this.#options.connections.hasManyClients ? pacedBackOffMs(call.remainingMs(), this.#backOffs) : 0;
+    return call.wait(call.policy.nextBackOffMs(this.#backOffs) + pacedMs, this.#backOffs);
   }
 
   /**
@@ -353,7 +228,7 @@ export class CallDriver {
   async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
-    { request, body, isUrgent = false }: EncodedRequest<Kind>,
+    { request, body, isUrgent = false, patienceMsMin = 0 }: EncodedRequest<Kind>,
     signal: AbortSignal | undefined,
   ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
     const { transport, connections, endpoints, clock } = this.#options;
@@ -363,7 +238,7 @@ export class CallDriver {
     const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
     const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
     const pacedMs = connections.hasManyClients ? pacedTimeoutMs(remainingMs, call.policy.isRedirected) : 0;
-    const deadlineMs = Math.max(patienceMs, pacedMs);
+    const deadlineMs = Math.max(patienceMs, pacedMs, Math.min(remainingMs, patienceMsMin));
     this.#countBytes(connection.peerId, body.byteLength);
     try {
       const sending = signal === undefined ? { deadlineMs, isUrgent } : { deadlineMs, signal };
@@ -441,7 +316,7 @@ export class CallDriver {
 
   /** Carries out the decision of the retry policy. @returns the endpoint for the next attempt */
   async #nextEndpoint(call: PendingCall, endpoint: Endpoint, failure: AttemptFailure): Promise<Endpoint> {
-    const { endpoints, connections, random } = this.#options;
+    const { endpoints } = this.#options;
     const decision = call.policy.decide(endpoint, endpoints.nodeIdOf(endpoint), failure, this.#endpointStatus(call));
     switch (decision.kind) {
       case "giveUp":
@@ -452,11 +327,9 @@ export class CallDriver {
         return endpoints.nodeEndpoint(decision.leader) ?? this.#choose(call);
       case "tryNext":
         return this.#choose(call);
-      case "backOff": {
-        const pacedMs = connections.hasManyClients ? pacedBackOffMs(call.remainingMs(), random) : 0;
-        await call.wait(call.policy.nextBackOffMs(random) + pacedMs);
+      case "backOff":
+        await this.backOff(call);
         return this.#choose(call);
-      }
     }
   }
 

@@ -21,13 +21,6 @@ export interface SharedCall {
   lastRefusal(): AspenError | undefined;
 }
 
-/** Keeps the attempts of a write behind those of earlier writes. */
-export interface AttemptOrder {
-  /** Returns `undefined` if the next attempt may start now. Otherwise the caller awaits the promise and asks again. */
-  wait(): Promise<void> | undefined;
-  onSent?(requestBytes: number): void;
-}
-
 export interface PendingCallOptions<Answer> {
   readonly clock: Clock;
   readonly deadlineMs: number;
@@ -69,7 +62,6 @@ export class PendingCall<Answer = never> {
   blockedBy: SharedCall | undefined;
   /** Runs when the call ends, before its promise settles. */
   onEnd: (() => void) | undefined;
-  order: AttemptOrder | undefined;
   /** Whether the values that a scan returns may be views into the response buffer, instead of copies. */
   sharesBytes = false;
   readonly expiresAtMs: number;
@@ -130,10 +122,10 @@ export class PendingCall<Answer = never> {
   }
 
   /** Resolves after the delay. Never resolves when the call ends before. */
-  wait(delayMs: number): Promise<void> {
+  wait(delayMs: number, timers: Pick<Clock, "setTimer"> = this.#options.clock): Promise<void> {
     assert(this.#cancelWait === undefined, "a call waits for one timer at a time");
     return new Promise((resolve) => {
-      this.#cancelWait = this.#options.clock.setTimer(delayMs, () => {
+      this.#cancelWait = timers.setTimer(delayMs, () => {
         this.#cancelWait = undefined;
         resolve();
       });

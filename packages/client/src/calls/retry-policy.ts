@@ -147,7 +147,7 @@ export class RetryPolicy {
    * Returns the wait before the next attempt. It is longer for large requests, because each attempt sends the whole
    * request.
    */
-  nextBackOffMs(random: Random): number {
+  nextBackOffMs(random: Pick<Random, "below">): number {
     const largeBytes = Math.max(0, this.#requestBytes - limits.smallRequestBytesMax);
     const delayMs = backOffMs(this.#backOffs, random) + Math.ceil((largeBytes * 1_000) / limits.nodeBytesPerSecondMin);
     this.#backOffs += 1;
@@ -304,7 +304,7 @@ export function isUndialable({ code, details }: AspenError): boolean {
 }
 
 /** A random wait between the base and twice the base. The base doubles with every wait, up to its maximum. */
-export function backOffMs(waitsBefore: number, random: Random): number {
+export function backOffMs(waitsBefore: number, random: Pick<Random, "below">): number {
   const baseMs = Math.min(limits.backOffBaseMsMax, limits.backOffBaseMsMin * 2 ** Math.min(waitsBefore, 16));
   return baseMs + random.below(baseMs + 1);
 }

@@ -22,6 +22,6 @@ export function pacedTimeoutMs(remainingMs: number, isRedirected: boolean): numb
   return Math.ceil(Math.min(limits.crowdAttemptMs, isRedirected ? remainingMs : remainingMs / SHARES));
 }
 
-export function pacedBackOffMs(remainingMs: number, random: Random): number {
+export function pacedBackOffMs(remainingMs: number, random: Pick<Random, "below">): number {
   return random.below(Math.ceil(Math.min(limits.crowdBackOffMsMax, remainingMs / SHARES)) + 1);
 }

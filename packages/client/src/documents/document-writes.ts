@@ -38,10 +38,11 @@ export class DocumentWrites {
     if (write?.turn.call?.isEnded === false && write.turn.earlier.length > 0) write.request.changes = changes;
     else {
       const request = { kind: "writeDocument", name, changes } as const;
-      const done = this.#driver.run({ ...options, repeatability: "repeatable" }, (call) => {
+      const done = this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
         turn.call = call;
         call.blockedBy = turn;
-        call.order = { wait: () => turn.earlier.at(-1)?.changed() };
+        if (turn.earlier.length > 0) await turn.reached();
+        call.assertPending();
         return this.#driver.request(call, request.kind, () => request);
       });
       write = { request, turn, done };

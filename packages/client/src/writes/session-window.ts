@@ -24,6 +24,11 @@ export class SessionWindow {
     return this.#acknowledgedThrough;
   }
 
+  /** Whether all writes that have taken a number have ended. */
+  get isEmpty(): boolean {
+    return this.#next === this.#acknowledgedThrough + 1;
+  }
+
   /** Returns the next sequence number, or `undefined` while too many earlier writes are unfinished. */
   take(): number | undefined {
     if (this.#next - this.#acknowledgedThrough > this.#windowMax) return undefined;

@@ -22,7 +22,6 @@ function setUp(hasBatches = true, isLocal = false) {
   const driver = {
     isLocal,
     routeOfWrite: () => ({ endpoint: "first", connection: { hasBatches } }),
-    takeTurn: (call, byteLength) => call instanceof PendingCall && byteLength > 0,
     send(call, { endpoint }, { request: { kind }, body, isUrgent }, signal) {
       urgent.push(isUrgent);
       const { request, deadlineMs } = decodeClientCall(body);
@@ -43,7 +42,9 @@ function setUp(hasBatches = true, isLocal = false) {
       { clock, deadlineMs: 1_000, repeatability: "repeatable", reject, ...options },
       () => {},
     );
-    return Object.assign(call, { addedBytes: batches.add({ call, key }, requestOf(key, value)) });
+    const request = requestOf(key, value);
+    batches.add({ write: { call, key }, request, cells: writeCells(request) }, options.route ?? batches.routeOf(call));
+    return call;
   };
   const keysSent = () => sent.map((commands) => commands.map(({ key }) => key).join(""));
   /** Ends the turn, and gives its first request this outcome. */
@@ -69,14 +70,6 @@ test("CWB2: a large write leaves alone, in its place", async () => {
   for (const key of "abCde") add(key, new Uint8Array(key === "C" ? limits.smallRequestBytesMax : 0));
   await clock.advance(0);
   expect(keysSent()).toEqual(["ab", "C", "de"]);
-});
-
-test("CWB3: a write has the value that its buffer had when it was added", async () => {
-  const { clock, add, sent } = setUp();
-  const buffer = new Uint8Array(1);
-  for (const byte of [1, 2]) add("k", buffer.fill(byte));
-  await clock.advance(0);
-  expect(sent.flat().map(({ value }) => value[0])).toEqual([1, 2]);
 });
 
 test("a write whose call has ended is not sent", async () => {
@@ -141,15 +134,6 @@ test("nothing is sent if all writes of the turn have ended", async () => {
   expect(sent).toEqual([]);
 });
 
-test("CWB2: send lets the open batch leave at once, and only once", async () => {
-  const { clock, batches, add, keysSent } = setUp();
-  for (const key of "ab") add(key);
-  batches.send();
-  expect(keysSent()).toEqual(["ab"]);
-  await clock.advance(0);
-  expect(keysSent()).toEqual(["ab"]);
-});
-
 test("a node that has not said yet whether it knows batches gets each write alone", () => {
   const { driver, add, keysSent } = setUp();
   driver.routeOfWrite = () => ({ connection: {} });
@@ -181,17 +165,6 @@ test("a write that fills a batch by itself does not wait for the end of the turn
   expect(keysSent()).toEqual(["A"]);
 });
 
-test.each([
-  ["there is no connection", { routeOfWrite: () => undefined }],
-  ["other large requests have their turn", { takeTurn: () => false }],
-])("a write is left to its caller while %s", async (_name, obstacle) => {
-  const { clock, driver, add, sent } = setUp();
-  Object.assign(driver, obstacle);
-  const { addedBytes, policy } = add("a");
-  await clock.advance(0);
-  expect([addedBytes, policy.mayHaveTakenEffect, sent]).toEqual([undefined, false, []]);
-});
-
 test("a write joins the open batch even if its node would not be chosen any more", async () => {
   const { clock, driver, add, attempts, keysSent } = setUp();
   add("a");
@@ -209,7 +182,6 @@ test.each([
   const value = new Uint8Array(10);
   const calls = keys.split("").map((key) => add(key, value));
   for (const call of calls) expect(call.policy.mayHaveTakenEffect).toBe(true);
-  expect(calls[0].addedBytes).toBe(writeCells(requestOf("a", value)).byteLength);
   await answer({ kind: "answer", answer: results });
   for (const call of calls) expect(call.policy.mayHaveTakenEffect).toBe(false);
   expect(outcomes).toEqual(keys.split("").map((key, position) => [key, written(7 + position)]));
@@ -253,4 +225,12 @@ test.each(["a", "abc"])("a bug while %s is sent ends each call with that error",
   attempts[0].reject(bug);
   await clock.advance(0);
   expect(outcomes).toEqual(keys.split("").map((key) => [key, bug]));
+});
+
+test("CWB2: a write for another node leaves after the open batch", async () => {
+  const { clock, add, attempts, keysSent } = setUp();
+  for (const key of "ab") add(key);
+  add("c", undefined, { route: { endpoint: "second", connection: { hasBatches: true } } });
+  await clock.advance(0);
+  expect([keysSent(), attempts[1].endpoint]).toEqual([["ab", "c"], "second"]);
 });

@@ -1,16 +1,14 @@
 /**
  * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its
- * own, with its own session number, deadline and result. Only its attempt is shared: a write that fails is repeated
- * alone.
+ * own, with its own session number, deadline and result. Only its attempts are shared.
  *
- * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB4).
+ * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB7).
  */
 import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
 import {
   encodeWriteCall,
   PIPELINED_WRITES,
   WRITE_BATCH_MAX,
-  writeCells,
   type BatchedAnswer,
   type WriteRequest,
 } from "@aspenjs/protocol/internal";
@@ -20,6 +18,7 @@ import type { CallDriver, FailedAttempt, Route } from "../calls/call-driver.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import { readAnswer } from "../calls/read-answer.ts";
 import { limits } from "../limits.ts";
+import { WritePacing } from "./write-pacing.ts";
 
 /** Receives the outcome of each write in a batch. Neither method may throw. */
 export interface BatchListener<Write> {
@@ -27,7 +26,13 @@ export interface BatchListener<Write> {
   onFailed(write: Write, failed: FailedAttempt): void;
 }
 
-interface WaitingWrite<Write> {
+interface BatchedWrite {
+  readonly call: PendingCall;
+  /** A write with blobs is sent alone, because the node's check of the blobs would hold up a batch. */
+  readonly hasBlobs: boolean;
+}
+
+interface Attempt<Write> {
   readonly write: Write;
   readonly request: WriteRequest;
   /** The encoded fields of the request, from its session reference on. */
@@ -42,80 +47,94 @@ const WRITE_BATCH = { kind: "writeBatch" } as const;
  */
 const BATCH_BYTES_MAX = limits.smallRequestBytesMax - 4 * WRITE_BATCH_MAX;
 
-export class WriteBatches<Write extends { readonly call: PendingCall }> {
+export class WriteBatches<Write extends BatchedWrite> {
+  readonly pacing: WritePacing;
+  readonly #clock: Clock;
   readonly #driver: CallDriver;
   readonly #listener: BatchListener<Write>;
   readonly #scheduler: BatchScheduler;
-  #open: { readonly route: Route; readonly writes: WaitingWrite<Write>[]; byteLength: number } | undefined;
+  #open: { readonly route: Route; readonly writes: Attempt<Write>[]; byteLength: number } | undefined;
 
   constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>) {
+    this.pacing = new WritePacing(clock);
+    this.#clock = clock;
     this.#driver = driver;
     this.#listener = listener;
-    this.#scheduler = new BatchScheduler(clock, () => this.send());
+    this.#scheduler = new BatchScheduler(clock, () => this.#send());
+  }
+
+  /** Returns the node for a write that has no reason to choose one, or `undefined` if the client has to connect first. */
+  routeOf(call: PendingCall): Route | undefined {
+    return this.#open?.route ?? this.#driver.routeOfWrite(call);
   }
 
   /**
-   * Encodes the write at once (CWB3), and adds it to the open batch. The batch leaves at the end of this turn of the
-   * event loop (CWB1), or when it is full, which is sooner for a local node (CWB4).
-   * @returns the approximate size of the request, or `undefined` if the write has to wait for a connection or for other
-   * large requests
+   * Adds an attempt to the open batch. The batch leaves at the end of this turn of the event loop (CWB1), or when it is
+   * full, which is sooner for a local node (CWB4). A batch that the write cannot join leaves before it (CWB2).
    */
-  add(write: Write, request: WriteRequest): number | undefined {
-    const { call } = write;
-    const route = this.#open?.route ?? this.#driver.routeOfWrite(call);
-    if (route === undefined) return undefined;
-    const cells = writeCells(request);
-    const { byteLength } = cells;
-    if (!this.#driver.takeTurn(call, byteLength)) return undefined;
-    if ((this.#open?.byteLength ?? 0) + byteLength > BATCH_BYTES_MAX) this.send();
+  add(attempt: Attempt<Write>, route: Route): void {
+    const { call, hasBlobs } = attempt.write;
+    const { byteLength } = attempt.cells;
+    const open = this.#open;
+    const fits = open?.route.connection === route.connection && open.byteLength + byteLength <= BATCH_BYTES_MAX;
+    if (hasBlobs || !fits) this.#send();
     const batch = (this.#open ??= { route, writes: [], byteLength: 0 });
-    batch.writes.push({ write, request, cells });
+    batch.writes.push(attempt);
     batch.byteLength += byteLength;
     call.policy.onSent(byteLength);
+    this.pacing.noteSent();
     const writesMax = this.#driver.isLocal ? PIPELINED_WRITES : WRITE_BATCH_MAX;
-    const hasRoom = batch.writes.length < writesMax && batch.byteLength < BATCH_BYTES_MAX;
+    const hasRoom = !hasBlobs && batch.writes.length < writesMax && batch.byteLength < BATCH_BYTES_MAX;
     if (hasRoom && route.connection.hasBatches === true) this.#scheduler.schedule();
-    else this.send();
-    return byteLength;
+    else this.#send();
   }
 
-  /**
-   * Sends the open batch. Call it before a write is sent outside a batch, so that writes leave in the order of their
-   * calls (CWB2).
-   */
-  send(): void {
+  #send(): void {
     const batch = this.#open;
     if (batch === undefined) return;
     this.#open = undefined;
     const writes = batch.writes.filter(({ write }) => !write.call.isEnded);
     const [first] = writes;
-    if (first === undefined) return;
+    const end = (): void => this.pacing.noteEnded(batch.writes.length);
+    if (first === undefined) return queueMicrotask(end);
     const sent = writes.length === 1 ? this.#sendOne(batch.route, first) : this.#sendAll(batch.route, writes);
-    sent.catch((error: unknown) => {
+    sent.then(end, (error: unknown) => {
       for (const { write } of writes) write.call.fail(error);
+      end();
     });
   }
 
-  async #sendOne(route: Route, { write, request, cells }: WaitingWrite<Write>): Promise<void> {
+  async #sendOne(route: Route, { write, request, cells }: Attempt<Write>): Promise<void> {
     const { call } = write;
     const body = encodeWriteCall(call.remainingMs(), [cells]);
-    const outcome = await this.#driver.send(call, route, { request, body }, call.signal);
-    if (outcome.kind === "answer") this.#answer(write, outcome.answer);
-    else this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
+    const sentMs = this.#clock.nowMs();
+    const encoded = { request, body, patienceMsMin: this.pacing.patienceMs };
+    const outcome = await this.#driver.send(call, route, encoded, call.signal);
+    if (outcome.kind !== "answer")
+      return this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
+    this.pacing.noteAnswer(sentMs);
+    this.#answer(write, outcome.answer);
   }
 
   /**
    * Sends several writes as one request, with the latest of their deadlines. Each call still ends at its own deadline
    * or signal (CD2).
    */
-  async #sendAll(route: Route, writes: readonly WaitingWrite<Write>[]): Promise<void> {
+  async #sendAll(route: Route, writes: readonly Attempt<Write>[]): Promise<void> {
     const patient = writes.reduce((left, right) =>
       right.write.call.expiresAtMs > left.write.call.expiresAtMs ? right : left,
     ).write.call;
     const cells = writes.map((write) => write.cells);
     const body = encodeWriteCall(patient.remainingMs(), cells);
-    const request = { request: WRITE_BATCH, body, isUrgent: this.#driver.isLocal };
+    const request = {
+      request: WRITE_BATCH,
+      body,
+      isUrgent: this.#driver.isLocal,
+      patienceMsMin: this.pacing.patienceMs,
+    };
+    const sentMs = this.#clock.nowMs();
     const outcome = await this.#driver.send(patient, route, request, undefined);
+    if (outcome.kind === "answer") this.pacing.noteAnswer(sentMs);
     const { endpoint } = route;
     writes.forEach(({ write }, position) => {
       const result = outcome.kind === "answer" ? resultOf(outcome.answer[position]) : outcome.error;
@@ -126,6 +145,7 @@ export class WriteBatches<Write extends { readonly call: PendingCall }> {
 
   #answer(write: Write, result: CommandResult): void {
     write.call.policy.onAnswered();
+    if (result.kind === "written") this.pacing.noteResult(result.result);
     this.#listener.onResult(write, result);
   }
 }

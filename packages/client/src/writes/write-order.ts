@@ -47,6 +47,11 @@ export class Turn<Sent> implements SharedCall {
     return (this.#change ??= Promise.withResolvers()).promise;
   }
 
+  /** Resolves when the turns of all predecessors are over. */
+  async reached(): Promise<void> {
+    for (const turn of this.#earlier) while (!turn.#isOver) await turn.changed();
+  }
+
   noteSent(sent: Sent): void {
     this.sent = sent;
     this.#change?.resolve();

@@ -27,7 +27,7 @@ async function connect(time = {}) {
   const greet = transport.request.bind(transport);
   transport.request = (peerId, protocol, body, options) => {
     const { request } = decodeClientCall(body);
-    if (!["write", "writeBatch", "openSession"].includes(request.kind)) return greet(peerId, protocol, body, options);
+    if (!/^write|Session$/.test(request.kind)) return greet(peerId, protocol, body, options);
     const { promise, resolve, reject } = Promise.withResolvers();
     /** By default, enough time passes after the answer for the client to retry. */
     const answer = (outcome, thenMs = 2 * limits.backOffBaseMsMax) => {
@@ -35,14 +35,14 @@ async function connect(time = {}) {
       else resolve(encodeClientAnswer(request.kind, outcome));
       return clock.advance(thenMs);
     };
-    (request.kind === "openSession" ? openings : writes).push({ ...request, answer });
+    (request.kind.endsWith("Session") ? openings : writes).push({ ...request, answer, timeoutMs: options.deadlineMs });
     return promise;
   };
   const access = new ClusterAccess({ transport, random });
   access.use(cluster.ticket());
   const { driver } = assembleParts({ transport, clock, random }, access);
   await clock.settle(driver.run({ repeatability: "repeatable" }, (call) => driver.connect(call)));
-  const session = new WriteSession(driver, clock, random, time);
+  const session = new WriteSession(driver, clock, time);
   /** The `outcome` of the returned object becomes the result or the error. */
   const write = (command, options = { deadlineMs: 60_000 }, storing) => {
     const state = { outcome: "pending" };
@@ -151,7 +151,7 @@ test("a write waits while an unanswered one is a whole window behind", async () 
   await Promise.all(writes.slice(1).map(({ answer }) => answer(WRITTEN, 0)));
   write("late");
   await clock.advance(1_000);
-  expect([writes.length, session.closingReference()]).toEqual([limits.callsInFlightMax, undefined]);
+  expect([writes.length, session.leave()]).toEqual([limits.callsInFlightMax, undefined]);
   await writes[0].answer(WRITTEN);
   expect(sent().at(-1)).toBe(`late 7:${limits.callsInFlightMax + 1}`);
 });
@@ -388,32 +388,6 @@ test("CWB2: a write with blobs leaves alone, after the open batch", async () => 
   expect(requests()).toEqual(["ab", "C"]);
 });
 
-test("CS1: the writes of a batch whose answer is lost are repeated alone, with their numbers", async () => {
-  const { clock, write, writes, requests } = await openWithBatches();
-  for (const key of "ab") write(key);
-  await clock.advance(0);
-  await writes[0].answer(LOST);
-  expect(
-    writes
-      .slice(1)
-      .map(({ command, session }) => `${command.key}${session.sequence}`)
-      .toSorted(),
-  ).toEqual(["a2", "b3"]);
-  await writes[2].answer(TOO_EARLY, 0);
-  clock.runNext();
-  write("c");
-  await clock.advance(0);
-  expect(requests().map(({ length }) => length)).toEqual([2, 1, 1, 1, 1]);
-});
-
-test("the request that closes a session has a number of its own, and the session stays usable", async () => {
-  expect((await connect()).session.closingReference()).toBeUndefined();
-  const { session, write, writes } = await open();
-  expect(session.closingReference()).toEqual({ sessionId: 7, sequence: 2, acknowledgedThrough: 1 });
-  write("a");
-  expect(writes[0].session).toEqual({ sessionId: 7, sequence: 3, acknowledgedThrough: 2 });
-});
-
 test("a new session is opened even when the writes that need it have taken every place for a call", async () => {
   const { write, writes, openings } = await open();
   for (let count = 0; count < limits.callsInFlightMax; count += 1) write(`k${count}`);
@@ -427,4 +401,66 @@ test("a write that times out behind an earlier one gives the error of that one, 
   const waiting = write("a", { deadlineMs: 100 });
   await writes[0].answer(BUSY);
   expect(waiting.outcome).toMatchObject({ cause: BUSY, details: { outcome: "not_applied" } });
+});
+
+test("CWB5: the writes of a batch whose answer is lost are repeated together, with their numbers", async () => {
+  const { clock, write, writes } = await openWithBatches();
+  for (let count = 0; count < 200; count += 1) write(`k${count % 150}`);
+  await clock.advance(0);
+  for (let round = 0; round < 8; round += 1) await writes.at(-1).answer(LOST);
+  expect(writes.map(({ items }) => items)).toEqual(Array(9).fill(writes[0].items));
+});
+
+test.each([LOST, TOO_EARLY])("CWB3: every attempt has the value that the buffer had at the call", async (answer) => {
+  const { write, writes, openings } = await connect();
+  const command = { kind: "set", key: "waits", value: Uint8Array.of(1) };
+  write(command);
+  Object.assign(command, { key: "leaves" }).value.fill(2);
+  await openings[0].answer(7);
+  write(command);
+  Object.assign(command, { key: "never" }).value.fill(3);
+  await writes[1].answer(answer);
+  expect(writes.map(({ command: { key, value } }) => key + value[0])).toEqual(["waits1", "leaves2", "leaves2"]);
+});
+
+test("CWB7: an attempt waits longer while the node answers slowly", async () => {
+  const { clock, write, writes } = await open();
+  await clock.advance(5_000);
+  write("a");
+  await clock.advance(700);
+  await writes[0].answer(WRITTEN, 0);
+  write("b");
+  await clock.advance(2_100);
+  write("c");
+  expect(writes.map(({ timeoutMs }) => timeoutMs)).toEqual([800, 2_100, 800]);
+});
+
+const IDLE = {
+  "an idle hour": ({ clock }) => clock.advance(3_600_000),
+  "an hour in which the machine has slept": ({ clock }) => {
+    const wallMs = clock.wallMs() + 3_600_000;
+    clock.wallMs = () => wallMs;
+  },
+  "the stop of a lazy client": ({ session }) =>
+    expect(session.leave()).toEqual({ sessionId: 7, sequence: 2, acknowledgedThrough: 1 }),
+};
+
+test.each(Object.keys(IDLE))("CS5: after %s, a lost answer does not cost the write", async (name) => {
+  const scene = await open();
+  const { write, writes, openings, sent } = scene;
+  await IDLE[name](scene);
+  const state = write("a");
+  for (const answer of [LOST, EXPIRED, 8]) await openings.at(-1).answer(answer);
+  for (const answer of [LOST, WRITTEN]) await writes.at(-1).answer(answer);
+  expect(openings.map(({ kind }) => kind)).toEqual(["closeSession", "closeSession", "openSession"]);
+  expect([sent(), state.outcome]).toEqual([["a 8:1", "a 8:1"], WRITTEN.result]);
+});
+
+test("CS5: a session that is used now and then is kept", async () => {
+  const { write, writes, sent } = await open();
+  for (const key of "abcd") {
+    write(key);
+    await writes.at(-1).answer(WRITTEN, 40 * 60_000);
+  }
+  expect(sent()).toEqual(["a 7:2", "b 7:3", "c 7:4", "d 7:5"]);
 });

@@ -100,7 +100,7 @@ export const WRITE_OPERATIONS = [
     access: "write",
     scope: () => "filteredByHandler",
     routing: ROUTING.state,
-    retry: "once",
+    retry: "repeatable",
   }),
   operation({
     request: message("keepLeaseAlive", { leaseId: cell(leaseIdCell, readLeaseId) }),

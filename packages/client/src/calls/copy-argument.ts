@@ -1,0 +1,15 @@
+/**
+ * Returns a deep copy of a checked argument. A call that is sent later, or more than once, needs one, because the program
+ * may reuse its buffers and objects as soon as the call has returned its promise. `structuredClone` would refuse the
+ * proxies of reactive frameworks, and copy the whole buffer behind a view.
+ */
+export function copyOf<Value>(value: Value): Value {
+  if (typeof value !== "object" || value === null) return value;
+  if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
+  if (Array.isArray(value)) return value.map(copyOf) as Value;
+  // A date is recognised by its method, because it may come from another realm or from fake timers.
+  if ("getTime" in value) return new Date(Number(value)) as Value;
+  const copy = { ...value };
+  for (const name in value) copy[name] = copyOf(value[name]) as (typeof copy)[typeof name];
+  return copy;
+}

@@ -1,0 +1,136 @@
+/**
+ * Provides the session in which a client numbers its writes. The first write opens it through the log. The cluster ends a
+ * session after an hour without writes, and the next write then opens another one.
+ *
+ * CS5  No write is begun in a session that may have ended for lack of use. If its first answer were lost, the client
+ *      could not tell whether the session had ended before or after the write, and so could not repeat it.
+ */
+import { AspenError, type Clock } from "@aspenjs/api";
+import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
+import type { SessionReference } from "@aspenjs/protocol";
+import type { CallDriver } from "../calls/call-driver.ts";
+import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
+import type { RetryPolicy } from "../calls/retry-policy.ts";
+import { limits } from "../limits.ts";
+import { SessionWindow } from "./session-window.ts";
+
+export interface OpenSession {
+  readonly sessionId: number;
+  readonly window: SessionWindow;
+  /** Callbacks that run once when the session's `acknowledgedThrough` next advances. */
+  waiting: (() => void)[];
+  /** Whether the cluster has answered a write since the keeper last read the clock. */
+  isUsed: boolean;
+}
+
+interface Opening extends SharedCall {
+  /** Resolves when the session is open, or when opening it has failed. */
+  readonly ended: Promise<void>;
+}
+
+type State =
+  | { readonly kind: "none" }
+  /**
+   * The client no longer uses its session, which may or may not have ended. It is closed before another one is opened, so
+   * that the cluster refuses a late duplicate of an abandoned write (CO3).
+   */
+  | { readonly kind: "left"; readonly reference: SessionReference }
+  | ({ readonly kind: "opening" } & Opening)
+  /** The cluster has seen the session in use at `usedAt` or later. The keeper last read the clock at `checkedAt`. */
+  | { readonly kind: "open"; readonly session: OpenSession; usedAt: Moment; checkedAt: Moment };
+
+/** After this time without writes a session is replaced. The rest of the hour allows for slow calls and drifting clocks. */
+const IDLE_MS_MAX = 50 * 60_000;
+
+export class SessionKeeper {
+  readonly #driver: CallDriver;
+  readonly #clock: Clock;
+  #state: State = { kind: "none" };
+
+  constructor(driver: CallDriver, clock: Clock) {
+    this.#driver = driver;
+    this.#clock = clock;
+  }
+
+  /** Returns the session for a new write, or `undefined` if the write has to `wait` for one. */
+  current(): OpenSession | undefined {
+    const state = this.#state;
+    if (state.kind !== "open") return undefined;
+    const { session } = state;
+    if (!session.window.isEmpty) return session;
+    // A write counts from before it was sent, because a frozen process reads its answer much later.
+    if (session.isUsed) state.usedAt = state.checkedAt;
+    session.isUsed = false;
+    state.checkedAt = now(this.#clock);
+    if (elapsedMs(this.#clock, state.usedAt) < IDLE_MS_MAX) return session;
+    this.leave();
+    return undefined;
+  }
+
+  async wait(call: PendingCall): Promise<void> {
+    const opening = this.#state.kind === "opening" ? this.#state : this.#open();
+    call.blockedBy = opening;
+    await opening.ended;
+    call.blockedBy = undefined;
+  }
+
+  /** Notes that the cluster has ended this session. */
+  forget(session: OpenSession): void {
+    if (this.#state.kind === "open" && this.#state.session === session) this.#state = { kind: "none" };
+  }
+
+  /**
+   * Stops using the session, and returns the reference for a `closeSession` request. Returns `undefined` if no session is
+   * open or its window is full.
+   */
+  leave(): SessionReference | undefined {
+    if (this.#state.kind !== "open") return undefined;
+    const { sessionId, window } = this.#state.session;
+    const sequence = window.take();
+    if (sequence === undefined) return undefined;
+    const reference = { sessionId, sequence, acknowledgedThrough: window.acknowledgedThrough };
+    this.#state = { kind: "left", reference };
+    return reference;
+  }
+
+  /** Opens one session for all waiting writes. If that fails, the writes that still wait open another. */
+  #open(): Opening {
+    const before = this.#state;
+    const startedAt = now(this.#clock);
+    let policy: RetryPolicy | undefined;
+    const opened = this.#driver.run({ repeatability: "repeatable", isInternal: true }, async (call) => {
+      policy = call.policy;
+      if (before.kind === "left") {
+        await this.#driver.request(call, "closeSession", () => ({ kind: "closeSession", session: before.reference }));
+      }
+      const sessionId = await this.#driver.request(call, "openSession", () => ({ kind: "openSession" }));
+      return { sessionId, window: new SessionWindow(limits.callsInFlightMax), waiting: [], isUsed: false };
+    });
+    const ended = opened.then(
+      (session) => {
+        this.#state = { kind: "open", session, usedAt: startedAt, checkedAt: startedAt };
+      },
+      (error: unknown) => {
+        this.#state = before;
+        const hasTimedOut = error instanceof AspenError && error.details["deadlineMs"] !== undefined;
+        if (!hasTimedOut) throw error;
+      },
+    );
+    this.#state = {
+      kind: "opening",
+      ended,
+      lastError: () => policy?.lastError,
+      lastRefusal: () => policy?.lastRefusal,
+    };
+    return this.#state;
+  }
+}
+
+export function settle(session: OpenSession, sequence: number): void {
+  const before = session.window.acknowledgedThrough;
+  session.window.settle(sequence);
+  if (session.window.acknowledgedThrough === before || session.waiting.length === 0) return;
+  const { waiting } = session;
+  session.waiting = [];
+  for (const resume of waiting) resume();
+}
