@@ -2,7 +2,7 @@
 import type { Side, Subject } from "./sides.ts";
 import type { Turn } from "./subject.ts";
 
-export const GROUPS = ["start", "put", "get", "ttl", "memory", "job"] as const;
+export const GROUPS = ["start", "put", "get", "mix", "ttl", "memory", "job"] as const;
 
 export interface Plan {
   readonly rows: readonly (typeof GROUPS)[number][];
@@ -22,7 +22,13 @@ export interface MeasuredRow {
 /** This number of keys is small enough for a node to cache them all. */
 const CACHED_KEYS = 10_000;
 const WARM_UP_TURNS = 2;
-const TITLES = { put: "puts", ttl: "puts with a time to live", get: "gets of cached keys", job: "jobs" } as const;
+const TITLES = {
+  put: "puts",
+  ttl: "puts with a time to live",
+  get: "gets of cached keys",
+  mix: "calls with 90 % gets and 10 % puts",
+  job: "jobs",
+} as const;
 
 /** Measures all rows of the plan with new processes. */
 export async function measureRun(sides: readonly Side[], plan: Plan): Promise<MeasuredRow[]> {

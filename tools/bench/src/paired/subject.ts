@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 
 export interface Turn {
-  readonly kind: "put" | "ttl" | "get" | "job";
+  readonly kind: "put" | "ttl" | "get" | "mix" | "job";
   readonly callers: number;
   readonly keys: number;
   readonly durationMs: number;
@@ -56,7 +56,10 @@ async function carryOut(order: Order): Promise<number> {
   let figure = 0;
   if (order.kind === "fill") await fill(order.keys);
   else if (!("callers" in order)) await store.close();
-  else figure = await (order.kind === "job" ? jobRate(order) : callRate(order, store[order.kind]));
+  else
+    figure = await (order.kind === "job"
+      ? jobRate(order)
+      : callRate(order, order.kind === "mix" ? mix : store[order.kind]));
   // Work that the store has put off must not slow down the turn of the next system.
   await untilAtRest();
   return figure;
@@ -93,6 +96,10 @@ async function openRedis(port: number): Promise<Store> {
       new (await import("bullmq")).Worker("jobs", async () => handle(), { connection, concurrency }),
     close: () => redis.quit(),
   };
+}
+
+function mix(key: string): Promise<unknown> {
+  return Math.random() < 0.1 ? store.put(key) : store.get(key);
 }
 
 function keyOf(index: number): string {
