@@ -50,6 +50,16 @@ export {
   setEnvironment,
   type StoreEnvironment,
 } from "./views/environment/environment.ts";
+export {
+  orderOf,
+  READ_ORDER,
+  setOrder,
+  type OpenTurn,
+  type OrderedOptions,
+  type Steps,
+  type StoreOrder,
+  type TurnRequest,
+} from "./views/call-order.ts";
 export { originOf } from "./views/namespaces/namespace-origin.ts";
 export { deleteInSteps } from "./views/short-forms/delete-prefix.ts";
 export { TextCalls } from "./views/text-store.ts";

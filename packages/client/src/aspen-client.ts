@@ -93,8 +93,8 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
    */
   backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void>;
   /**
-   * Ends the client's mirrors, revokes the leases of `lease`, and closes it. Without a cluster that answers, this takes a
-   * few seconds. Pending calls end with `shutting_down`. May be repeated.
+   * Finishes the calls that were made before, ends the client's mirrors, revokes the leases of `lease`, and closes it.
+   * Calls that are still pending after 5 s end with `shutting_down`. May be repeated.
    */
   close(): Promise<void>;
 }

@@ -52,6 +52,7 @@ import type { NodeConnections } from "./connections/node-connections.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 import { RemoteDocuments } from "./documents/remote-documents.ts";
 import { limits } from "./limits.ts";
+import type { OrderedCalls } from "./order/ordered-calls.ts";
 import type { KeyReads } from "./reads/key-reads.ts";
 import { RemoteClusterController } from "./remote-cluster-controller.ts";
 import { RemoteKeyValueStore } from "./remote-key-value-store.ts";
@@ -68,6 +69,7 @@ export interface RemoteClientParts {
   readonly streams: ValueStreams;
   readonly connections: NodeConnections;
   readonly session: WriteSession;
+  readonly ordered: OrderedCalls;
   readonly transport: ClientTransport;
   readonly logger: Logger;
   readonly clock: Clock;
@@ -119,7 +121,7 @@ class RemoteClient extends TextCalls {
     this.#parts = parts;
     this.#driver = parts.driver;
     this.clusterId = clusterId;
-    const references = new ValueReferences(parts.driver, parts.session);
+    const references = new ValueReferences(parts.driver, parts.session, parts.ordered);
     this.#environment = new ClientEnvironment(parts);
     this.store = setEnvironment(new RemoteKeyValueStore({ ...parts, references }), this.#environment);
     this.blobs = checkedBlobs(new RemoteBlobs({ ...parts, references, store: this.store }));
@@ -136,10 +138,12 @@ class RemoteClient extends TextCalls {
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
     CLIENT_SIGNATURES.revokeTicket(ticket, options);
-    const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), options);
-    const key = shareKeyOf(ticket);
-    if (key !== undefined) await this.store.write({ kind: "delete", key }, options);
-    return revokedCount;
+    return this.#driver.runSteps(options, async (step) => {
+      const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), step);
+      const key = shareKeyOf(ticket);
+      if (key !== undefined) await this.store.write({ kind: "delete", key }, step);
+      return revokedCount;
+    });
   }
 
   async rotateSecret(step: RotateSecretOptions, options?: CallOptions): Promise<SecretRotationStatus> {
@@ -211,7 +215,9 @@ class RemoteClient extends TextCalls {
         "this client writes no files. Example: await writeFile(path, client.backup())",
       );
     }
-    await writeFile(path, this.#backupBytes(bindCallbacks(options)), options?.signal);
+    await this.#driver.runSteps(options, (step) =>
+      writeFile(path, this.#backupBytes(bindCallbacks(step)), step.signal),
+    );
   }
 
   async *#backupBytes(options: BackupOptions | undefined): AsyncGenerator<Uint8Array, void> {
@@ -246,8 +252,13 @@ class RemoteClient extends TextCalls {
 
   async #close(): Promise<void> {
     const { watches, log, streams, connections, transport, ownsTransport } = this.#parts;
+    // Each step is awaited only if it has work, so that an idle client refuses calls from this very moment.
+    const openEnded = this.#driver.closing.begin();
+    if (openEnded !== undefined) await openEnded;
     const cleaningUp = this.#environment.close();
     if (cleaningUp !== undefined) await cleaningUp;
+    const finishing = this.#driver.finish();
+    if (finishing !== undefined) await finishing;
     this.#driver.close();
     watches.close();
     log.close();

@@ -182,18 +182,23 @@ describe("the end of a call", () => {
     await expect(client.store.get({ key: "a" }, { signal: first.signal })).rejects.toMatchObject({ code: "timeout" });
   });
 
-  test("comes with close, for running, waiting and later calls", async () => {
+  test("comes 5 s after close, for running, waiting and later calls", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     await cluster.clock.settle(client.store.write(set("a")));
     cluster.faultOf = ({ kind }) => (kind === "get" ? { isUnanswered: true } : undefined);
     const calls = Promise.allSettled(Array.from({ length: 2_000 }, () => client.store.get({ key: "a" })));
     await cluster.clock.advance(5);
-    await cluster.clock.settle(client.close());
+    const startMs = cluster.clock.nowMs();
+    const closed = client.close();
+    await cluster.clock.advance(4_999);
+    const sentCount = cluster.seenOf("get").length;
+    await cluster.clock.settle(closed);
+    expect(cluster.clock.nowMs() - startMs).toBeCloseTo(5_000, -2);
     for (const outcome of await calls) {
       expect(outcome).toMatchObject({ status: "rejected", reason: { code: "shutting_down" } });
     }
-    expect(cluster.seenOf("get")).toHaveLength(1_000);
+    expect(cluster.seenOf("get")).toHaveLength(sentCount);
     await expect(client.store.get({ key: "a" })).rejects.toMatchObject({ code: "shutting_down" });
     expect(cluster.log.sessions.size).toBe(0);
     await client.close();

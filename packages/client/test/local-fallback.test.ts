@@ -101,10 +101,25 @@ describe.each(reads)("%s with a local fallback", (_kind, read) => {
   test("CF4 ends with the client", async () => {
     const cluster = await leaderlessCluster();
     const client = await cluster.connect();
-    const call = read(client.store, { fallback: "local" });
+    const call = read(client.store, { fallback: "local" }, { deadlineMs: 60_000 });
     cluster.clock.setTimer(100, () => void client.close());
     await expect(cluster.clock.settle(call)).rejects.toMatchObject({ code: "shutting_down" });
-    expect(cluster.clock.nowMs()).toBeLessThan(200);
+    expect(cluster.clock.nowMs()).toBeLessThan(5_200);
+  });
+
+  test.each([
+    [{ fallback: "local" }, 1_050],
+    [{ consistency: "stale" }, 550],
+  ])("CO7 answers with %j between writes that find no leader", async (options, withinMs) => {
+    const cluster = await leaderlessCluster();
+    const { store } = await cluster.connect();
+    cluster.leader = undefined;
+    const write = () =>
+      store.write({ kind: "deleteRange", range: { kind: "prefix", prefix: "" } }).catch(({ code }) => code);
+    const [, call, last] = [write(), read(store, options, { deadlineMs: 2_000 }), write()];
+    await cluster.clock.settle(call);
+    expect(cluster.clock.nowMs()).toBeLessThan(withinMs);
+    expect(await cluster.clock.settle(last)).toBe("unavailable");
   });
 
   test("refuses any other fallback", async () => {

@@ -78,7 +78,7 @@ test("a write behind a long upload says so at its deadline, and other keys do no
   const upload = new AbortController();
   const uploading = client.store.putStream({ key: "key", source: new Uint8Array(10) }, { signal: upload.signal });
   const failure = uploading.catch((error: unknown) => error);
-  await expect(cluster.clock.settle(client.put("key", "x", { deadlineMs: 100 }))).rejects.toThrow("an earlier write");
+  await expect(cluster.clock.settle(client.put("key", "x", { deadlineMs: 100 }))).rejects.toThrow("an earlier call");
   await cluster.clock.settle(client.put("other", "x", { deadlineMs: 100 }));
   upload.abort();
   await cluster.clock.settle(Promise.all([failure, client.put("key", "x", { deadlineMs: 100 })]));

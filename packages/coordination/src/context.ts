@@ -1,5 +1,5 @@
 import { SYSTEM_RANDOMS, thisProcess } from "@aspenjs/runtime/internal";
-import type { KeyValueStore } from "@aspenjs/api";
+import type { CallOptions, KeyValueStore } from "@aspenjs/api";
 import {
   askingWrite,
   assertLeaseTtl,
@@ -8,8 +8,10 @@ import {
   ClientEnvironment,
   environmentOf,
   PLATFORM_RANDOM,
+  READ_ORDER,
   setEnvironment,
   withDurations,
+  type OrderedOptions,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
@@ -206,15 +208,23 @@ function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): K
   const view: KeyValueStore = {
     clusterTime,
     write: clusterTime ? write : async (command, options) => write(withDurations(command, clock.wallMs()), options),
-    get: (request, options) => store.get(request, options),
-    getMulti: (request, options) => store.getMulti(request, options),
-    scan: (request, options) => store.scan(request, options),
+    get: (request, options) => store.get(request, unordered(options)),
+    getMulti: (request, options) => store.getMulti(request, unordered(options)),
+    scan: (request, options) => store.scan(request, unordered(options)),
     keepLeaseAlive: (leaseId, options) => store.keepLeaseAlive(leaseId, options),
     getLease: (request, options) => store.getLease(request, options),
     listLeases: (request, options) => store.listLeases(request, options),
     watch: (request, options) => store.watch(request, options),
   };
   return Object.assign(view, { readBlob: blobReaderOf(store) });
+}
+
+/**
+ * Takes a read out of the order of the client's calls. Waiters and workers check what they have read when they write, and
+ * their scans would otherwise hold up each other's writes.
+ */
+function unordered(options: CallOptions | undefined): OrderedOptions {
+  return { ...options, [READ_ORDER]: "none" };
 }
 
 function assertArguments(store: KeyValueStore, options: CoordinationOptions): void {

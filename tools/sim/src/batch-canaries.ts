@@ -46,8 +46,8 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "retry-overtakes-a-write",
     why: "a repeated write overtakes an earlier write to its key",
     file: "packages/client/src/writes/write-session.ts",
-    find: "this.#order.enter(reachOf(command));",
-    replace: "this.#order.enter({ keys: [], ranges: [] });",
+    find: ": reachOfCommand(command),",
+    replace: ": { keys: [], ranges: [] },",
   },
   {
     name: "subscriber-misses-a-write",

@@ -15,6 +15,7 @@ import type { ValueBlob } from "../blobs/value-blob.ts";
 import { blobReaderOf } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
+import { orderOf, setOrder } from "./call-order.ts";
 import { environmentOf, setEnvironment } from "./environment/environment.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
@@ -41,6 +42,7 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     getStream: (request, options) => getStream(store, request, options),
   };
   limitArguments(streams as Omit<LargeValueStore, "readBlob">, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 });
+  setOrder(streams, () => orderOf(store));
   return setEnvironment(streams, environmentOf(store));
 }
 

@@ -28,6 +28,7 @@ import {
 } from "@aspenjs/api/internal";
 import { Blake3, BlobHasher } from "@aspenjs/blobs/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
+import { copyOf } from "../calls/copy-argument.ts";
 
 interface KeyUse {
   readonly use: ValueUse;
@@ -63,18 +64,24 @@ export function withoutLargeValues(
   inlineBytesMax: number,
   calls: LargeValueCalls,
 ): Promise<WriteCommand> | undefined {
+  const uses = largeValuesOf(command, inlineBytesMax);
+  if (uses === undefined) return undefined;
+  const placeholderOf = ({ byteLength }: Uint8Array) => encodeValueBlob({ hash: SOME_HASH, byteLength });
+  assertWriteCommand(mapCommandValues(command, (value) => (uses.has(value) ? placeholderOf(value) : value)));
+  assertNoOrder(command, uses);
+  // The upload takes a while, in which the program may reuse its buffers.
+  const copy = copyOf(command, new Map());
+  return replaceValues(copy, largeValuesOf(copy, inlineBytesMax) ?? uses, calls);
+}
+
+function largeValuesOf(command: WriteCommand, inlineBytesMax: number): ValueUses | undefined {
   let values: ValueUses | undefined;
   visitCommandValues(command, (value, use, key) => {
     if (!(value instanceof Uint8Array) || !isLarge(value, inlineBytesMax)) return;
     values ??= new Map();
     if (values.get(value)?.use !== "stored") values.set(value, { use, key });
   });
-  if (values === undefined) return undefined;
-  const uses: ValueUses = values;
-  const placeholderOf = ({ byteLength }: Uint8Array) => encodeValueBlob({ hash: SOME_HASH, byteLength });
-  assertWriteCommand(mapCommandValues(command, (value) => (uses.has(value) ? placeholderOf(value) : value)));
-  assertNoOrder(command, uses);
-  return replaceValues(command, uses, calls);
+  return values;
 }
 
 async function replaceValues(
@@ -83,9 +90,15 @@ async function replaceValues(
   { store, find }: LargeValueCalls,
 ): Promise<WriteCommand> {
   const references = new Map<Uint8Array, Uint8Array>();
-  for (const [value, { use, key }] of values) {
+  // All reads begin at once, because a read that began after the write had taken its turn would wait for that write.
+  const compared = [...values].filter(([, { use }]) => use !== "stored");
+  await Promise.all(
+    compared.map(async ([value, { key }]) => {
+      if (!(await isInline(value, key, find))) references.set(value, encodeValueBlob(blobOf(value)));
+    }),
+  );
+  for (const [value, { use }] of values) {
     if (use === "stored") references.set(value, encodeValueBlob(await store(value)));
-    else if (!(await isInline(value, key, find))) references.set(value, encodeValueBlob(blobOf(value)));
   }
   const replaced = mapCommandValues(command, (value) => references.get(value) ?? value);
   assertWriteCommand(replaced);

@@ -74,14 +74,19 @@ export class RemoteBlobs implements BlobClient {
     this.#driver = driver;
     this.#streams = streams;
     this.#references = references;
-    this.tags = new RemoteBlobTags({ references, store }, (hash, options) => this.#nameable(hash, options));
+    this.tags = new RemoteBlobTags({ references, store }, (hash, options) =>
+      driver.runSteps(options, (step) => this.#nameable(hash, step)),
+    );
   }
 
   async add(source: ValueSource, { tag, ...options }: AddBlobOptions = {}): Promise<ValueBlob> {
     if (tag !== undefined) assertTagName(tag);
-    const blob = writeBlob(this.#streams, source, options);
-    if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, options);
-    return blob;
+    const isStream = !(source instanceof Uint8Array);
+    return this.#driver.runSteps(options, async (step) => {
+      const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), step);
+      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, step, isStream);
+      return blob;
+    });
   }
 
   async get(hash: string, range: BlobRange = {}, options?: TransferOptions): Promise<BlobContent> {
@@ -146,6 +151,10 @@ export class RemoteBlobs implements BlobClient {
   }
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
+    return this.#driver.runSteps(options, (step) => this.#ticket(hash, ttlMs, step));
+  }
+
+  async #ticket(hash: string, ttlMs: number | undefined, options: CallOptions): Promise<string> {
     const blob = await this.#nameable(hash, options);
     // Each ticket gets its own key, which keeps the blob alive and expires with the ticket. The ticket allows the key
     // as a prefix, and the key's fixed length ensures that the key of no other ticket begins with it.

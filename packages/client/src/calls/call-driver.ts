@@ -6,7 +6,6 @@
  */
 import {
   AspenError,
-  type CallOptions,
   type ClusterState,
   type Logger,
   type NodeId,
@@ -29,7 +28,7 @@ import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-paci
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
-import { CallTable, type CallTableOptions } from "./call-table.ts";
+import { CallTable, type CallTableOptions, type RunOptions } from "./call-table.ts";
 import { explainRefusal } from "./earlier-node.ts";
 import { MemberRefresh } from "./member-refresh.ts";
 import type { PendingCall } from "./pending-call.ts";
@@ -104,7 +103,10 @@ export class CallDriver extends CallTable {
   }
 
   /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
-  call<Request extends ClientRequest>(request: Request, options: CallOptions | undefined): Promise<AnswerOf<Request>> {
+  call<Request extends ClientRequest>(
+    request: Request,
+    options: Omit<RunOptions, "repeatability"> | undefined,
+  ): Promise<AnswerOf<Request>> {
     const repeatability = operationOf(request.kind).retry;
     return this.run({ ...options, repeatability }, (call) => this.request(call, request.kind, () => request));
   }

@@ -12,8 +12,10 @@ import { startAfter, type ConnectionGate } from "../connections/connection-gate.
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
 import { CallSlots, type Slot } from "./call-slots.ts";
+import { Closing } from "./closing.ts";
 import { LargeRequests } from "./large-requests.ts";
 import { deadlineOf, PendingCall, sharedCallOf } from "./pending-call.ts";
+import { asStep, stepOf } from "./steps.ts";
 
 export interface CallTableOptions {
   readonly clock: Clock;
@@ -29,6 +31,8 @@ export interface RunOptions extends CallOptions {
    * them.
    */
   readonly isInternal?: boolean;
+  /** Whether the call only serves a stream of changes, so that `close` does not wait for it. */
+  readonly isBackground?: boolean;
   /**
    * Whether the call is the last step of a lazy client's start. Such a call does not wait for the start to end, and
    * does not keep the process alive.
@@ -39,6 +43,7 @@ export interface RunOptions extends CallOptions {
 }
 
 export class CallTable {
+  readonly closing: Closing;
   readonly #options: CallTableOptions;
   readonly #slots = new CallSlots(limits.callsInFlightMax, limits.callsQueuedMax);
   readonly #calls = new NumberMap<PendingCall>();
@@ -46,10 +51,12 @@ export class CallTable {
   #hasLastBegunAlone = false;
   readonly #deadlines: DeadlineTimer;
   readonly #largeRequests = new LargeRequests<PendingCall>(limits.largeRequestsBytesMax);
-  #isClosed = false;
+  /** A client that is `finishing` accepts only what its unfinished calls need. */
+  #state: "open" | "finishing" | "closed" = "open";
   #failure: AspenError | undefined;
 
   constructor(options: CallTableOptions) {
+    this.closing = new Closing(options.clock);
     this.#options = options;
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
   }
@@ -61,6 +68,29 @@ export class CallTable {
   /** Whether the program makes one call at a time: none is under way, and none was when the last one began. */
   get isSequential(): boolean {
     return this.#hasLastBegunAlone && this.#calls.size === 0;
+  }
+
+  /** @throws AspenError if the client takes no new calls */
+  assertOpen(): void {
+    if (this.#state === "open") return;
+    throw (
+      this.#failure ?? new AspenError("shutting_down", "the client is closed", { details: { outcome: "not_applied" } })
+    );
+  }
+
+  /**
+   * Runs transfers and requests that `close` finishes as a whole. Each must be given the options that `steps` gets.
+   * @throws AspenError if the client takes no new calls
+   */
+  runSteps<Options extends CallOptions, Result>(
+    options: Options | undefined,
+    steps: (options: Options) => Promise<Result>,
+  ): Promise<Result> {
+    const step = stepOf(options);
+    if (step === undefined) this.assertOpen();
+    const result = steps(asStep(options, step));
+    this.closing.waitFor(result);
+    return result;
   }
 
   /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
@@ -88,7 +118,10 @@ export class CallTable {
   ): void {
     let made: PendingCall<Answer> | undefined;
     try {
-      if (this.#isClosed) throw this.#failure ?? new AspenError("shutting_down", "the client is closed");
+      const step = stepOf(options);
+      const isInternal = options.isInternal === true || step !== undefined;
+      if (!isInternal || this.#state === "closed") this.assertOpen();
+      const closing = isInternal || options.isBackground === true ? undefined : this.closing;
       const { repeatability, candidates = "responsive" } = options;
       // A JavaScript caller may pass `null` for no signal.
       const signal = options.signal ?? undefined;
@@ -104,16 +137,19 @@ export class CallTable {
         this.#largeRequests.release(call);
         if (slot !== undefined) this.#slots.release(slot);
         gate?.endWork();
+        closing?.noteEnded();
       };
       const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
       const call = new PendingCall(given, release);
       made = call;
       gate?.beginWork();
+      closing?.noteBegun();
+      call.expiresAtMs -= step?.waitedMs ?? 0;
       call.sharesBytes = BORROWS_VALUES in options;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
-      if (options.isInternal === true) startAfter(gate, call, start);
+      if (isInternal) startAfter(gate, call, start);
       else slot = this.#slots.take(() => startAfter(gate, call, start));
       // If the call ended synchronously in `start`, `release` ran before `slot` was assigned, so the slot is released
       // here.
@@ -135,10 +171,17 @@ export class CallTable {
     return this.#largeRequests.wait(call, requestBytes);
   }
 
+  /** Refuses new calls, and returns a promise if there are earlier ones to wait for (CD3). */
+  finish(): Promise<void> | undefined {
+    if (this.#state !== "open") return undefined;
+    this.#state = "finishing";
+    return this.closing.finish();
+  }
+
   /** Ends all pending calls, and refuses new ones, with `shutting_down` or this failure. */
   close(failure?: AspenError): void {
     this.#failure ??= failure;
-    this.#isClosed = true;
+    this.#state = "closed";
     this.#deadlines.stop();
     this.failAll(failure);
   }
@@ -148,7 +191,8 @@ export class CallTable {
     // The newest calls are failed first, so that a slot that a running call releases does not start a call that still
     // waits.
     for (const call of this.#calls.values().toReversed()) {
-      call.fail(failure ?? new AspenError("shutting_down", "the client was closed"));
+      if (failure === undefined) call.shutDown();
+      else call.fail(failure);
     }
   }
 
@@ -156,7 +200,7 @@ export class CallTable {
     let nextMs: number | undefined;
     for (const call of this.#calls.values()) {
       if (call.expiresAtMs <= nowMs) call.expire();
-      else if (nextMs === undefined || call.expiresAtMs < nextMs) nextMs = call.expiresAtMs;
+      else if (call.expiresAtMs < (nextMs ?? Infinity)) nextMs = call.expiresAtMs;
     }
     return nextMs;
   }

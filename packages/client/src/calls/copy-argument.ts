@@ -2,14 +2,19 @@
  * Returns a deep copy of a checked argument. A call that is sent later, or more than once, needs one, because the program
  * may reuse its buffers and objects as soon as the call has returned its promise. `structuredClone` would refuse the
  * proxies of reactive frameworks, and copy the whole buffer behind a view.
+ * @param buffers collects the copies of buffers, so that one that occurs several times is copied once
  */
-export function copyOf<Value>(value: Value): Value {
+export function copyOf<Value>(value: Value, buffers?: Map<Uint8Array, Uint8Array>): Value {
   if (typeof value !== "object" || value === null) return value;
-  if (value instanceof Uint8Array) return new Uint8Array(value) as Value;
-  if (Array.isArray(value)) return value.map(copyOf) as Value;
+  if (value instanceof Uint8Array) {
+    const bytes = buffers?.get(value) ?? new Uint8Array(value);
+    buffers?.set(value, bytes);
+    return bytes as Value;
+  }
+  if (Array.isArray(value)) return value.map((item: unknown) => copyOf(item, buffers)) as Value;
   // A date is recognised by its method, because it may come from another realm or from fake timers.
   if ("getTime" in value) return new Date(Number(value)) as Value;
   const copy = { ...value };
-  for (const name in value) copy[name] = copyOf(value[name]) as (typeof copy)[typeof name];
+  for (const name in value) copy[name] = copyOf(value[name], buffers) as (typeof copy)[typeof name];
   return copy;
 }

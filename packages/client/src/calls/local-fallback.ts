@@ -11,6 +11,7 @@ import { AspenError, type CallOptions, type ErrorCode } from "@aspenjs/api";
 import type { AnswerOf } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
 import type { CallDriver } from "./call-driver.ts";
+import { stepOf } from "./steps.ts";
 
 /** The reads of a store that take the option `fallback`. */
 export type ReadRequest = RequestByKind["get" | "getMulti" | "scan" | "getLease" | "listLeases"];
@@ -28,9 +29,12 @@ export function readWithFallback<Request extends ReadRequest>(
     const deadlineMs = Math.ceil(call.remainingMs() / 2);
     const firstHalf = { deadlineMs, repeatability: "repeatable", isInternal: true } as const;
     try {
-      return await driver.run(signal === undefined ? firstHalf : { ...firstHalf, signal }, (part) =>
-        driver.request(part, request.kind, () => request),
-      );
+      // A late read has spent its first half waiting for earlier writes of its client.
+      if (stepOf(options)?.isLate !== true) {
+        return await driver.run(signal === undefined ? firstHalf : { ...firstHalf, signal }, (part) =>
+          driver.request(part, request.kind, () => request),
+        );
+      }
     } catch (error) {
       // There is no fallback if the whole call has ended, because the caller aborted it or the client was closed.
       call.assertPending();

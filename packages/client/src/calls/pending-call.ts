@@ -64,7 +64,7 @@ export class PendingCall<Answer = never> {
   onEnd: (() => void) | undefined;
   /** Whether the values that a scan returns may be views into the response buffer, instead of copies. */
   sharesBytes = false;
-  readonly expiresAtMs: number;
+  expiresAtMs: number;
   readonly #options: PendingCallOptions<Answer>;
   readonly #onAbort: (() => void) | undefined;
   #cancelWait: CancelTimer | undefined;
@@ -105,6 +105,18 @@ export class PendingCall<Answer = never> {
     throw this.#end === "answered" ? new AspenError("internal", "the call has been answered") : this.#end;
   }
 
+  /**
+   * Leaves the deadline and the signal to the requests that are the steps of this call, because only they know whether
+   * they took effect. The call keeps its slot until it is answered.
+   * @returns how many milliseconds of the deadline are used up
+   */
+  handOver(): number {
+    const waitedMs = this.#options.deadlineMs - this.remainingMs();
+    this.expiresAtMs = Infinity;
+    if (this.#onAbort !== undefined) this.signal?.removeEventListener("abort", this.#onAbort);
+    return waitedMs;
+  }
+
   /** Ends the call with its answer, unless it has ended before. */
   answer(answer: Answer): void {
     if (this.#finish("answered")) this.#options.resolve(answer);
@@ -119,6 +131,11 @@ export class PendingCall<Answer = never> {
   /** Fails the call because its deadline has passed, unless it has already ended. */
   expire(): void {
     if (!this.isEnded) this.fail(this.#timeoutError());
+  }
+
+  /** Fails the call because the client is closed. */
+  shutDown(): void {
+    this.fail(new AspenError("shutting_down", "the client was closed", { details: { outcome: this.#outcome() } }));
   }
 
   /** Resolves after the delay. Never resolves when the call ends before. */

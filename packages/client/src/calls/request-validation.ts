@@ -52,6 +52,7 @@ import {
   type ScanKeysRequest,
   type SqlQueryCallRequest,
 } from "@aspenjs/protocol/internal";
+import { copyOf } from "./copy-argument.ts";
 
 const TICKET_ID = /^[0-9a-f]{32}$/;
 const SECRET_NAME = /^[0-9a-f]{32}$/;
@@ -85,12 +86,20 @@ export function scanKeysRequest(request: ScanRequest): ScanKeysRequest {
   assertKeyRange(range);
   assertScanLimit(limit);
   if (continuation !== undefined) assertText("a continuation", continuation, protocolLimits.continuationBytesMax);
-  return { kind: "scan", range, limit, reverse, keysOnly, consistency: consistencyOf(request), continuation };
+  return {
+    kind: "scan",
+    range: copyOf(range),
+    limit,
+    reverse,
+    keysOnly,
+    consistency: consistencyOf(request),
+    continuation,
+  };
 }
 
 export function getMultiKeysRequest(request: GetMultiRequest): GetMultiKeysRequest {
   assertReadKeys(request.keys);
-  return { kind: "getMulti", keys: request.keys, consistency: consistencyOf(request) };
+  return { kind: "getMulti", keys: [...request.keys], consistency: consistencyOf(request) };
 }
 
 export function getLeaseStatusRequest(request: GetLeaseRequest): GetLeaseStatusRequest {
@@ -111,7 +120,7 @@ export function sqlQueryRequest(request: SqlQueryRequest, deadlineMs: number): S
   const { sql, parameters = [] } = request;
   assertSqlQuery(sql, parameters);
   assertSqlDeadline(deadlineMs);
-  const values = parameters.map((value) => (typeof value === "boolean" ? Number(value) : value));
+  const values = parameters.map((value) => (typeof value === "boolean" ? Number(value) : copyOf(value)));
   return { kind: "query", sql, parameters: values, consistency: consistencyOf(request) };
 }
 
@@ -124,7 +133,7 @@ export function issueTicketRequest({ access, keyPrefixes = [], ttlMs }: IssueTic
   if (ttlMs !== undefined && !(Number.isSafeInteger(ttlMs) && ttlMs >= 1 && ttlMs <= protocolLimits.ticketTtlMsMax)) {
     throw invalid(`a time to live is a whole number of milliseconds, at most ${protocolLimits.ticketTtlMsMax}`);
   }
-  return { kind: "issueTicket", access, keyPrefixes, ttlMs };
+  return { kind: "issueTicket", access, keyPrefixes: [...keyPrefixes], ttlMs };
 }
 
 export function rotateSecretRequest({ step, secretName }: RotateSecretOptions): RotateSecretRequest {

@@ -25,20 +25,20 @@ import type {
   ListDocumentsOptions,
   ShareOptions,
 } from "./document-client.ts";
-import { DocumentWrites } from "./document-writes.ts";
+import { DocumentOrder } from "./document-order.ts";
 
 export class RemoteDocuments implements DocumentClient {
   readonly #driver: CallDriver;
-  readonly #writes: DocumentWrites;
+  readonly #order: DocumentOrder;
 
   constructor(driver: CallDriver) {
     this.#driver = driver;
-    this.#writes = new DocumentWrites(driver);
+    this.#order = new DocumentOrder(driver);
   }
 
   open(name: string): ClusterDocument {
     assertDocumentName(name);
-    return new RemoteDocument(this.#driver, this.#writes, name);
+    return new RemoteDocument(this.#driver, this.#order, name);
   }
 
   async ensure(name: string, options?: CallOptions): Promise<ClusterDocument> {
@@ -129,17 +129,17 @@ export class RemoteDocuments implements DocumentClient {
 class RemoteDocument implements ClusterDocument {
   readonly name: string;
   readonly #driver: CallDriver;
-  readonly #writes: DocumentWrites;
+  readonly #order: DocumentOrder;
 
-  constructor(driver: CallDriver, writes: DocumentWrites, name: string) {
-    this.#writes = writes;
+  constructor(driver: CallDriver, order: DocumentOrder, name: string) {
+    this.#order = order;
     this.#driver = driver;
     this.name = name;
   }
 
   async get(key: string, options?: CallOptions): Promise<DocumentValue | undefined> {
     assertUserKey(key);
-    return this.#driver.call({ kind: "readDocument", name: this.name, key }, options);
+    return this.#order.read({ kind: "readDocument", name: this.name, key }, options);
   }
 
   async put(key: string, value: string | Uint8Array, options?: CallOptions): Promise<void> {
@@ -153,7 +153,7 @@ class RemoteDocument implements ClusterDocument {
 
   async write(changes: readonly DocumentWrite[], options?: CallOptions): Promise<void> {
     assertChanges(changes);
-    await this.#writes.write(this.name, changes, options);
+    await this.#order.write(this.name, changes, options);
   }
 
   async list(
@@ -167,13 +167,13 @@ class RemoteDocument implements ClusterDocument {
       throw new AspenError("invalid_request", message);
     }
     const request = { kind: "scanDocument", name: this.name, prefix, after, limit } as const;
-    return this.#driver.call(request, options);
+    return this.#order.read(request, options);
   }
 
   async *changes(options: CallOptions = {}): AsyncGenerator<DocumentChange, void> {
     const { documentWaitMs: waitMs, documentPatienceMs: deadlineMs } = limits;
     const { signal } = options;
-    const call = { deadlineMs, ...options };
+    const call = { deadlineMs, ...options, isBackground: true };
     let after: DocumentPosition | undefined;
     for (;;) {
       throwIfAborted(signal);

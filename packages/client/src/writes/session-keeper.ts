@@ -23,6 +23,11 @@ export interface OpenSession {
   isUsed: boolean;
 }
 
+export interface WriteNumber {
+  readonly session: OpenSession;
+  readonly sequence: number;
+}
+
 interface Opening extends SharedCall {
   /** Resolves when the session is open, or when opening it has failed. */
   readonly ended: Promise<void>;

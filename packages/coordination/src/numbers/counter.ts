@@ -1,5 +1,5 @@
-import type { AddResult, AddStep, TransactionOperation } from "@aspenjs/api";
-import { computedLifetime, integerOf } from "@aspenjs/api/internal";
+import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import { computedLifetime, integerOf, orderOf } from "@aspenjs/api/internal";
 import { bytes, withCodec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
@@ -7,7 +7,7 @@ import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
-import { transaction, writeBatched } from "../transactions/write-batcher.ts";
+import { isChanging, transaction, writeInOrder } from "../transactions/write-batcher.ts";
 import { remainingMsOf } from "./lease-ends.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;
@@ -85,7 +85,7 @@ export async function addTo(
 ): Promise<AddResult> {
   const { key, amount, min = amount, max = amount } = step;
   const before = ttlMs !== undefined && amount >= min && amount <= max ? [beginIfAbsent(key, ttlMs)] : [];
-  const result = (await writeBatched(context, [...before, { kind: "add", ...step }], signal)).at(-1);
+  const result = (await writeInOrder(context, key, [...before, { kind: "add", ...step }], signal)).at(-1);
   assert(result?.kind === "add", "a step has a result of its kind");
   return result;
 }
@@ -93,7 +93,26 @@ export async function addTo(
 export async function resetNumber(context: Context, key: string, options: WaitOptions | undefined): Promise<void> {
   assertOptions(options, ["signal"]);
   const range = { kind: "range", start: key, end: `${key}\u0000` } as const;
-  await writeBatched(context, [{ kind: "deleteRange", range }], options?.signal);
+  await writeInOrder(context, key, [{ kind: "deleteRange", range }], options?.signal);
+}
+
+/** A read between additions joins their transaction, so that a busy counter does not take turns at reading and adding. */
+async function readInOrder(
+  context: Context,
+  key: string,
+  options: WaitOptions | undefined,
+): Promise<KeyValueEntry | undefined> {
+  if (isChanging(context, key)) {
+    try {
+      const [result] = await writeInOrder(context, key, [{ kind: "get", key }], options?.signal);
+      assert(result?.kind === "get", "a step has a result of its kind");
+      return result.entry;
+    } catch (error) {
+      // A ticket that allows no transaction may still allow the read.
+      if (!AspenError.isCode(error, "forbidden")) throw error;
+    }
+  }
+  return (await context.origin.get({ key }, options)).entry;
 }
 
 export function createCounter(context: Context, name: string, counterOptions?: CounterOptions): Counter {
@@ -107,31 +126,36 @@ export function createCounter(context: Context, name: string, counterOptions?: C
     const { isAdded, number } = await addTo(context, { key, amount, ...bounds }, signal);
     return isAdded ? number : undefined;
   };
+  const addWithTtl: Counter["addWithTtl"] = async (amount = 1, options) => {
+    assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
+    assertOptions(options, ["signal"]);
+    const before = ttlMs === undefined ? [] : [beginIfAbsent(key, ttlMs)];
+    const steps = [...before, { kind: "add", key, amount }, { kind: "get", key }] as const;
+    const [read, added, begun] = (await writeInOrder(context, key, steps, options?.signal)).toReversed();
+    assert(added?.kind === "add" && read?.kind === "get", "a step has a result of its kind");
+    const leaseId = read.entry?.leaseId;
+    if (leaseId === undefined) return { value: added.number, ttlMs: Infinity };
+    const grantedMs = begun?.kind === "transaction" && begun.succeeded ? ttlMs : undefined;
+    return {
+      value: added.number,
+      ttlMs: await unlessAborted(remainingMsOf(context, leaseId, grantedMs), options?.signal),
+    };
+  };
   return {
     add: add as Counter["add"],
-    addWithTtl: async (amount = 1, options) => {
-      assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
-      assertOptions(options, ["signal"]);
-      const before = ttlMs === undefined ? [] : [beginIfAbsent(key, ttlMs)];
-      const steps = [...before, { kind: "add", key, amount }, { kind: "get", key }] as const;
-      const [read, added, begun] = (await writeBatched(context, steps, options?.signal)).toReversed();
-      assert(added?.kind === "add" && read?.kind === "get", "a step has a result of its kind");
-      const leaseId = read.entry?.leaseId;
-      if (leaseId === undefined) return { value: added.number, ttlMs: Infinity };
-      const grantedMs = begun?.kind === "transaction" && begun.succeeded ? ttlMs : undefined;
-      return {
-        value: added.number,
-        ttlMs: await unlessAborted(remainingMsOf(context, leaseId, grantedMs), options?.signal),
-      };
+    addWithTtl: async (amount, options) => {
+      const state = addWithTtl(amount, options);
+      orderOf(context.origin).delayClose(state);
+      return state;
     },
     get: async (options) => {
       assertOptions(options, ["signal"]);
-      const { entry } = await context.store.get({ key }, options);
+      const entry = await readInOrder(context, key, options);
       const number = entry === undefined ? 0 : integerOf(entry.value);
       if (number !== undefined) return number;
       throw new AspenError("unsupported", "the counter's key does not hold an integer", { details: { key } });
     },
-    ttl: (options) => withCodec(context.store, bytes()).ttl(key, options),
+    ttl: (options) => withCodec(context.origin, bytes()).ttl(key, options),
     reset: (options) => resetNumber(context, key, options),
   };
 }

@@ -7,13 +7,14 @@
  */
 import {
   limits,
+  type CallOptions,
   type KeyValueStore,
   type OperationResult,
   type TransactionCommand,
   type TransactionOperation,
   type TransactionResult,
 } from "@aspenjs/api";
-import { isOutage, transactionByteLength, transactionShape } from "@aspenjs/api/internal";
+import { isOutage, orderOf, transactionByteLength, transactionShape, type OpenTurn } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import {
   abandonedError,
@@ -45,6 +46,14 @@ interface Call extends BatchedCall {
    * finds the batcher idle gets it, because later ones almost always share a transaction.
    */
   sendAlone?: typeof sendTogether;
+}
+
+/** The calls that are sent together, as far as they fit into a transaction. */
+interface Round {
+  readonly calls: Call[];
+  /** Their place in the order of the client's calls. Calls that name no key take it only when they are sent. */
+  readonly turn: OpenTurn | undefined;
+  readonly changedKeys: Set<string>;
 }
 
 export function transaction(
@@ -88,19 +97,43 @@ export async function writeBatched(
   return (await context.state.get(WriteBatcher).write(transaction(steps), signal)).results;
 }
 
+/** As `writeBatched`, for steps on one key. They keep their place among all calls of the client on that key. */
+export async function writeInOrder(
+  context: Context,
+  key: string,
+  steps: readonly TransactionOperation[],
+  signal?: AbortSignal,
+): Promise<readonly OperationResult[]> {
+  throwIfAborted(signal);
+  throwIfAborted(context.closing);
+  return (await context.state.get(OrderedBatcher).write(transaction(steps), signal, key)).results;
+}
+
+/** Whether `writeInOrder` is about to change the key. */
+export function isChanging(context: Context, key: string): boolean {
+  return context.state.get(OrderedBatcher).isChanging(key);
+}
+
 class WriteBatcher {
   readonly #context: Context;
-  #waiting: Call[] = [];
+  #waiting: Round[] = [];
+  #sent: Round | undefined;
   #isSending = false;
 
   constructor(context: Context) {
     this.#context = context;
   }
 
-  write(command: TransactionCommand, signal: AbortSignal | undefined): Promise<TransactionResult> {
+  isChanging(key: string): boolean {
+    return [this.#sent, this.#waiting.at(-1)].some((round) => round?.changedKeys.has(key) === true);
+  }
+
+  write(command: TransactionCommand, signal: AbortSignal | undefined, key?: string): Promise<TransactionResult> {
     const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
     const call: Call = { command, resolve, reject, state: "waiting" };
-    this.#waiting.push(call);
+    const round = this.#roundFor(key);
+    round.calls.push(call);
+    if (key !== undefined && command.success[0]?.kind !== "get") round.changedKeys.add(key);
     if (!this.#isSending) {
       this.#isSending = true;
       call.sendAlone = bindToContext(sendTogether);
@@ -115,44 +148,75 @@ class WriteBatcher {
     );
   }
 
+  #roundFor(key: string | undefined): Round {
+    const last = this.#waiting.at(-1);
+    if (last !== undefined && (key === undefined || last.turn?.add(key) === true)) return last;
+    const turn = key === undefined ? undefined : orderOf(this.#context.origin).openTurn();
+    this.#waiting.push({ calls: [], turn, changedKeys: new Set() });
+    return this.#roundFor(key);
+  }
+
   async #sendAll(): Promise<void> {
     while (this.#waiting.length > 0) {
       // Waiting one turn of the event loop lets more calls join, such as the next calls of callers that have just got
       // results.
       await new Promise<void>((resolve) => this.#context.retryClock.defer(resolve));
-      const calls = this.#waiting;
+      const rounds = this.#waiting;
       this.#waiting = [];
-      while (calls.length > 0) {
-        const count = countFitting(calls, ({ command }) => command.success);
-        const outage = await this.#send(calls.splice(0, count));
-        if (outage === undefined) continue;
+      try {
+        for (const round of rounds) {
+          await (round.turn?.run((options) => this.#sendRound(round, options)) ?? this.#sendRound(round, undefined));
+        }
+      } catch (error) {
         // After an outage the remaining calls fail at once, because each further transaction would wait for its own
         // deadline.
-        const error = new AspenError(outage.code, outage.message, {
-          details: { outcome: "not_applied" },
-          cause: outage,
-        });
-        for (const call of calls.splice(0)) call.reject(error);
+        for (const { calls, turn } of rounds) {
+          rejectUnsent(calls, error);
+          turn?.end();
+        }
       }
     }
     this.#isSending = false;
+  }
+
+  /** Removes the calls from the round as it sends them. @throws AspenError if the cluster could not be reached */
+  async #sendRound(round: Round, options: CallOptions | undefined): Promise<void> {
+    const { calls } = round;
+    while (calls.length > 0) {
+      this.#sent = round;
+      const count = countFitting(calls, ({ command }) => command.success);
+      const outage = await this.#send(calls.splice(0, count), options);
+      this.#sent = undefined;
+      if (outage !== undefined) throw outage;
+    }
   }
 
   /**
    * Sends a batch, and its calls one by one if the store refuses it.
    * @returns the error if the cluster could not be reached
    */
-  async #send(batch: readonly Call[]): Promise<AspenError | undefined> {
+  async #send(batch: readonly Call[], options: CallOptions | undefined): Promise<AspenError | undefined> {
     const calls = batch.filter(({ state }) => state !== "aborted");
     if (calls.length === 0) return undefined;
     for (const call of calls) call.state = "sent";
     const send = (calls.length === 1 ? calls[0]?.sendAlone : undefined) ?? sendTogether;
-    const outcome = await send(this.#context.store, calls);
+    const outcome = await send(this.#context.store, calls, options);
     if (outcome !== "refused") return outcome;
     let outage: AspenError | undefined;
-    for (const call of calls) outage = await this.#send([call]);
+    for (const call of calls) outage = await this.#send([call], options);
     return outage;
   }
+}
+
+/** Calls with a key have a batcher of their own, because a transaction cannot mix calls with and without a turn. */
+class OrderedBatcher extends WriteBatcher {}
+
+function rejectUnsent(calls: readonly Call[], cause: unknown): void {
+  const error =
+    cause instanceof AspenError
+      ? new AspenError(cause.code, cause.message, { details: { outcome: "not_applied" }, cause })
+      : cause;
+  for (const call of calls) call.reject(error);
 }
 
 /**
@@ -163,15 +227,16 @@ class WriteBatcher {
 export async function sendTogether(
   store: KeyValueStore,
   calls: readonly BatchedCall[],
+  options?: CallOptions,
 ): Promise<AspenError | "refused" | undefined> {
   try {
     const [first] = calls;
     if (first !== undefined && calls.length === 1) {
-      first.resolve(await store.write(first.command));
+      first.resolve(await store.write(first.command, options));
       return undefined;
     }
     const steps = calls.flatMap(({ command }) => (command.compares.length === 0 ? command.success : command));
-    const whole = await store.write(transaction(steps));
+    const whole = await store.write(transaction(steps), options);
     let position = 0;
     for (const { command, resolve } of calls) {
       const isNested = command.compares.length > 0;

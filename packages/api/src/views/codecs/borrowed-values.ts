@@ -4,13 +4,14 @@
  * text.
  */
 import type { CallOptions } from "../../call-options.ts";
+import { READ_ORDER, valuesOnly } from "../call-order.ts";
 import type { Codec } from "./codec.ts";
 
 /** An option of a scan or a get that allows the values to be views of one shared buffer. A store may ignore it. */
 export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
 
-/** Call options that contain only `BORROWS_VALUES`. The argument checks recognise this object and skip it. */
-export const ONLY_BORROWS: object = Object.freeze({ [BORROWS_VALUES]: true });
+/** The options of the commonest get. The argument checks recognise this object and skip it. */
+export const PLAIN_GET: object = Object.freeze({ [BORROWS_VALUES]: true, [READ_ORDER]: "values" });
 
 const codecs = new WeakSet<object>();
 
@@ -25,6 +26,12 @@ export function isBorrowing(codec: object): boolean {
 }
 
 export function scanOptionsFor(codec: object, options: CallOptions | undefined): CallOptions | undefined {
-  const borrowed = options ? { ...options, ...ONLY_BORROWS } : ONLY_BORROWS;
+  const borrowed = { ...options, [BORROWS_VALUES]: true };
   return codecs.has(codec) ? borrowed : options;
+}
+
+/** Returns the options of a get whose caller wants only the decoded value. */
+export function getOptionsFor(codec: object, options: CallOptions | undefined): CallOptions {
+  if (!codecs.has(codec)) return valuesOnly(options);
+  return options ? { ...options, ...PLAIN_GET } : PLAIN_GET;
 }

@@ -10,5 +10,9 @@ export interface Codec<Value> {
 
 /** Returns the codec for values that are already bytes, which it passes through unchanged. */
 export function bytes(): Codec<Uint8Array> {
-  return { encode: (value) => value, decode: (value) => value };
+  return { encode: sameBytes, decode: sameBytes };
+}
+
+export function sameBytes(value: Uint8Array): Uint8Array {
+  return value;
 }

@@ -19,6 +19,7 @@ import { assertWatchFilter } from "../../watches/watch-validation.ts";
 import type { Watch, WatchRequest } from "../../watches/watch.ts";
 import { mapCommand, mapResult } from "../../writes/any-command.ts";
 import type { WriteCommand, WriteResultOf } from "../../writes/write-command.ts";
+import { orderOf, setOrder } from "../call-order.ts";
 import { environmentOf, setEnvironment } from "../environment/environment.ts";
 import { isRequest } from "../short-forms/short-calls.ts";
 import type {
@@ -35,6 +36,7 @@ import { VIEW_SIGNATURES } from "../view-signatures.ts";
 import { viewOfWatch } from "../watch-view.ts";
 import { NamespaceKeys } from "./namespace-keys.ts";
 import { assertRoomBehind, namespacePrefix } from "./namespace-name.ts";
+import { namespaceOrder } from "./namespace-order.ts";
 import { setOrigin } from "./namespace-origin.ts";
 
 /**
@@ -105,6 +107,7 @@ class KeyNamespace extends TextCalls implements Namespace {
     this.#keys = new NamespaceKeys(prefix);
     setEnvironment(this, environmentOf(store));
     setOrigin(this, { store, prefix });
+    setOrder(this, () => namespaceOrder(orderOf(store), this.#keys));
   }
 
   protected keyValueStore(): KeyValueStore {

@@ -14,6 +14,7 @@ import type { KeyValueStore } from "../../key-value-store.ts";
 import { limits } from "../../limits.ts";
 import type { ScanRequest, ScanResult } from "../../reads/read.ts";
 import type { DeleteRangeCommand, DeleteResult } from "../../writes/write-command.ts";
+import { orderOf } from "../call-order.ts";
 import type { DeletePrefixOptions } from "./short-forms.ts";
 import { callOptionsOf, SHORT_SIGNATURES } from "./short-signatures.ts";
 
@@ -36,8 +37,12 @@ export async function deletePrefix(
       'deletePrefix("", { all: true })',
     );
   }
-  const call = callOptionsOf(options);
   const range = { kind: "prefix", prefix } as const;
+  const turn = { access: "write", keys: [], ranges: [range] } as const;
+  return orderOf(store).inTurn(turn, callOptionsOf(options), (step) => deleteAll(store, range, step));
+}
+
+async function deleteAll(store: KeyValueStore, range: KeyRange, call: CallOptions | undefined): Promise<number> {
   const atOnce = await deleteIfSmall(store, range, call);
   if (atOnce !== undefined) return atOnce.deletedCount;
   let deletedCount = 0;

@@ -1,17 +1,33 @@
 import { AspenError } from "@aspenjs/runtime";
+import type { CallOptions } from "../../call-options.ts";
 import { limits } from "../../limits.ts";
+import type { ReadOptions } from "../../reads/read.ts";
+import { orderOf, valuesOnly } from "../call-order.ts";
 import type { ValueCoder } from "../value-coder.ts";
 import type { GetOptions } from "./short-forms.ts";
 import { callOptionsOf } from "./short-signatures.ts";
 
 /** Reads the keys in as many requests as their number and sizes need. */
-export async function getMany<Value>(
+export function getMany<Value>(
   coder: ValueCoder<Value>,
   keys: readonly string[],
   options: GetOptions | undefined,
 ): Promise<(Value | undefined)[]> {
   const { deadlineMs: _deadlineMs, signal: _signal, ...read } = options ?? {};
-  const call = callOptionsOf(options);
+  const call = valuesOnly(callOptionsOf(options));
+  const isOneRequest = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
+  if (isOneRequest) return getInSteps(coder, keys, read, call);
+  return orderOf(coder.store).inTurn({ access: "readValues", keys, ...read }, call, (step) =>
+    getInSteps(coder, keys, read, step),
+  );
+}
+
+async function getInSteps<Value>(
+  coder: ValueCoder<Value>,
+  keys: readonly string[],
+  read: ReadOptions,
+  call: CallOptions | undefined,
+): Promise<(Value | undefined)[]> {
   const values: (Value | undefined)[] = [];
   for (let count: number = limits.batchItemsMax; values.length < keys.length;) {
     const part = keys.slice(values.length, values.length + count);

@@ -5,6 +5,7 @@ import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { assertUserKey } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
+import { orderOf } from "../call-order.ts";
 import { bytes } from "../codecs/codec.ts";
 import { originOf } from "../namespaces/namespace-origin.ts";
 import { update } from "../updates/update.ts";
@@ -45,7 +46,7 @@ export async function headOf(
  * Passes the key's lease to `use`, which returns `undefined` if there is no such lease.
  * @returns `lasting` for a key without a lease, and `undefined` if the key does not exist
  */
-export async function withLeaseOf<Result>(
+async function withLeaseOf<Result>(
   store: KeyValueStore,
   key: string,
   options: CallOptions | undefined,
@@ -67,10 +68,36 @@ export async function withLeaseOf<Result>(
   }
 }
 
-export async function touch(store: KeyValueStore, key: string, options: TouchOptions = {}): Promise<boolean> {
-  const call = callOptionsOf(options);
-  const isKept = options.ttlMs === undefined;
-  const { ttlMs } = lifetimeOf(store, options);
+export function ttlOf(
+  store: KeyValueStore,
+  key: string,
+  options: CallOptions | undefined,
+): Promise<number | undefined> {
+  assertUserKey(key);
+  return orderOf(store).inTurn({ access: "readEntries", keys: [key], sharedBy: "ttl" }, options, (step) =>
+    withLeaseOf(store, key, step, Infinity, async (leaseId) => {
+      const { lease } = await store.getLease({ leaseId }, step);
+      // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
+      return lease && Math.max(1, lease.remainingMs);
+    }),
+  );
+}
+
+export function touch(store: KeyValueStore, key: string, options: TouchOptions = {}): Promise<boolean> {
+  assertUserKey(key);
+  const lifetime = options.ttlMs === undefined ? "kept" : (lifetimeOf(store, options).ttlMs ?? Infinity);
+  const turn = { access: "touch", keys: [key], sharedBy: String(lifetime) } as const;
+  return orderOf(store).inTurn(turn, callOptionsOf(options), (step) => touchInSteps(store, key, lifetime, step));
+}
+
+async function touchInSteps(
+  store: KeyValueStore,
+  key: string,
+  lifetime: number | "kept",
+  call: CallOptions | undefined,
+): Promise<boolean> {
+  const isKept = lifetime === "kept";
+  const ttlMs = isKept || lifetime === Infinity ? undefined : lifetime;
   const renew = async (leaseId: LeaseId): Promise<boolean | undefined> => {
     if (!isKept) {
       const { lease, keyCount } = await store.getLease({ leaseId }, call);
@@ -96,5 +123,6 @@ export async function touch(store: KeyValueStore, key: string, options: TouchOpt
     }
   }
   // The last resort is to write the value again, because a plain `KeyValueStore` can change a lifetime only that way.
-  return (await update(new ValueCoder(store, bytes()), key, (value) => value, options)) !== undefined;
+  const options = { ...callOptionsOf(call), ttlMs: ttlMs ?? Infinity };
+  return (await update(new ValueCoder(store, bytes()), key, (value) => value, options, call)) !== undefined;
 }

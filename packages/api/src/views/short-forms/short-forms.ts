@@ -93,8 +93,8 @@ export interface ShortForms<Value> {
   delete(key: string, options?: CallOptions): Promise<boolean>;
   /**
    * Deletes all keys that start with the prefix, and returns their number. Up to 10,000 keys are deleted atomically.
-   * More are deleted in steps, in key order: readers can see a part of them, and keys that are written meanwhile may
-   * stay. After a failure, `details.deletedCount` has the number so far, and the call can be repeated.
+   * More are deleted in steps, in key order: other clients can see a part of them, and keys that they write meanwhile
+   * may stay. After a failure, `details.deletedCount` has the number so far, and the call can be repeated.
    */
   deletePrefix(prefix: string, options?: DeletePrefixOptions): Promise<number>;
   /**

@@ -18,6 +18,8 @@ export type Step =
 export interface UpdateCallOptions extends CallOptions {
   readonly store: KeyValueStore;
   readonly key: string;
+  /** The options for its requests, if the update is a step of another call. */
+  readonly step?: CallOptions | undefined;
   readonly lifetime: LeaseBinding;
   readonly clock: Clock;
   /** Runs the callback. Never throws or rejects. */

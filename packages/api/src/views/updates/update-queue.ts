@@ -190,7 +190,8 @@ export class UpdateQueue {
     const lastMs = Math.max(...calls.map((call) => call.expiresAtMs ?? Infinity));
     const deadline =
       lastMs === Infinity ? {} : { deadlineMs: Math.max(1, lastMs - this.#environment.retryClock.nowMs()) };
-    const start = (): Promise<Result> => send({ signal: wanted.signal, ...deadline });
+    const { deadlineMs: _own, ...step } = calls[0]?.options.step ?? {};
+    const start = (): Promise<Result> => send({ ...step, signal: wanted.signal, ...deadline });
     const only = calls.length === 1 ? calls[0] : undefined;
     return (only?.options.inContext(start) ?? start()).finally(() => {
       for (const call of calls) call.onEnd = undefined;

@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
+import type { CallOptions } from "../../call-options.ts";
 import { assertUserKey } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { environmentOf } from "../environment/environment.ts";
@@ -25,12 +26,16 @@ const DEADLINE_MS_MAX = 3_600_000;
  */
 const QUEUES = new WeakMap<KeyValueStore, Map<string, UpdateQueue>>();
 
-/** @throws AspenError `invalid_request`, `key_too_large` */
+/**
+ * @param step the options for its requests, if the update is a step of another call
+ * @throws AspenError `invalid_request`, `key_too_large`
+ */
 export function update<Value>(
   coder: ValueCoder<Value>,
   key: string,
   change: ValueChange<Value>,
   options: UpdateOptions | undefined,
+  step?: CallOptions,
 ): Promise<Value | undefined> {
   const { store } = coder;
   assertUserKey(key);
@@ -62,14 +67,15 @@ export function update<Value>(
     };
     const { retryClock: clock } = environmentOf(store);
     const inContext = bindToContext(<Result>(run: () => Result) => run());
-    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, lifetime, clock, apply, inContext, reject }));
+    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, step, lifetime, clock, apply, inContext, reject }));
   });
 }
 
 function enqueue(call: UpdateCall): void {
   if (call.isEnded) return;
   const { store, prefix } = originOf(call.options.store);
-  const key = prefix + call.options.key;
+  // Steps of `touch` have a queue of their own, because the requests of other updates wait for the end of that call.
+  const key = (call.options.step === undefined ? "" : "\u0000") + prefix + call.options.key;
   const queues = QUEUES.get(store) ?? new Map<string, UpdateQueue>();
   QUEUES.set(store, queues);
   const queue = queues.get(key) ?? new UpdateQueue(environmentOf(store), enqueue, () => queues.delete(key));

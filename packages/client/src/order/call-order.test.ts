@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { WriteOrder } from "./write-order.ts";
+import { CallOrder } from "./call-order.ts";
 
 /** `a` is a key, `a*` a prefix, and `a..c` the range from `a` up to but without `c`. Spaces separate several. */
 function reachOf(text) {
@@ -15,8 +15,8 @@ function reachOf(text) {
 }
 
 function enterAll(...writes) {
-  const order = new WriteOrder();
-  return { order, turns: writes.map((text) => order.enter(reachOf(text))) };
+  const order = new CallOrder();
+  return { order, turns: writes.map((text) => order.enter(reachOf(text), "write")) };
 }
 
 const settled = () => createVirtualClock().advance(0);
@@ -60,7 +60,7 @@ test.each([
   [["ab b", "a*"], "b", [0]],
 ])("CO1: after the writes %j, a write to %s follows those at %j", (writes, next, positions) => {
   const { order, turns } = enterAll(...writes);
-  const { earlier } = order.enter(reachOf(next));
+  const { earlier } = order.enter(reachOf(next), "write");
   expect(earlier.map((turn) => turns.indexOf(turn)).toSorted((left, right) => left - right)).toEqual(positions);
 });
 
@@ -69,34 +69,34 @@ test.each(["a", "a*"])("a write to %s that has ended holds back neither a waitin
   turns[0].end();
   expect(turns[1].earlier).toHaveLength(0);
   turns[1].end();
-  expect(order.enter(reachOf(text)).earlier).toHaveLength(0);
+  expect(order.enter(reachOf(text), "write").earlier).toHaveLength(0);
 });
 
 test.each(["a", "a*"])("CO1: the end of an earlier write to %s does not free the keys of a later one", (text) => {
   const { order, turns } = enterAll(text, text);
   turns[0].end();
-  expect(order.enter(reachOf(text)).earlier.map((turn) => turns.indexOf(turn))).toEqual([1]);
+  expect(order.enter(reachOf(text), "write").earlier.map((turn) => turns.indexOf(turn))).toEqual([1]);
 });
 
 test.each(["a", "a*"])("a write to %s that has ended is forgotten, with its errors", (text) => {
   const { order, turns } = enterAll(text);
   turns[0].call = { policy: { lastRefusal: new AspenError("conflict", "no") } };
   turns[0].end();
-  expect(order.enter(reachOf(text)).lastRefusal()).toBeUndefined();
+  expect(order.enter(reachOf(text), "write").lastRefusal()).toBeUndefined();
 });
 
 test("CO1: two writes may be given the same range object", () => {
-  const order = new WriteOrder();
+  const order = new CallOrder();
   const reach = reachOf("a*");
-  const [first, second] = [order.enter(reach), order.enter(reach)];
+  const [first, second] = [order.enter(reach, "write"), order.enter(reach, "write")];
   first.end();
-  expect(order.enter(reachOf("ab")).earlier[0]).toBe(second);
+  expect(order.enter(reachOf("ab"), "write").earlier[0]).toBe(second);
 });
 
 test("CO1: a write stays ahead of later ones however many other writes pass meanwhile", () => {
   const { order, turns } = enterAll("slow");
-  for (let count = 0; count < 600; count += 1) order.enter(reachOf(`k${count}`)).end();
-  expect(order.enter(reachOf("slow")).earlier[0]).toBe(turns[0]);
+  for (let count = 0; count < 600; count += 1) order.enter(reachOf(`k${count}`), "write").end();
+  expect(order.enter(reachOf("slow"), "write").earlier[0]).toBe(turns[0]);
 });
 
 test.each([

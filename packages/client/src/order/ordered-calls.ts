@@ -1,0 +1,215 @@
+/**
+ * Runs reads, and calls of several steps, in their turns (CO4 to CO7 in SPEC.md). Writes need no help from here, because
+ * the state machine orders them.
+ *
+ * A call that has to wait forms a group, which equal calls join until it begins or another call follows it. The calls of
+ * a group share one turn, and each keeps its own deadline and signal.
+ */
+import type { CallOptions, Clock, ReadOptions } from "@aspenjs/api";
+import {
+  READ_ORDER,
+  type OpenTurn,
+  type OrderedOptions,
+  type Steps,
+  type StoreOrder,
+  type TurnRequest,
+} from "@aspenjs/api/internal";
+import type { AnswerOf } from "@aspenjs/protocol";
+import type { CallDriver } from "../calls/call-driver.ts";
+import { copyOf } from "../calls/copy-argument.ts";
+import type { PendingCall } from "../calls/pending-call.ts";
+import { asStep, stepOf } from "../calls/steps.ts";
+import type { WriteSession } from "../writes/write-session.ts";
+import type { CallOrder } from "./call-order.ts";
+import { LoggedReads, type KeyRead } from "./logged-reads.ts";
+import { reachOfKeys, reachOfRange } from "./reach.ts";
+import type { Turn } from "./turn.ts";
+
+/** How long a `stale` read waits for earlier writes. Beyond this the cluster is probably without a leader. */
+const STALE_PATIENCE_MS = 500;
+
+interface Group {
+  readonly turn: Turn;
+  callCount: number;
+  /** Resolves when the calls may run their steps, or with their answer. It is missing if they need not wait. */
+  readonly ready?: Promise<{ readonly answer?: unknown }>;
+  /** Runs when the last call has ended. */
+  readonly onEmpty?: () => void;
+}
+
+export class OrderedCalls implements StoreOrder {
+  readonly logged: LoggedReads;
+  readonly #driver: CallDriver;
+  readonly #order: CallOrder;
+  readonly #clock: Clock;
+  /** The groups that calls may still join, by the text of their request. */
+  readonly #joinable = new Map<string, Group>();
+
+  constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
+    this.logged = new LoggedReads(driver, session, clock);
+    this.#driver = driver;
+    this.#order = session.order;
+    this.#clock = clock;
+  }
+
+  /** Whether a get of these keys has no earlier call to wait for, so that a cache may answer it. */
+  isFree(keys: readonly string[], options: OrderedOptions | undefined): boolean {
+    return this.#order.isFree(reachOfKeys(keys), accessOf(options));
+  }
+
+  /** Runs a read of one request. @param ask sends it in the ordinary way */
+  read<Request extends KeyRead>(
+    request: Request,
+    options: OrderedOptions | undefined,
+    ask: Steps<AnswerOf<Request>>,
+    fallback?: ReadOptions["fallback"],
+  ): Promise<AnswerOf<Request>> {
+    if (needsNoTurn(options)) return ask(options);
+    const read: KeyRead = request;
+    const reach =
+      read.kind === "scan" ? reachOfRange(read.range) : reachOfKeys(read.kind === "get" ? [read.key] : read.keys);
+    const access = accessOf(options);
+    if (this.#order.isFree(reach, access)) return holding(this.#order.enter(reach, access), ask(options));
+    const wanted = {
+      access,
+      ...reach,
+      consistency: read.consistency,
+      ...(fallback && { fallback }),
+      sharedBy: JSON.stringify(read),
+    };
+    return this.#run(this.#groupOf(wanted, read), wanted, options, ask);
+  }
+
+  inTurn<Result>(request: TurnRequest, options: CallOptions | undefined, steps: Steps<Result>): Promise<Result> {
+    return needsNoTurn(options) ? steps(options) : this.#run(this.#groupOf(request), request, options, steps);
+  }
+
+  openTurn(): OpenTurn {
+    this.#driver.assertOpen();
+    const keys: string[] = [];
+    const turn = this.#order.enter(reachOfKeys(keys), "write");
+    let isFollowed = false;
+    turn.onFollowed = () => (isFollowed = true);
+    this.#driver.closing.waitFor(turn.changed());
+    return {
+      add: (key) => {
+        if (isFollowed) return false;
+        if (keys.at(-1) === key) return true;
+        keys.push(key);
+        this.#order.extend(turn, reachOfKeys([key]), "write");
+        return true;
+      },
+      // The wait counts as a step, because it must not queue for a slot behind the calls that follow it.
+      run: (steps) => this.#run({ turn, callCount: 0, ready: turn.reached().then(() => ({})) }, {}, asStep({}), steps),
+      end: () => turn.end(),
+    };
+  }
+
+  delayClose(call: Promise<unknown>): void {
+    this.#driver.closing.stayOpenFor(call);
+  }
+
+  /** @param read the request of a read that may go through the log */
+  #groupOf(request: TurnRequest, read?: KeyRead): Group {
+    const { keys, ranges = [], access, sharedBy } = request;
+    const reach = { keys, ranges };
+    if (this.#order.isFree(reach, access)) return { turn: this.#order.enter(reach, access), callCount: 0 };
+    const name = sharedBy === undefined ? "" : JSON.stringify(request);
+    const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, read);
+    if (sharedBy !== undefined) this.#joinable.set(name, group);
+    return group;
+  }
+
+  #waitingGroup(turn: Turn, name: string, read: KeyRead | undefined): Group {
+    const ready = Promise.withResolvers<{ readonly answer?: unknown }>();
+    // Each call gets the error by its own `then`, but the group may have no call left that waits.
+    ready.promise.catch(() => {});
+    const refuseJoins = (): void => {
+      if (turn.onFollowed !== undefined) this.#joinable.delete(name);
+      turn.onFollowed = undefined;
+    };
+    turn.onFollowed = () => {
+      refuseJoins();
+      const logged = read && this.logged.send(read, turn, () => group.callCount > 0);
+      if (logged !== undefined) ready.resolve(logged);
+    };
+    const begin = (): void => {
+      refuseJoins();
+      ready.resolve({});
+    };
+    // The callers that have just got their answers make their next calls first. A write among them takes this read into
+    // the log, and need not wait for it.
+    void turn.reached().then(() => (read && turn.onFollowed ? this.#clock.defer(begin) : begin()));
+    const onEmpty = (): void => {
+      refuseJoins();
+      this.logged.abandon(turn);
+    };
+    const group: Group = { turn, callCount: 0, ready: ready.promise, onEmpty };
+    return group;
+  }
+
+  /**
+   * Runs one call of a group. It takes a slot among the client's concurrent calls before it waits, and its steps need
+   * none. Otherwise the later calls that wait for it could have taken all slots.
+   */
+  async #run<Result>(
+    group: Group,
+    read: ReadOptions,
+    options: CallOptions | undefined,
+    steps: Steps<Result>,
+  ): Promise<Result> {
+    const { turn, ready } = group;
+    const given = { ...options };
+    let held: PendingCall<void> | undefined;
+    group.callCount += 1;
+    try {
+      const outcome = await new Promise<{ readonly answer?: unknown } | undefined>((resolve, reject) => {
+        this.#driver.begin<void>(
+          { ...given, repeatability: "repeatable" },
+          () => {},
+          reject,
+          (call) => {
+            held = call;
+            if (ready === undefined) return resolve({});
+            call.blockedBy = turn;
+            const patienceMs = this.#patienceMs(call, read, turn);
+            (patienceMs === undefined ? ready : call.waitAtMost(patienceMs, ready)).then(resolve, reject);
+          },
+        );
+      });
+      if (outcome?.answer !== undefined) return copyOf(outcome.answer) as Result;
+      const step = { turn, isLate: outcome === undefined, waitedMs: held?.handOver() };
+      return await steps(asStep(given, step));
+    } finally {
+      group.callCount -= 1;
+      if (group.callCount === 0) {
+        group.onEmpty?.();
+        turn.end();
+      }
+      held?.answer();
+    }
+  }
+
+  /** Returns how long a read that must answer during an outage waits for its turn (CO7). */
+  #patienceMs(call: PendingCall<void>, { consistency, fallback }: ReadOptions, turn: Turn): number | undefined {
+    if (consistency !== "stale" && fallback === undefined) return undefined;
+    const halfMs = Math.max(0, Math.floor((call.expiresAtMs - this.#clock.nowMs()) / 2));
+    if (consistency !== "stale") return halfMs;
+    return turn.isBehindFailure ? 0 : Math.min(halfMs, STALE_PATIENCE_MS);
+  }
+}
+
+function needsNoTurn(options: OrderedOptions | undefined): boolean {
+  return options?.[READ_ORDER] === "none" || stepOf(options)?.turn !== undefined;
+}
+
+function accessOf(options: OrderedOptions | undefined): "readValues" | "readEntries" {
+  return options?.[READ_ORDER] === "values" ? "readValues" : "readEntries";
+}
+
+/** Ends the turn with the call, before its caller goes on. */
+function holding<Result>(turn: Turn, call: Promise<Result>): Promise<Result> {
+  const end = (): void => turn.end();
+  call.then(end, end);
+  return call;
+}
