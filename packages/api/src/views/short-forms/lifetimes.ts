@@ -48,17 +48,16 @@ export async function headOf(
  */
 async function withLeaseOf<Result>(
   store: KeyValueStore,
-  key: string,
+  head: KeyValueEntry | undefined,
   options: CallOptions | undefined,
   lasting: Result,
   use: (leaseId: LeaseId) => Promise<Result | undefined>,
 ): Promise<Result | undefined> {
-  for (let endedId: LeaseId | undefined; ;) {
-    const entry = await headOf(store, key, options);
+  for (let entry = head, endedId: LeaseId | undefined; ; entry = await headOf(store, entry.key, options)) {
     if (entry?.leaseId === undefined) return entry && lasting;
     if (entry.leaseId === endedId) {
       throw new AspenError("forbidden", "the key's lease also has keys that this ticket cannot read", {
-        details: { key },
+        details: { key: entry.key },
       });
     }
     const result = await use(entry.leaseId);
@@ -74,8 +73,8 @@ export function ttlOf(
   options: CallOptions | undefined,
 ): Promise<number | undefined> {
   assertUserKey(key);
-  return orderOf(store).inTurn({ access: "readEntries", keys: [key], sharedBy: "ttl" }, options, (step) =>
-    withLeaseOf(store, key, step, Infinity, async (leaseId) => {
+  return orderOf(store).inTurn({ access: "readEntries", keys: [key], sharedBy: "ttl" }, options, async (step) =>
+    withLeaseOf(store, await headOf(store, key, step), step, Infinity, async (leaseId) => {
       const { lease } = await store.getLease({ leaseId }, step);
       // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
       return lease && Math.max(1, lease.remainingMs);
@@ -114,10 +113,10 @@ async function touchInSteps(
   const origin = originOf(store);
   const setLifetime = (origin.store as Partial<LifetimeStore>).lifetimeSetterFor?.(origin.store);
   for (let attempts = 0; attempts < SETTING_ATTEMPTS_MAX; attempts += 1) {
-    const isDone = await withLeaseOf(store, key, call, ttlMs === undefined, renew);
+    const head = await headOf(store, key, call);
+    const isDone = await withLeaseOf(store, head, call, ttlMs === undefined, renew);
     if (isDone !== false) return isDone === true;
     if (setLifetime === undefined) break;
-    const head = await headOf(store, key, call);
     if (head && (await setLifetime({ key: origin.prefix + key, modRevision: head.modRevision, ttlMs }, call))) {
       return true;
     }
