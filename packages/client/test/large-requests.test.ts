@@ -48,3 +48,17 @@ test("a large write to a full node waits longer before it is sent again", async 
   });
   expect(cluster.seenOf("write").length).toBeLessThan(12);
 });
+
+test("CG3: reads that an overloaded node has not answered are repeated a few at a time", async () => {
+  const cluster = await new ScriptedCluster().start(1);
+  const client = await cluster.connect();
+  cluster.network.setDelay({ kind: "fixed", ms: 10 });
+  cluster.faultOf = ({ consistency }) => (consistency === "linearizable" ? { isUnanswered: true } : undefined);
+  const reads = Promise.all(Array.from({ length: 500 }, () => client.get("a")));
+  await cluster.clock.advance(2_000);
+  expect(cluster.seenOf("get")).toHaveLength(500 + 16);
+  await cluster.clock.settle(client.get("a", { consistency: "stale", deadlineMs: 50 }));
+  cluster.faultOf = () => undefined;
+  await cluster.clock.settle(reads);
+  expect(cluster.clock.nowMs()).toBeLessThan(2_700);
+});

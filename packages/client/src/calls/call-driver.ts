@@ -33,6 +33,7 @@ import { explainRefusal } from "./earlier-node.ts";
 import { MemberRefresh } from "./member-refresh.ts";
 import type { PendingCall } from "./pending-call.ts";
 import { readAnswer } from "./read-answer.ts";
+import { ReadPacing } from "./read-pacing.ts";
 import type { AttemptFailure, EndpointStatus } from "./retry-policy.ts";
 import { SharedBackOffs } from "./shared-back-offs.ts";
 
@@ -62,7 +63,9 @@ interface EncodedRequest<Kind extends RequestKind> {
   readonly patienceMsMin?: number;
 }
 
-type SentOutcome<Answer> = { readonly kind: "answer"; readonly answer: Answer } | AttemptFailure;
+type SentOutcome<Answer> =
+  | { readonly kind: "answer"; readonly answer: Answer; readonly answerBytes: number }
+  | AttemptFailure;
 
 type AttemptOutcome<Answer> =
   | SentOutcome<Answer>
@@ -82,6 +85,9 @@ export class CallDriver extends CallTable {
   readonly #options: CallDriverOptions;
   readonly #members: MemberRefresh;
   readonly #backOffs: SharedBackOffs;
+  readonly #reads = new ReadPacing();
+  /** Stale reads are paced apart, so that they do not wait behind reads that find no leader. */
+  readonly #staleReads = new ReadPacing();
   /** The total size of the unanswered requests to each peer. */
   readonly #bytesUnderWay = new Map<PeerId, number>();
   /**
@@ -120,8 +126,17 @@ export class CallDriver extends CallTable {
     const { retry, routing } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
     let endpoint = this.#chooseFirst(call, routing);
+    const pacing = this.#pacingOf(request());
     for (;;) {
-      const outcome = await this.#attempt(call, endpoint, request);
+      let outcome: AttemptOutcome<AnswerOf<Request>> | undefined;
+      const waiting = pacing?.begin(call);
+      try {
+        if (waiting !== undefined) endpoint = await waiting.then(() => this.#chooseFirst(call, routing));
+        outcome = await this.#attempt(call, endpoint, request);
+      } finally {
+        // The timeout of a call that its caller has given up says nothing about the node.
+        pacing?.end(call.isEnded ? undefined : outcome);
+      }
       call.assertPending();
       if (outcome.kind === "answer") {
         call.policy.onAnswered();
@@ -167,6 +182,11 @@ export class CallDriver extends CallTable {
     const { endpoints, connections, clock } = this.#options;
     const endpoint = endpoints.choose(NONE_TRIED, clock.nowMs());
     return endpoint === undefined ? undefined : connections.find(endpoint);
+  }
+
+  #pacingOf(request: ClientRequest): ReadPacing | undefined {
+    if (request.kind !== "get" && request.kind !== "getMulti" && request.kind !== "scan") return undefined;
+    return request.consistency === "stale" ? this.#staleReads : this.#reads;
   }
 
   /**
@@ -251,7 +271,11 @@ export class CallDriver extends CallTable {
       connections.noteAnswer(connection);
       this.#members.follow(connection, sentMs);
       if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
-      return { kind: "answer", answer: readAnswer(request.kind, bytes, call.sharesBytes) };
+      return {
+        kind: "answer",
+        answer: readAnswer(request.kind, bytes, call.sharesBytes),
+        answerBytes: bytes.byteLength,
+      };
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       this.#noteResponse(call, connection, endpoint, error, sentMs);
