@@ -52,6 +52,16 @@ export interface VoteResponse {
   readonly isGranted: boolean;
 }
 
+/**
+ * The `sequence` of a commit notice: an append without entries that only carries the commit index, and needs no answer.
+ * Followers up to release 0.5.0 answer it, and the leader ignores that, because its other appends have higher numbers.
+ */
+export const NOTICE_SEQUENCE = 0;
+
+export function isCommitNotice(message: Message): boolean {
+  return message.kind === "appendRequest" && message.sequence === NOTICE_SEQUENCE && message.entries.length === 0;
+}
+
 /** Asks a follower to append entries, possibly none, after `previous`. It answers when they are durable on its disk. */
 export interface AppendRequest {
   readonly kind: "appendRequest";

@@ -3,7 +3,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { RAFT_CONFIG_DEFAULTS, type RaftConfig } from "../core/config.ts";
 import type { Effect } from "../core/effect.ts";
 import type { RaftEvent, SnapshotTransferId } from "../core/event.ts";
-import type { Message } from "../core/message.ts";
+import { isCommitNotice, type Message } from "../core/message.ts";
 import { RaftCore } from "../core/raft-core.ts";
 import { ScenarioDisk, type ScenarioSnapshot } from "./scenario-disk.ts";
 
@@ -83,6 +83,8 @@ export function nodeRecord(nodeId: NodeId): NodeRecord {
  */
 export class ScenarioCluster {
   readonly nodes = new Map<NodeId, ScenarioNode>();
+  /** Whether commit notices vanish unobserved. @internal */
+  losesNotices = false;
   readonly #observe: EffectObserver;
   readonly #transfers = new Map<string, SnapshotTransfer>();
   /** The id of the latest snapshot transfer that a core has requested, for each link such as `1->4`. */
@@ -172,6 +174,7 @@ export class ScenarioCluster {
     }
     const effects = node.core.step(events);
     for (const effect of effects) {
+      if (this.losesNotices && effect.kind === "send" && isCommitNotice(effect.message)) continue;
       this.#observe(nodeId, effect);
       this.#perform(node, effect);
     }

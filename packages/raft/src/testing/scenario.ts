@@ -26,6 +26,7 @@ import { effectText, entryText, logIdText, membershipText, messageText, viewText
  * `damage 1` its state · `power-cut 1` takes the unflushed state too · `restart 1` · `erase 3` · `unreadable 1`.
  * Network: `deliver [1->2] [kind] [nth=2]`, and the same for `drop`, `repeat` (delivers and keeps a copy), `delay`
  * and, later, `arrive` · `cut 1->2 1<->3` · `isolate 3` · `heal` · `disconnect 1 2` · `dropped 1->2` · `settle`.
+ * Commit notices are lost until the step `notices`, because most scenarios need followers that lag behind the commit index.
  * Snapshots: `send-snapshot 1->4`, or in parts `offer-snapshot 1->4`, `install-snapshot 1->4`, `finish-snapshot 1->4`.
  * Looking: `show [1 2]` · `log [1 2]` · `members [1 2]` · `flight` · `quiet …` runs a step without its effects.
  */
@@ -55,6 +56,7 @@ class Scenario {
       this.print(`${nodeId}: ${effectText(effect)}`);
       observe(nodeId, effect);
     });
+    this.cluster.losesNotices = true;
   }
 
   run(command: string): readonly string[] {
@@ -169,6 +171,7 @@ const steps: ReadonlyMap<string, Step> = new Map<string, Step>([
   ["arrive", arrive],
   ["cut", (scenario, words) => words.forEach((word) => cutLink(scenario, word))],
   ["isolate", forEachNode(isolate)],
+  ["notices", ({ cluster }) => void (cluster.losesNotices = false)],
   ["heal", ({ cluster }) => cluster.heal()],
   ["disconnect", disconnect],
   ["dropped", forLink((cluster, from, to) => void cluster.step(from, { kind: "sendDropped", nodeId: to }))],

@@ -67,13 +67,10 @@ describe("3.5 a leader", () => {
     expect(isAwaited(3)).toBe(true);
   });
 
-  test("tells the commit index with the next append or heartbeat, and followers apply (R3)", () => {
+  test("tells the commit index at once, and followers apply (R3)", () => {
     const cluster = ManualCluster.of(3);
     cluster.elect(1);
     cluster.propose(1, "a");
-    cluster.settle();
-    expect(cluster.view(2).committed).toBe(2);
-    cluster.tick(1, 10);
     cluster.settle();
     expect(cluster.view(2)).toMatchObject({ committed: 3, applied: 3 });
   });

@@ -92,7 +92,7 @@ describe("3.8 persisted state and restarts", () => {
     cluster.settle();
     cluster.propose(1, "b");
     cluster.settle();
-    expect(cluster.view(2)).toMatchObject({ committed: 3, applied: 3 });
+    expect(cluster.view(2)).toMatchObject({ committed: 4, applied: 4 });
     cluster.crash(2, "unflushed");
     cluster.start(2);
     // The write of "b" contained the commit index of "a"; the state machine had flushed nothing.

@@ -1,7 +1,7 @@
 import type { NodeId } from "@aspenjs/api";
 import { promiseTo } from "../election/promise.ts";
 import { followLeader } from "../leadership/stepping-down.ts";
-import type { AppendRequest, HeartbeatRequest } from "../message.ts";
+import { isCommitNotice, type AppendRequest, type HeartbeatRequest } from "../message.ts";
 import type { Raft } from "../raft.ts";
 import { commitTo } from "./commit.ts";
 
@@ -12,6 +12,10 @@ import { commitTo } from "./commit.ts";
 export function acceptAppend(raft: Raft, from: NodeId, request: AppendRequest): void {
   followLeader(raft, from);
   const { previous, entries } = request;
+  if (isCommitNotice(request)) {
+    if (raft.log.has(previous)) commitTo(raft, Math.min(request.committed, previous.index));
+    return;
+  }
   const answer = {
     kind: "appendResponse",
     term: raft.term,

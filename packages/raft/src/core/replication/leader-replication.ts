@@ -3,7 +3,7 @@ import { assert } from "@aspenjs/runtime/internal";
 import { continueTransfer } from "../leadership/transfer.ts";
 import { entryByteLength } from "../log/raft-log.ts";
 import { forgetRemovedMembers } from "../membership/membership-change.ts";
-import type { AppendResponse, HeartbeatResponse } from "../message.ts";
+import { NOTICE_SEQUENCE, type AppendResponse, type HeartbeatResponse } from "../message.ts";
 import type { Raft } from "../raft.ts";
 import { notePromise, promiseRequest } from "../reads/leader-lease.ts";
 import { confirmRound } from "../reads/leader-reads.ts";
@@ -13,7 +13,31 @@ import { advanceCommit } from "./commit.ts";
 
 /** Sends every follower the entries that it lacks, as far as its pipeline has room. Runs once at the end of each step. */
 export function replicate(raft: Raft, leader: Leader): void {
-  for (const [nodeId, progress] of leader.progress) replicateTo(raft, leader, nodeId, progress);
+  for (const [nodeId, progress] of leader.progress) {
+    replicateTo(raft, leader, nodeId, progress);
+    sendCommitNotice(raft, leader, nodeId, progress);
+  }
+}
+
+/**
+ * Tells a follower that the whole log is committed, so that its watches need not wait for the next heartbeat. While
+ * further entries are unsent or uncommitted, their append or their notice will carry the index.
+ */
+function sendCommitNotice(raft: Raft, { round }: Leader, nodeId: NodeId, progress: Progress): void {
+  const { term, committed } = raft;
+  if (progress.toldIndex >= committed || progress.flow.kind !== "replicate") return;
+  const previous = raft.log.last;
+  if (committed < previous.index || progress.nextIndex <= previous.index) return;
+  progress.toldIndex = committed;
+  raft.send(nodeId, {
+    kind: "appendRequest",
+    term,
+    sequence: NOTICE_SEQUENCE,
+    previous,
+    entries: [],
+    committed,
+    round,
+  });
 }
 
 function replicateTo(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
@@ -64,6 +88,7 @@ function sendEntries(
   const previous = raft.log.logIdAt(progress.nextIndex - 1);
   const append = { lastIndex: previous.index + entries.length, byteLength: byteLengthOf(entries) };
   leader.sequence += 1;
+  progress.toldIndex = Math.min(raft.committed, append.lastIndex);
   recordSent(progress, leader.sequence, append, raft.now);
   raft.send(nodeId, {
     kind: "appendRequest",

@@ -29,6 +29,8 @@ export interface Progress {
   /** The follower's log is durable and equal to the leader's up to this index. It never decreases (R9). */
   matchIndex: LogIndex;
   nextIndex: LogIndex;
+  /** The highest commit index that an append has made known to the follower. */
+  toldIndex: LogIndex;
   flow: Flow;
   /** Number of the last append sent to this follower. The leader numbers its appends over all followers. */
   sequence: number;
@@ -73,6 +75,7 @@ export function createProgress(nextIndex: LogIndex, tick: number, sinceSequence:
   return {
     matchIndex: 0,
     nextIndex,
+    toldIndex: 0,
     flow: { kind: "probe", isWaiting: false },
     sequence: sinceSequence,
     sinceSequence,
