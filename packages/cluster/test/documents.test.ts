@@ -161,7 +161,7 @@ test("a ticket with key prefixes reaches only the documents that it names", asyn
     documents.change("notes", { exportedPrefixes: ["documents/notes/inbox/"] }),
     documents.originOf("app/name"),
   ];
-  for (const call of refused) await expect(call).rejects.toMatchObject({ code: "forbidden" });
+  await Promise.all(refused.map((call) => expect(call).rejects.toMatchObject({ code: "forbidden" })));
 });
 
 test("a node that was away gets the documents when it is back, and removed ones are gone everywhere", async () => {

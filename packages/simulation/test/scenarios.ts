@@ -45,8 +45,31 @@ const compactedLog: Scenario = async (cluster) => {
   expect(absent.machine?.get("k0")).toMatchObject({ value: bytes("30"), version: 10 });
 };
 
+const unawaitedCalls: Scenario = async (cluster) => {
+  const client = await cluster.client();
+  const counter = client.counter("rounds");
+  const faultAt = cluster.random.below(60);
+  const rounds = [];
+  for (let round = 1; round <= 60; round += 1) {
+    const lifetime = round % 10 === 0 ? [client.touch("a", { ttlMs: 3_600_000 }), client.scan("a")] : [];
+    rounds.push(Promise.all([client.get("a"), counter.get(), client.put("a", `${round}`), counter.add(), ...lifetime]));
+    await cluster.pass(cluster.random.below(4));
+    if (round !== faultAt + 1) continue;
+    const leader = await cluster.leader();
+    if (round % 2 === 0) cluster.end(leader, "killed");
+    else
+      cluster.cut(
+        [leader],
+        cluster.nodes.filter((node) => node !== leader),
+      );
+  }
+  const seen = (await cluster.settle(Promise.all(rounds))).map(([value = "0", count]) => [Number(value), count]);
+  expect(seen).toEqual(rounds.map((_round, before) => [before, before]));
+};
+
 export const scenarios: readonly (readonly [name: string, options: ScenarioOptions, scenario: Scenario])[] = [
   ["an isolated leader serves no client, and another node takes over", {}, isolatedLeader],
+  ["calls that are not awaited keep their order when the leader is lost", {}, unawaitedCalls],
   ["acknowledged writes survive a power cut of all nodes", { nodeCount: 5 }, powerCutEverywhere],
   [
     "a node that missed compacted entries catches up by a snapshot",

@@ -145,6 +145,7 @@ export class CallTable {
       gate?.beginWork();
       closing?.noteBegun();
       call.expiresAtMs -= step?.waitedMs ?? 0;
+      call.blockedBy = step?.turn;
       call.sharesBytes = BORROWS_VALUES in options;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);

@@ -88,6 +88,10 @@ export class PendingCall<Answer = never> {
     return this.#end !== undefined;
   }
 
+  get hasFailed(): boolean {
+    return this.#end instanceof AspenError;
+  }
+
   /** The time until the deadline, at least one millisecond. Ends the call when the deadline has passed. */
   remainingMs(): number {
     const remainingMs = this.expiresAtMs - this.#options.clock.nowMs();

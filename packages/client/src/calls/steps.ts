@@ -1,4 +1,5 @@
 import type { CallOptions } from "@aspenjs/api";
+import type { Turn } from "../order/turn.ts";
 
 /**
  * The key of the option that marks a request as a step of a call that the client has accepted. A step bypasses the limit
@@ -6,7 +7,7 @@ import type { CallOptions } from "@aspenjs/api";
  */
 const STEP: unique symbol = Symbol("step");
 
-export interface Step<Turn = unknown> {
+export interface Step {
   /** The call's place in the order of the client's calls, if it has one for all its steps. */
   readonly turn?: Turn;
   /** How long the call has waited before its first step. That time counts towards the deadline of each step. */
@@ -19,6 +20,6 @@ export function asStep<Options extends CallOptions>(options: Options | undefined
   return { ...(options as Options), [STEP]: step };
 }
 
-export function stepOf<Turn>(options: CallOptions | undefined): Step<Turn> | undefined {
-  return (options as { readonly [STEP]?: Step<Turn> } | undefined)?.[STEP];
+export function stepOf(options: CallOptions | undefined): Step | undefined {
+  return (options as { readonly [STEP]?: Step } | undefined)?.[STEP];
 }

@@ -1,6 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
-import type { WriteNumber } from "../writes/session-keeper.ts";
+import type { RetryPolicy } from "../calls/retry-policy.ts";
+import type { WriteNumber } from "../writes/session-window.ts";
 import { NO_REACH, type Reach } from "./reach.ts";
 
 /** What later writes need to know about the latest attempt of a write. */
@@ -23,6 +24,8 @@ export class Turn implements SharedCall {
   /** Runs whenever a later call is placed directly behind this one. */
   onFollowed: (() => void) | undefined;
   #earlier: Turn[] | undefined;
+  /** The attempts of a predecessor that has failed. They explain a timeout of this call that comes right afterwards. */
+  #failed: RetryPolicy | undefined;
   #isOver = false;
   #change: PromiseWithResolvers<void> | undefined;
   readonly #index: { remove(turn: Turn): void } | undefined;
@@ -35,6 +38,8 @@ export class Turn implements SharedCall {
   /** The direct predecessors of this call that may still take effect. */
   get earlier(): readonly Turn[] {
     if (this.#earlier === undefined) return NO_TURNS;
+    const failed = this.#earlier.find((turn) => turn.#isOver && turn.call?.hasFailed === true);
+    if (failed !== undefined) this.#failed = failed.#failed ?? failed.call?.policy;
     return (this.#earlier = this.#earlier.filter((turn) => !turn.#isOver));
   }
 
@@ -92,13 +97,13 @@ export class Turn implements SharedCall {
   }
 
   lastError(): AspenError | undefined {
-    if (this.earlier.length === 0) return undefined;
+    if (this.earlier.length === 0) return this.#failed?.lastError;
     const error = this.#firstError();
     return error ?? new AspenError("timeout", "an earlier call of this client on the same key is still under way");
   }
 
   lastRefusal(): AspenError | undefined {
-    return this.#firstCall()?.policy.lastRefusal;
+    return this.earlier.length === 0 ? this.#failed?.lastRefusal : this.#firstCall()?.policy.lastRefusal;
   }
 
   #firstError(): AspenError | undefined {

@@ -12,21 +12,7 @@ import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
 import { limits } from "../limits.ts";
-import { SessionWindow } from "./session-window.ts";
-
-export interface OpenSession {
-  readonly sessionId: number;
-  readonly window: SessionWindow;
-  /** Callbacks that run once when the session's `acknowledgedThrough` next advances. */
-  waiting: (() => void)[];
-  /** Whether the cluster has answered a write since the keeper last read the clock. */
-  isUsed: boolean;
-}
-
-export interface WriteNumber {
-  readonly session: OpenSession;
-  readonly sequence: number;
-}
+import { SessionWindow, type OpenSession } from "./session-window.ts";
 
 interface Opening extends SharedCall {
   /** Resolves when the session is open, or when opening it has failed. */
@@ -129,13 +115,4 @@ export class SessionKeeper {
     };
     return this.#state;
   }
-}
-
-export function settle(session: OpenSession, sequence: number): void {
-  const before = session.window.acknowledgedThrough;
-  session.window.settle(sequence);
-  if (session.window.acknowledgedThrough === before || session.waiting.length === 0) return;
-  const { waiting } = session;
-  session.waiting = [];
-  for (const resume of waiting) resume();
 }

@@ -49,3 +49,26 @@ export class SessionWindow {
     while (this.#settledAhead.delete(this.#acknowledgedThrough + 1)) this.#acknowledgedThrough += 1;
   }
 }
+
+export interface OpenSession {
+  readonly sessionId: number;
+  readonly window: SessionWindow;
+  /** Callbacks that run once when the session's `acknowledgedThrough` next advances. */
+  waiting: (() => void)[];
+  /** Whether the cluster has answered a write since the keeper last read the clock. */
+  isUsed: boolean;
+}
+
+export interface WriteNumber {
+  readonly session: OpenSession;
+  readonly sequence: number;
+}
+
+export function settle(session: OpenSession, sequence: number): void {
+  const before = session.window.acknowledgedThrough;
+  session.window.settle(sequence);
+  if (session.window.acknowledgedThrough === before || session.waiting.length === 0) return;
+  const { waiting } = session;
+  session.waiting = [];
+  for (const resume of waiting) resume();
+}
