@@ -4,7 +4,7 @@
  * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. But libraries that
  * were written for Redis start any number of calls at once, and expect them to queue.
  */
-import { environmentOf, isOutage } from "@aspenjs/api/internal";
+import { beforeClose, environmentOf, isOutage } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
@@ -32,7 +32,7 @@ export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promis
     queue = new CallQueue();
     QUEUES.set(environment, queue);
   }
-  return queue.add(call);
+  return beforeClose(keys, queue.add(call));
 }
 
 class CallQueue {

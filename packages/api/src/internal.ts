@@ -51,6 +51,7 @@ export {
   type StoreEnvironment,
 } from "./views/environment/environment.ts";
 export {
+  beforeClose,
   orderOf,
   READ_ORDER,
   setOrder,

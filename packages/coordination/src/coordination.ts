@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import type { KeyValueStore } from "@aspenjs/api";
-import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
+import { assertNoSurplus, beforeClose, limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, type Namespace } from "@aspenjs/api/views";
 import { refusalOfOptions } from "./arguments.ts";
 import { Context, type CoordinationOptions } from "./context.ts";
@@ -161,7 +161,7 @@ function primitivesOf(context: Context): Primitives {
       limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }),
     topic: (name, options) => createTopic(context, name, options),
     queue: (name, options) => createQueue(context, name, options),
-    transact: (run, options) => transact(context, run, options),
+    transact: (run, options) => beforeClose(context.origin, transact(context, run, options)),
   };
   return limitArguments(
     primitives,

@@ -58,3 +58,18 @@ test("CD3: close gives up on a function that never returns, and on a cluster tha
   await aspen.close();
   expect((await calls).map(({ reason }) => reason.code)).toEqual(["shutting_down", "shutting_down"]);
 });
+
+test("CD3: close finishes the calls on a queue", async () => {
+  await using aspen = await openMemory();
+  const other = await aspen.connect();
+  const queue = other.queue("mail");
+  const calls = [
+    queue.addMany(Array(2_500).fill("job")),
+    queue.add("job", { id: "a" }),
+    queue.remove("a"),
+    queue.counts(),
+    queue.pause(),
+  ];
+  await Promise.all([...calls, other.close()]);
+  expect([(await aspen.queue("mail").counts()).waiting, await aspen.queue("mail").isPaused()]).toEqual([2_500, true]);
+});

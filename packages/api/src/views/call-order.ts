@@ -77,3 +77,12 @@ export function orderOf(store: KeyValueStore): StoreOrder {
   const carrier = store as { readonly [STORE_ORDER]?: (asked: KeyValueStore) => StoreOrder | undefined };
   return carrier[STORE_ORDER]?.(store) ?? NO_ORDER;
 }
+
+/**
+ * Lets the client's `close` finish a call that has no turn. The function is `async`, so that Node.js still reports a
+ * rejection that the program does not handle.
+ */
+export async function beforeClose<Result>(store: KeyValueStore, call: Promise<Result>): Promise<Result> {
+  orderOf(store).delayClose(call);
+  return call;
+}

@@ -8,11 +8,26 @@ import type { Clock } from "@aspenjs/api";
 /** This covers a failover or the start of a lazy client, and leaves most of a grace period of 30 s to the node. */
 const FINISH_MS_MAX = 5_000;
 
+/** Counts unfinished work. */
+class Tally {
+  count = 0;
+  onZero: (() => void) | undefined;
+
+  readonly noteEnded = (): void => {
+    this.count -= 1;
+    if (this.count === 0) this.onZero?.();
+  };
+
+  add(work: Promise<unknown>): void {
+    this.count += 1;
+    work.then(this.noteEnded, this.noteEnded);
+  }
+}
+
 export class Closing {
   readonly #clock: Clock;
-  readonly #openEnded = new Set<Promise<unknown>>();
-  #unfinishedCount = 0;
-  #onIdle: (() => void) | undefined;
+  readonly #openEnded = new Tally();
+  readonly #calls = new Tally();
   #endMs: number | undefined;
 
   constructor(clock: Clock) {
@@ -24,47 +39,39 @@ export class Closing {
   }
 
   noteBegun(): void {
-    this.#unfinishedCount += 1;
+    this.#calls.count += 1;
   }
 
-  readonly noteEnded = (): void => {
-    this.#unfinishedCount -= 1;
-    if (this.#unfinishedCount === 0) this.#onIdle?.();
-  };
+  noteEnded(): void {
+    this.#calls.noteEnded();
+  }
 
   /** Makes `finish` wait for work that is not a single request, such as an upload. */
   waitFor(work: Promise<unknown>): void {
-    this.noteBegun();
-    work.then(this.noteEnded, this.noteEnded);
+    this.#calls.add(work);
   }
 
   /** Makes `begin` wait for a call whose steps the client cannot tell from new calls, such as a `transact`. */
   stayOpenFor(call: Promise<unknown>): void {
-    const end = (): void => void this.#openEnded.delete(call);
-    this.#openEnded.add(call);
-    call.then(end, end);
+    if (!this.hasBegun) this.#openEnded.add(call);
   }
 
   /** Returns a promise if the client has to accept calls for longer. */
   begin(): Promise<void> | undefined {
     this.#endMs = this.#clock.nowMs() + FINISH_MS_MAX;
-    if (this.#openEnded.size === 0) return undefined;
-    return this.#inTime((resolve) => void Promise.allSettled(this.#openEnded).then(resolve));
+    return this.#untilZero(this.#openEnded);
   }
 
   /** Returns a promise if there are unfinished calls. The caller must refuse new ones. */
   finish(): Promise<void> | undefined {
-    if (this.#unfinishedCount === 0) return undefined;
-    return this.#inTime((resolve) => {
-      // The check is deferred, because a get that has just been answered may go on to fetch a large value.
-      this.#onIdle = () => this.#clock.defer(() => this.#unfinishedCount === 0 && resolve());
-    });
+    return this.#untilZero(this.#calls);
   }
 
-  #inTime(wait: (resolve: () => void) => void): Promise<void> {
+  #untilZero(tally: Tally): Promise<void> | undefined {
+    if (tally.count === 0) return undefined;
     const { promise, resolve } = Promise.withResolvers<void>();
-    const cancel = this.#clock.setTimer(Math.max(0, (this.#endMs ?? 0) - this.#clock.nowMs()), resolve);
-    wait(resolve);
-    return promise.finally(cancel);
+    // The check is deferred, because a get that has just been answered may go on to fetch a large value.
+    tally.onZero = () => this.#clock.defer(() => tally.count === 0 && resolve());
+    return promise.finally(this.#clock.setTimer(Math.max(0, (this.#endMs ?? 0) - this.#clock.nowMs()), resolve));
   }
 }

@@ -1,5 +1,5 @@
 import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { computedLifetime, integerOf, orderOf } from "@aspenjs/api/internal";
+import { beforeClose, computedLifetime, integerOf } from "@aspenjs/api/internal";
 import { bytes, withCodec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
@@ -143,11 +143,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   };
   return {
     add: add as Counter["add"],
-    addWithTtl: async (amount, options) => {
-      const state = addWithTtl(amount, options);
-      orderOf(context.origin).delayClose(state);
-      return state;
-    },
+    addWithTtl: (amount, options) => beforeClose(context.origin, addWithTtl(amount, options)),
     get: async (options) => {
       assertOptions(options, ["signal"]);
       const entry = await readInOrder(context, key, options);

@@ -5,6 +5,7 @@
  * QO2  Jobs arrive in the order of the calls that add them. A change of an id, or of the whole queue, sees all earlier
  *      ones. Calls that only read wait for nothing.
  */
+import { beforeClose } from "@aspenjs/api/internal";
 import { unlessAborted } from "@aspenjs/runtime/internal";
 import type { AnyQueue, NewJob } from "./queue-parts.ts";
 
@@ -104,7 +105,7 @@ export function inOrder<Value>(
     if (order.gate === gate) order.gate = undefined;
     leave();
   });
-  return call;
+  return beforeClose(context.origin, call);
 }
 
 function inRun<Value>(order: Order, call: Promise<Value>, leave: () => void): Promise<Value> {

@@ -1,5 +1,5 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { limitArguments } from "@aspenjs/api/internal";
+import { beforeClose, limitArguments } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
@@ -44,12 +44,15 @@ export function createQueue<Job, Result>(
   const onDemand =
     <Given extends unknown[], Value>(
       pick: (code: typeof OnDemand) => (parts: QueueParts<Job>, ...given: Given) => Promise<Value>,
-      kind?: CallKind,
+      kind: CallKind | "read" | "wait" = "read",
     ) =>
     async (...given: Given): Promise<Value> => {
       const signal = (given.at(-1) as WaitOptions | undefined)?.signal;
       const work = async (): Promise<Value> => pick(await loadOnDemand(context.closing, signal))(parts, ...given);
-      return kind === undefined ? work() : inOrder(parts, kind, given as string[], signal, work);
+      if (kind === "wait") return work();
+      return kind === "read"
+        ? beforeClose(context.origin, work())
+        : inOrder(parts, kind, given as string[], signal, work);
     };
   const members: Queue<Job, Result> = {
     name,
@@ -60,10 +63,10 @@ export function createQueue<Job, Result>(
       remove: onDemand((code) => code.removeDead, "change"),
     },
     add: (job, options) => add(parts, job, options),
-    addMany: (jobs, options) => addMany(parts, jobs, options),
+    addMany: (jobs, options) => beforeClose(context.origin, addMany(parts, jobs, options)),
     work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
     get: onDemand((code) => code.getJob<Job, Result>),
-    result: onDemand((code) => code.awaitResult<AsJson<Result>>),
+    result: onDemand((code) => code.awaitResult<AsJson<Result>>, "wait"),
     list: onDemand((code) => code.listState<Job, Result>),
     count: onDemand((code) => code.countOne),
     counts: onDemand((code) => code.countJobs),
@@ -75,7 +78,7 @@ export function createQueue<Job, Result>(
     pause: onDemand((code) => code.pauseQueue, "alone"),
     resume: onDemand((code) => code.resumeQueue, "alone"),
     isPaused: onDemand((code) => code.isPaused),
-    untilEmpty: onDemand((code) => code.untilEmpty),
+    untilEmpty: onDemand((code) => code.untilEmpty, "wait"),
     schedule: async (id, options, job) => {
       const definition = definitionOf(parts, id, options, job);
       const { signal } = options;

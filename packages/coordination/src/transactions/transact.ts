@@ -7,7 +7,6 @@
  */
 import { loadOnDemand } from "#platform/on-demand";
 import type { Compare } from "@aspenjs/api";
-import { orderOf as orderOfStore } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
@@ -25,16 +24,6 @@ const DEADLINE_MS_DEFAULT = 60_000;
 const NOT_APPLIED = { details: { outcome: "not_applied" }, retryable: false };
 
 export async function transact<Value>(
-  context: Context,
-  run: (tx: Transaction) => Value | Promise<Value>,
-  options?: TransactOptions,
-): Promise<Value> {
-  const committed = runUntilCommitted(context, run, options);
-  orderOfStore(context.origin).delayClose(committed);
-  return committed;
-}
-
-async function runUntilCommitted<Value>(
   context: Context,
   run: (tx: Transaction) => Value | Promise<Value>,
   options: TransactOptions = {},
