@@ -14,8 +14,9 @@ test("CO4: random calls on one node give the results of calls in turn", async ()
 
 test("CO4: so do the calls that start a lazy client, and CD3: close finishes them", async () => {
   const options = { directory: await scratchDirectory(), callDeadlineMs: 60_000 };
-  const first = openLazily(options);
-  await checkRandomCalls(first, searchSeed).finally(() => Promise.all([first.put("last", "word"), first.close()]));
+  await using first = openLazily(options);
+  await checkRandomCalls(first, searchSeed);
+  await Promise.all([first.put("last", "word"), first.close()]);
   await using second = openLazily(options);
   expect(await second.get("last")).toBe("word");
 });

@@ -15,7 +15,8 @@ const nothing = () => undefined;
 /** Maps each key to its text and its lifetime in hours. */
 class Model extends Map {
   value = (key) => this.get(key)?.value;
-  under = (prefix) => [...this.keys()].filter((key) => key.startsWith(prefix)).toSorted();
+  under = (prefix) =>
+    [...this.keys()].filter((key) => key.startsWith(prefix)).toSorted((left, right) => (left < right ? -1 : 1));
   put = (key, value, hours = Infinity) => void this.set(key, { value, hours });
   putIf = (holds, ...entry) => (holds && this.put(...entry), holds);
   count = () => Number(this.value(COUNTER_KEY) ?? 0);
@@ -133,8 +134,9 @@ export async function checkRandomCalls(client, seed, { name = "calls", callCount
     const [call, wanted] = CALLS[kind]({ ...scene, ...given });
     made.push({ name: `call ${number}: ${kind}`, result: call.catch(String), wanted });
     if (number === callCount / 2) onHalfway();
-    else if (random.below(12) === 0)
+    else if (random.below(12) === 0) {
       await pick([nextTurn, () => sleep(2), () => pick(made).result, () => made.at(-1).result])();
+    }
   }
   const brief = (result) =>
     JSON.stringify(result, (_name, part) => (part === Infinity ? "never" : part))?.replaceAll(

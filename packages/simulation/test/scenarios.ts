@@ -57,11 +57,12 @@ const unawaitedCalls: Scenario = async (cluster) => {
     if (round !== faultAt + 1) continue;
     const leader = await cluster.leader();
     if (round % 2 === 0) cluster.end(leader, "killed");
-    else
+    else {
       cluster.cut(
         [leader],
         cluster.nodes.filter((node) => node !== leader),
       );
+    }
   }
   const seen = (await cluster.settle(Promise.all(rounds))).map(([value = "0", count]) => [Number(value), count]);
   expect(seen).toEqual(rounds.map((_round, before) => [before, before]));

@@ -12,9 +12,9 @@ export function copyOf<Value>(value: Value, buffers?: Map<Uint8Array, Uint8Array
     return bytes as Value;
   }
   if (Array.isArray(value)) return value.map((item: unknown) => copyOf(item, buffers)) as Value;
-  // A date is recognised by its method, because it may come from another realm or from fake timers.
-  if ("getTime" in value) return new Date(Number(value)) as Value;
+  // Every field that takes a date also takes its number.
+  if ("getTime" in value) return Number(value) as Value;
   const copy = { ...value };
-  for (const name in value) copy[name] = copyOf(value[name], buffers) as (typeof copy)[typeof name];
+  for (const name in value) copy[name] = copyOf(value[name], buffers);
   return copy;
 }

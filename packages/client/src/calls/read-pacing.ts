@@ -13,7 +13,10 @@ export class ReadPacing implements SharedCall {
 
   /** Returns a promise if the attempt has to wait, which never settles if the call ends first. `end` must follow. */
   begin(call: PendingCall): Promise<void> | undefined {
-    if (this.#budget.hasRoom) return void this.#budget.noteSent();
+    if (this.#budget.hasRoom) {
+      this.#budget.noteSent();
+      return undefined;
+    }
     call.blockedBy = this;
     return new Promise((resolve) => {
       this.#budget.wait(call.expiresAtMs, () => {

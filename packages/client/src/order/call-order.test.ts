@@ -144,3 +144,37 @@ test("a write that waits explains its delay by the first write of its chain", ()
   expect(third.lastError()).toBe(policy.lastError);
   expect(third.lastRefusal()).toBe(policy.lastRefusal);
 });
+
+test.each([
+  ["write", "readValues", [0]],
+  ["write readValues readEntries", "readValues", [0]],
+  ["write readValues readValues readEntries", "write", [0, 1, 2, 3]],
+  ["readValues write", "write", [1]],
+  ["write touch", "readValues", [0]],
+  ["write touch", "readEntries", [0, 1]],
+  ["readValues readEntries", "touch", [1]],
+  ["readValues readEntries touch touch", "write", [0, 3]],
+  ["write upload", "readEntries", [0]],
+  ["upload", "touch", [0]],
+  ["readValues upload upload", "write", [0, 2]],
+])("CO4: after the calls %s on a key, a %s follows those at %j", (calls, next, positions) => {
+  const order = new CallOrder();
+  const turns = calls.split(" ").map((access) => order.enter(reachOf("a"), access));
+  const last = order.enter(reachOf("a"), next);
+  expect(new Set(last.earlier.map((turn) => turns.indexOf(turn)))).toEqual(new Set(positions));
+  for (const turn of [...turns, last]) turn.end();
+  expect(order.isFree(reachOf("*"), "write")).toBe(true);
+});
+
+test("CO6: the writes of a call follow each other, and its turn lasts until they can no longer take effect", async () => {
+  const [call, later] = enterAll("a", "a").turns;
+  const steps = [call.step(), call.step()];
+  expect(steps[1].earlier[0]).toBe(steps[0]);
+  call.end();
+  for (const step of steps) {
+    expect(later.earlier).toHaveLength(1);
+    step.end();
+    await settled();
+  }
+  expect(later.earlier).toHaveLength(0);
+});

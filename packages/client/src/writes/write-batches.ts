@@ -110,8 +110,9 @@ export class WriteBatches<Write extends BatchedWrite> {
     const sentMs = this.#clock.nowMs();
     const encoded = { request, body, patienceMsMin: this.pacing.patienceMs };
     const outcome = await this.#driver.send(call, route, encoded, call.signal);
-    if (outcome.kind !== "answer")
+    if (outcome.kind !== "answer") {
       return this.#listener.onFailed(write, { endpoint: route.endpoint, failure: outcome });
+    }
     this.pacing.noteAnswer(sentMs);
     this.#answer(write, outcome.answer);
   }

@@ -464,3 +464,28 @@ test("CS5: a session that is used now and then is kept", async () => {
   }
   expect(sent()).toEqual(["a 7:2", "b 7:3", "c 7:4", "d 7:5"]);
 });
+
+test("CWB6: after large results, writes leave a few at a time, until the results are small again", async () => {
+  const { write, writes } = await open();
+  const previous = { key: "a", value: new Uint8Array(1_048_576), version: 1, createRevision: 1, modRevision: 1 };
+  write("a");
+  await writes.pop().answer({ kind: "written", result: { ...WRITTEN.result, previous } });
+  const keys = Array.from({ length: 100 }, (_, position) => `k${position}`);
+  for (const key of keys) write(key);
+  expect(writes).toHaveLength(16);
+  for (const { answer } of writes.slice(0, 16)) await answer(WRITTEN, 0);
+  expect(writes.map(({ command }) => command.key)).toEqual(keys);
+});
+
+test("CO5: a write follows a read in the log at once, but waits for its turn to end if that read is refused", async () => {
+  const { clock, session, write, writes, sent } = await open();
+  const turn = session.order.enter({ keys: ["a"], ranges: [] }, "readValues");
+  const read = session.read(transaction([{ kind: "get", key: "a" }]), turn).catch(({ code }) => code);
+  write("a");
+  await writes[0].answer(new AspenError("forbidden", "no"));
+  await writes[1].answer(TOO_EARLY);
+  expect([await read, ...sent()]).toEqual(["forbidden", "transaction 7:2", "a 7:3 after 2"]);
+  turn.end();
+  await clock.advance(0);
+  expect(sent().at(-1)).toBe("a 7:3");
+});

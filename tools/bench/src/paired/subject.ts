@@ -56,10 +56,11 @@ async function carryOut(order: Order): Promise<number> {
   let figure = 0;
   if (order.kind === "fill") await fill(order.keys);
   else if (!("callers" in order)) await store.close();
-  else
+  else {
     figure = await (order.kind === "job"
       ? jobRate(order)
       : callRate(order, order.kind === "mix" ? mix : store[order.kind]));
+  }
   // Work that the store has put off must not slow down the turn of the next system.
   await untilAtRest();
   return figure;
