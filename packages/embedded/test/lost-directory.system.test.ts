@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openLazily } from "../src/index.ts";
@@ -26,7 +26,7 @@ test.each([
   await aspen.documents.create("unused");
   await write(aspen, "notes");
   remove(directory);
-  await expect(write(aspen)).rejects.toMatchObject({ name: "AspenError" });
+  await expect(write(aspen)).rejects.toMatchObject(gone);
   expect(await failure).toMatchObject(gone);
   await aspen.close();
   expect(existsSync(directory)).toBe(false);
@@ -45,8 +45,10 @@ test("a node without calls stops, and leaves the state of a copy that has replac
   await aspen.put("a", "1");
   renameSync(directory, `${directory}.moved`);
   renameSync(`${directory}.copy`, directory);
+  writeFileSync(join(directory, "node.address"), "of another node");
   expect(await failure).toMatchObject(gone);
   expect(stateOf(directory)).toEqual(before);
+  expect(existsSync(join(directory, "node.address"))).toBe(true);
   expect(await (await openForTest({ directory: `${directory}.moved` })).get("a")).toBe("1");
 });
 

@@ -76,7 +76,7 @@ export class DocumentRepairs {
     const remedy = isDamaged ? "repairs its copy if it can, and otherwise logs what to do" : "keeps trying to open it";
     const problem = `this node cannot use its copy of the document "${name}": ${cause.message}`;
     const message = `${problem}. ${directory.members.length > 1 ? "Ask another node. " : ""}This node ${remedy}`;
-    const error = new AspenError(cause.code, message, { cause });
+    const error = new AspenError(cause.code, message, { details: cause.details, cause });
     this.problems.set(documentId, error);
     if (isDamaged) this.#startIfDue(row);
     return error;

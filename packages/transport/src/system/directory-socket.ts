@@ -80,7 +80,11 @@ export async function listenForDirectory(
     clearInterval(timer);
     await publishing;
     server.close();
-    await Promise.all([removeSocket(path), rm(join(directory, ADDRESS_FILE), { force: true })]);
+    await removeSocket(path);
+    // If the directory was replaced, the file belongs to another node.
+    if ((await readAddress(directory)).nodeToken === nodeToken) {
+      await rm(join(directory, ADDRESS_FILE), { force: true });
+    }
   };
   try {
     await first;
