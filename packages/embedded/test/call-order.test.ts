@@ -87,7 +87,7 @@ test.each([
   expect((await logIndexOf(aspen)) - before).toBeLessThan(6);
 });
 
-test("CO5: a read that no write follows stays out of the log", async () => {
+test("CO5: a single read that no write follows stays out of the log", async () => {
   await using aspen = await openMemory();
   await aspen.put("opens", "the session");
   const before = await logIndexOf(aspen);

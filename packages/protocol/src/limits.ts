@@ -28,7 +28,7 @@ export const WRITE_BATCH_MAX = 500;
 
 /**
  * The number of writes that cost a node more time than the disk sync and the messages that they share. A client sends a
- * batch of this size to a node on its machine without waiting for more, so that the node works on it while the client
+ * batch of this size to a lone local node without waiting for more, so that the node works on it while the client
  * prepares the next.
  */
 export const PIPELINED_WRITES = 32;

@@ -103,9 +103,9 @@ export class CallDriver extends CallTable {
     this.#backOffs = new SharedBackOffs(options.clock, options.random);
   }
 
-  /** Whether the node runs on this machine, so that a request costs little. */
+  /** Whether the node runs on this machine and has no other member to wait for, so that a request costs little. */
   get isLocal(): boolean {
-    return this.#options.transport.isLocal === true;
+    return this.#options.transport.isLocal === true && this.#options.endpoints.memberCount <= 1;
   }
 
   /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */

@@ -97,6 +97,10 @@ export class EndpointSelector {
     return this.#nearestSeed !== undefined;
   }
 
+  get memberCount(): number {
+    return this.#nodes.size;
+  }
+
   get members(): readonly Endpoint[] {
     return [...this.#nodes.values()];
   }

@@ -148,10 +148,10 @@ test("a write that waits explains its delay by the first write of its chain", ()
 test.each([
   ["write", "readValues", [0]],
   ["write readValues readEntries", "readValues", [0]],
-  ["write readValues readValues readEntries", "write", [0, 1, 2, 3]],
+  ["write readValues readValues readEntries", "write", [1, 2, 3]],
   ["readValues write", "write", [1]],
   ["write touch", "readValues", [0]],
-  ["write touch", "readEntries", [0, 1]],
+  ["write touch", "readEntries", [1]],
   ["readValues readEntries", "touch", [1]],
   ["readValues readEntries touch touch", "write", [0, 3]],
   ["write upload", "readEntries", [0]],

@@ -59,6 +59,9 @@ export class CallOrder {
     const earlier = new Set<Turn>();
     for (const index of follows) index.collect(added, earlier, replaces.includes(index));
     own.add(turn, added);
+    // A write behind a read need not also name the write before that read. Nodes decode a request faster that names one.
+    const [first, second] = earlier;
+    if (first !== undefined && second?.earlier.includes(first) === true) earlier.delete(first);
     for (const each of earlier) if (each !== turn) turn.follow(each);
   }
 }

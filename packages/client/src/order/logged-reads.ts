@@ -14,6 +14,7 @@ import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { CallDriver } from "../calls/call-driver.ts";
 import type { WriteSession } from "../writes/write-session.ts";
+import type { Reach } from "./reach.ts";
 import type { Turn } from "./turn.ts";
 
 export type KeyRead = RequestByKind["get" | "getMulti" | "scan"];
@@ -30,6 +31,8 @@ export class LoggedReads {
    * safe for a program that follows the log from there.
    */
   #appliedIndex = 0;
+  /** The keys whose logged reads were answered in this turn of the event loop. */
+  readonly #busyKeys = new Set<string | undefined>();
   #index: { readonly askedMs: number } | Promise<void> = { askedMs: -Infinity };
 
   constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
@@ -52,6 +55,11 @@ export class LoggedReads {
     return steps && this.#send(read, steps, turn, isWanted);
   }
 
+  /** Whether callers that read and write this key are making their next calls just now. */
+  isBusy({ keys }: Reach): boolean {
+    return this.#busyKeys.size > 0 && this.#busyKeys.has(keys[0]);
+  }
+
   /** Stops repeating the transaction of a turn, if it has one. */
   abandon({ call }: Turn): void {
     if (call?.isEnded === false) call.fail(new AspenError("timeout", "no call waits for this read any more"));
@@ -70,6 +78,8 @@ export class LoggedReads {
       const label = { consistency: read.consistency, appliedIndex: this.#appliedIndex };
       const result = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, turn);
       assert(result.kind === "transaction", "a command has a result of its kind");
+      if (this.#busyKeys.size === 0) this.#clock.defer(() => this.#busyKeys.clear());
+      for (const key of turn.reach.keys) this.#busyKeys.add(key);
       return { answer: { ...label, revision: result.revision, ...contentOf(read, result.results) } };
     } catch (error) {
       // If the transaction may have been applied, so may the later writes, which an ordinary read would see.

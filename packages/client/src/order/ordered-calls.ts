@@ -40,6 +40,7 @@ interface Group {
 export class OrderedCalls implements StoreOrder {
   readonly logged: LoggedReads;
   readonly #driver: CallDriver;
+  readonly #session: WriteSession;
   readonly #order: CallOrder;
   readonly #clock: Clock;
   /** The groups that calls may still join, by the text of their request. */
@@ -48,6 +49,7 @@ export class OrderedCalls implements StoreOrder {
   constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
     this.logged = new LoggedReads(driver, session, clock);
     this.#driver = driver;
+    this.#session = session;
     this.#order = session.order;
     this.#clock = clock;
   }
@@ -69,7 +71,9 @@ export class OrderedCalls implements StoreOrder {
     const reach =
       read.kind === "scan" ? reachOfRange(read.range) : reachOfKeys(read.kind === "get" ? [read.key] : read.keys);
     const access = accessOf(options);
-    if (this.#order.isFree(reach, access)) return holding(this.#order.enter(reach, access), ask(options));
+    if (this.#order.isFree(reach, access) && !this.logged.isBusy(reach)) {
+      return holding(this.#order.enter(reach, access), ask(options));
+    }
     const wanted = {
       access,
       ...reach,
@@ -113,7 +117,9 @@ export class OrderedCalls implements StoreOrder {
   #groupOf(request: TurnRequest, read?: KeyRead): Group {
     const { keys, ranges = [], access, sharedBy } = request;
     const reach = { keys, ranges };
-    if (this.#order.isFree(reach, access)) return { turn: this.#order.enter(reach, access), callCount: 0 };
+    if (read === undefined && this.#order.isFree(reach, access)) {
+      return { turn: this.#order.enter(reach, access), callCount: 0 };
+    }
     const name = sharedBy === undefined ? "" : JSON.stringify(request);
     const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, read);
     if (sharedBy !== undefined) this.#joinable.set(name, group);
@@ -133,13 +139,19 @@ export class OrderedCalls implements StoreOrder {
       const logged = read && this.logged.send(read, turn, () => group.callCount > 0);
       if (logged !== undefined) ready.resolve(logged);
     };
-    const begin = (): void => {
-      refuseJoins();
-      ready.resolve({});
-    };
-    // The callers that have just got their answers make their next calls first. A write among them takes this read into
-    // the log, and need not wait for it.
-    void turn.reached().then(() => (read && turn.onFollowed ? this.#clock.defer(begin) : begin()));
+    const beginWhenReached = (): void =>
+      void turn.reached().then(() => {
+        refuseJoins();
+        ready.resolve({});
+      });
+    if (read === undefined) beginWhenReached();
+    else {
+      this.#session.atEndOfTurn(() => {
+        // With several calls on a key, the next write is about to come, and would have to wait for an ordinary read.
+        if (turn.earlier.some(({ earlier }) => group.callCount > 1 || earlier.length > 0)) turn.onFollowed?.();
+        beginWhenReached();
+      });
+    }
     const onEmpty = (): void => {
       refuseJoins();
       this.logged.abandon(turn);

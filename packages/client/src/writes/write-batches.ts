@@ -53,6 +53,7 @@ export class WriteBatches<Write extends BatchedWrite> {
   readonly #driver: CallDriver;
   readonly #listener: BatchListener<Write>;
   readonly #scheduler: BatchScheduler;
+  readonly #lastCallers: (() => void)[] = [];
   #open: { readonly route: Route; readonly writes: Attempt<Write>[]; byteLength: number } | undefined;
 
   constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>) {
@@ -60,7 +61,16 @@ export class WriteBatches<Write extends BatchedWrite> {
     this.#clock = clock;
     this.#driver = driver;
     this.#listener = listener;
-    this.#scheduler = new BatchScheduler(clock, () => this.#send());
+    this.#scheduler = new BatchScheduler(clock, () => {
+      if (this.#lastCallers.length > 0) for (const callback of this.#lastCallers.splice(0)) callback();
+      this.#send();
+    });
+  }
+
+  /** Runs the callback at the last moment at which a write can join the batch of this turn. */
+  atEndOfTurn(callback: () => void): void {
+    this.#lastCallers.push(callback);
+    this.#scheduler.schedule();
   }
 
   /** Returns the node for a write that has no reason to choose one, or `undefined` if the client has to connect first. */
@@ -70,7 +80,7 @@ export class WriteBatches<Write extends BatchedWrite> {
 
   /**
    * Adds an attempt to the open batch. The batch leaves at the end of this turn of the event loop (CWB1), or when it is
-   * full, which is sooner for a local node (CWB4). A batch that the write cannot join leaves before it (CWB2).
+   * full, which is sooner for a lone local node (CWB4). A batch that the write cannot join leaves before it (CWB2).
    */
   add(attempt: Attempt<Write>, route: Route): void {
     const { call, hasBlobs } = attempt.write;
