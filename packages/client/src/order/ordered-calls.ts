@@ -44,7 +44,7 @@ export class OrderedCalls implements StoreOrder {
   readonly #order: CallOrder;
   readonly #clock: Clock;
   /** The groups that calls may still join, by the text of their request. */
-  readonly #joinable = new Map<string, Group>();
+  readonly #joinable = new Map<string | undefined, Group>();
 
   constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
     this.logged = new LoggedReads(driver, session, clock);
@@ -74,14 +74,9 @@ export class OrderedCalls implements StoreOrder {
     if (this.#order.isFree(reach, access) && !this.logged.isBusy(reach)) {
       return holding(this.#order.enter(reach, access), ask(options));
     }
-    const wanted = {
-      access,
-      ...reach,
-      consistency: read.consistency,
-      ...(fallback && { fallback }),
-      sharedBy: JSON.stringify(read),
-    };
-    return this.#run(this.#groupOf(wanted, read), wanted, options, ask);
+    const name = `${access} ${read.kind === "get" ? `${read.consistency} ${read.key}` : JSON.stringify(read)}`;
+    const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, read);
+    return this.#run(group, fallback ? { ...read, fallback } : read, options, ask);
   }
 
   inTurn<Result>(request: TurnRequest, options: CallOptions | undefined, steps: Steps<Result>): Promise<Result> {
@@ -113,20 +108,19 @@ export class OrderedCalls implements StoreOrder {
     this.#driver.closing.stayOpenFor(call);
   }
 
-  /** @param read the request of a read that may go through the log */
-  #groupOf(request: TurnRequest, read?: KeyRead): Group {
+  #groupOf(request: TurnRequest): Group {
     const { keys, ranges = [], access, sharedBy } = request;
     const reach = { keys, ranges };
-    if (read === undefined && this.#order.isFree(reach, access)) {
-      return { turn: this.#order.enter(reach, access), callCount: 0 };
-    }
-    const name = sharedBy === undefined ? "" : JSON.stringify(request);
-    const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, read);
-    if (sharedBy !== undefined) this.#joinable.set(name, group);
-    return group;
+    if (this.#order.isFree(reach, access)) return { turn: this.#order.enter(reach, access), callCount: 0 };
+    const name = sharedBy === undefined ? undefined : JSON.stringify(request);
+    return this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name);
   }
 
-  #waitingGroup(turn: Turn, name: string, read: KeyRead | undefined): Group {
+  /**
+   * @param name by which equal calls find the group, if they may join it
+   * @param read the request of a read that may go through the log
+   */
+  #waitingGroup(turn: Turn, name: string | undefined, read?: KeyRead): Group {
     const ready = Promise.withResolvers<{ readonly answer?: unknown }>();
     // Each call gets the error by its own `then`, but the group may have no call left that waits.
     ready.promise.catch(() => {});
@@ -147,6 +141,7 @@ export class OrderedCalls implements StoreOrder {
     if (read === undefined) beginWhenReached();
     else {
       this.#session.atEndOfTurn(() => {
+        if (turn.sent !== undefined) return;
         // With several calls on a key, the next write is about to come, and would have to wait for an ordinary read.
         if (turn.earlier.some(({ earlier }) => group.callCount > 1 || earlier.length > 0)) turn.onFollowed?.();
         beginWhenReached();
@@ -157,6 +152,7 @@ export class OrderedCalls implements StoreOrder {
       this.logged.abandon(turn);
     };
     const group: Group = { turn, callCount: 0, ready: ready.promise, onEmpty };
+    if (name !== undefined) this.#joinable.set(name, group);
     return group;
   }
 
@@ -189,7 +185,10 @@ export class OrderedCalls implements StoreOrder {
           },
         );
       });
-      if (outcome?.answer !== undefined) return copyOf(outcome.answer) as Result;
+      // The last call takes the answer itself, and the others get copies, because a program may change its bytes.
+      if (outcome?.answer !== undefined) {
+        return (group.callCount === 1 ? outcome.answer : copyOf(outcome.answer)) as Result;
+      }
       const step = { turn, isLate: outcome === undefined, waitedMs: held?.handOver() };
       return await steps(asStep(given, step));
     } finally {

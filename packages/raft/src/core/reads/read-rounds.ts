@@ -66,10 +66,12 @@ export function nextHeartbeatTick({ heartbeatTick, readQuorum, progress, reads }
 }
 
 function sendHeartbeat(raft: Raft, leader: Leader, nodeId: NodeId, progress: Progress): void {
+  const committed = Math.min(progress.matchIndex, raft.committed);
+  progress.toldIndex = Math.max(progress.toldIndex, committed);
   raft.send(nodeId, {
     kind: "heartbeatRequest",
     term: raft.term,
-    committed: Math.min(progress.matchIndex, raft.committed),
+    committed,
     round: leader.round,
     ...promiseRequest(raft),
   });

@@ -23,11 +23,13 @@ export function replicate(raft: Raft, leader: Leader): void {
  * Tells a follower that the whole log is committed, so that its watches need not wait for the next heartbeat. While
  * further entries are unsent or uncommitted, their append or their notice will carry the index.
  */
-function sendCommitNotice(raft: Raft, { round }: Leader, nodeId: NodeId, progress: Progress): void {
+function sendCommitNotice(raft: Raft, { round, reads, readQuorum }: Leader, nodeId: NodeId, progress: Progress): void {
   const { term, committed } = raft;
   if (progress.toldIndex >= committed || progress.flow.kind !== "replicate") return;
   const previous = raft.log.last;
   if (committed < previous.index || progress.nextIndex <= previous.index) return;
+  // The first read round after a commit goes to all followers, and carries the index too.
+  if (reads.length > 0 && readQuorum?.committed !== committed) return;
   progress.toldIndex = committed;
   raft.send(nodeId, {
     kind: "appendRequest",

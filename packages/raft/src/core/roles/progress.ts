@@ -29,7 +29,7 @@ export interface Progress {
   /** The follower's log is durable and equal to the leader's up to this index. It never decreases (R9). */
   matchIndex: LogIndex;
   nextIndex: LogIndex;
-  /** The highest commit index that an append has made known to the follower. @internal */
+  /** The highest commit index that was sent to the follower. @internal */
   toldIndex: LogIndex;
   flow: Flow;
   /** Number of the last append sent to this follower. The leader numbers its appends over all followers. */
