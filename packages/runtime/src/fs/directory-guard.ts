@@ -3,7 +3,7 @@
  * them still succeed, although the next start will not find them. And a file that is opened later by its path may belong
  * to another store.
  */
-import { statSync, type BigIntStats } from "node:fs";
+import { statSync, type Stats } from "node:fs";
 import { resolve } from "node:path";
 import { AspenError } from "../errors/aspen-error.ts";
 import { systemErrorCode } from "./file-access.ts";
@@ -17,7 +17,7 @@ interface DirectoryLoss {
 
 interface Mark {
   readonly path: string;
-  readonly stats: BigIntStats;
+  readonly stats: Stats;
 }
 
 const MISSING_CODES = ["ENOENT", "ENOTDIR", "ESTALE"];
@@ -63,7 +63,7 @@ export class DirectoryGuard {
 
   #markOf(name: string): Mark | undefined {
     const path = resolve(this.#directory, name);
-    const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
+    const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined && name === "") this.noteLoss();
     return stats && { path, stats };
   }
@@ -71,7 +71,7 @@ export class DirectoryGuard {
 
 function hasChanged({ path, stats }: Mark, mustKeepInode: boolean): boolean {
   try {
-    const { dev, ino } = statSync(path, { bigint: true });
+    const { dev, ino } = statSync(path);
     return mustKeepInode && (dev !== stats.dev || ino !== stats.ino);
   } catch (error) {
     const code = systemErrorCode(error);

@@ -5,7 +5,7 @@ import type { ReadOptions } from "../../reads/read.ts";
 import { orderOf, valuesOnly } from "../call-order.ts";
 import type { ValueCoder } from "../value-coder.ts";
 import type { GetOptions } from "./short-forms.ts";
-import { callOptionsOf } from "./short-signatures.ts";
+import { callOptionsOf, readOptionsOf } from "./short-signatures.ts";
 
 /** Reads the keys in as many requests as their number and sizes need. */
 export function getMany<Value>(
@@ -13,7 +13,7 @@ export function getMany<Value>(
   keys: readonly string[],
   options: GetOptions | undefined,
 ): Promise<(Value | undefined)[]> {
-  const { deadlineMs: _deadlineMs, signal: _signal, ...read } = options ?? {};
+  const read = readOptionsOf(options ?? {});
   const call = valuesOnly(callOptionsOf(options));
   const isOneRequest = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
   if (isOneRequest) return getInSteps(coder, keys, read, call);

@@ -9,10 +9,10 @@ import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseBinding, computedLifetime } from "../../leases/lease-validation.ts";
 import type { LeaseBinding } from "../../leases/lease.ts";
-import { READ_CONSISTENCIES, READ_FALLBACKS } from "../../reads/read.ts";
+import { READ_CONSISTENCIES, READ_FALLBACKS, type ReadOptions } from "../../reads/read.ts";
 import { epochMsOf, ttlUntil } from "../../writes/dates.ts";
 import { environmentOf } from "../environment/environment.ts";
-import type { PutOptions } from "./short-forms.ts";
+import type { GetOptions, PutOptions } from "./short-forms.ts";
 
 const lease = is.where(
   "a lease or its id",
@@ -108,4 +108,8 @@ export function callOptionsOf(given: CallOptions | undefined): CallOptions | und
   if (given === undefined) return undefined;
   const { deadlineMs, signal } = given;
   return { ...(deadlineMs === undefined ? {} : { deadlineMs }), ...(signal === undefined ? {} : { signal }) };
+}
+
+export function readOptionsOf({ deadlineMs: _deadlineMs, signal: _signal, ...read }: GetOptions): ReadOptions {
+  return read;
 }
