@@ -140,7 +140,7 @@ export class OrderedCalls implements StoreOrder {
       });
     if (read === undefined) beginWhenReached();
     else {
-      this.#session.atEndOfTurn(() => {
+      this.#session.beforeBatchLeaves(() => {
         if (turn.sent !== undefined) return;
         // With several calls on a key, the next write is about to come, and would have to wait for an ordinary read.
         if (turn.earlier.some(({ earlier }) => group.callCount > 1 || earlier.length > 0)) turn.onFollowed?.();

@@ -66,7 +66,8 @@ export class Turn implements SharedCall {
 
   /** Resolves when the turns of all predecessors are over. */
   async reached(): Promise<void> {
-    for (const turn of this.earlier) while (!turn.#isOver) await turn.changed();
+    // The latest one usually ends last, so that one wait is enough.
+    for (const turn of this.earlier.toReversed()) while (!turn.#isOver) await turn.changed();
   }
 
   noteSent(sent: SentWrite): void {

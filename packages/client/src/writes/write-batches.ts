@@ -67,8 +67,8 @@ export class WriteBatches<Write extends BatchedWrite> {
     });
   }
 
-  /** Runs the callback at the last moment at which a write can join the batch of this turn. */
-  atEndOfTurn(callback: () => void): void {
+  /** Runs the callback at the last moment at which a write can join the batch of this turn of the event loop. */
+  beforeBatchLeaves(callback: () => void): void {
     this.#lastCallers.push(callback);
     this.#scheduler.schedule();
   }
