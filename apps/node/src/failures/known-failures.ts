@@ -54,7 +54,8 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   {
     message: "conflict: the data directory … is gone…",
     meaning: "The directory, its log or its state was removed, renamed or replaced while the node ran.",
-    remedy: "put the directory back, and start the node; without it, replace the member or restore a backup",
+    remedy:
+      "put the directory back, and start the node; without it, replace the member or restore a backup, which loses what only that directory had",
     isSaid: true,
   },
   {
