@@ -83,3 +83,23 @@ test("a write behind a long upload says so at its deadline, and other keys do no
   upload.abort();
   await cluster.clock.settle(Promise.all([failure, client.put("key", "x", { deadlineMs: 100 })]));
 });
+
+test("CO7: a call behind the unanswered step of another says so at its deadline, and the step blames no other call", async () => {
+  const { cluster, client } = await start();
+  cluster.network.setDelay({ kind: "fixed", ms: 500 });
+  const calls = [client.deletePrefix("a", { deadlineMs: 200 }), client.get("a", { deadlineMs: 100 })];
+  const [step, behind] = await cluster.clock.settle(Promise.all(calls.map((call) => call.catch(String))));
+  expect(behind).toContain("an earlier call");
+  expect(step).toMatch(/of 200 ms passed(?!.*earlier call)/);
+});
+
+test.each([{ consistency: "stale" }, { fallback: "local" }])(
+  "CO7: a get with %j between writes answers without a leader",
+  async (options) => {
+    const { cluster, client } = await start();
+    cluster.leader = undefined;
+    const calls = [client.put("a", "1"), client.get("a", options), client.put("a", "2")];
+    const outcomes = await cluster.clock.settle(Promise.allSettled(calls));
+    expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "fulfilled", "rejected"]);
+  },
+);

@@ -93,19 +93,25 @@ test("CO5: a single read that no write follows stays out of the log", async () =
   const before = await logIndexOf(aspen);
   await aspen.counter("hits").add();
   await aspen.counter("hits").get();
-  const [, { appliedIndex }] = await Promise.all([aspen.put("a", "1"), aspen.store.get({ key: "a" })]);
-  expect(appliedIndex).toBe(before + 2);
+  await using records = await aspen.log.subscribe({ fromIndex: before + 2 });
+  await Promise.all([aspen.put("a", "1"), aspen.get("a")]);
+  const { value } = await records[Symbol.asyncIterator]().next();
+  expect([value.records.length, await logIndexOf(aspen)]).toEqual([1, before + 2]);
 });
 
-test("CO5: reads that share a transaction get their own bytes, the exact revision and no later index", async () => {
+test("CO5: reads that share a transaction get their own bytes, and a read with a label has the exact one", async () => {
   await using aspen = await openMemory();
+  const get = () => aspen.bytes().get("a");
+  const [, first, second] = await Promise.all([aspen.put("a", "1"), get(), get(), aspen.put("a", "2")]);
+  first.fill(0);
+  expect(second).toEqual(Uint8Array.of(49));
   const before = await logIndexOf(aspen);
-  const get = () => aspen.store.get({ key: "a" });
-  const [{ revision }, first, second] = await Promise.all([aspen.put("a", "1"), get(), get(), aspen.put("a", "2")]);
-  first.entry.value.fill(0);
-  expect(second).toMatchObject({ revision, consistency: "linearizable", entry: { value: Uint8Array.of(49) } });
-  expect(second.appliedIndex).toBeGreaterThanOrEqual(before);
-  expect(second.appliedIndex).toBeLessThanOrEqual(await logIndexOf(aspen));
+  const [{ revision }, read] = await Promise.all([
+    aspen.put("a", "3"),
+    aspen.store.get({ key: "a" }),
+    aspen.put("a", "4"),
+  ]);
+  expect(read).toMatchObject({ revision, appliedIndex: before + 1 });
 });
 
 test("CO5: a read between two refused writes is answered", async () => {

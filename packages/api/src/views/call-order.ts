@@ -10,8 +10,8 @@ import type { KeyValueStore } from "../key-value-store.ts";
 import type { ReadOptions } from "../reads/read.ts";
 
 /**
- * The key of an option of reads. `values` says that the caller ignores revisions and lifetimes, so that the read need not
- * wait for a `touch`. `none` takes the read out of the order.
+ * The key of an option of reads. `values` says that the caller ignores revisions, lifetimes and the log index. Such a read
+ * need not wait for a `touch`, and may travel with writes. `none` takes the read out of the order.
  */
 export const READ_ORDER: unique symbol = Symbol.for("@aspenjs/api/readOrder");
 const STORE_ORDER = Symbol.for("@aspenjs/api/storeOrder");

@@ -1,58 +1,42 @@
 /**
  * Sends a read that stands between two writes as a transaction that changes nothing (CO5 in SPEC.md). The state machine
  * then orders all three, so they share a batch. An ordinary read would cost the later write two round trips.
+ *
+ * Only reads whose callers want nothing but values go this way, because a state in the middle of a batch has no log index.
  */
 import {
   AspenError,
   limits as apiLimits,
   type Clock,
   type OperationResult,
-  type ReadLabel,
   type TransactionOperation,
 } from "@aspenjs/api";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
-import type { CallDriver } from "../calls/call-driver.ts";
 import type { WriteSession } from "../writes/write-session.ts";
 import type { Reach } from "./reach.ts";
 import type { Turn } from "./turn.ts";
 
 export type KeyRead = RequestByKind["get" | "getMulti" | "scan"];
 
-/** A logged read is labelled with a log index that the client has seen at most this long ago. */
-const INDEX_AGE_MS_MAX = 1_000;
-
 export class LoggedReads {
-  readonly #driver: CallDriver;
   readonly #session: WriteSession;
   readonly #clock: Clock;
-  /**
-   * The highest log index in the answer to a read. A transaction does not report its own index, and an earlier one is
-   * safe for a program that follows the log from there.
-   */
-  #appliedIndex = 0;
   /** The keys whose logged reads were answered in this turn of the event loop. */
   readonly #busyKeys = new Set<string | undefined>();
-  #index: { readonly askedMs: number } | Promise<void> = { askedMs: -Infinity };
 
-  constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
-    this.#driver = driver;
+  constructor(session: WriteSession, clock: Clock) {
     this.#session = session;
     this.#clock = clock;
-  }
-
-  /** Notes the answer to a read, so that no later read is labelled with a lower index. */
-  note({ appliedIndex }: ReadLabel): void {
-    if (appliedIndex > this.#appliedIndex) this.#appliedIndex = appliedIndex;
   }
 
   /**
    * Returns `undefined` if the read cannot be a transaction. The promise resolves without an answer if the cluster has
    * refused the transaction, as under a ticket that may only read. The turn is then reached, and still holds.
    */
-  send(read: KeyRead, turn: Turn, isWanted: () => boolean): Promise<{ readonly answer?: unknown }> | undefined {
+  send(read: KeyRead, turn: Turn): Promise<{ readonly answer?: unknown }> | undefined {
     const steps = stepsOf(read, turn);
-    return steps && this.#send(read, steps, turn, isWanted);
+    return steps && this.#send(read, steps, turn);
   }
 
   /** Whether callers that read and write this key are making their next calls just now. */
@@ -65,47 +49,20 @@ export class LoggedReads {
     if (call?.isEnded === false) call.fail(new AspenError("timeout", "no call waits for this read any more"));
   }
 
-  async #send(
-    read: KeyRead,
-    success: TransactionOperation[],
-    turn: Turn,
-    isWanted: () => boolean,
-  ): Promise<{ readonly answer?: unknown }> {
+  async #send(read: KeyRead, success: TransactionOperation[], turn: Turn): Promise<{ readonly answer?: unknown }> {
     try {
-      const asking = this.#askForIndex(read);
-      if (asking !== undefined) await asking;
-      if (!isWanted()) return {};
-      const label = { consistency: read.consistency, appliedIndex: this.#appliedIndex };
       const result = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, turn);
       assert(result.kind === "transaction", "a command has a result of its kind");
       if (this.#busyKeys.size === 0) this.#clock.defer(() => this.#busyKeys.clear());
       for (const key of turn.reach.keys) this.#busyKeys.add(key);
-      return { answer: { ...label, revision: result.revision, ...contentOf(read, result.results) } };
+      const label = { consistency: read.consistency, appliedIndex: 0, revision: result.revision };
+      return { answer: { ...label, ...contentOf(read, result.results) } };
     } catch (error) {
       // If the transaction may have been applied, so may the later writes, which an ordinary read would see.
       if (!(error instanceof AspenError) || turn.call?.policy.mayHaveTakenEffect === true) throw error;
       await turn.reached();
       return {};
     }
-  }
-
-  /** Makes an ordinary read for its log index, unless that was done lately. */
-  #askForIndex(read: KeyRead): Promise<void> | undefined {
-    const known = this.#index;
-    if (!("askedMs" in known)) return known;
-    const askedMs = this.#clock.nowMs();
-    if (askedMs - known.askedMs < INDEX_AGE_MS_MAX) return undefined;
-    this.#index = this.#driver.call({ ...read, consistency: "stale" }, { isInternal: true }).then(
-      (label) => {
-        this.note(label);
-        this.#index = { askedMs };
-      },
-      (error: unknown) => {
-        this.#index = known;
-        throw error;
-      },
-    );
-    return this.#index;
   }
 }
 

@@ -38,7 +38,7 @@ interface Group {
 }
 
 export class OrderedCalls implements StoreOrder {
-  readonly logged: LoggedReads;
+  readonly #logged: LoggedReads;
   readonly #driver: CallDriver;
   readonly #session: WriteSession;
   readonly #order: CallOrder;
@@ -47,7 +47,7 @@ export class OrderedCalls implements StoreOrder {
   readonly #joinable = new Map<string | undefined, Group>();
 
   constructor(driver: CallDriver, session: WriteSession, clock: Clock) {
-    this.logged = new LoggedReads(driver, session, clock);
+    this.#logged = new LoggedReads(session, clock);
     this.#driver = driver;
     this.#session = session;
     this.#order = session.order;
@@ -71,11 +71,12 @@ export class OrderedCalls implements StoreOrder {
     const reach =
       read.kind === "scan" ? reachOfRange(read.range) : reachOfKeys(read.kind === "get" ? [read.key] : read.keys);
     const access = accessOf(options);
-    if (this.#order.isFree(reach, access) && !this.logged.isBusy(reach)) {
+    const loggable = access === "readValues" ? read : undefined;
+    if (this.#order.isFree(reach, access) && !(loggable && this.#logged.isBusy(reach))) {
       return holding(this.#order.enter(reach, access), ask(options));
     }
     const name = `${access} ${read.kind === "get" ? `${read.consistency} ${read.key}` : JSON.stringify(read)}`;
-    const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, read);
+    const group = this.#joinable.get(name) ?? this.#waitingGroup(this.#order.enter(reach, access), name, loggable);
     return this.#run(group, fallback ? { ...read, fallback } : read, options, ask);
   }
 
@@ -130,7 +131,7 @@ export class OrderedCalls implements StoreOrder {
     };
     turn.onFollowed = () => {
       refuseJoins();
-      const logged = read && this.logged.send(read, turn, () => group.callCount > 0);
+      const logged = read && this.#logged.send(read, turn);
       if (logged !== undefined) ready.resolve(logged);
     };
     const beginWhenReached = (): void =>
@@ -149,7 +150,7 @@ export class OrderedCalls implements StoreOrder {
     }
     const onEmpty = (): void => {
       refuseJoins();
-      this.logged.abandon(turn);
+      this.#logged.abandon(turn);
     };
     const group: Group = { turn, callCount: 0, ready: ready.promise, onEmpty };
     if (name !== undefined) this.#joinable.set(name, group);

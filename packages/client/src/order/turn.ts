@@ -54,7 +54,8 @@ export class Turn implements SharedCall {
    */
   step(): Turn {
     const step = new Turn(NO_REACH);
-    step.#earlier = this.#earlier;
+    step.#earlier = [...this.earlier];
+    step.#failed = this.#failed;
     this.#earlier = [step];
     return step;
   }
