@@ -113,3 +113,10 @@ test("FS6: a full queue can be paused, and drains with a rate limit, steps and s
   await queue.untilEmpty();
   expect(sentCount).toBe(30);
 });
+
+test("CO5: reads between refused writes and a deletion are answered in their places", async () => {
+  const aspen = await fullStore((first) => first.put("a", "old"));
+  const calls = [aspen.put("a", JOB), aspen.get("a"), aspen.delete("a"), aspen.has("a"), aspen.put("a", JOB)];
+  const results = await Promise.all(calls.map((call) => call.catch(({ code }) => code)));
+  expect(results).toEqual([FULL.code, "old", true, false, FULL.code]);
+});

@@ -68,9 +68,47 @@ const unawaitedCalls: Scenario = async (cluster) => {
   expect(seen).toEqual(rounds.map((_round, before) => [before, before]));
 };
 
+const abandonedCalls: Scenario = async (cluster) => {
+  const client = await cluster.client();
+  const { random } = cluster;
+  const kinds = [
+    ...["get", "get", "has", "ttl", "scan", "count", "delete", "deletePrefix"].map(
+      (name) => (options) => client[name]("a", options),
+    ),
+    (options) => client.get("a", { ...options, consistency: "stale" }),
+    (options) => client.get("a", { ...options, fallback: "local" }),
+    (options) => client.touch("a", { ...options, ttlMs: 60_000 }),
+    (options) => client.json().compareAndSwap("a", 1, 2, options),
+    ({ signal }) => client.counter("a").add(1, { signal }),
+    ({ signal }) => client.counter("a").get({ signal }),
+  ];
+  const callers = [];
+  const outcomes = [];
+  for (let count = 0; count < 300; count += 1) {
+    callers.push(new AbortController());
+    const options = { deadlineMs: 1 + random.below(random.below(2) === 0 ? 30 : 3_000), signal: callers[count].signal };
+    const call = kinds[random.below(kinds.length + 5)]?.(options) ?? client.put("a", "1", options);
+    outcomes.push(
+      call.then(
+        () => "answered",
+        ({ code, stack }) => (["timeout", "unavailable"].includes(code) ? "given up" : stack),
+      ),
+    );
+    if (random.below(4) === 0) callers.at(-1 - random.below(10))?.abort();
+    if (random.below(4) === 0) await cluster.pass(random.below(20));
+    if (count === 150) cluster.end(await cluster.leader(), "killed");
+  }
+  const codes = await cluster.settle(Promise.all(outcomes));
+  for (const outcome of codes) expect(["answered", "given up"], outcome).toContain(outcome);
+  await cluster.settle(Promise.all([client.deletePrefix("", { all: true }), client.put("a", "last")]));
+  await cluster.pass(3_000);
+  expect(await cluster.settle(client.scan())).toMatchObject([{ key: "a", value: "last" }]);
+};
+
 export const scenarios: readonly (readonly [name: string, options: ScenarioOptions, scenario: Scenario])[] = [
   ["an isolated leader serves no client, and another node takes over", {}, isolatedLeader],
   ["calls that are not awaited keep their order when the leader is lost", {}, unawaitedCalls],
+  ["calls that are given up at any moment hold no later call back, and overwrite none", {}, abandonedCalls],
   ["acknowledged writes survive a power cut of all nodes", { nodeCount: 5 }, powerCutEverywhere],
   [
     "a node that missed compacted entries catches up by a snapshot",

@@ -97,7 +97,8 @@ export class PendingCall<Answer = never> {
     const remainingMs = this.expiresAtMs - this.#options.clock.nowMs();
     if (remainingMs <= 0) this.expire();
     this.assertPending();
-    return Math.max(1, Math.ceil(remainingMs));
+    // Fractions of milliseconds can round up to more than the deadline, and a node refuses more than the longest one.
+    return Math.min(this.#options.deadlineMs, Math.ceil(remainingMs));
   }
 
   /**
