@@ -67,7 +67,7 @@ test.each(Object.entries(PLACES))("over %s, a script runs for as long as it has 
   expect(await run("afterTheEnd", options)).toEqual(["2", "3", "4"]);
 });
 
-test("a schedule and a download that nobody reads let a script end, and the download can continue", async () => {
+test("a schedule and a half-read download let a script end, and the download can continue", async () => {
   expect(await run("leftovers", await PLACES["its own node"]())).toEqual(["20000000"]);
 });
 

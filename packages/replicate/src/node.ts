@@ -292,7 +292,8 @@ class ReplicatedNode implements Replicated<unknown, unknown, unknown> {
 
   #fail(noticed: unknown): void {
     if (this.#calls.stopped.aborted) return;
-    // Any part may be the first to stumble over a missing directory, and its error would hide the cause.
+    // A missing directory is reported as such, because the error of the component that fails first would hide that
+    // cause.
     const error = this.#deps.guard?.findLoss()?.cause ?? noticed;
     this.#failure = error instanceof AspenError ? error : new AspenError("internal", reasonOf(error), { cause: error });
     const failure = this.#failure;

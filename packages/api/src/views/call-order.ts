@@ -41,7 +41,7 @@ export interface OpenTurn {
   add(key: string): boolean;
   /** As `StoreOrder.inTurn`. No key may be added from then on. */
   run<Result>(steps: Steps<Result>): Promise<Result>;
-  /** Gives the turn up, if it has not run. */
+  /** Releases this place in the order without running its writes, so that later calls on its keys can go on. */
   end(): void;
 }
 

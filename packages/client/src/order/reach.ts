@@ -30,7 +30,10 @@ export function reachOfKeys(keys: readonly string[]): Reach {
   return { keys, ranges: NO_REACH.ranges };
 }
 
-/** A range of one key, as `has` scans it, counts as that key, because a key is found without a search. */
+/**
+ * Returns the reach of a scan. A range that holds exactly one key, as for `has`, is recorded as that key, because
+ * keys are looked up in a map and ranges are compared one by one.
+ */
 export function reachOfRange(range: KeyRange): Reach {
   const isOneKey = range.kind === "range" && range.end === `${range.start}\u0000`;
   return isOneKey ? reachOfKeys([range.start]) : { keys: [], ranges: [range] };

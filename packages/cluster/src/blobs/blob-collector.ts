@@ -41,10 +41,16 @@ export interface BlobCollectorDeps {
 export type CollectedBlobs = Omit<BlobCollection, "nodeId">;
 
 const TASK = "the garbage collection of large values";
-/** A collection of this many blobs would slow the start, so it waits for the first upload or the first round. */
+/**
+ * With this many blobs, collecting garbage would slow the node's start. The collector then waits for the first
+ * upload or the first periodic check.
+ */
 const MANY_BLOBS = 256;
 const FINISH_MS_MAX = 10_000;
-/** The pause after a collection for space is this many times as long as it took, since a node may stay full. */
+/**
+ * After collecting for lack of space, the collector pauses for this many times the duration of that collection, so
+ * that a node that stays full does not collect all the time.
+ */
 const PAUSE_FACTOR = 20;
 
 export class BlobCollector {
@@ -52,7 +58,7 @@ export class BlobCollector {
   readonly #periodMs: number;
   readonly #firstPeriodEndMs: number;
   readonly #stopping = new AbortController();
-  /** What the first collection waits for, if it may come before the first round. */
+  /** The event that starts the first collection ahead of the periodic check: a known leader, or an upload. */
   #awaited: "leader" | "upload" | undefined;
   #hasCollected = false;
   #dueMs: number;
@@ -144,7 +150,8 @@ export class BlobCollector {
     const isEmpty = store.list({ limit: 1 }).length === 0;
     if (isEmpty && (this.#hasCollected || !(await hasLeftFiles(store)))) return;
     await unlessAborted(this.#protectNeeded(), this.#stopping.signal);
-    // If an empty catalog should list something, it may have been lost, and can be rebuilt only from the files.
+    // The catalog is empty although keys or documents may use blobs, so it may have been lost. The blob files must
+    // stay, because the catalog can be rebuilt only from them.
     if (isEmpty && (references.blobs.length > 0 || state.machine.get(DOCUMENT_CATALOG_KEY) !== undefined)) return;
     const isCautious = !isUrgent && clock.nowMs() < this.#firstPeriodEndMs;
     const { removedBlobs } = await (isCautious ? store.collectLongUnused() : store.collectGarbage());

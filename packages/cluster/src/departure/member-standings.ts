@@ -96,7 +96,8 @@ export class MemberStandings {
       const hasVanished = this.#contacts.get(node.peerId)?.hasSaidClosing === false;
       const options = { deadlineMs: hasVanished ? patienceMs : limits.farewellMs };
       if ((await transport.probe(withoutPeerId(address), options)) !== node.peerId) return;
-      // What it said before this node began to close came from an earlier process.
+      // What this peer reported before this node began to close is dropped, because an earlier process of that peer
+      // sent it.
       if (!this.#met.has(node.peerId)) this.#contacts.delete(node.peerId);
       this.#contactOf(node.peerId).lostAtMs = clock.nowMs();
       this.#met.set(node.peerId, node);

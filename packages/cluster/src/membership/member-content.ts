@@ -46,7 +46,7 @@ export interface ContentCensus {
 }
 
 interface HandOverRequest {
-  /** The members that run, and do not close. */
+  /** Returns the ids of the members that are running and are not shutting down. */
   readonly staying: () => readonly NodeId[];
   readonly signal: AbortSignal;
   /** How long a voter may take to fetch its share. */

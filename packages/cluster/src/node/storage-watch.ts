@@ -6,7 +6,7 @@ import type { Service } from "../service.ts";
 /** Returns a fault once the node's files are no longer where its next start would look for them. */
 export interface StorageGuard {
   readonly findLoss: () => StorageFault | undefined;
-  /** Is cheap enough for each write, but may miss the loss of a part other than the log. */
+  /** A check that is cheap enough for each write. It may miss the loss of files other than the log. */
   readonly findLossQuickly: () => StorageFault | undefined;
 }
 
@@ -23,7 +23,10 @@ export class StorageWatch {
     this.#onFailed = onFailed;
   }
 
-  /** Reports the node's first failure. Any part may stumble over a missing directory, and its error would hide the cause. */
+  /**
+   * Reports the node's first failure. A missing directory is reported as such, because the error of the component
+   * that fails first would hide that cause.
+   */
   fail(noticed: RaftFailure): void {
     if (this.#hasFailed) return;
     this.#hasFailed = true;

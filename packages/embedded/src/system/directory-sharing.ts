@@ -155,7 +155,8 @@ export class DirectorySharing {
       else {
         const ready = this.#adoptSettings(progress);
         const takeover = closed.then(() => this.#takeOver());
-        // All that a ready node sends is the question whether this caller takes over (see `successors.ts`).
+        // Once the node is ready, it sends only one more message on this stream: when it closes, it asks whether
+        // this caller will run the node next (see `successors.ts`).
         stream.once("data", () => {
           if (this.#isClosing) return;
           this.#promised = takeover;

@@ -17,7 +17,10 @@ const ANSWER_MS = 500;
 export class Successors {
   readonly #callers = new Map<Duplex, "unasked" | "asked" | "promised">();
 
-  /** Adds the status stream of a caller that understands the question. Those of release 0.5.0 and earlier do not. */
+  /**
+   * Registers a caller that can be asked to run the node next. Callers of release 0.5.0 and earlier do not know
+   * that request, and must not be added.
+   */
   add(stream: Duplex): void {
     this.#callers.set(stream, "unasked");
     stream.once("close", () => this.#callers.delete(stream)).resume();

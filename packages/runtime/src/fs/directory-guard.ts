@@ -48,7 +48,10 @@ export class DirectoryGuard {
     return lost === undefined ? this.#loss : this.noteLoss(lost.path);
   };
 
-  /** The check before each write. It costs one system call for as long as the witness is in its place. */
+  /**
+   * The check before each write. It costs one `stat` while the witness (the open file given to `watch`) is still at
+   * its path.
+   */
   readonly findLossQuickly = (): DirectoryLoss | undefined =>
     this.#witness === undefined || hasChanged(this.#witness, true) ? this.findLoss() : this.#loss;
 
