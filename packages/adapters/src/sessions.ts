@@ -5,14 +5,15 @@ import { AspenError } from "@aspenjs/runtime";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
 import { itemOf, Items, keyOf, pairOf } from "./items.ts";
 import type { Lazy } from "./lazy.ts";
-import { msUntil } from "./system/dates.ts";
+import { LeaseRenewals, type Lifetime } from "./lease-renewals.ts";
+import { dateOf, msUntil } from "./system/dates.ts";
 
 const DAY_MS = 86_400_000;
 /**
- * Requests within this period share one renewal of a session's lease, unless that would shorten the session by more
- * than a hundredth of its lifetime.
+ * A session is renewed at most this often in its lifetime. Its lease is longer by the time between two renewals, the
+ * "slack", so that a skipped renewal cannot end the session early.
  */
-const RENEWAL_PERIOD_MS = 1_000;
+const RENEWALS_PER_LIFETIME = 100;
 
 /** The options of a store for sessions. The default namespace is `sessions`. */
 export interface SessionStoreOptions extends AdapterOptions {
@@ -29,12 +30,32 @@ interface Cookie {
   readonly expires?: Date | string | null;
 }
 
-function sessionOf(pair: KeyValuePair): object {
-  return JSON.parse(itemOf(pair).content.toString()) as object;
+interface Session {
+  readonly cookie?: Cookie;
 }
 
-function withoutExpiry({ cookie, ...data }: { readonly cookie?: Cookie }): string {
+function sessionOf(pair: KeyValuePair): Session {
+  return JSON.parse(itemOf(pair).content.toString()) as Session;
+}
+
+function withoutExpiry({ cookie, ...data }: Session): string {
   return JSON.stringify([data, { ...cookie, expires: undefined, originalExpires: undefined }]);
+}
+
+/** Returns the cookie's expiry in milliseconds since 1970, or 0 if it has none. */
+function expiryMsOf({ cookie }: Session): number {
+  return dateOf(cookie?.expires ?? 0).getTime();
+}
+
+function hasFixedExpiry({ cookie }: Session): boolean {
+  return Boolean(cookie?.expires) && !cookie?.originalMaxAge;
+}
+
+/** Adds the slack to an expiry that follows from `maxAge`. A date that the program has chosen stays as it is. */
+function withSlack(session: Session, slackMs: number): Session {
+  const { cookie } = session;
+  if (!cookie?.expires || Math.abs(msUntil(cookie.expires) - (cookie.originalMaxAge ?? 0)) > slackMs) return session;
+  return { ...session, cookie: { ...cookie, expires: dateOf(expiryMsOf(session) + slackMs) } };
 }
 
 /** Checks the options of a session store, and returns its sessions. @throws AspenError `invalid_request` */
@@ -51,12 +72,13 @@ export class Sessions {
   readonly keys: Namespace;
   readonly items: Items;
   readonly #settings: Settings;
-  #renewals = { untilMs: -Infinity, ttlsMs: new Map<LeaseId, number>() };
+  readonly #renewals: LeaseRenewals;
 
   constructor(keys: Namespace, settings: Settings) {
     this.keys = keys;
     this.items = new Items(this.keys);
     this.#settings = settings;
+    this.#renewals = new LeaseRenewals((leaseId) => keys.keepLeaseAlive(leaseId), environmentOf(keys).clock);
   }
 
   async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {
@@ -65,13 +87,13 @@ export class Sessions {
   }
 
   async write(id: string, session: object): Promise<void> {
-    await this.items.put(id, JSON.stringify(session), this.#ttlMsOf(session));
+    await this.items.put(id, JSON.stringify(session), this.#lifetimeOf(session).ttlMs);
   }
 
   /** Writes only if the session still exists. */
   async replace(id: string, session: object): Promise<void> {
     const { key, value } = pairOf(id, JSON.stringify(session));
-    const ttlMs = this.#ttlMsOf(session);
+    const { ttlMs } = this.#lifetimeOf(session);
     await this.keys.write({
       kind: "transaction",
       compares: [{ key, target: "modRevision", operator: ">", number: 0 }],
@@ -82,22 +104,32 @@ export class Sessions {
 
   /** Writes unless `check` throws for the stored session. Concurrent calls for one session share a write. */
   async replaceChecked(id: string, session: object, check: (stored: object | undefined) => void): Promise<void> {
-    const pair = pairOf(id, JSON.stringify(session));
-    // Fastify touches a session by saving it with a later expiry. With `disableTouch`, such a save is skipped.
-    const stored = this.#settings.disableTouch ? (await this.read(id))?.session : undefined;
-    if (stored !== undefined && withoutExpiry(stored) === withoutExpiry(sessionOf(pair))) return check(stored);
+    let pair = pairOf(id, JSON.stringify(session));
+    const saved = sessionOf(pair);
+    const { ttlMs, slackMs } = this.#lifetimeOf(saved);
+    const found = await this.read(id);
+    // Fastify touches a session by saving it with a later expiry. It also refuses a session whose stored expiry has
+    // passed, so that date needs the same slack as the lease.
+    if (found !== undefined && withoutExpiry(found.session) === withoutExpiry(saved)) {
+      check(found.session);
+      if (this.#settings.disableTouch) return;
+      const spareMs = expiryMsOf(found.session) - expiryMsOf(saved);
+      if (spareMs === 0 && hasFixedExpiry(saved)) return;
+      if (spareMs >= 0 && spareMs <= slackMs && (await this.#renew(found.leaseId, { ttlMs, slackMs }))) return;
+      pair = pairOf(id, JSON.stringify(withSlack(saved, slackMs)));
+    }
     const change = (value: Uint8Array | undefined): Uint8Array => {
       check(value && sessionOf({ ...pair, value }));
       return pair.value;
     };
-    await this.keys.bytes().update(pair.key, change, { ttlMs: Math.max(1, this.#ttlMsOf(session)) });
+    await this.keys.bytes().update(pair.key, change, { ttlMs: Math.max(1, ttlMs) });
   }
 
   /** Restarts the session's lifetime. @param leaseId the lease that `read` returned, which saves a lookup */
   async touch(id: string, session: object, leaseId: LeaseId | undefined): Promise<void> {
     if (this.#settings.disableTouch) return;
-    const ttlMs = this.#ttlMsOf(session);
-    if (leaseId !== undefined && (await this.#renew(leaseId)) === ttlMs) return;
+    const { ttlMs, slackMs } = this.#lifetimeOf(session);
+    if (await this.#renew(leaseId, { ttlMs, slackMs })) return;
     await (ttlMs > 0 ? this.keys.touch(keyOf(id), { ttlMs }) : this.items.delete(id));
   }
 
@@ -105,22 +137,19 @@ export class Sessions {
     await this.items.delete(id);
   }
 
-  /** Keeps the lease alive, unless that was just done. Returns its full lifetime, or `undefined` if it has ended. */
-  async #renew(leaseId: LeaseId): Promise<number | undefined> {
-    const nowMs = environmentOf(this.keys).clock.nowMs();
-    if (nowMs >= this.#renewals.untilMs) this.#renewals = { untilMs: nowMs + RENEWAL_PERIOD_MS, ttlsMs: new Map() };
-    const { ttlsMs } = this.#renewals;
-    try {
-      const ttlMs = ttlsMs.get(leaseId) ?? (await this.keys.keepLeaseAlive(leaseId)).ttlMs;
-      if (ttlMs >= 100 * RENEWAL_PERIOD_MS) ttlsMs.set(leaseId, ttlMs);
-      return ttlMs;
-    } catch (error) {
-      if (AspenError.isCode(error, "not_found")) return undefined;
-      throw error;
-    }
+  /** Returns `false` if the session needs a new lease. */
+  async #renew(leaseId: LeaseId | undefined, lifetime: Lifetime): Promise<boolean> {
+    return leaseId !== undefined && (await this.#renewals.ensure(leaseId, lifetime));
   }
 
-  #ttlMsOf({ cookie }: { readonly cookie?: Cookie }): number {
+  #lifetimeOf(session: Session): Lifetime {
+    const neededMs = this.#neededMsOf(session);
+    if (this.#settings.disableTouch || hasFixedExpiry(session)) return { ttlMs: neededMs, slackMs: 0 };
+    const ttlMs = Math.min(limits.leaseTtlMsMax, neededMs + neededMs / RENEWALS_PER_LIFETIME);
+    return { ttlMs, slackMs: ttlMs - neededMs };
+  }
+
+  #neededMsOf({ cookie }: Session): number {
     // The stored `expires` may have passed while the session is in use, because a touch does not update it. So the
     // lifetime is at least the cookie's `originalMaxAge`.
     const ttlMs = cookie?.expires

@@ -10,3 +10,7 @@ export function dateIn(durationMs: number): Date {
 export function msUntil(date: Date | string | number): number {
   return new Date(date).getTime() - Date.now();
 }
+
+export function dateOf(date: Date | string | number): Date {
+  return new Date(date);
+}
