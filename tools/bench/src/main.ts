@@ -6,10 +6,10 @@ import { compareCommand } from "./compare/compare.ts";
 import { coordinationCommand } from "./coordination/compare.ts";
 import { documentsCommand } from "./documents.ts";
 import { embeddedCommand } from "./embedded/command.ts";
-import { expressCommand } from "./express/command.ts";
 import { failoverCommand } from "./failover.ts";
 import { fleetCommand } from "./fleet/command.ts";
 import { growthCommand } from "./growth/growth.ts";
+import { instancesCommand } from "./instances/command.ts";
 import { jobsCommand } from "./jobs/command.ts";
 import { buildCommand, pairedCommand } from "./paired/command.ts";
 import { sqlCommand } from "./sql-beside-writer.ts";
@@ -23,6 +23,7 @@ await program
   .description("Measures a real cluster on this machine. Compare only figures of the same run.")
   .addCommand(throughputCommand, { isDefault: true })
   .addCommand(compareCommand)
+  .addCommand(instancesCommand)
   .addCommand(pairedCommand)
   .addCommand(buildCommand)
   .addCommand(coordinationCommand)
@@ -34,13 +35,12 @@ await program
   .addCommand(embeddedCommand)
   .addCommand(documentsCommand)
   .addCommand(jobsCommand)
-  .addCommand(expressCommand)
   .addCommand(fleetCommand)
   .addCommand(browserCommand)
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["browser", "build", "embedded", "express", "jobs", "paired"].includes(command.name())
+    ["browser", "build", "embedded", "instances", "jobs", "paired"].includes(command.name())
       ? undefined
       : bundlePrograms(),
   )

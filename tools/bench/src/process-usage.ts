@@ -1,5 +1,6 @@
 /** What Linux reports about a process. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { sum } from "./statistics.ts";
 
 const CLOCK_TICK_US = 10_000;
 
@@ -40,4 +41,56 @@ export async function costOf(pids: readonly number[], task: () => Promise<unknow
   const beforeUs = cpuUsOf(pids);
   const seconds = await secondsOf(task);
   return { seconds, cpuUs: cpuUsOf(pids) - beforeUs };
+}
+
+export interface Usage {
+  readonly elapsedMs: number;
+  readonly cpuUs: number;
+  /** How often the scheduler has given a core to a thread. */
+  readonly wakeUps: number;
+  /** The system calls that write to files, to sockets, or to the descriptors by which threads wake each other. */
+  readonly writeCalls: number;
+  readonly writtenBytes: number;
+}
+
+/**
+ * Returns a function that tells what the processes have used since now. Its CPU time is much finer than that of
+ * `cpuUsOf`, but leaves out threads that have ended.
+ */
+export function watchUsage(pids: readonly number[]): () => Usage {
+  const io = (name: string): number =>
+    sum(pids.map((pid) => Number(new RegExp(`${name}: (\\d+)`).exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1])));
+  const read = () => ({ atMs: performance.now(), threads: threadsOf(pids), calls: io("syscw"), bytes: io("wchar") });
+  const before = read();
+  return () => {
+    const after = read();
+    const grown = (name: keyof ThreadUsage): number =>
+      sum([...after.threads].map(([id, thread]) => thread[name] - (before.threads.get(id)?.[name] ?? 0)));
+    return {
+      elapsedMs: after.atMs - before.atMs,
+      cpuUs: grown("cpuUs"),
+      wakeUps: grown("wakeUps"),
+      writeCalls: after.calls - before.calls,
+      writtenBytes: after.bytes - before.bytes,
+    };
+  };
+}
+
+type ThreadUsage = Pick<Usage, "cpuUs" | "wakeUps">;
+
+function threadsOf(pids: readonly number[]): Map<string, ThreadUsage> {
+  const threads = new Map<string, ThreadUsage>();
+  for (const pid of pids) {
+    for (const id of readdirSync(`/proc/${pid}/task`)) {
+      try {
+        const [cpuNs, , wakeUps] = readFileSync(`/proc/${pid}/task/${id}/schedstat`, "utf8").split(" ");
+        threads.set(id, { cpuUs: Number(cpuNs) / 1_000, wakeUps: Number(wakeUps) });
+      } catch (error) {
+        // Any thread but the main one may have ended since the listing.
+        const { code } = error as NodeJS.ErrnoException;
+        if (id === String(pid) || (code !== "ENOENT" && code !== "ESRCH")) throw error;
+      }
+    }
+  }
+  return threads;
 }

@@ -7,10 +7,15 @@ export function requireRedis(): void {
 }
 
 /** One Redis that syncs every write. */
-export async function startRedisServer(moreFlags: readonly string[] = []): Promise<{ port: number; stop: () => void }> {
+export async function startRedisServer(
+  moreFlags: readonly string[] = [],
+): Promise<{ port: number; pid: number; stop: () => void }> {
   const port = await freePort();
   const servers = new Servers("redis-server");
-  servers.start([...`--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`.split(" "), ...moreFlags]);
+  const { pid } = servers.start([
+    ...`--bind ${HOST} --port ${port} --appendonly yes --appendfsync always`.split(" "),
+    ...moreFlags,
+  ]);
   await untilReady(servers, async () => servers.log.includes("Ready to accept connections"));
-  return { port, stop: servers.stop };
+  return { port, pid: Number(pid), stop: servers.stop };
 }

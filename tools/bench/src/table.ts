@@ -7,6 +7,11 @@ export function formatCell(cell: Cell): string {
   return typeof cell === "number" ? Math.round(cell).toLocaleString("en-US") : (cell ?? MISSING);
 }
 
+/** Formats a figure, with two decimals if it is below 10. */
+export function formatFigure(figure: number | undefined): string {
+  return figure !== undefined && figure < 10 ? figure.toFixed(2) : formatCell(figure);
+}
+
 export function formatRatio(ours: number | undefined, theirs: number | undefined): string {
   return ours === undefined || theirs === undefined ? MISSING : (ours / theirs).toFixed(2);
 }

@@ -53,7 +53,7 @@ async function queueOf(connection: Connection, name: string): Promise<JobQueue> 
   };
 }
 
-function lockerOf(redlock: Redlock): Locker {
+export function lockerOf(redlock: Redlock): Locker {
   return async (name) => {
     for (;;) {
       try {

@@ -5,14 +5,18 @@ import { join, resolve } from "node:path";
 import { Command, program } from "commander";
 import { installFromGit } from "../../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "../clean-up.ts";
-import { wholeNumber, wholeNumbers } from "../flags.ts";
+import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
 import { requireRedis, startRedisServer } from "../redis-server.ts";
 import { Servers } from "../servers.ts";
-import { formatCell, printTable } from "../table.ts";
+import { formatFigure, printTable } from "../table.ts";
 import type { Figures, HostTask } from "./host.ts";
+
+const TABLES = ["requests", "state"] as const;
 
 interface EmbeddedFlags {
   readonly installed?: string;
+  readonly release?: string;
+  readonly tables: readonly (typeof TABLES)[number][];
   readonly keys: readonly number[];
   readonly seconds: number;
 }
@@ -34,26 +38,36 @@ const ROWS = [
 export const embeddedCommand = new Command("embedded")
   .description("start, memory, requests and recovery of a node in a program, compared with Redis; prints Markdown")
   .option("--installed <directory>", "a project in which aspen is installed; by default the sources are installed")
+  .option("--release <directory>", "a project with another version, which the table of large states also measures")
+  .option("--tables <list>", `some of ${TABLES.join(", ")}`, someOf(TABLES), TABLES)
   .option("--keys <list>", "key counts for memory and recovery", wholeNumbers, [1e5, 1e6])
   .option("--seconds <n>", "duration of each point; the other phases scale with it", wholeNumber, 2)
-  .action(async ({ installed, keys, seconds }: EmbeddedFlags) => {
-    requireRedis();
-    const project = installed ?? (await installFromGit(new TemporaryDirectory().path));
-    if (project === undefined || !existsSync(join(project, "node_modules/aspen"))) {
-      return program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
-    }
-    const aspen = hostIn(project, seconds);
-    await compareRequests(aspen, hostIn(join(import.meta.dirname, "../.."), seconds));
-    const rows = [];
-    for (const count of keys) {
-      const task = { target: `data-${count}`, keys: count };
-      const { peak, overwrites, pause } = await aspen({ ...task, step: "growth" });
-      const { start } = await aspen({ ...task, step: "start" });
-      rows.push([count, peak, overwrites, pause, start].map(cellOf));
-    }
-    const head = ["keys", "most MiB under load", "overwrites a second", "longest pause, ms"];
-    printTable([...head, "ms to start after `kill -9`"], rows);
+  .action(async ({ installed, release, tables, keys, seconds }: EmbeddedFlags) => {
+    if (tables.includes("requests")) requireRedis();
+    const aspenIn = (project: string | undefined): RunHost =>
+      project !== undefined && existsSync(join(project, "node_modules/aspen"))
+        ? hostIn(project, seconds)
+        : program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
+    const current = aspenIn(installed ?? (await installFromGit(new TemporaryDirectory().path)));
+    const versions = { current, ...(release !== undefined && { release: aspenIn(release) }) };
+    if (tables.includes("requests"))
+      await compareRequests(current, hostIn(join(import.meta.dirname, "../.."), seconds));
+    if (tables.includes("state")) await measureStates(versions, keys);
   });
+
+async function measureStates(versions: Readonly<Record<string, RunHost>>, keys: readonly number[]): Promise<void> {
+  const rows = [];
+  for (const count of keys) {
+    for (const [version, aspen] of Object.entries(versions)) {
+      const task = { target: `data-${count}`, keys: count };
+      const { peak, overwrites, writtenKb, pause } = await aspen({ ...task, step: "growth" });
+      const { start } = await aspen({ ...task, step: "start" });
+      rows.push([count, version, ...[peak, overwrites, writtenKb, pause, start].map(formatFigure)]);
+    }
+  }
+  const head = ["keys", "version", "most MiB under load", "overwrites a second", "KB written for a put"];
+  printTable([...head, "longest pause, ms", "ms to start after `kill -9`"], rows);
+}
 
 async function compareRequests(aspen: RunHost, ioredis: RunHost): Promise<void> {
   const task = { step: "requests", keys: 10_000 } as const;
@@ -62,7 +76,7 @@ async function compareRequests(aspen: RunHost, ioredis: RunHost): Promise<void> 
   const theirs = await ioredis({ ...task, target: redis.port }).finally(redis.stop);
   const rows = ROWS.map(([title, name]) => [
     title,
-    ...[ours[name], theirs[name], Number(ours[name]) / Number(theirs[name])].map(cellOf),
+    ...[ours[name], theirs[name], Number(ours[name]) / Number(theirs[name])].map(formatFigure),
   ]);
   printTable(["one program", "Aspen", "ioredis", "Aspen ÷ ioredis"], rows);
 }
@@ -82,8 +96,4 @@ function hostIn(project: string, seconds: number): RunHost {
     if (output === "") throw new Error(`the step "${task.step}" has ended without figures`);
     return JSON.parse(output) as Figures;
   };
-}
-
-function cellOf(figure = Number.NaN): string {
-  return figure < 10 ? figure.toFixed(2) : formatCell(figure);
 }

@@ -3,7 +3,7 @@
  * to its memory.
  */
 import { hash, randomBytes, randomInt } from "node:crypto";
-import { writeSync } from "node:fs";
+import { readFileSync, writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
 
@@ -78,7 +78,17 @@ async function requests(): Promise<void> {
 
 async function growth(): Promise<void> {
   await fill();
-  figures["overwrites"] = await rateOf(64, 6 * durationMs, () => store.put(keyOf(randomInt(keys)), value));
+  const beforeBytes = writtenBytes();
+  let puts = 0;
+  figures["overwrites"] = await rateOf(64, 6 * durationMs, () => {
+    puts += 1;
+    return store.put(keyOf(randomInt(keys)), value);
+  });
+  figures["writtenKb"] = (writtenBytes() - beforeBytes) / puts / 1_000;
+}
+
+function writtenBytes(): number {
+  return Number(/wchar: (\d+)/.exec(readFileSync("/proc/self/io", "utf8"))?.[1]);
 }
 
 function fill(): Promise<number> {

@@ -1,11 +1,8 @@
-import { existsSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { Command, program } from "commander";
-import { hasRelease, LAST_RELEASE } from "../../../e2e/src/earlier-release.ts";
 import { buildProject } from "../../../packaging/built-project.ts";
-import { installCommit } from "../../../packaging/git-installation.ts";
-import { TemporaryDirectory } from "../clean-up.ts";
 import { someOf, wholeNumber, wholeNumbers } from "../flags.ts";
+import { commandWithProjects, prepareProjects, type ProjectFlags } from "../projects.ts";
 import { requireRedis } from "../redis-server.ts";
 import { quantile } from "../statistics.ts";
 import { MISSING, printTable } from "../table.ts";
@@ -13,24 +10,20 @@ import { GROUPS, measureRun, type MeasuredRow, type Plan } from "./rows.ts";
 import { aspenSide, redisSide, type Side } from "./sides.ts";
 import { compareFigures, type Comparison } from "./verdict.ts";
 
-interface PairedFlags extends Plan {
-  readonly installed?: string;
-  readonly release?: string;
+interface PairedFlags extends Plan, ProjectFlags {
   readonly redis?: true;
   readonly runs: number;
 }
 
 export const buildCommand = new Command("build")
-  .description("builds the library from the working tree into a project, for --installed of paired, embedded and jobs")
+  .description("builds the library from the working tree into a project, for --installed of other commands")
   .argument("<directory>", "the project; its node_modules/aspen is replaced")
   .action((directory: string) => buildProject(resolve(directory)));
 
-export const pairedCommand = new Command("paired")
+export const pairedCommand = commandWithProjects("paired")
   .description(
     "an embedded node of the working tree and of the last release, in turns; exits with 1 if a row is behind",
   )
-  .option("--installed <directory>", "a project in which aspen is installed; by default the working tree is built")
-  .option("--release <directory>", `the same for the other side; by default ${LAST_RELEASE.version} is installed`)
   .option("--redis", "also measure Redis, with ioredis and BullMQ")
   .option("--rows <list>", `some of ${GROUPS.join(", ")}`, someOf(GROUPS), GROUPS)
   .option("--callers <list>", "how many calls or jobs are under way at a time", wholeNumbers, [1, 64])
@@ -40,16 +33,8 @@ export const pairedCommand = new Command("paired")
   .option("--turn-ms <n>", "the duration of a turn", wholeNumber, 500)
   .action(async (flags: PairedFlags) => {
     if (flags.redis) requireRedis();
-    for (const project of [flags.installed, flags.release]) {
-      if (project !== undefined && !existsSync(join(project, "node_modules/aspen"))) {
-        program.error(`aspen is not installed in ${project}`);
-      }
-    }
-    const sides = [
-      aspenSide("current", flags.installed ?? (await builtTree())),
-      aspenSide("release", flags.release ?? (await installedRelease())),
-      ...(flags.redis ? [redisSide()] : []),
-    ];
+    const { current, release } = await prepareProjects(flags);
+    const sides = [aspenSide("current", current), aspenSide("release", release), ...(flags.redis ? [redisSide()] : [])];
     const runs: MeasuredRow[][] = [];
     for (let run = 1; run <= flags.runs; run += 1) {
       console.error(`run ${run} of ${flags.runs}`);
@@ -58,21 +43,6 @@ export const pairedCommand = new Command("paired")
     const behind = report(sides, runs);
     if (behind.length > 0) program.error(`behind the release by more than the noise:\n${behind.join("\n")}`);
   });
-
-async function builtTree(): Promise<string> {
-  const { path } = new TemporaryDirectory();
-  await buildProject(path);
-  return path;
-}
-
-async function installedRelease(): Promise<string> {
-  const { version, commit } = LAST_RELEASE;
-  if (!(await hasRelease(LAST_RELEASE))) {
-    program.error(`this clone lacks the commit of ${version}: fetch its history, or give --release`);
-  }
-  const project = await installCommit(commit, new TemporaryDirectory().path);
-  return project ?? program.error(`${version} could not be installed`);
-}
 
 /** Prints the table. @returns the titles of the rows in which the first side is behind the second */
 function report(sides: readonly Side[], runs: readonly (readonly MeasuredRow[])[]): string[] {

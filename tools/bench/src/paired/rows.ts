@@ -1,4 +1,5 @@
 /** The rows of the paired comparison, and how one run measures them. */
+import { inTurns } from "../turns.ts";
 import type { Side, Subject } from "./sides.ts";
 import type { Turn } from "./subject.ts";
 
@@ -94,18 +95,4 @@ async function startTwice(side: Side): Promise<{ new: number; existing: number }
   const figures = { new: await start(), existing: await start() };
   data.remove();
   return figures;
-}
-
-/** Every other round runs backwards, so that no side is always the first. @returns the figures of each side */
-async function inTurns<Player, Figure>(
-  players: readonly Player[],
-  rounds: number,
-  turn: (player: Player) => Promise<Figure>,
-): Promise<Figure[][]> {
-  const results = players.map((player) => ({ player, figures: [] as Figure[] }));
-  for (let round = 0; round < rounds; round += 1) {
-    const order = round % 2 === 0 ? results : results.toReversed();
-    for (const { player, figures } of order) figures.push(await turn(player));
-  }
-  return results.map(({ figures }) => figures);
 }

@@ -1,0 +1,104 @@
+/** One instance of the measured service. Its argument is a `Target` as JSON. */
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import type { AddressInfo } from "node:net";
+import { inBatches, inParallel } from "../callers.ts";
+import { answerOrders } from "../child-worker.ts";
+import { HOST } from "../servers.ts";
+import type { Stop } from "./backend.ts";
+
+export type Target =
+  | { readonly kind: "aspen"; readonly project: string; readonly options: object }
+  | { readonly kind: "redis"; readonly port: number };
+
+export type Call = keyof typeof CALLS;
+export type Orders = typeof ORDERS;
+export type Order = readonly [name: keyof Orders, ...parts: unknown[]];
+
+const VALUE = randomBytes(128).toString("hex");
+const LARGE_VALUE = randomBytes(6_000).toString("hex");
+const SESSION_MS = 86_400_000;
+
+const target = JSON.parse(process.argv[2] ?? "") as Target;
+const backend =
+  target.kind === "aspen"
+    ? await (await import("./aspen-backend.ts")).openAspen(target.project, target.options)
+    : (await import("./redis-backend.ts")).openRedis(target.port);
+
+/** Ends the subscription, the worker or the hold of the lock, whichever this instance has begun last. */
+let stop: Stop = () => {};
+let arrival = Promise.withResolvers<number>();
+
+const CALLS = {
+  get: (key: string) => backend.get(key),
+  stale: (key: string) => backend.staleGet(key),
+  mix: (key: string) => (Math.random() < 0.1 ? backend.put(key, VALUE) : backend.get(key)),
+  put: (key: string) => backend.put(key, VALUE),
+  large: (key: string) => backend.put(`large/${key}`, LARGE_VALUE),
+};
+
+const ORDERS = {
+  ready: async () => {},
+  lead: () => backend.lead(),
+  /** Makes the call once for each key. */
+  sweep: (call: Call, callers: number, keys: number) =>
+    inBatches({ count: keys, size: 1, callers }, ([index = 0]) => CALLS[call](keyOf(index))),
+  async load(call: Call, callers: number, keys: number, durationMs: number) {
+    const fromMs = performance.now();
+    let count = 0;
+    await inParallel(callers, async () => {
+      for (; performance.now() < fromMs + durationMs; count += 1) {
+        await CALLS[call](keyOf(Math.floor(Math.random() * keys)));
+      }
+    });
+    return { count, rate: (1_000 * count) / (performance.now() - fromMs) };
+  },
+  async listen(method: "subscribe" | "work") {
+    stop = await backend[method](() => arrival.resolve(machineMs()));
+  },
+  /** Returns when the next message or job has arrived. */
+  async arrival() {
+    const atMs = await arrival.promise;
+    arrival = Promise.withResolvers();
+    return atMs;
+  },
+  send: (method: "publish" | "addJob") => startOf(() => backend[method]()),
+  async lock() {
+    stop = await backend.lock();
+    return machineMs();
+  },
+  stop: () => startOf(stop),
+  serve,
+};
+
+answerOrders(([name, ...parts]: Order) => Reflect.apply(ORDERS[name], undefined, parts) as Promise<unknown>);
+
+function keyOf(index: number): string {
+  return `key/${String(index).padStart(7, "0")}`;
+}
+
+/** Reads the monotonic clock, which all processes of the machine share. */
+function machineMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
+/** Makes the call, and returns the time at which it began. */
+async function startOf(call: () => unknown): Promise<number> {
+  const atMs = machineMs();
+  await call();
+  return atMs;
+}
+
+/** Starts an Express application with sessions, and returns its port. */
+async function serve(): Promise<number> {
+  const { default: express } = await import("express");
+  const { default: session } = await import("express-session");
+  const store = await backend.sessionStore();
+  const server = express()
+    .use(session({ store, secret: VALUE, resave: false, saveUninitialized: false, cookie: { maxAge: SESSION_MS } }))
+    .post("/sign-in", (request, response) => response.json(Object.assign(request.session, { user: "ada" }).user))
+    .get("/me", ({ session: data }, response) => ("user" in data ? response.json(data.user) : response.sendStatus(401)))
+    .listen(0, HOST);
+  await once(server, "listening");
+  return (server.address() as AddressInfo).port;
+}

@@ -1,0 +1,64 @@
+import { Queue, Worker } from "bullmq";
+import session, { type SessionData } from "express-session";
+import { Redis } from "ioredis";
+import Redlock from "redlock";
+import { lockerOf } from "../coordination/redis.ts";
+import { HOST } from "../servers.ts";
+import type { Backend } from "./backend.ts";
+
+export function openRedis(port: number): Backend {
+  const connection = { host: HOST, port };
+  const redis = new Redis(connection);
+  const queue = new Queue("jobs", { connection, defaultJobOptions: { removeOnComplete: true } });
+  const locker = lockerOf(new Redlock([redis], { retryCount: 0 }));
+  return {
+    put: (key, value) => redis.set(key, value),
+    get: (key) => redis.get(key),
+    staleGet: (key) => redis.get(key),
+    publish: () => redis.publish("topic", "message"),
+    async subscribe(onMessage) {
+      const subscriber = new Redis(connection).on("message", onMessage);
+      await subscriber.subscribe("topic");
+      return () => subscriber.quit();
+    },
+    addJob: () => queue.add("job", "job"),
+    async work(onJob) {
+      const worker = new Worker("jobs", async () => onJob(), { connection });
+      await worker.waitUntilReady();
+      return () => worker.close();
+    },
+    lock: () => locker("lock"),
+    sessionStore: async () => new RedisStore(redis),
+    async lead() {
+      if (!(await redis.info("replication")).includes("state=online")) throw new Error("the replica is not online");
+    },
+  };
+}
+
+type Done = (error?: unknown, data?: SessionData | null) => void;
+
+/** Sends one command for each call, as `connect-redis` does with another client library. */
+class RedisStore extends session.Store {
+  readonly #redis: Redis;
+
+  constructor(redis: Redis) {
+    super();
+    this.#redis = redis;
+  }
+
+  get(id: string, done: Done): void {
+    this.#redis.get(id).then((text) => done(undefined, JSON.parse(text ?? "null") as SessionData | null), done);
+  }
+
+  set(id: string, data: SessionData, done: Done): void {
+    this.#redis.set(id, JSON.stringify(data), "PX", Number(data.cookie.maxAge)).then(() => done(), done);
+  }
+
+  override touch(id: string, data: SessionData, done: Done): void {
+    this.#redis.pexpire(id, Number(data.cookie.maxAge)).then(() => done(), done);
+  }
+
+  destroy(id: string, done: Done): void {
+    this.#redis.del(id).then(() => done(), done);
+  }
+}
