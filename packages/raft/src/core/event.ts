@@ -5,6 +5,7 @@ import type {
   Membership,
   NodeId,
   NodeRecord,
+  PeerId,
   StoredMembership,
   Term,
 } from "@aspenjs/api";
@@ -42,7 +43,11 @@ export type RaftEvent =
    * Time has passed. `graceTicks` extends how long a leader, or its quorum, may be silent beyond an election timeout.
    */
   | { readonly kind: "tick"; readonly elapsedTicks: number; readonly graceTicks?: number }
-  | { readonly kind: "receive"; readonly from: NodeId; readonly message: Message }
+  /**
+   * A message has arrived. `peerId` is the identity that the transport has proved for its sender. Without it, the
+   * sender's reads take a round of heartbeats.
+   */
+  | { readonly kind: "receive"; readonly from: NodeId; readonly peerId?: PeerId; readonly message: Message }
   /** Founds a new cluster with this membership. Only a node without a log accepts it. */
   | { readonly kind: "bootstrap"; readonly token: Token; readonly membership: Membership }
   | { readonly kind: "propose"; readonly proposals: readonly Proposal[] }

@@ -1,4 +1,4 @@
-import type { LogIndex, NodeId, Random } from "@aspenjs/api";
+import type { LogIndex, NodeId, PeerId, Random } from "@aspenjs/api";
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import type { RaftConfig } from "./config.ts";
 import type { Effect } from "./effect.ts";
@@ -19,6 +19,8 @@ import { dueTick } from "./timeouts.ts";
 import { transitionTable, type RoleEventKind, type RoleHandlers } from "./transition-table.ts";
 import { describeRaft, type RaftView } from "./view.ts";
 
+type Received = Extract<RaftEvent, { readonly kind: "receive" }>;
+
 /** The kinds of events that are requests of callers, and not messages, completions or time. */
 const REQUESTS: ReadonlySet<RaftEventKind> = new Set([
   ...(["bootstrap", "propose", "changeMembership"] as const),
@@ -29,7 +31,7 @@ const REQUESTS: ReadonlySet<RaftEventKind> = new Set([
  * One Raft node as a synchronous state machine: events in, effects out. It has no clock, disk, network or promises.
  * Their results arrive as events, and requests to them leave as effects.
  *
- * The code that runs it (the "shell") has six duties, RS1 to RS6 in SPEC.md. The invariants R1 to R13 in SPEC.md are
+ * The code that runs it (the "shell") has the duties RS1 to RS8 in SPEC.md. The invariants R1 to R13 in SPEC.md are
  * asserted after every step.
  */
 export class RaftCore {
@@ -118,7 +120,7 @@ function takeAll(raft: Raft, events: readonly RaftEvent[]): void {
 function take(raft: Raft, event: Exclude<RaftEvent, { readonly kind: "tick" }>): void {
   switch (event.kind) {
     case "receive":
-      return receive(raft, event.from, event.message);
+      return receive(raft, event);
     case "applied":
       return noteApplied(raft, event.index);
     case "stateDamaged":
@@ -153,9 +155,10 @@ function take(raft: Raft, event: Exclude<RaftEvent, { readonly kind: "tick" }>):
  * Compares terms first, in every role alike (section 3.3). The table's handlers get messages of this term only, except for
  * pre-votes, which change no term.
  */
-function receive(raft: Raft, from: NodeId, message: Message): void {
+function receive(raft: Raft, received: Received): void {
+  const { from, message } = received;
   assert(from !== raft.nodeId, "a node does not write to itself");
-  if (message.kind === "preVoteRequest") return dispatchMessage(raft, from, message);
+  if (message.kind === "preVoteRequest") return dispatchMessage(raft, received);
   if (message.term > raft.term) {
     const isElection = message.kind === "voteRequest";
     // A node that hears a leader does not adopt the candidate's term, because the candidate will hear that leader too
@@ -165,7 +168,7 @@ function receive(raft: Raft, from: NodeId, message: Message): void {
   }
   // A voter of an earlier term may grant a pre-vote: its answer is matched by the campaign number.
   if (message.kind !== "preVoteResponse" && message.term < raft.term) return answerStale(raft, from, message);
-  dispatchMessage(raft, from, message);
+  dispatchMessage(raft, received);
 }
 
 /**
@@ -212,14 +215,15 @@ function dispatch(raft: Raft, event: Extract<RaftEvent, { readonly kind: RoleEve
   handle(raft, raft.role, event);
 }
 
-function dispatchMessage(raft: Raft, from: NodeId, message: Message): void {
+function dispatchMessage(raft: Raft, { from, peerId, message }: Received): void {
   const handle = handlersOf(raft.role).messages[message.kind] as (
     raft: Raft,
     role: Role,
     message: Message,
     from: NodeId,
+    peerId: PeerId | undefined,
   ) => void;
-  handle(raft, raft.role, message, from);
+  handle(raft, raft.role, message, from, peerId);
 }
 
 function notePersisted(raft: Raft, sequence: number): void {

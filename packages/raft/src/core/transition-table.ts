@@ -1,4 +1,4 @@
-import { isVoter, type NodeId } from "@aspenjs/api";
+import { isVoter, type NodeId, type PeerId } from "@aspenjs/api";
 import { bootstrap } from "./election/bootstrap.ts";
 import {
   campaignOnRequest,
@@ -16,7 +16,7 @@ import { changeMembership } from "./membership/membership-change.ts";
 import type { Message, MessageKind } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { forwardRead, onReadIndexResponse, refuseForwardedRead } from "./reads/forwarded-reads.ts";
-import { acceptRead } from "./reads/leader-reads.ts";
+import { acceptForwardedRead, acceptRead } from "./reads/leader-reads.ts";
 import { advanceCommit } from "./replication/commit.ts";
 import { acceptAppend, acceptHeartbeat } from "./replication/follower-replication.ts";
 import {
@@ -54,7 +54,13 @@ type RoleOf<Kind extends RoleKind> = Extract<Role, { readonly kind: Kind }>;
 export type RoleHandlers<R extends Role> = {
   readonly events: { readonly [Kind in RoleEventKind]: (raft: Raft, role: R, event: EventOf<Kind>) => void };
   readonly messages: {
-    readonly [Kind in MessageKind]: (raft: Raft, role: R, message: MessageOf<Kind>, from: NodeId) => void;
+    readonly [Kind in MessageKind]: (
+      raft: Raft,
+      role: R,
+      message: MessageOf<Kind>,
+      from: NodeId,
+      peerId: PeerId | undefined,
+    ) => void;
   };
 };
 
@@ -214,8 +220,8 @@ const leader: RoleHandlers<Leader> = {
     heartbeatRequest: refuseSecondLeader,
     heartbeatResponse: (raft, role, message, from) => onHeartbeatResponse(raft, role, from, message),
     timeoutNowRequest: ignore,
-    readIndexRequest: (raft, role, message, from) => {
-      acceptRead(raft, role, { kind: "remote", from, requestId: message.requestId }, "quorum");
+    readIndexRequest: (raft, role, message, from, peerId) => {
+      acceptForwardedRead(raft, role, { kind: "remote", from, requestId: message.requestId }, peerId);
     },
     readIndexResponse: ignoreLate,
   },

@@ -18,6 +18,7 @@ import { RaftCore } from "../core/raft-core.ts";
 import type { RaftStart } from "../core/raft.ts";
 import type { RaftView } from "../core/view.ts";
 import { decodeMessage } from "../wire/message-codec.ts";
+import { CommitNotices } from "./commit-notices.ts";
 import { limits } from "./limits.ts";
 import { Applier } from "./log/applier.ts";
 import { readCommittedEntries, type CommittedRead } from "./log/committed-log.ts";
@@ -67,13 +68,14 @@ export async function createRaftNode<Result>(
 
 /**
  * Runs the Raft core over a log store, a state machine and a transport. It passes what has arrived to the core as one
- * step, and carries out the effects. It takes no decision of consensus. Its duties are RS1 to RS7 of SPEC.md.
+ * step, and carries out the effects. It takes no decision of consensus. Its duties are RS1 to RS8 of SPEC.md.
  */
 export class RaftNode<Result> {
   readonly #deps: RaftNodeDeps<Result>;
   readonly #timing: RaftTiming;
   readonly #core: RaftCore;
   readonly #pipeline: LogPipeline;
+  readonly #notices: CommitNotices;
   readonly #applier: Applier<Result>;
   readonly #compactor: Compactor;
   readonly #snapshots: SnapshotService;
@@ -110,11 +112,12 @@ export class RaftNode<Result> {
     this.#proposals = new ProposalTable(timing.proposalsMax);
     this.#reads = new ReadTable(timing.readsMax, deps.clock);
     this.#loneReads = new LoneReads(deps.stateMachine);
+    this.#notices = new CommitNotices(deps.clock, (send) => this.#transmit(send));
     this.#pipeline = new LogPipeline({
       ...deps,
       latency: this.#logWriteLatency,
       onPersisted: (sequence) => this.#enqueue({ kind: "persisted", sequence }, this.#core.isAwaitingWrite),
-      onSend: (send) => this.#transmit(send),
+      onSend: (send) => this.#notices.send(send),
       onFault: (fault) => this.#fail({ kind: "storage", fault }),
     });
     this.#applier = new Applier({
@@ -328,7 +331,7 @@ export class RaftNode<Result> {
       const message = decodeMessage(body, true);
       const hasEntries = message.kind === "appendRequest" && message.entries.length > 0;
       if (hasEntries && this.#deps.room?.admitEntries(body.byteLength) === false) return;
-      this.#enqueue({ kind: "receive", from, message }, this.#core.isAwaiting(from, message));
+      this.#enqueue({ kind: "receive", from, peerId, message }, this.#core.isAwaiting(from, message));
     } catch (error) {
       if (!(error instanceof DecodeError)) throw error;
       this.#deps.logger.log("warn", "undecodable message dropped", { from, reason: error.message });
@@ -413,10 +416,7 @@ export class RaftNode<Result> {
           "error",
           "a follower lost entries that it had confirmed; remove it from the cluster and let it join again as a new node. " +
             "Move its directory aside and keep it: whatever no other node has is lost without it",
-          {
-            nodeId: effect.nodeId,
-            acknowledged: effect.acknowledged,
-          },
+          { nodeId: effect.nodeId, acknowledged: effect.acknowledged },
         );
       case "halt":
         return this.#fail({ kind: "storage", fault: effect.fault });
@@ -426,11 +426,7 @@ export class RaftNode<Result> {
   }
 
   #transmit({ to, message }: Extract<Effect, { readonly kind: "send" }>): void {
-    const peerId = this.#deps.peers.peerIdOf(to);
-    const outcome =
-      peerId === undefined
-        ? "not_connected"
-        : sendMessage(this.#deps.transport, peerId, this.#timing.messageProtocol, message);
+    const outcome = sendMessage(this.#deps, this.#timing.messageProtocol, to, message);
     if (outcome !== "queued" && message.kind === "appendRequest") this.#enqueue({ kind: "sendDropped", nodeId: to });
   }
 
@@ -446,6 +442,7 @@ export class RaftNode<Result> {
       this.#snapshots.sender.abortAll();
       this.#proposals.abandonBehind(this.#core.view.committed);
       this.#proposing.noteLeadershipLost();
+      this.#notices.clear();
     }
     this.#isLeading = role === "leader";
     if (leader !== undefined) this.#transfers.noteLeader(leader, this.#timing.core.nodeId);
@@ -473,6 +470,7 @@ export class RaftNode<Result> {
     this.#inbox = [];
     this.#proposing.clear();
     this.#pipeline.stop();
+    this.#notices.clear();
     this.#snapshots.sender.abortAll();
     this.#snapshots.receiver.abort();
     this.#proposals.rejectAll(error);

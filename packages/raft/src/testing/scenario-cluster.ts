@@ -277,7 +277,9 @@ export class ScenarioCluster {
   /** Delivers the messages that match, oldest first. @returns how many */
   deliver(matches: (envelope: Envelope) => boolean): number {
     const arriving = this.take(matches);
-    for (const { from, to, message } of arriving) this.step(to, { kind: "receive", from, message });
+    for (const { from, to, message } of arriving) {
+      this.step(to, { kind: "receive", from, peerId: nodeRecord(from).peerId, message });
+    }
     return arriving.length;
   }
 

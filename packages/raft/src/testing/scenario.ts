@@ -114,7 +114,9 @@ class Scenario {
   }
 
   receive(envelopes: readonly Envelope[]): void {
-    for (const { from, to, message } of envelopes) this.cluster.step(to, { kind: "receive", from, message });
+    for (const { from, to, message } of envelopes) {
+      this.cluster.step(to, { kind: "receive", from, peerId: nodeRecord(from).peerId, message });
+    }
   }
 }
 

@@ -92,8 +92,8 @@ export class ManualCluster extends CheckedCluster {
     assert(this.view(nodeId).role === "leader", `node ${nodeId} is elected`);
   }
 
-  receive(to: NodeId, from: NodeId, message: Message): readonly Effect[] {
-    return this.step(to, { kind: "receive", from, message });
+  receive(to: NodeId, from: NodeId, message: Message, peerId = nodeRecord(from).peerId): readonly Effect[] {
+    return this.step(to, { kind: "receive", from, peerId, message });
   }
 
   propose(nodeId: NodeId, ...commands: readonly string[]): readonly (LogId | undefined)[] {

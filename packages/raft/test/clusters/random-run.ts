@@ -146,7 +146,7 @@ class RandomRun {
 
   receive({ from, to, message }: Envelope): void {
     this.note(() => `${to} <- ${from} ${messageText(message)}`);
-    this.cluster.step(to, { kind: "receive", from, message });
+    this.cluster.step(to, { kind: "receive", from, peerId: nodeRecord(from).peerId, message });
   }
 
   nextCommands(

@@ -62,9 +62,9 @@ describe("a read round after another one", () => {
   });
 
   test("asks all followers when one of them forwarded the read", () => {
-    const cluster = afterRead(3, [3]);
+    const cluster = afterRead(5, [5, 3]);
     cluster.read(2);
     cluster.pass("readIndexRequest");
-    expect(asked(cluster)).toEqual([2, 3]);
+    expect(asked(cluster)).toEqual([2, 3, 4, 5]);
   });
 });

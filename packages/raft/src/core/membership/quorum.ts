@@ -1,4 +1,4 @@
-import type { Membership, NodeId } from "@aspenjs/api";
+import type { Membership, NodeId, PeerId } from "@aspenjs/api";
 
 /** Returns how many of `count` voters are a majority. */
 export function majorityOf(count: number): number {
@@ -24,6 +24,16 @@ export function quorumValue(membership: Membership, reached: (nodeId: NodeId) =>
   if (outgoingVoters.length === 0) return value;
   const outgoingValue = majorityValue(outgoingVoters, reached);
   return voters.length === 0 ? outgoingValue : Math.min(value, outgoingValue);
+}
+
+/**
+ * Whether a node and these peers are a quorum. The others are named by peer id, because a node id may have belonged to an
+ * earlier member (R9).
+ */
+export function isQuorumWith(membership: Membership, ownId: NodeId, peers: readonly PeerId[]): boolean {
+  const counts = (nodeId: NodeId): boolean =>
+    nodeId === ownId || membership.nodes.some((node) => node.nodeId === nodeId && peers.includes(node.peerId));
+  return quorumValue(membership, (nodeId) => (counts(nodeId) ? 1 : 0)) === 1;
 }
 
 function voterSets(membership: Membership): readonly (readonly NodeId[])[] {

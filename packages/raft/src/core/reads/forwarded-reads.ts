@@ -2,6 +2,7 @@ import type { NodeId } from "@aspenjs/api";
 import type { Token } from "../event.ts";
 import type { ReadIndexResponse } from "../message.ts";
 import type { Raft } from "../raft.ts";
+import { commitTo } from "../replication/commit.ts";
 import type { Follower } from "../roles/role.ts";
 
 /** A follower asks the leader for the index at which it may answer a read. */
@@ -31,6 +32,8 @@ export function onReadIndexResponse(raft: Raft, follower: Follower, response: Re
   if (response.readIndex === undefined) {
     raft.refuse(read.token, "interrupted", "the asked node does not lead");
   } else {
+    // The read index is committed. An entry of this term at that index is the leader's, and so are all before it (R2).
+    if (raft.log.has({ term: raft.term, index: response.readIndex })) commitTo(raft, response.readIndex);
     raft.emit({ kind: "readReady", token: read.token, readIndex: response.readIndex });
   }
 }

@@ -1,5 +1,5 @@
-import type { LogIndex } from "@aspenjs/api";
-import { quorumValue } from "../membership/quorum.ts";
+import type { LogIndex, PeerId } from "@aspenjs/api";
+import { isQuorumWith, quorumValue } from "../membership/quorum.ts";
 import type { Raft } from "../raft.ts";
 import type { Progress } from "../roles/progress.ts";
 import type { Leader, LeaderRead, ReadOrigin } from "../roles/role.ts";
@@ -20,6 +20,16 @@ export function acceptRead(raft: Raft, leader: Leader, origin: ReadOrigin, mode:
     return;
   }
   leader.reads.push({ origin, round: undefined, readIndex: isReadable ? raft.committed : undefined });
+}
+
+/**
+ * Answers a follower's read at once if that follower and this leader are a quorum, as they are with three voters. The
+ * request shows that its sender was still in this term after the read began, which is all that a round would show (R15).
+ */
+export function acceptForwardedRead(raft: Raft, leader: Leader, origin: ReadOrigin, asker: PeerId | undefined): void {
+  const isConfirmed = asker !== undefined && isQuorumWith(raft.membership, raft.nodeId, [asker]);
+  if (isConfirmed && raft.committed >= leader.termStart) answerRead(raft, origin, raft.committed);
+  else acceptRead(raft, leader, origin, "quorum");
 }
 
 /** Opens a round of heartbeats if reads wait for one and none is under way. It runs once at the end of each step. */
