@@ -106,20 +106,20 @@ describe("bounds", () => {
   test("a thousand calls run, ten thousand wait, and one more is refused until slots are released", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
-    cluster.faultOf = ({ kind }) => (kind === "get" ? { delayMs: 50 } : undefined);
+    cluster.faultOf = ({ kind }) => (kind.startsWith("get") ? { delayMs: 50 } : undefined);
     const calls = Array.from({ length: 11_000 }, () => client.store.get({ key: "a" }, { deadlineMs: 60_000 }));
     await expect(client.store.get({ key: "a" })).rejects.toMatchObject({ code: "resource_exhausted", retryable: true });
     await cluster.clock.advance(10);
-    expect(cluster.seenOf("get")).toHaveLength(1_000);
+    expect(cluster.askedKeys).toHaveLength(1_000);
     await cluster.clock.settle(Promise.all(calls));
-    expect(cluster.seenOf("get")).toHaveLength(11_000);
+    expect(cluster.askedKeys).toHaveLength(11_000);
     await cluster.clock.settle(client.store.get({ key: "a" }));
   });
 
   test("calls that were aborted or timed out release their slots", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
-    cluster.faultOf = ({ kind }) => (kind === "get" ? { isUnanswered: true } : undefined);
+    cluster.faultOf = ({ kind }) => (kind.startsWith("get") ? { isUnanswered: true } : undefined);
     const controller = new AbortController();
     const aborted = Array.from({ length: 900 }, () => client.store.get({ key: "a" }, { signal: controller.signal }));
     const late = Array.from({ length: 600 }, () => client.store.get({ key: "a" }, { deadlineMs: 30 }));
@@ -169,7 +169,7 @@ describe("the end of a call", () => {
   test("comes with the caller's abort, with the reason if that is an AspenError", async () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
-    cluster.faultOf = ({ kind }) => (kind === "get" ? { isUnanswered: true } : undefined);
+    cluster.faultOf = ({ kind }) => (kind.startsWith("get") ? { isUnanswered: true } : undefined);
     const first = new AbortController();
     const second = new AbortController();
     const calls = Promise.allSettled([first, second].map(({ signal }) => client.store.get({ key: "a" }, { signal })));
@@ -186,19 +186,19 @@ describe("the end of a call", () => {
     const cluster = await new ScriptedCluster().start(1);
     const client = await cluster.connect();
     await cluster.clock.settle(client.store.write(set("a")));
-    cluster.faultOf = ({ kind }) => (kind === "get" ? { isUnanswered: true } : undefined);
+    cluster.faultOf = ({ kind }) => (kind.startsWith("get") ? { isUnanswered: true } : undefined);
     const calls = Promise.allSettled(Array.from({ length: 2_000 }, () => client.store.get({ key: "a" })));
     await cluster.clock.advance(5);
     const startMs = cluster.clock.nowMs();
     const closed = client.close();
     await cluster.clock.advance(4_999);
-    const sentCount = cluster.seenOf("get").length;
+    const sentCount = cluster.askedKeys.length;
     await cluster.clock.settle(closed);
     expect(cluster.clock.nowMs() - startMs).toBeCloseTo(5_000, -2);
     for (const outcome of await calls) {
       expect(outcome).toMatchObject({ status: "rejected", reason: { code: "shutting_down" } });
     }
-    expect(cluster.seenOf("get")).toHaveLength(sentCount);
+    expect(cluster.askedKeys).toHaveLength(sentCount);
     await expect(client.store.get({ key: "a" })).rejects.toMatchObject({ code: "shutting_down" });
     expect(cluster.log.sessions.size).toBe(0);
     await client.close();

@@ -56,7 +56,7 @@ test("CG3: reads that an overloaded node has not answered are repeated a few at 
   cluster.faultOf = ({ consistency }) => (consistency === "linearizable" ? { isUnanswered: true } : undefined);
   const reads = Promise.all(Array.from({ length: 500 }, () => client.get("a")));
   await cluster.clock.advance(2_000);
-  expect(cluster.seenOf("get")).toHaveLength(500 + 16);
+  expect(cluster.askedKeys).toHaveLength(500 + 16);
   await cluster.clock.settle(client.get("a", { consistency: "stale", deadlineMs: 50 }));
   cluster.faultOf = () => undefined;
   await cluster.clock.settle(reads);

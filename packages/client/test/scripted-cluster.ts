@@ -165,6 +165,13 @@ export class ScriptedCluster {
     return this.seen.filter(({ call }) => call.request.kind === kind);
   }
 
+  /** The keys of all ordinary gets, whether they came alone or shared a request. */
+  get askedKeys(): string[] {
+    return [...this.seenOf("get"), ...this.seenOf("getMulti")].flatMap(
+      ({ call: { request } }) => request.keys ?? request.key,
+    );
+  }
+
   get state(): ClusterState {
     const nodes = this.namedMembers ?? [...this.nodes.values()].map((node) => node.record);
     const voters = nodes.map((node) => node.nodeId);

@@ -134,7 +134,7 @@ test("concurrent gets, and those that need no quorum, have no witnesses", async 
   for (let batch = 0; batch < 3; batch += 1) {
     await cluster.clock.settle(Promise.all([client.store.get({ key: "a" }), client.store.get({ key: "a" })]));
   }
-  expect(cluster.seenOf("get")).toHaveLength(5);
+  expect(cluster.askedKeys).toHaveLength(5);
 });
 
 test.each([

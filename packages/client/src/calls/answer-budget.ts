@@ -15,6 +15,11 @@ export class AnswerBudget {
     this.#bytesMax = bytesMax;
   }
 
+  /** The expected size of the next answer. */
+  get answerBytes(): number {
+    return this.#answerBytes;
+  }
+
   get hasRoom(): boolean {
     return this.#unansweredCount * this.#answerBytes < this.#bytesMax;
   }

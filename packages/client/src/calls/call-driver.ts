@@ -4,15 +4,7 @@
  *
  * CD1  Nothing is sent for a call that has ended.
  */
-import {
-  AspenError,
-  type ClusterState,
-  type Logger,
-  type NodeId,
-  type PeerId,
-  type Random,
-  type WriteCommand,
-} from "@aspenjs/api";
+import { AspenError, type ClusterState, type Logger, type NodeId, type PeerId, type Random } from "@aspenjs/api";
 import {
   encodeClientCall,
   PROTOCOL_IDS,
@@ -28,6 +20,8 @@ import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-paci
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
 import { limits } from "../limits.ts";
+import { GetBatches } from "../reads/get-batches.ts";
+import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attempt.ts";
 import { CallTable, type CallTableOptions, type RunOptions } from "./call-table.ts";
 import { explainRefusal } from "./earlier-node.ts";
 import { MemberRefresh } from "./member-refresh.ts";
@@ -48,25 +42,6 @@ export interface CallDriverOptions extends CallTableOptions {
   readonly connections: NodeConnections;
 }
 
-/** A node with an open connection, and the endpoint by which it was chosen. */
-export interface Route {
-  readonly endpoint: Endpoint;
-  readonly connection: NodeConnection;
-}
-
-interface EncodedRequest<Kind extends RequestKind> {
-  readonly request: { readonly kind: Kind; readonly command?: WriteCommand };
-  readonly body: Uint8Array;
-  /** Whether the transport sends the request at once, instead of at the end of the current turn of the event loop. */
-  readonly isUrgent?: boolean;
-  /** The least time to wait for the answer, if the deadline allows it. */
-  readonly patienceMsMin?: number;
-}
-
-type SentOutcome<Answer> =
-  | { readonly kind: "answer"; readonly answer: Answer; readonly answerBytes: number }
-  | AttemptFailure;
-
 type AttemptOutcome<Answer> =
   | SentOutcome<Answer>
   /** Nothing was sent, because the request is large and has to wait until other large requests have ended. */
@@ -74,17 +49,13 @@ type AttemptOutcome<Answer> =
 
 type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
 
-export interface FailedAttempt {
-  readonly endpoint: Endpoint;
-  readonly failure: AttemptFailure;
-}
-
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
 export class CallDriver extends CallTable {
   readonly #options: CallDriverOptions;
   readonly #members: MemberRefresh;
   readonly #backOffs: SharedBackOffs;
+  readonly #gets: GetBatches;
   readonly #reads = new ReadPacing();
   /** Stale reads are paced apart, so that they do not wait behind reads that find no leader. */
   readonly #staleReads = new ReadPacing();
@@ -101,6 +72,7 @@ export class CallDriver extends CallTable {
     this.#options = options;
     this.#members = new MemberRefresh(options, (state) => this.learnState(state));
     this.#backOffs = new SharedBackOffs(options.clock, options.random);
+    this.#gets = new GetBatches(this, options.clock);
   }
 
   /** Whether the node runs on this machine and has no other member to wait for, so that a request costs little. */
@@ -204,10 +176,14 @@ export class CallDriver extends CallTable {
         connections.forget(connection);
         return { kind: "unreachable", error: new AspenError("unavailable", "the connection was lost") };
       }
-      // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
-      const deadlineMs = call.remainingMs();
       const request = build();
-      const body = encodeClientCall({ deadlineMs, request });
+      if (request.kind === "get" && call.policy.lastError === undefined) {
+        const answerBytes = this.#pacingOf(request)?.answerBytes ?? 0;
+        // The cast is needed because the compiler does not narrow the type parameter together with the request.
+        return this.#gets.add(call, request, { endpoint, connection }, answerBytes) as Attempt<AnswerOf<Request>>;
+      }
+      // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
+      const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
       if (!this.takeTurn(call, body.byteLength)) return { kind: "mustWait", requestBytes: body.byteLength };
       call.policy.onSent(body.byteLength);
       return this.send<Request["kind"]>(call, { endpoint, connection }, { request, body }, call.signal);
@@ -250,7 +226,7 @@ export class CallDriver extends CallTable {
   async send<Kind extends RequestKind>(
     call: PendingCall,
     { endpoint, connection }: Route,
-    { request, body, isUrgent = false, patienceMsMin = 0 }: EncodedRequest<Kind>,
+    { request, body, isUrgent = false, patienceMsMin = 0, sharesBytes = call.sharesBytes }: EncodedRequest<Kind>,
     signal: AbortSignal | undefined,
   ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
     const { transport, connections, endpoints, clock } = this.#options;
@@ -273,7 +249,7 @@ export class CallDriver extends CallTable {
       if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
       return {
         kind: "answer",
-        answer: readAnswer(request.kind, bytes, call.sharesBytes),
+        answer: readAnswer(request.kind, bytes, sharesBytes),
         answerBytes: bytes.byteLength,
       };
     } catch (error) {

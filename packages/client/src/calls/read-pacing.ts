@@ -11,6 +11,10 @@ export class ReadPacing implements SharedCall {
   readonly #budget = new AnswerBudget(limits.largeRequestsBytesMax);
   #lastError: AspenError | undefined;
 
+  get answerBytes(): number {
+    return this.#budget.answerBytes;
+  }
+
   /** Returns a promise if the attempt has to wait, which never settles if the call ends first. `end` must follow. */
   begin(call: PendingCall): Promise<void> | undefined {
     if (this.#budget.hasRoom) {

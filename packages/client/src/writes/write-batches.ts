@@ -14,7 +14,8 @@ import {
 } from "@aspenjs/protocol/internal";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
-import type { CallDriver, FailedAttempt, Route } from "../calls/call-driver.ts";
+import type { FailedAttempt, Route } from "../calls/attempt.ts";
+import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
 import { readAnswer } from "../calls/read-answer.ts";
 import { limits } from "../limits.ts";

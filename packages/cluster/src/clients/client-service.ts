@@ -48,7 +48,7 @@ export function serveRequests(deps: ClientServiceDeps): void {
     const startMs = clock.nowMs();
     return Promise.resolve(handler(request, { incoming, deadlineMs, ticket })).then((answer) => {
       if (ticket.knowsLargeValues !== true) assertWithoutBlobs(answer);
-      activity.noteAnswer(request.kind, clock.nowMs() - startMs);
+      activity.noteAnswer(request.kind, clock.nowMs() - startMs, request.kind === "getMulti" ? request.keys.length : 1);
       return encodeClientAnswer<RequestKind>(request.kind, answer);
     }, refuse);
   }

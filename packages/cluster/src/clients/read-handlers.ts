@@ -2,6 +2,7 @@ import {
   AspenError,
   limits,
   type Clock,
+  type KeyValueEntry,
   type KeyValueStateMachine,
   type ReadConsistency,
   type ReadLabel,
@@ -72,12 +73,11 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
       return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
     },
     getTerm: () => termOf(raft.view),
-    async getMulti({ keys, consistency }) {
+    async getMulti({ keys, consistency }, { incoming }) {
       assertReadKeys(keys);
+      if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
       const machine = await state.freshen(consistency);
-      const entries = keys.map((key) => machine.get(key));
-      assertReadEntries(entries);
-      return { ...labelOf(machine, consistency), entries };
+      return { ...labelOf(machine, consistency), entries: entriesOf(machine, keys) };
     },
     scan: (request) => scanKeys(state, request),
     async getLease({ leaseId, keysLimit, consistency }, { ticket }) {
@@ -99,6 +99,23 @@ export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "ge
     },
     query: (request, context) => runQuery(deps, request, context),
   };
+}
+
+/**
+ * Reads the keys, but stops once the entries exceed an answer, so that a refusal does not load all the large values.
+ * @throws AspenError `batch_too_large`
+ */
+function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): readonly (KeyValueEntry | undefined)[] {
+  const entries: (KeyValueEntry | undefined)[] = [];
+  let valueBytes = 0;
+  for (const key of keys) {
+    const entry = machine.get(key);
+    entries.push(entry);
+    valueBytes += entry?.value.byteLength ?? 0;
+    if (valueBytes > limits.scanPageBytesMax) break;
+  }
+  assertReadEntries(entries);
+  return entries;
 }
 
 async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {

@@ -34,10 +34,11 @@ export class ActivityRecorder {
     this.#startedAtMs = deps.clock.nowMs();
   }
 
-  noteAnswer(kind: RequestKind, durationMs: number): void {
+  /** @param keyCount how many keys a read has asked for. Each counts, because clients join their gets into one request. */
+  noteAnswer(kind: RequestKind, durationMs: number, keyCount = 1): void {
     const { countsAs } = operationOf(kind).routing;
     if (countsAs === "writes") this.#writes.record(durationMs);
-    else if (countsAs === "reads") this.#reads.record(durationMs);
+    else if (countsAs === "reads") for (let count = 0; count < keyCount; count += 1) this.#reads.record(durationMs);
   }
 
   /** Called whenever the node's role, term or leader changes. */
