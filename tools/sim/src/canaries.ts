@@ -101,6 +101,28 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: "if (isReadable) {",
   },
   {
+    name: "any-asker-confirms",
+    why: "a deposed leader answers the read of a follower with which it is no quorum",
+    file: `${CORE}/reads/leader-reads.ts`,
+    find: " && isQuorumWith(raft.membership, raft.nodeId, [asker]);",
+    replace: ";",
+  },
+  {
+    name: "asker-answered-before-first-commit",
+    why: "a new leader answers a follower's read before it knows the commit index",
+    file: `${CORE}/reads/leader-reads.ts`,
+    find: "if (isConfirmed && raft.committed >= leader.termStart)",
+    replace: "if (isConfirmed)",
+  },
+  {
+    name: "asker-reads-only-what-it-has",
+    why: "a leader answers a follower's read with the last entry that this follower has confirmed",
+    file: `${CORE}/reads/leader-reads.ts`,
+    find: "leader.termStart) answerRead(raft, origin, raft.committed);",
+    replace:
+      "leader.termStart) answerRead(raft, origin, Math.min(raft.committed, leader.progress.get(origin.from).matchIndex));",
+  },
+  {
     name: "witness-ignored",
     why: "a client accepts the read of a deposed leader, although a witness knows a later term",
     file: "packages/client/src/reads/witnessed-reads.ts",

@@ -36,6 +36,13 @@ const FULL_WATCH_QUEUES = profile(
 );
 
 export const PROFILES: Readonly<Record<string, Profile>> = {
+  "any-asker-confirms": {
+    choices: { ...profile(["isolate-leader"]).choices, nodeCount: 5 },
+    suits: (options) => plans(options, "isolate-leader", 3),
+  },
+  "asker-answered-before-first-commit": profile(["isolate-leader", "slow-disk"], (options) =>
+    plans(options, "isolate-leader", 3),
+  ),
   "joint-phase-skipped": profile(["change-membership", "split-cluster", "isolate-leader"], (options) =>
     plans(options, "change-membership", 10),
   ),

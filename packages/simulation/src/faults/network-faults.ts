@@ -42,8 +42,8 @@ export const isolateNode: Fault = {
 };
 
 /**
- * Cuts the leader off from the other nodes, while one client reads from it and others write to those nodes. In runs
- * with leader leases, the leader's clock is also slowed down.
+ * Cuts the leader off from the other nodes, while one client reads from it and others write to those nodes. Of more
+ * than three nodes, one may stay with the leader. In runs with leader leases, the leader's clock is also slowed down.
  */
 export const isolateLeader: Fault = {
   name: "isolate-leader",
@@ -54,9 +54,11 @@ export const isolateLeader: Fault = {
     const { leader } = world;
     if (leader === undefined) return SKIPPED;
     const others = nodePeers(world).filter((peerId) => peerId !== leader.peerId);
+    const staying = others.length > 2 ? others.splice(random.below(others.length), random.below(2)) : [];
     workload.burst(leader);
     const endClockFault = slowClock(world, leader);
-    const outcome = cut(world, random, between([leader.peerId], others), `${leader.peerId}, the leader, is cut off`);
+    const text = [`${leader.peerId}, the leader, is cut off`, ...staying].join(" with ");
+    const outcome = cut(world, random, between([leader.peerId, ...staying], others), text);
     if (outcome.kind !== "injected") return outcome;
     return injected(outcome.text, endClockFault, () => outcome.undo?.());
   },

@@ -29,8 +29,8 @@ export interface StoreClientOptions {
   readonly nowUs: () => number;
   readonly onCall: (call: RecordedCall) => void;
   readonly isStopping: () => boolean;
-  /** Default: reads and writes. */
-  readonly callKinds?: "reads" | "writes";
+  /** Default: reads and writes. `gets` are linearizable, and several start at once, so that they share a request. */
+  readonly callKinds?: "reads" | "writes" | "gets";
   /** Each call gets a random deadline up to this. Default: one in ten calls gets a short deadline. */
   readonly deadlineMsMax?: number;
   /** Ask only this node. */
@@ -135,11 +135,11 @@ export class StoreClient {
   }
 
   async #makeCalls(connected: AspenClient, callCount: number): Promise<void> {
-    const { client, thinkMsMax, isStopping } = this.#options;
+    const { client, thinkMsMax, isStopping, callKinds } = this.#options;
     for (let count = 0; count < callCount && !isStopping(); count += 1) {
       await client.sleep(this.#random.below(thinkMsMax));
       if (isStopping()) return;
-      const lanes = this.#random.below(4) === 0 ? 1 + this.#random.below(LANES_MAX) : 1;
+      const lanes = callKinds === "gets" || this.#random.below(4) === 0 ? 1 + this.#random.below(LANES_MAX) : 1;
       await Promise.all(Array.from({ length: lanes }, (_, lane) => this.#callOnce(connected, lane, this.#drawCall())));
     }
   }
@@ -188,6 +188,9 @@ export class StoreClient {
   #drawCall(): Call {
     const { keys } = this.#options;
     const random = this.#random;
+    if (this.#options.callKinds === "gets") {
+      return { kind: "get", key: keys.pickKey(random), consistency: "linearizable" };
+    }
     const consistency = random.pick(this.#options.consistencies);
     const kind = this.#drawKind();
     const read = this.#mayFallBack() ? ({ consistency, fallback: "local" } as const) : { consistency };

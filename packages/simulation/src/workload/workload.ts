@@ -48,6 +48,7 @@ const BLOB_PEERS = 3;
 const DOCUMENT_PEERS = 3;
 const BURST_US = 1_800_000;
 const BURST_THINK_MS_MAX = 60;
+const BURST_GETS_THINK_MS_MAX = 150;
 const BURST_DEADLINE_MS_MAX = 200;
 
 /** Runs the clients of a simulation and records their calls. A client that dies is replaced. */
@@ -146,19 +147,24 @@ export class Workload {
   }
 
   /**
-   * Starts a short burst of rapid calls: one client reads only from this leader, and one client for each other node
-   * writes only to that node. This reveals stale answers of a leader that the other nodes have replaced.
+   * Starts a short burst of rapid calls: one client reads only from this leader, and each other node gets one client
+   * that writes and one that makes gets. This reveals stale answers of a replaced leader, and of its remaining followers.
    */
   burst(leader: SimulatedNode): void {
     const endUs = this.#world.time.nowUs + BURST_US;
     this.#burstEndUs = endUs;
     const isOver = (): boolean => this.#isStopping || this.#world.time.nowUs >= endUs;
-    const options = { thinkMsMax: BURST_THINK_MS_MAX, deadlineMsMax: BURST_DEADLINE_MS_MAX };
-    const start = (callKinds: "reads" | "writes", node: NodeRecord): void => {
-      this.#temporaryClients.push(this.#createStoreClient({ ...options, callKinds, node }, isOver));
+    const start = (callKinds: "reads" | "writes" | "gets", node: NodeRecord): void => {
+      const thinkMsMax = callKinds === "gets" ? BURST_GETS_THINK_MS_MAX : BURST_THINK_MS_MAX;
+      const options = { thinkMsMax, deadlineMsMax: BURST_DEADLINE_MS_MAX, callKinds, node };
+      this.#temporaryClients.push(this.#createStoreClient(options, isOver));
     };
     start("reads", leader.record);
-    for (const node of this.#world.nodes.values()) if (node !== leader) start("writes", node.record);
+    for (const node of this.#world.nodes.values()) {
+      if (node === leader) continue;
+      start("writes", node.record);
+      start("gets", node.record);
+    }
   }
 
   /** Starts one client that continues until `untilUs`, also after `stop`. */
