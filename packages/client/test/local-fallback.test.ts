@@ -109,7 +109,8 @@ describe.each(reads)("%s with a local fallback", (_kind, read) => {
 
   test.each([
     [{ fallback: "local" }, 1_050],
-    [{ consistency: "stale" }, 550],
+    [{ consistency: "stale" }, 1_050],
+    [{ consistency: "stale", fallback: "local" }, 550],
   ])("CO7 answers with %j between writes that find no leader", async (options, withinMs) => {
     const cluster = await leaderlessCluster();
     const { store } = await cluster.connect();

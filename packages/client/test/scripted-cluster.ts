@@ -68,6 +68,8 @@ export class ScriptedCluster {
   readonly log = new ScriptedLog();
   readonly seen: SeenRequest[] = [];
   readonly nodes = new Map<NodeId, ScriptedNode>();
+  /** The revisions that lagging nodes name in their answers to reads. */
+  readonly frozenRevisions = new Map<NodeId, number>();
   leader: NodeId | undefined = 1;
   clusterId: string | undefined = CLUSTER_ID;
   /** The members that nodes name. Default: all nodes. */
@@ -217,11 +219,11 @@ export class ScriptedCluster {
     if (ticket.expiresAtMs !== undefined && this.clock.wallMs() >= ticket.expiresAtMs) throw ticketError("expired");
     switch (request.kind) {
       case "get":
-        return encodeClientAnswer("get", { ...this.#label, entry: this.log.entries.get(request.key) });
+        return encodeClientAnswer("get", { ...this.#labelAt(node), entry: this.log.entries.get(request.key) });
       case "getWitnessed":
         return encodeClientAnswer("getWitnessed", {
           term: 1,
-          ...this.#label,
+          ...this.#labelAt(node),
           entry: this.log.entries.get(request.key),
         });
       case "getTerm": {
@@ -230,16 +232,16 @@ export class ScriptedCluster {
         return encodeClientAnswer("getTerm", answer ?? { term: 1, leader: this.leader });
       }
       case "scan":
-        return encodeClientAnswer("scan", { ...this.#label, entries: [], count: 0, isTruncated: false });
+        return encodeClientAnswer("scan", { ...this.#labelAt(node), entries: [], count: 0, isTruncated: false });
       case "getMulti":
         return encodeClientAnswer("getMulti", {
-          ...this.#label,
+          ...this.#labelAt(node),
           entries: request.keys.map((key) => this.log.entries.get(key)),
         });
       case "getLease":
-        return encodeClientAnswer("getLease", { ...this.#label, lease: undefined, keyCount: 0, keys: [] });
+        return encodeClientAnswer("getLease", { ...this.#labelAt(node), lease: undefined, keyCount: 0, keys: [] });
       case "listLeases":
-        return encodeClientAnswer("listLeases", { ...this.#label, leases: [], isTruncated: false });
+        return encodeClientAnswer("listLeases", { ...this.#labelAt(node), leases: [], isTruncated: false });
       case "currentState":
         return encodeClientAnswer("currentState", this.state);
       case "getLeader":
@@ -295,8 +297,9 @@ export class ScriptedCluster {
     });
   }
 
-  get #label() {
-    return { consistency: "linearizable", appliedIndex: this.log.index, revision: this.log.revision } as const;
+  #labelAt({ record }: ScriptedNode) {
+    const revision = this.frozenRevisions.get(record.nodeId) ?? this.log.revision;
+    return { consistency: "linearizable", appliedIndex: this.log.index, revision } as const;
   }
 
   #delay(delayMs: number): Promise<void> {

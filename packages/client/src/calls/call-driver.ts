@@ -4,7 +4,15 @@
  *
  * CD1  Nothing is sent for a call that has ended.
  */
-import { AspenError, type ClusterState, type Logger, type NodeId, type PeerId, type Random } from "@aspenjs/api";
+import {
+  AspenError,
+  type ClusterState,
+  type Logger,
+  type NodeId,
+  type PeerId,
+  type Random,
+  type ReadLabel,
+} from "@aspenjs/api";
 import {
   encodeClientCall,
   PROTOCOL_IDS,
@@ -22,6 +30,7 @@ import type { DialFailure, NodeConnection, NodeConnections } from "../connection
 import { limits } from "../limits.ts";
 import { GetBatches } from "../reads/get-batches.ts";
 import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attempt.ts";
+import { RevisionFloor } from "../order/revision-floor.ts";
 import { CallTable, type CallTableOptions, type RunOptions } from "./call-table.ts";
 import { explainRefusal } from "./earlier-node.ts";
 import { MemberRefresh } from "./member-refresh.ts";
@@ -52,6 +61,7 @@ type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
 const NONE_TRIED: ReadonlySet<string> = new Set();
 
 export class CallDriver extends CallTable {
+  readonly floor: RevisionFloor;
   readonly #options: CallDriverOptions;
   readonly #members: MemberRefresh;
   readonly #backOffs: SharedBackOffs;
@@ -70,6 +80,7 @@ export class CallDriver extends CallTable {
   constructor(options: CallDriverOptions) {
     super(options);
     this.#options = options;
+    this.floor = new RevisionFloor(options.logger);
     this.#members = new MemberRefresh(options, (state) => this.learnState(state));
     this.#backOffs = new SharedBackOffs(options.clock, options.random);
     this.#gets = new GetBatches(this, options.clock);
@@ -98,7 +109,9 @@ export class CallDriver extends CallTable {
     const { retry, routing } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
     let endpoint = this.#chooseFirst(call, routing);
-    const pacing = this.#pacingOf(request());
+    const first = request();
+    const pacing = this.#pacingOf(first);
+    const refusalOf = this.#floorCheckOf(first);
     for (;;) {
       let outcome: AttemptOutcome<AnswerOf<Request>> | undefined;
       const waiting = pacing?.begin(call);
@@ -111,8 +124,12 @@ export class CallDriver extends CallTable {
       }
       call.assertPending();
       if (outcome.kind === "answer") {
-        call.policy.onAnswered();
-        return outcome.answer;
+        const error = refusalOf?.(outcome.answer as ReadLabel);
+        if (error === undefined) {
+          call.policy.onAnswered();
+          return outcome.answer;
+        }
+        outcome = { kind: "failed", error };
       }
       if (outcome.kind === "mustWait") {
         await this.waitForTurn(call, outcome.requestBytes);
@@ -154,6 +171,14 @@ export class CallDriver extends CallTable {
     const { endpoints, connections, clock } = this.#options;
     const endpoint = endpoints.choose(NONE_TRIED, clock.nowMs());
     return endpoint === undefined ? undefined : connections.find(endpoint);
+  }
+
+  /** Returns the check that the answer to a read must pass (CO8), or `undefined` for any other request. */
+  #floorCheckOf(request: ClientRequest): ReturnType<RevisionFloor["beginRead"]> | undefined {
+    if (!("consistency" in request)) return undefined;
+    return this.floor.beginRead(request.consistency === "stale", () =>
+      this.call({ ...request, consistency: "linearizable" }, { isBackground: true, isInternal: true }),
+    );
   }
 
   #pacingOf(request: ClientRequest): ReadPacing | undefined {

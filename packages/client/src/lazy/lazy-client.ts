@@ -223,7 +223,7 @@ class LazyConnection {
         return driver.connect(call);
       });
       this.#clusterId = clusterId;
-      this.#route = { ...route, reads: route.wrapReads?.(reads) };
+      this.#route = { ...route, reads: route.wrapReads?.(reads, driver.floor) };
     } catch (error) {
       this.#transport.detach();
       throw error;

@@ -25,7 +25,7 @@ import { LoggedReads, type KeyRead } from "./logged-reads.ts";
 import { reachOfKeys, reachOfRange } from "./reach.ts";
 import type { Turn } from "./turn.ts";
 
-/** How long a `stale` read waits for earlier writes. Beyond this the cluster is probably without a leader. */
+/** How long a `stale` read with `fallback` waits for earlier writes. Beyond this there is probably no leader. */
 const STALE_PATIENCE_MS = 500;
 
 interface Group {
@@ -181,8 +181,7 @@ export class OrderedCalls implements StoreOrder {
             held = call;
             if (ready === undefined) return resolve({});
             call.blockedBy = turn;
-            const patienceMs = this.#patienceMs(call, read, turn);
-            (patienceMs === undefined ? ready : call.waitAtMost(patienceMs, ready)).then(resolve, reject);
+            this.#waitForTurn(call, read, turn, ready).then(resolve, reject);
           },
         );
       });
@@ -202,12 +201,21 @@ export class OrderedCalls implements StoreOrder {
     }
   }
 
-  /** Returns how long a read that must answer during an outage waits for its turn (CO7). */
-  #patienceMs(call: PendingCall<void>, { consistency, fallback }: ReadOptions, turn: Turn): number | undefined {
-    if (consistency !== "stale" && fallback === undefined) return undefined;
+  /** Resolves as `ready` does, or with `undefined` when a read that must answer during an outage stops waiting (CO7). */
+  #waitForTurn<Value>(
+    call: PendingCall<void>,
+    { consistency, fallback }: ReadOptions,
+    turn: Turn,
+    ready: Promise<Value>,
+  ): Promise<Value | undefined> {
+    if (consistency !== "stale" && fallback === undefined) return ready;
     const halfMs = Math.max(0, Math.floor((call.expiresAtMs - this.#clock.nowMs()) / 2));
-    if (consistency !== "stale") return halfMs;
-    return turn.isBehindFailure ? 0 : Math.min(halfMs, STALE_PATIENCE_MS);
+    if (consistency !== "stale") return call.waitAtMost(halfMs, ready);
+    if (fallback !== undefined) {
+      return call.waitAtMost(turn.isBehindFailure ? 0 : Math.min(halfMs, STALE_PATIENCE_MS), ready);
+    }
+    // The read must see a write that is only slow, or that waits for an election.
+    return call.waitAtMost(halfMs, ready).then((value) => value ?? (turn.isBehindFailure ? undefined : ready));
   }
 }
 

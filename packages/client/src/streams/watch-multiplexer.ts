@@ -20,11 +20,13 @@ import {
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
+import type { RevisionFloor } from "../order/revision-floor.ts";
 import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
 import { RemoteWatch } from "./remote-watch.ts";
 
 export interface WatchMultiplexerOptions extends FollowingOptions {
   readonly deadlineMsDefault: number;
+  readonly floor: RevisionFloor;
 }
 
 const NO_HEADER = new Uint8Array(0);
@@ -150,6 +152,7 @@ export class WatchMultiplexer {
         watch.onOpened(event.fromRevision);
         return;
       case "changes":
+        this.#options.floor.raise(event.revision);
         if (!watch.onChanges(event.revision, event.changes, event.isLastPart)) this.#closeOnNode(watch);
         return;
       case "ended":

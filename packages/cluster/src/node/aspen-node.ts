@@ -41,8 +41,8 @@ export interface BootstrapOptions {
 /** The node's handle on a state that other threads read directly. */
 interface SharedState {
   /**
-   * Tells the reading threads whether they may answer gets by themselves. They may only while the node is the only
-   * member, and serves.
+   * Tells the reading threads whether they may answer linearizable gets by themselves. They may only while the node is
+   * the only member, and serves.
    */
   setAlone(isAlone: boolean): void;
   /** How many reads the other threads have answered. */
@@ -117,7 +117,7 @@ export class AspenNode {
     return this.#node.clients.local.route(address);
   }
 
-  /** Lets another thread read the state while this node is alone. Call it once, before `start`. @internal */
+  /** Lets another thread read the state of this node. Call it once, before `start`. @internal */
   shareState(share: (machine: KeyValueStateMachine) => SharedState): void {
     const shared = share(this.#node.stateMachine);
     this.#loneLeader = new LoneLeader(this.#node, (isAlone) => shared.setAlone(isAlone));

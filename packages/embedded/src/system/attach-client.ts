@@ -152,7 +152,7 @@ class NodeLink {
     const silence = this.#options.shared === true ? reportedSilence(this.#options) : undefined;
     const openStream = (signal: AbortSignal) => this.#sharing.openStream(signal, silence);
     const local = await this.opening.repeat((call) => connectLocal(openStream, call, silence, this.#clock));
-    const wrapReads: CachedReads["inFrontOf"] = (ordinary) => this.#cache.inFrontOf(ordinary);
+    const wrapReads: CachedReads["inFrontOf"] = (ordinary, floor) => this.#cache.inFrontOf(ordinary, floor);
     const obstacle = (): AspenError | undefined => local.obstacle() ?? this.#sharing.obstacle;
     return { nodeId, route: { ...local, obstacle, wrapReads } };
   }

@@ -65,7 +65,6 @@ test("MSC2: a reader sees all of a batch with its revision, and nothing while it
 type Damaged = Awaited<ReturnType<typeof openWithDamagedRow>>;
 
 test.each<[string, (opened: Damaged) => unknown]>([
-  ["the node is not alone any more", ({ shared }) => shared.setAlone(false)],
   ["a read has found damage", ({ machine }) => expect(() => machine.get("bad")).toThrow(CORRUPT)],
   ["a batch has met damage", ({ machine, log }) => machine.apply([log.set("good", "half"), log.set("bad", "half")])],
   ["the state differs from that of others", ({ machine }) => machine.markDamaged?.("it differs")],
@@ -74,7 +73,14 @@ test.each<[string, (opened: Damaged) => unknown]>([
 ])("MSC3: nothing is read after %s", async (_, event) => {
   const opened = await openWithDamagedRow();
   await event(opened);
-  expect(opened.reader.isReadable).toBe(false);
+  expect([opened.reader.isReadable(), opened.reader.isReadable(0)]).toEqual([false, false]);
+});
+
+test("MSC3: a node with other members serves only reads that accept its revision", async () => {
+  const { shared, reader } = await openWithDamagedRow();
+  shared.setAlone(false);
+  const revisions = [1, 2, 3, "latest"].map((oldest) => reader.read(["good"], Infinity, false, oldest)?.revision);
+  expect(revisions).toEqual([2, 2, undefined, undefined]);
 });
 
 test("MSC3: nothing is read while a snapshot replaces the state, and afterwards only the new state", async () => {
@@ -86,7 +92,7 @@ test("MSC3: nothing is read while a snapshot replaces the state, and afterwards 
   const { moveTo } = EntryCache.prototype;
   const wasReadable: boolean[] = [];
   const spy = vi.spyOn(EntryCache.prototype, "moveTo").mockImplementation(function (this: EntryCache, shared) {
-    wasReadable.push(reader.isReadable);
+    wasReadable.push(reader.isReadable());
     moveTo.call(this, shared);
   });
   onTestFinished(() => spy.mockRestore());
@@ -103,5 +109,5 @@ test("MSC3: reads go on when a snapshot has repaired the damage", async () => {
   await applied(source, log.entries);
   await takenSnapshot(source);
   await installFrom(source, machine);
-  expect(reader.isReadable).toBe(true);
+  expect(reader.isReadable()).toBe(true);
 });

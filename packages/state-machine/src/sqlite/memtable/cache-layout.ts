@@ -19,7 +19,7 @@ export type CachePart =
   /** A hash table for the cache's index. The cache has at most one table of each size. */
   | { readonly kind: "table"; readonly memory: SharedArrayBuffer };
 
-export const HEADER_BYTES = 40;
+export const HEADER_BYTES = 48;
 
 /**
  * Positions in the header, counted in 32-bit words. `SEQUENCE` is the counter of the sequence lock, which is odd while
@@ -29,6 +29,7 @@ export const SEQUENCE = 0;
 export const TABLE_WORDS = 1;
 export const IS_GROWING = 2;
 export const IS_WHOLE = 3;
+export const IS_ALONE = 10;
 /** Positions in the header, counted in numbers of eight bytes. */
 export const REVISION = 2;
 export const APPLIED_INDEX = 3;

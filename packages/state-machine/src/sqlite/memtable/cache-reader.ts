@@ -8,10 +8,11 @@
  * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache
  *       (MY2).
  */
-import type { KeyValueEntry, ReadLabel } from "@aspenjs/api";
+import type { KeyValueEntry, ReadLabel, Revision } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
 import {
   APPLIED_INDEX,
+  IS_ALONE,
   IS_GROWING,
   IS_WHOLE,
   READ_COUNT,
@@ -44,6 +45,9 @@ export interface CachedEntries extends Pick<ReadLabel, "appliedIndex" | "revisio
 
 /** The result of a lookup in the cache. `unknown` means that the cache cannot tell, so the node must be asked. */
 type Found = KeyValueEntry | "absent" | "unknown";
+
+/** The oldest state that a read accepts: a revision, or the latest state of the cluster. */
+type Oldest = Revision | "latest";
 
 const UTF8_BYTES_MAX = 3;
 const SLAB_BYTES = 16_384;
@@ -79,8 +83,8 @@ export class CacheReader {
   }
 
   /** Whether a read could succeed at this moment. */
-  get isReadable(): boolean {
-    return (Atomics.load(this.#words, SEQUENCE) & 1) === 0;
+  isReadable(oldest: Oldest = "latest"): boolean {
+    return (Atomics.load(this.#words, SEQUENCE) & 1) === 0 && this.#hasReached(oldest);
   }
 
   /**
@@ -89,9 +93,14 @@ export class CacheReader {
    * a get
    * @returns `undefined` if the node must be asked. That includes keys and values that may exceed `bytesMax`
    */
-  read(keys: readonly string[], bytesMax: number, isPooled = false): CachedEntries | undefined {
+  read(
+    keys: readonly string[],
+    bytesMax: number,
+    isPooled = false,
+    oldest: Oldest = "latest",
+  ): CachedEntries | undefined {
     const sequence = Atomics.load(this.#words, SEQUENCE);
-    if ((sequence & 1) === 1) return undefined;
+    if ((sequence & 1) === 1 || !this.#hasReached(oldest)) return undefined;
     this.#bytesLeft = bytesMax;
     this.#isPooled = isPooled;
     const entries: (KeyValueEntry | undefined)[] = [];
@@ -108,6 +117,10 @@ export class CacheReader {
     if (Atomics.add(this.#words, SEQUENCE, 0) !== sequence) return undefined;
     Atomics.add(this.#counts, READ_COUNT, 1n);
     return { appliedIndex, revision, entries };
+  }
+
+  #hasReached(oldest: Oldest): boolean {
+    return oldest === "latest" ? this.#words[IS_ALONE] === 1 : (this.#numbers[REVISION] as number) >= oldest;
   }
 
   #find(key: string): Found {

@@ -1,0 +1,98 @@
+import { AspenError } from "@aspenjs/api";
+import { describe, expect, test } from "vitest";
+import { RevisionFloor } from "../src/order/revision-floor.ts";
+import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";
+
+const STALE = { consistency: "stale" } as const;
+const READS = Object.entries({
+  get: ({ store }, read) => store.get({ key: "a", ...read }),
+  "gets of one turn": async ({ store }, read) =>
+    (await Promise.all(["b", "a"].map((key) => store.get({ key, ...read }))))[1],
+  getMulti: ({ store }, read) => store.getMulti({ keys: ["a"], ...read }),
+  scan: ({ store }, read) => store.scan({ range: { kind: "prefix", prefix: "" }, ...read }),
+});
+
+/** Node 1 leads, the client reads at node 2, and another client has written revision 1. */
+async function start() {
+  const cluster = await new ScriptedCluster().start(3);
+  const other = await cluster.connect({ transport: await cluster.transport("other") });
+  const client = await cluster.connect({ nearest: cluster.network.addressOf("peer-2") });
+  const settle = cluster.clock.settle.bind(cluster.clock);
+  await settle(other.put("a", "old"));
+  return { cluster, client, settle };
+}
+
+function loseQuorum(cluster: ScriptedCluster): void {
+  cluster.leader = undefined;
+  const refuse = new AspenError("unavailable", "no quorum");
+  cluster.faultOf = (request) => (request.consistency === "linearizable" ? { refuse } : undefined);
+}
+
+describe.each(READS)("%s", (_name, read) => {
+  test("CO8 CO9: after a write, a node that is behind costs one more round trip and no wait", async () => {
+    const { cluster, client, settle } = await start();
+    await settle(read(client, STALE));
+    cluster.frozenRevisions.set(2, 1);
+    await settle(client.put("a", "new"));
+    const startMs = cluster.clock.nowMs();
+    expect(await settle(read(client, STALE))).toMatchObject({ revision: 2 });
+    expect(cluster.clock.nowMs() - startMs).toBe(4);
+  });
+
+  test.each(READS)("CO8: does not go back behind an earlier %s", async (_earlier, earlier) => {
+    for (const options of [STALE, {}]) {
+      const { cluster, client, settle } = await start();
+      await settle(earlier(client, options));
+      cluster.frozenRevisions.set(2, 0);
+      expect(await settle(read(client, STALE))).toMatchObject({ revision: 1 });
+    }
+  });
+
+  test.each([STALE, { fallback: "local" }])(
+    "CO9: with %j and no quorum, needs one node at the floor",
+    async (options) => {
+      const { cluster, client, settle } = await start();
+      await settle(client.put("a", "new"));
+      loseQuorum(cluster);
+      cluster.frozenRevisions.set(1, 1).set(2, 1);
+      expect(await settle(read(client, options))).toMatchObject({ revision: 2 });
+      cluster.frozenRevisions.set(3, 1);
+      const message = expect.stringContaining("has already seen revision 2");
+      await expect(settle(read(client, options))).rejects.toMatchObject({ code: "unavailable", message });
+    },
+  );
+
+  test("CO10: works again after the whole cluster has gone back", async () => {
+    const { cluster, client, settle } = await start();
+    await settle(client.put("a", "new"));
+    for (const nodeId of [1, 2, 3]) cluster.frozenRevisions.set(nodeId, 1);
+    expect(await settle(read(client, STALE))).toMatchObject({ revision: 1 });
+  });
+
+  test("CO7: sees a write that was not awaited, and that waits for an election", async () => {
+    const { cluster, client, settle } = await start();
+    cluster.leader = undefined;
+    cluster.clock.setTimer(2_000, () => (cluster.leader = 3));
+    const [, result] = await settle(Promise.all([client.put("a", "new"), read(client, STALE)]));
+    expect(result.revision).toBe(2);
+  });
+});
+
+test("CO7: a stale read waits beyond half of its deadline for a write that is only slow", async () => {
+  const { cluster, client, settle } = await start();
+  cluster.faultOf = firstRequests(1, "openSession", { delayMs: 150 });
+  const calls = [client.put("a", "new"), client.get("a", { ...STALE, deadlineMs: 200 })];
+  expect((await settle(Promise.all(calls)))[1]).toBe("new");
+});
+
+test("CO10: a rollback does not lower the floor below a write that was answered during the check", async () => {
+  const floor = new RevisionFloor({ log() {} });
+  const latest = Promise.withResolvers();
+  floor.raise(100);
+  const refusalOf = floor.beginRead(true, () => latest.promise);
+  for (const revision of [5, 5]) refusalOf({ revision });
+  floor.raise(6);
+  latest.resolve({ revision: 5 });
+  await latest.promise;
+  expect(floor.revision).toBe(6);
+});
