@@ -1,4 +1,5 @@
-import { assertKnownOptions } from "@aspenjs/api/internal";
+import type { ReadConsistency } from "@aspenjs/api";
+import { assertKnownOptions, assertReadOptions } from "@aspenjs/api/internal";
 import { namespacePrefix } from "@aspenjs/api/views";
 import type { ClientNamespace } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
@@ -22,6 +23,16 @@ export type ClientSource =
 export interface AdapterOptions {
   /** The namespace for the adapter's keys. It must hold no other keys. Each adapter has its own default. */
   readonly namespace?: string;
+}
+
+/** Returns the option `consistency` of a cache, checked when the program starts. @throws AspenError `invalid_request` */
+export function consistencyOf({
+  consistency,
+}: {
+  readonly consistency?: ReadConsistency;
+}): ReadConsistency | undefined {
+  if (consistency !== undefined) assertReadOptions({ consistency });
+  return consistency;
 }
 
 /**

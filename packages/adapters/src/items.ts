@@ -4,7 +4,7 @@
  * can still return it.
  */
 import { createHash } from "node:crypto";
-import { limits, type KeyValuePair } from "@aspenjs/api";
+import { limits, type KeyValuePair, type ReadConsistency } from "@aspenjs/api";
 import { blobReaderOf, computedLifetime, withWholeValues } from "@aspenjs/api/internal";
 import { scanAll, type Namespace, type TypedStore } from "@aspenjs/api/views";
 import { assert } from "@aspenjs/runtime/internal";
@@ -58,8 +58,9 @@ export async function mapInSteps<Item, Result>(
 export class Items {
   readonly #values: TypedStore<Uint8Array>;
 
-  constructor(namespace: Namespace) {
-    this.#values = namespace.bytes();
+  constructor(namespace: Namespace, consistency?: ReadConsistency) {
+    const values = namespace.bytes();
+    this.#values = consistency === undefined ? values : values.withConsistency(consistency);
   }
 
   async get(name: string): Promise<Buffer | undefined> {

@@ -1,6 +1,7 @@
+import type { ReadConsistency } from "@aspenjs/api";
 import { namespacePrefix, type Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
+import { consistencyOf, queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import { Items, mapInSteps } from "../items.ts";
 import type { Lazy } from "../lazy.ts";
 
@@ -13,13 +14,21 @@ export class KeyvAspen {
   /** The store claims the dialect of etcd, because Keyv 5 iterates only over stores whose dialect it knows. */
   readonly opts: { dialect: string } = { dialect: "etcd" };
   readonly #root: Lazy<Namespace>;
+  readonly #consistency: ReadConsistency | undefined;
   #items: Lazy<Items>;
   #namespace: string | undefined;
   #hasNewOwner = false;
   #isKeyv6 = false;
 
-  constructor(client: ClientSource, options: AdapterOptions = {}) {
-    this.#root = queuedNamespaceOf(client, options, "keyv");
+  constructor(
+    client: ClientSource,
+    options: AdapterOptions & {
+      /** With `stale`, an embedded instance reads values from its own memory. Default: `linearizable`. */
+      readonly consistency?: ReadConsistency;
+    } = {},
+  ) {
+    this.#root = queuedNamespaceOf(client, options, "keyv", ["consistency"]);
+    this.#consistency = consistencyOf(options);
     this.#items = this.#itemsIn("@");
   }
 
@@ -109,6 +118,6 @@ export class KeyvAspen {
   #itemsIn(name: string): Lazy<Items> {
     // This call only validates the name, so that a namespace that is too long fails when the Keyv is constructed.
     namespacePrefix(name);
-    return this.#root.map((root) => new Items(root.namespace(name)));
+    return this.#root.map((root) => new Items(root.namespace(name), this.#consistency));
   }
 }

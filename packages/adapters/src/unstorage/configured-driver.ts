@@ -31,11 +31,12 @@ export function configuredDriver(
     throw wrongCall("this driver takes options; for a client, use aspenDriver(client)", EXAMPLE);
   }
   // Nitro passes its whole entry, with the name of this module.
-  const { driver: _name, namespace, ttl, onError, ...clientOptions } = options;
+  const { driver: _name, namespace, ttl, consistency, onError, ...clientOptions } = options;
   let client: Promise<OwnClient> | undefined;
   const driver = aspenDriver(() => (client = createClient(clientOptions)), {
     namespace,
     ttl,
+    consistency,
     onError,
   } as DriverOptions);
   const dispose = async (): Promise<void> => {

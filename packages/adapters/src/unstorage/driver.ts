@@ -1,8 +1,8 @@
-import type { KeyValueStore, Watch } from "@aspenjs/api";
+import type { KeyValueStore, ReadConsistency, Watch } from "@aspenjs/api";
 import { blobReaderOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bufferOf } from "../binary.ts";
-import { queuedNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
+import { consistencyOf, queuedNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
 import { follow } from "../follow.ts";
 import { isHashed, itemOf, Items, mapInSteps } from "../items.ts";
 
@@ -10,6 +10,8 @@ import { isHashed, itemOf, Items, mapInSteps } from "../items.ts";
 export interface DriverOptions extends AdapterOptions {
   /** The lifetime of items without a `ttl` of their own, in seconds, as in all drivers of unstorage. Default: none. */
   readonly ttl?: number;
+  /** With `stale`, an embedded instance reads values from its own memory. Default: `linearizable`. */
+  readonly consistency?: ReadConsistency;
   /** Called when `watch` has missed changes. Default: prints a warning. */
   readonly onError?: (error: unknown) => void;
 }
@@ -41,8 +43,9 @@ export interface AspenDriver {
  * const storage = createStorage({ driver: aspenDriver(aspen) });
  */
 export function aspenDriver(client: ClientSource, options: DriverOptions = {}): AspenDriver {
-  const namespace = queuedNamespaceOf(client, options, "unstorage", ["ttl", "onError"]);
-  const stored = namespace.map((keys) => new Items(keys));
+  const namespace = queuedNamespaceOf(client, options, "unstorage", ["ttl", "consistency", "onError"]);
+  const consistency = consistencyOf(options);
+  const stored = namespace.map((keys) => new Items(keys, consistency));
   const watches = new Set<AbortController>();
   const put: AspenDriver["setItemRaw"] = async (key, value, { ttl = options.ttl } = {}) => {
     const content = typeof value === "string" ? value : bufferOf(value);

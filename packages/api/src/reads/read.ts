@@ -6,7 +6,7 @@ import type { LogIndex } from "../log/log-id.ts";
  * The consistency levels of a read:
  * - `linearizable`: sees every write that was acknowledged before the call (default)
  * - `lease`: the same, as long as clocks drift less than the configured bound; without leader leases as `linearizable`
- * - `stale`: sees what the answering node has applied
+ * - `stale`: may miss recent writes of other clients, but sees those of its own client, and never goes back in time
  */
 export const READ_CONSISTENCIES = ["linearizable", "lease", "stale"] as const;
 /** How current a read must be. `lease` and `stale` cost less than `linearizable`, and promise less. */

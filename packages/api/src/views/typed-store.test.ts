@@ -1,5 +1,5 @@
 import { AspenError, AssertionFailure } from "@aspenjs/runtime";
-import { describe, expect, expectTypeOf, test } from "vitest";
+import { describe, expect, expectTypeOf, test, vi } from "vitest";
 import { collected } from "../../test/collected.ts";
 import { bytes as toBytes, everything, set } from "../../test/store-requests.ts";
 import { treeSchema, type Tree } from "../../test/tree-schema.ts";
@@ -251,4 +251,40 @@ describe("a watch", () => {
       }
     }
   });
+});
+
+test("AV6: a default consistency holds for the reads that have that option, and for no others", async () => {
+  const store = createMemoryKeyValueStore();
+  const spies = ["get", "getMulti", "scan"].map((name) => vi.spyOn(store, name));
+  const plain = withCodec(createNamespace(store, "cache"), text());
+  const view = plain.withConsistency("stale");
+  const askedBy = async (call: () => Promise<unknown>) => {
+    for (const spy of spies) spy.mockClear();
+    await call();
+    return [...new Set(spies.flatMap((spy) => spy.mock.calls.map(([read]) => read.consistency ?? "linearizable")))];
+  };
+  for (const call of [
+    (read) => view.get("a", read),
+    (read) => view.getMany(["a", "b", "c", "d"], read),
+    (read) => view.get({ key: "a", ...read }),
+    (read) => view.getMulti({ keys: ["a"], ...read }),
+    (read) => view.scan({ range: everything, ...read }),
+    (read) => collected(view.scanAll({ range: everything, ...read })),
+  ]) {
+    expect(await askedBy(call), String(call)).toEqual(["stale"]);
+    expect(await askedBy(() => call({ consistency: "linearizable" })), String(call)).toEqual(["linearizable"]);
+  }
+  for (const call of [
+    () => view.update("a", () => "1"),
+    () => view.touch("a", { ttlMs: 60_000 }),
+    () => view.ttl("a"),
+    () => view.has("a"),
+    () => view.count(),
+    () => view.scan(),
+    () => view.store.get({ key: "a" }),
+    () => plain.get("a"),
+  ]) {
+    expect(await askedBy(call), String(call)).toEqual(["linearizable"]);
+  }
+  expect(() => plain.withConsistency("eventual")).toThrow(expect.objectContaining({ code: "invalid_request" }));
 });

@@ -8,6 +8,8 @@
  *      applied.
  * AV4  A watch ends at a revision with an unreadable value. The error's details name the revision.
  * AV5  Large values are read whole, up to `largeValuesBytesMax` in a call or a revision.
+ * AV6  A default consistency holds only for the reads that have that option. It never reaches `store`, on which `update`,
+ *      transactions and primitives work.
  */
 import { AspenError, type ErrorDetails } from "@aspenjs/runtime";
 import { STORE_SIGNATURES } from "../arguments/store-signatures.ts";
@@ -15,14 +17,14 @@ import { assertNoSurplus, limitArguments } from "../arguments/surplus.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { Revision } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import type { GetMultiRequest, GetRequest, ScanRequest } from "../reads/read.ts";
+import type { GetMultiRequest, GetRequest, ReadConsistency, ScanRequest } from "../reads/read.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import type { RefusedFields } from "../writes/refused-fields.ts";
 import type { CompareResult, DeleteCommand, Expected, SetMultiResult } from "../writes/write-command.ts";
 import { scanOptionsFor } from "./codecs/borrowed-values.ts";
 import type { Codec } from "./codecs/codec.ts";
 import { scanAll, type ScanAllRequest } from "./scan-pages.ts";
-import { isRequest, ShortCalls } from "./short-forms/short-calls.ts";
+import { isRequest, ShortCalls, withDefault } from "./short-forms/short-calls.ts";
 import type {
   Change,
   ChangeWatch,
@@ -65,6 +67,13 @@ export interface TypedStore<Value> extends ShortForms<Value> {
   /** The untyped store, for transactions, leases and ranges. */
   readonly store: KeyValueStore;
   readonly codec: Codec<Value>;
+  /**
+   * The same keys, with another default for the option `consistency` of `get`, `getMany`, `getMulti`, `scanAll` and a `scan`
+   * with a request. All other calls, such as `update` and those of `store`, stay linearizable.
+   * @example
+   * const flags = aspen.namespace("flags").json<boolean>().withConsistency("stale");
+   */
+  withConsistency(consistency: ReadConsistency): TypedStore<Value>;
   /** The value of the key, or `undefined` if the key does not exist. */
   get(key: string, options?: GetOptions): Promise<Value | undefined>;
   /** The entry of the key, with its revisions. */
@@ -144,7 +153,7 @@ class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
         putMulti: 2,
         compareAndDelete: 2,
       },
-      { scanAll: 2 },
+      { scanAll: 2, withConsistency: 1 },
     );
   }
 
@@ -152,15 +161,20 @@ class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
   readonly codec: Codec<Value>;
   readonly #coder: ValueCoder<Value>;
 
-  constructor(store: KeyValueStore, codec: Codec<Value>) {
+  constructor(store: KeyValueStore, codec: Codec<Value>, consistency?: ReadConsistency) {
     super();
     this.store = store;
     this.codec = codec;
-    this.#coder = new ValueCoder(store, codec);
+    this.#coder = new ValueCoder(store, codec, consistency);
   }
 
   protected coder(): ValueCoder<Value> {
     return this.#coder;
+  }
+
+  withConsistency(consistency: ReadConsistency): TypedStore<Value> {
+    VIEW_SIGNATURES.withConsistency(consistency);
+    return new CodecStore(this.store, this.codec, consistency);
   }
 
   override get(key: string, options?: GetOptions): Promise<Value | undefined>;
@@ -203,28 +217,35 @@ class CodecStore<Value> extends ShortCalls<Value> implements TypedStore<Value> {
 
   async #get(request: GetRequest, options?: CallOptions): Promise<TypedGetResult<Value>> {
     STORE_SIGNATURES.get(request, options);
-    const result = await this.store.get(request, options);
+    const result = await this.store.get(withDefault(request, this.#coder.consistency), options);
     const [entry] = await this.#coder.entries([result.entry], options);
     return { ...result, entry };
   }
 
   async getMulti(request: GetMultiRequest, options?: CallOptions): Promise<TypedGetMultiResult<Value>> {
     STORE_SIGNATURES.getMulti(request, options);
-    const result = await this.store.getMulti(request, options);
+    const result = await this.store.getMulti(withDefault(request, this.#coder.consistency), options);
     return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
   async #scan(request: TypedScanRequest, options?: CallOptions): Promise<TypedScanResult<Value>> {
     STORE_SIGNATURES.scan(request, options);
     assertHasValues(request);
-    const result = await this.store.scan(request, scanOptionsFor(this.codec, options));
+    const result = await this.store.scan(
+      withDefault(request, this.#coder.consistency),
+      scanOptionsFor(this.codec, options),
+    );
     return { ...result, entries: await this.#coder.entries(result.entries, options) };
   }
 
   async *scanAll(request: TypedScanAllRequest, options?: CallOptions): AsyncGenerator<TypedEntry<Value>, void, void> {
     VIEW_SIGNATURES.scanAll(request, options);
     assertHasValues(request);
-    for await (const entry of scanAll(this.store, request, scanOptionsFor(this.codec, options))) {
+    for await (const entry of scanAll(
+      this.store,
+      withDefault(request, this.#coder.consistency),
+      scanOptionsFor(this.codec, options),
+    )) {
       yield* await this.#coder.entries([entry], options);
     }
   }

@@ -5,6 +5,7 @@ import { blobReaderOf, withWholeValues } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
+import type { ReadConsistency } from "../reads/read.ts";
 import type { WatchBatch } from "../watches/watch.ts";
 import type { Codec } from "./codecs/codec.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
@@ -13,8 +14,11 @@ import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
 export class ValueCoder<Value> {
   readonly store: KeyValueStore;
   readonly codec: Codec<Value>;
+  /** The default of the view for reads that have the option `consistency` (AV6). */
+  readonly consistency: ReadConsistency | undefined;
 
-  constructor(store: KeyValueStore, codec: Codec<Value>) {
+  constructor(store: KeyValueStore, codec: Codec<Value>, consistency?: ReadConsistency) {
+    this.consistency = consistency;
     this.store = store;
     this.codec = codec;
   }

@@ -4,6 +4,7 @@ import { request, SELECTION } from "../arguments/ignored-fields.ts";
 import * as is from "../arguments/shapes.ts";
 import { signature } from "../arguments/signature.ts";
 import { READ_FIELDS, requestSignature, SCAN_FIELDS, SCAN_TOPICS } from "../arguments/store-signatures.ts";
+import { READ_CONSISTENCIES } from "../reads/read.ts";
 
 /** This checks only the methods and not the type, because a codec may be a class with static methods. */
 const codec = is.where("a codec, with encode and decode", (value) => {
@@ -30,6 +31,7 @@ const typed = valueShapes(is.anything);
 
 export const VIEW_SIGNATURES = {
   withCodec: signature("withCodec(json())", { store, codec }),
+  withConsistency: signature('withConsistency("stale")', { consistency: is.oneOf(READ_CONSISTENCIES) }),
   json: signature("json<User>() or json(schema)", { schema: is.optional(schema) }),
   store: signature("scanAll(client.store, request)", { store }),
   namespace: signature('namespace("users")', { name: is.string }),

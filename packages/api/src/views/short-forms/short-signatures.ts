@@ -107,6 +107,7 @@ export function lifetimeOf(store: KeyValueStore, given: PutOptions | undefined):
 export function callOptionsOf(given: CallOptions | undefined): CallOptions | undefined {
   if (given === undefined) return undefined;
   const { deadlineMs, signal } = given;
+  if (deadlineMs === undefined && signal === undefined) return undefined;
   return { ...(deadlineMs === undefined ? {} : { deadlineMs }), ...(signal === undefined ? {} : { signal }) };
 }
 
