@@ -391,6 +391,13 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: 'freshRevision: async () => (await state.freshen("stale")).revision,',
   },
   {
+    name: "stale-read-below-the-floor",
+    why: "a client accepts a stale read from a node that is behind what the client has seen",
+    file: "packages/client/src/order/revision-floor.ts",
+    find: "const atStart = isStale ? this.#revision : 0;",
+    replace: "const atStart = 0;",
+  },
+  {
     name: "watch-resumes-too-early",
     why: "a watch that continues at another node gets its last revision twice",
     file: "packages/client/src/streams/remote-watch.ts",

@@ -1,6 +1,7 @@
 import { DRIFT_PPM_MAX } from "../machine/machine-clock.ts";
 import { Answers } from "./clients/answers.ts";
 import { LogOrder } from "./clients/log-order.ts";
+import { StaleReads } from "./clients/stale-reads.ts";
 import { TurnOrder } from "./clients/turn-order.ts";
 import { WatchOrder } from "./clients/watch-order.ts";
 import { CommittedEntries } from "./consensus/committed-entries.ts";
@@ -57,6 +58,7 @@ export function createCheckers(options: CheckerOptions) {
     exactlyOnce: new ExactlyOnce(history),
     sessionLifetime: new SessionLifetime(history, sessionIdleMsMax),
     answers,
+    staleReads: new StaleReads(),
     turnOrder: new TurnOrder(history),
     logOrder: new LogOrder(),
     watchOrder: new WatchOrder(history, (us) => answers.revisionKnownBefore(us)),

@@ -57,6 +57,12 @@ export interface RecordedCall {
   /** When the call ended, or `Infinity` if the client died first. */
   readonly endedUs: number;
   readonly outcome: CallOutcome;
+  /**
+   * Which of the process's successive clients made the call, and its start and end by a counter. Times cannot give that
+   * order, because several calls may start and end in one microsecond.
+   * @internal
+   */
+  readonly place?: Readonly<Record<"connection" | "invokedAt" | "returnedAt" | "deadlineMs", number>>;
 }
 
 /** Whether a read asked for more than `stale` and fell back to it because there was no leader in time. */

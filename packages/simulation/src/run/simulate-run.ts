@@ -113,11 +113,12 @@ async function expectRecovery(world: World, { stateMachineSafety }: Checkers): P
 /** Checks that the watchers catch up, and that no answer or delivery is left uncompared with the applied history. */
 async function expectAllDelivered(
   world: World,
-  { answers, watchOrder, logOrder }: Checkers,
+  { answers, staleReads, watchOrder, logOrder }: Checkers,
   { watchers }: Workload,
 ): Promise<void> {
   if (world.violation !== undefined) return;
   await new Liveness(world).assertWatchersUpToDate(CONVERGENCE_US, watchers);
+  world.check(staleReads.name, () => staleReads.assertAllChecked());
   world.check(watchOrder.name, () => watchOrder.assertAllChecked());
   world.check(logOrder.name, () => logOrder.assertAllChecked());
   world.check(answers.name, () => answers.assertAllChecked());

@@ -13,7 +13,7 @@ import {
   type WriteCommand,
 } from "@aspenjs/api";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
-import type { AspenClient } from "@aspenjs/client";
+import { limits as clientLimits, type AspenClient } from "@aspenjs/client";
 import type { SimulatedClient } from "../cluster/simulated-client.ts";
 import { entryOfRow, SCAN_IN_SQL } from "../disk/simulated-sql.ts";
 import { groupPrefix, type KeySpace } from "./key-space.ts";
@@ -82,6 +82,8 @@ export class StoreClient {
   readonly #fallbackRandom: SeededRandom;
   readonly #sqlRandom: SeededRandom;
   #valueCount = 0;
+  #connectionCount = 0;
+  #eventCount = 0;
   #lastSeen: Revision = 0;
   readonly #openCalls = new Set<Pick<RecordedCall, "lane" | "call" | "startedUs">>();
 
@@ -100,6 +102,7 @@ export class StoreClient {
         await client.sleep(this.#random.below(1_000));
         continue;
       }
+      this.#connectionCount += 1;
       if (sequentialGets !== undefined) await this.#makeGets(connected, sequentialGets.isHurried);
       else await this.#makeCalls(connected, 1 + this.#random.below(CALLS_PER_CONNECTION_MAX));
       await connected.close();
@@ -160,15 +163,19 @@ export class StoreClient {
     const { nowUs, onCall, client, node } = this.#options;
     const started = { lane: `${client.name}.${lane}`, call, startedUs: nowUs() };
     this.#openCalls.add(started);
-    const outcome = await this.#outcomeOf(connected, call);
+    const options = this.#drawOptions();
+    const { deadlineMs = clientLimits.deadlineMsDefault } = options;
+    const invokedAt = (this.#eventCount += 1);
+    const outcome = await this.#outcomeOf(connected, call, options);
+    const place = { connection: this.#connectionCount, invokedAt, returnedAt: (this.#eventCount += 1), deadlineMs };
     this.#openCalls.delete(started);
     if (!client.process.isAlive) return;
-    onCall({ client: client.name, askedNode: node?.nodeId, ...started, endedUs: nowUs(), outcome });
+    onCall({ client: client.name, askedNode: node?.nodeId, ...started, endedUs: nowUs(), outcome, place });
   }
 
-  async #outcomeOf(connected: AspenClient, call: Call): Promise<CallOutcome> {
+  async #outcomeOf(connected: AspenClient, call: Call, options: CallOptions): Promise<CallOutcome> {
     try {
-      const answer = await send(connected, call, this.#drawOptions());
+      const answer = await send(connected, call, options);
       this.#lastSeen = answer.result.revision;
       return { kind: "answered", answer };
     } catch (error) {
