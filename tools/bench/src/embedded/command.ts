@@ -50,8 +50,9 @@ export const embeddedCommand = new Command("embedded")
         : program.error(`aspen is not installed in ${project ?? "the temporary project"}`);
     const current = aspenIn(installed ?? (await installFromGit(new TemporaryDirectory().path)));
     const versions = { current, ...(release !== undefined && { release: aspenIn(release) }) };
-    if (tables.includes("requests"))
+    if (tables.includes("requests")) {
       await compareRequests(current, hostIn(join(import.meta.dirname, "../.."), seconds));
+    }
     if (tables.includes("state")) await measureStates(versions, keys);
   });
 

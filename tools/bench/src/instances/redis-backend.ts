@@ -1,3 +1,4 @@
+import { callbackify } from "node:util";
 import { Queue, Worker } from "bullmq";
 import session, { type SessionData } from "express-session";
 import { Redis } from "ioredis";
@@ -47,18 +48,20 @@ class RedisStore extends session.Store {
   }
 
   get(id: string, done: Done): void {
-    this.#redis.get(id).then((text) => done(undefined, JSON.parse(text ?? "null") as SessionData | null), done);
+    callbackify(async () => JSON.parse((await this.#redis.get(id)) ?? "null") as SessionData | null)(done);
   }
 
   set(id: string, data: SessionData, done: Done): void {
-    this.#redis.set(id, JSON.stringify(data), "PX", Number(data.cookie.maxAge)).then(() => done(), done);
+    callbackify(async () => void (await this.#redis.set(id, JSON.stringify(data), "PX", Number(data.cookie.maxAge))))(
+      done,
+    );
   }
 
   override touch(id: string, data: SessionData, done: Done): void {
-    this.#redis.pexpire(id, Number(data.cookie.maxAge)).then(() => done(), done);
+    callbackify(async () => void (await this.#redis.pexpire(id, Number(data.cookie.maxAge))))(done);
   }
 
   destroy(id: string, done: Done): void {
-    this.#redis.del(id).then(() => done(), done);
+    callbackify(async () => void (await this.#redis.del(id)))(done);
   }
 }
