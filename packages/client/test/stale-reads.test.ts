@@ -1,4 +1,5 @@
 import { AspenError } from "@aspenjs/api";
+import { encodeWatchStreamEvent, joinFrames } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
 import { RevisionFloor } from "../src/order/revision-floor.ts";
 import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";
@@ -13,8 +14,8 @@ const READS = Object.entries({
 });
 
 /** Node 1 leads, the client reads at node 2, and another client has written revision 1. */
-async function start() {
-  const cluster = await new ScriptedCluster().start(3);
+async function start(cluster = new ScriptedCluster()) {
+  await cluster.start(3);
   const other = await cluster.connect({ transport: await cluster.transport("other") });
   const client = await cluster.connect({ nearest: cluster.network.addressOf("peer-2") });
   const settle = cluster.clock.settle.bind(cluster.clock);
@@ -96,3 +97,34 @@ test("CO10: a rollback does not lower the floor below a write that was answered 
   await latest.promise;
   expect(floor.revision).toBe(6);
 });
+
+test("CO8: a stale read does not go back behind a change from a watch", async () => {
+  const cluster = new ScriptedCluster();
+  const events = [
+    { kind: "opened", watchId: 1, fromRevision: 1 },
+    { kind: "changes", watchId: 1, revision: 1, isLastPart: true, changes: [{ kind: "delete", key: "a" }] },
+  ];
+  cluster.serveWatches = async (stream) => {
+    for await (const _request of stream) await stream.write(joinFrames(events.map(encodeWatchStreamEvent)));
+  };
+  const { client, settle } = await start(cluster);
+  cluster.frozenRevisions.set(2, 0);
+  await settle(client.watch("a")[Symbol.asyncIterator]().next());
+  expect(await settle(client.store.get({ key: "a", ...STALE }))).toMatchObject({ revision: 1 });
+});
+
+test.each(["get", "getMulti"])(
+  "CO8: a stale read does not go back behind a %s that a cache has answered",
+  async (kind) => {
+    const { cluster, settle } = await start();
+    const hit = async () => ({ revision: 1, entries: [] });
+    const client = await cluster.connect({
+      transport: await cluster.transport("cached"),
+      wrapReads: () => ({ get: hit, getMulti: hit }),
+    });
+    const reads = Object.fromEntries(READS);
+    cluster.frozenRevisions.set(1, 0);
+    await reads[kind](client, STALE);
+    expect(await settle(reads.scan(client, STALE))).toMatchObject({ revision: 1 });
+  },
+);

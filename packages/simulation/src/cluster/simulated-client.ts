@@ -75,7 +75,7 @@ export class SimulatedClient {
    * @throws AspenError as `connectClient`
    */
   async connect(
-    options: CallOptions & Partial<Pick<ConnectOptions, "endpoint" | "testing" | "ticket">> = {},
+    options: CallOptions & Partial<Pick<ConnectOptions, "endpoint" | "nearest" | "testing" | "ticket">> = {},
   ): Promise<AspenClient> {
     const { process } = this;
     const transport = this.createEndpoint();

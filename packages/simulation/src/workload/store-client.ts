@@ -35,6 +35,8 @@ export interface StoreClientOptions {
   readonly deadlineMsMax?: number;
   /** Ask only this node. */
   readonly node?: NodeRecord;
+  /** The nodes of which a connection may prefer one for its reads, as an embedded instance prefers its own. */
+  readonly nearNodes?: () => readonly NodeRecord[];
   /**
    * If set, the client makes only linearizable gets, one at a time. It then uses witness reads, in which other voters
    * confirm the leader's answer to the client. While `isHurried` returns true, it pauses only briefly between the gets.
@@ -81,6 +83,7 @@ export class StoreClient {
   /** A separate generator decides whether a read may fall back to stale data, so that the other draws do not change. */
   readonly #fallbackRandom: SeededRandom;
   readonly #sqlRandom: SeededRandom;
+  readonly #nearestRandom: SeededRandom;
   #valueCount = 0;
   #connectionCount = 0;
   #eventCount = 0;
@@ -92,6 +95,7 @@ export class StoreClient {
     this.#random = options.random;
     this.#fallbackRandom = options.random.child("fallback");
     this.#sqlRandom = options.random.child("sql");
+    this.#nearestRandom = options.random.child("nearest");
   }
 
   async run(): Promise<void> {
@@ -130,11 +134,17 @@ export class StoreClient {
     try {
       const { client, node } = this.#options;
       const endpoint = node?.addresses[0];
-      return await client.connect(endpoint === undefined ? {} : { endpoint });
+      return await client.connect(endpoint === undefined ? this.#drawNearest() : { endpoint });
     } catch (error) {
       if (error instanceof AspenError) return undefined;
       throw error;
     }
+  }
+
+  #drawNearest(): { readonly nearest?: string } {
+    const addresses = this.#options.nearNodes?.().flatMap((node) => node.addresses) ?? [];
+    const random = this.#nearestRandom;
+    return addresses.length > 0 && random.below(3) === 0 ? { nearest: random.pick(addresses) } : {};
   }
 
   async #makeCalls(connected: AspenClient, callCount: number): Promise<void> {

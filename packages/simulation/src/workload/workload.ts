@@ -193,7 +193,8 @@ export class Workload {
 
   #startStoreClient(index: number): void {
     const { thinkMsMax } = this.#options;
-    this.#storeClients[index] = this.#createStoreClient({ thinkMsMax }, () => this.#isStopping);
+    const nearNodes = (): NodeRecord[] => [...this.#world.nodes.values()].map(({ record }) => record);
+    this.#storeClients[index] = this.#createStoreClient({ thinkMsMax, nearNodes }, () => this.#isStopping);
   }
 
   /**
@@ -227,7 +228,10 @@ export class Workload {
   }
 
   #createStoreClient(
-    options: Pick<StoreClientOptions, "callKinds" | "deadlineMsMax" | "node" | "sequentialGets" | "thinkMsMax">,
+    options: Pick<
+      StoreClientOptions,
+      "callKinds" | "deadlineMsMax" | "nearNodes" | "node" | "sequentialGets" | "thinkMsMax"
+    >,
     isStopping: () => boolean,
   ): RunningStoreClient {
     this.#clientCount += 1;
