@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { costProblems, readCosts, withCosts, type CostRow } from "../src/operation-costs/cost-table.ts";
-import { COSTS_PAGE, countCosts } from "../src/operation-costs/count-costs.ts";
+import { COSTS_PAGE, countCosts, runCounter } from "../src/operation-costs/count-costs.ts";
 
 const recorded = readCosts(readFileSync(COSTS_PAGE, "utf8"));
 
@@ -13,7 +13,7 @@ test("each operation costs what operation-costs.md says", async () => {
 });
 
 test("a planted cost is found", async () => {
-  const counted = await countCosts([new URL("programs/planted-costs.ts", import.meta.url).href]);
+  const counted = await runCounter("count-costs.ts", [new URL("programs/planted-costs.ts", import.meta.url).href]);
   const problems = costProblems(counted, recorded).join("\n");
   for (const cost of ["syncs", "thread messages", "promises", "bytes written"]) {
     expect(problems).toMatch(new RegExp(`^put, 1 at a time: ${cost} went .* Remove the new cost`, "m"));
@@ -21,7 +21,7 @@ test("a planted cost is found", async () => {
 });
 
 test("the table is read as it was written, and names a count that grows, falls or is missing", () => {
-  const costs = { entries: 1, syncs: 1, messages: 2, promises: 40, bytes: 20_000 };
+  const costs = { entries: 1, syncs: 1, messages: 2, sends: 4, promises: 40, bytes: 20_000 };
   const row: CostRow = { operation: "put", callers: 30, costs };
   const table = readCosts(withCosts("Text\n\n| old |\n| --- |\n\nText\n", [row]));
   expect(table).toEqual([row]);

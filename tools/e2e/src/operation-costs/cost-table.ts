@@ -1,7 +1,7 @@
 /** The table of `operation-costs.md`, and its comparison with new counts. */
 import { renderTable } from "../../../bench/src/table.ts";
 
-export const COSTS = ["entries", "syncs", "messages", "promises", "bytes"] as const;
+export const COSTS = ["entries", "syncs", "messages", "sends", "promises", "bytes"] as const;
 export type Costs = Readonly<Record<(typeof COSTS)[number], number>>;
 
 export interface CostRow {
@@ -15,6 +15,7 @@ const TITLES: Readonly<Record<keyof Costs, string>> = {
   entries: "log entries",
   syncs: "syncs",
   messages: "thread messages",
+  sends: "node messages",
   promises: "promises",
   bytes: "bytes written",
 };

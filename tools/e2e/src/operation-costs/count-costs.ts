@@ -9,11 +9,15 @@ export const COSTS_PAGE = new URL("../../operation-costs.md", import.meta.url);
 const PROGRAMS = new URL("../../test/programs/", import.meta.url);
 const RUN_MS_MAX = 170_000;
 
+export async function countCosts(): Promise<CostRow[]> {
+  return [...(await runCounter("count-costs.ts")), ...(await runCounter("count-follower-costs.ts"))];
+}
+
 /** @param preloaded the URLs of modules that the program loads before Aspen */
-export async function countCosts(preloaded: readonly string[] = []): Promise<CostRow[]> {
+export async function runCounter(name: string, preloaded: readonly string[] = []): Promise<CostRow[]> {
   const directory = await mkdtemp(join(tmpdir(), "aspen-costs-"));
   const imports = [new URL("cost-probe.ts", PROGRAMS).href, ...preloaded].map((url) => `--import=${url}`);
-  const program = fileURLToPath(new URL("count-costs.ts", PROGRAMS));
+  const program = fileURLToPath(new URL(name, PROGRAMS));
   try {
     const words = ["--conditions=@aspenjs/source", "--no-warnings", ...imports, program, directory];
     // Node.js loads the probe only into a thread that starts from a file.

@@ -1,56 +1,71 @@
 /**
- * Counts the syncs, messages, promises and written bytes of two threads: a program's main thread, and the thread of its
- * embedded node. Each thread loads this module before any other.
+ * Counts the syncs, messages, promises and written bytes of a program's main thread, and of the threads of its embedded
+ * nodes. Each thread loads this module before any other.
  *
  * Plain counts would depend on the speed of the machine: timers start background work, a slow sync sends the next one
- * to the thread pool, and the number of messages that a thread finds at once depends on how far the other has got. So
- * the clocks of both threads are frozen from the start. After `beginTurns`, the threads take turns: one runs until it
- * is idle, while the other is blocked. The clocks advance by a millisecond when neither can go on.
+ * to the thread pool, and the number of messages that a thread finds at once depends on how far another has got. So
+ * the clocks of all threads are frozen from the start. After `beginTurns`, the threads take turns: one runs until it
+ * is idle, while the others are blocked. The clocks advance by a millisecond when none can go on.
  *
  * The probe wraps `node:fs`, so it counts what the log writes. It does not see SQLite, whose flushes are background
  * work.
  */
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
+import { Socket } from "node:net";
 import timerPromises from "node:timers/promises";
 import { promiseHooks } from "node:v8";
 import threads from "node:worker_threads";
 
-/** The index of each value in the array that both threads share. */
-const SLOTS = { syncs: 0, messages: 1, promises: 2, bytes: 3, running: 4, elapsedMs: 5 } as const;
+/** The index of each value in the array that all threads share. */
+const SLOTS = { syncs: 0, messages: 1, sends: 2, promises: 3, bytes: 4, running: 5, elapsedMs: 6, nodes: 7 } as const;
+/** The place of the main thread in the order of turns. The nodes follow, in the order in which they were started. */
 const PROGRAM = 0;
-const NODE = 1;
+const PLACE_NAME = "cost-probe-place";
 const SHARED_NAME = "cost-probe";
 /** These two limits only serve to detect a hang. */
 const TURN_MS_MAX = 120_000;
 const TURNS_MAX = 5_000;
 const NEVER_MS = 2 ** 31 - 1;
+const FOUNDING_STEP_MS = 10;
 const START_MS = 1_000;
 const WALL_START_MS = Date.UTC(2030, 0);
 
-export type Counts = Record<"syncs" | "messages" | "promises" | "bytes", number>;
+export type Counts = Record<"syncs" | "messages" | "sends" | "promises" | "bytes", number>;
 type Call = (...parts: unknown[]) => unknown;
 
-const self = threads.isMainThread ? PROGRAM : NODE;
+const self = threads.isMainThread ? PROGRAM : Number(threads.getEnvironmentData(PLACE_NAME));
 if (self === PROGRAM) threads.setEnvironmentData(SHARED_NAME, new Int32Array(new SharedArrayBuffer(32)));
 const shared = threads.getEnvironmentData(SHARED_NAME) as Int32Array;
 const channel = new threads.BroadcastChannel(SHARED_NAME).unref();
 const timers = new Map<unknown, { readonly dueMs: number; readonly fire: () => void }>();
 let isCounting = true;
+let isFounding = false;
 
 probeWork();
 await probeFiles();
 const openingLimit = self === PROGRAM ? setTimeout(failOpening, TURN_MS_MAX) : undefined;
+const foundingSteps = setInterval(stepFounding, FOUNDING_STEP_MS).unref();
 stopTime();
 syncBuiltinESMExports();
 if (self === PROGRAM) probeNodeThread();
-else channel.addEventListener("message", runNodeTurns);
+else channel.addEventListener("message", joinTurns);
 
-/** Makes the two threads run in turns. The program calls this once its node is open, and must end by being killed. */
+/** Lets the clocks run until `beginTurns`, because several nodes need their timers to found a cluster. */
+export function beginFounding(): void {
+  isFounding = true;
+}
+
+/** Returns how many threads of nodes have been started. */
+export function nodeCount(): number {
+  return Atomics.load(shared, SLOTS.nodes);
+}
+
+/** Makes the threads run in turns. The program calls this once its nodes are open, and must end by being killed. */
 export function beginTurns(): void {
-  Atomics.store(shared, SLOTS.running, NODE);
+  clearInterval(foundingSteps);
   channel.postMessage("begin");
-  waitForTurn();
+  passTurn();
   clearTimeout(openingLimit);
 }
 
@@ -58,10 +73,10 @@ export function beginTurns(): void {
 export function countUntil(begin: () => void, isDone: () => boolean): Promise<Counts> {
   const { promise, resolve, reject } = Promise.withResolvers<Counts>();
   const turn = (before: Counts, turnsLeft: number): void => {
-    const messages = shared[SLOTS.messages];
+    const traffic = trafficCount();
     untilIdle(() => {
       passTurn();
-      const isQuiet = shared[SLOTS.messages] === messages;
+      const isQuiet = trafficCount() === traffic;
       if (isQuiet && isDone()) return resolve(countsSince(before));
       if (turnsLeft === 0) return reject(new Error("the operation does not end while the clock stands still"));
       if (isQuiet) Atomics.add(shared, SLOTS.elapsedMs, 1);
@@ -70,7 +85,7 @@ export function countUntil(begin: () => void, isDone: () => boolean): Promise<Co
   };
   // Counting starts in the next turn of the event loop, so that the promises of the caller's `await` are left out.
   setImmediate(() => {
-    const before = countsSince({ syncs: 0, messages: 0, promises: 0, bytes: 0 });
+    const before = countsSince({ syncs: 0, messages: 0, sends: 0, promises: 0, bytes: 0 });
     begin();
     turn(before, TURNS_MAX);
   });
@@ -87,11 +102,32 @@ export function uncounted<Value>(work: () => Value): Value {
 
 function countsSince(before: Counts): Counts {
   const since = (name: keyof Counts): number => Atomics.load(shared, SLOTS[name]) - before[name];
-  return { syncs: since("syncs"), messages: since("messages"), promises: since("promises"), bytes: since("bytes") };
+  return {
+    syncs: since("syncs"),
+    messages: since("messages"),
+    sends: since("sends"),
+    promises: since("promises"),
+    bytes: since("bytes"),
+  };
 }
 
 function count(name: keyof Counts, amount = 1): void {
   if (isCounting) Atomics.add(shared, SLOTS[name], amount);
+}
+
+function trafficCount(): number {
+  return Atomics.load(shared, SLOTS.messages) + Atomics.load(shared, SLOTS.sends);
+}
+
+function stepFounding(): void {
+  if (isFounding) Atomics.add(shared, SLOTS.elapsedMs, FOUNDING_STEP_MS);
+  fireDueTimers();
+}
+
+function joinTurns(): void {
+  clearInterval(foundingSteps);
+  waitForTurn();
+  runNodeTurns();
 }
 
 function runNodeTurns(): void {
@@ -102,14 +138,18 @@ function runNodeTurns(): void {
 }
 
 function passTurn(): void {
-  Atomics.store(shared, SLOTS.running, 1 - self);
+  Atomics.store(shared, SLOTS.running, (self + 1) % (nodeCount() + 1));
   Atomics.notify(shared, SLOTS.running);
   waitForTurn();
 }
 
 function waitForTurn(): void {
-  if (Atomics.wait(shared, SLOTS.running, 1 - self, TURN_MS_MAX) === "timed-out") {
-    throw new Error("the other thread does not end its turn");
+  for (;;) {
+    const running = Atomics.load(shared, SLOTS.running);
+    if (running === self) return;
+    if (Atomics.wait(shared, SLOTS.running, running, TURN_MS_MAX) === "timed-out") {
+      throw new Error("another thread does not end its turn");
+    }
   }
 }
 
@@ -119,12 +159,16 @@ function waitForTurn(): void {
  */
 function untilIdle(then: () => void, idleTurns = 0): void {
   setImmediate(() => {
-    const due = [...timers].filter(([, { dueMs }]) => dueMs <= elapsedMs());
-    for (const [timer, { fire }] of due) if (timers.delete(timer)) fire();
-    const isBusy = due.length > 0 || process.getActiveResourcesInfo().some((kind) => /^Immediate|Req/.test(kind));
+    const isBusy = fireDueTimers() > 0 || process.getActiveResourcesInfo().some((kind) => /^Immediate|Req/.test(kind));
     if (idleTurns >= 2 && !isBusy) then();
     else untilIdle(then, isBusy ? 0 : idleTurns + 1);
   });
+}
+
+function fireDueTimers(): number {
+  const due = [...timers].filter(([, { dueMs }]) => dueMs <= elapsedMs());
+  for (const [timer, { fire }] of due) if (timers.delete(timer)) fire();
+  return due.length;
 }
 
 function elapsedMs(): number {
@@ -132,7 +176,9 @@ function elapsedMs(): number {
 }
 
 function failOpening(): never {
-  throw new Error("the node does not open while the clock stands still: its start must not wait for a timer");
+  throw new Error(
+    "a node does not open. The start of a lone node must not wait for a timer, because its clock stands still",
+  );
 }
 
 /** Wraps a method with `around`. A proxy is used, because it keeps the properties that `promisify` looks for. */
@@ -148,6 +194,24 @@ function probeWork(): void {
     count("messages");
     return call(...parts);
   });
+  wrap(Socket.prototype, "write", (call, parts) => {
+    if (parts[0] instanceof Uint8Array) count("sends", frameCountOf(parts[0]));
+    return call(...parts);
+  });
+}
+
+/**
+ * Counts the frames of the transport in one write, each of which begins with its length as a varint. The writes
+ * themselves are not counted, because whether two frames share one depends on the connection's earlier traffic.
+ */
+function frameCountOf(bytes: Uint8Array): number {
+  let frames = 0;
+  for (let at = 0; at < bytes.byteLength; frames += 1) {
+    const lengthBytes = bytes.subarray(at).findIndex((byte) => byte < 0x80) + 1;
+    if (lengthBytes === 0) break;
+    at += lengthBytes + bytes.subarray(at, at + lengthBytes).reduceRight((sum, byte) => 0x80 * sum + (byte & 0x7f), 0);
+  }
+  return frames;
 }
 
 async function probeFiles(): Promise<void> {
@@ -206,6 +270,7 @@ function probeNodeThread(): void {
   threads.Worker = class extends threads.Worker {
     constructor(script: string | URL, options: threads.WorkerOptions = {}) {
       const probe = options.name === "aspen-node" ? ["--import", import.meta.url] : [];
+      if (probe.length > 0) threads.setEnvironmentData(PLACE_NAME, Atomics.add(shared, SLOTS.nodes, 1) + 1);
       super(script, { ...options, execArgv: [...(options.execArgv ?? []), ...probe] });
     }
   };
