@@ -17,6 +17,11 @@ const textEncoder = new TextEncoder();
 
 type Answer = Pick<Operation, "change" | "sight">;
 
+/** Reads the monotonic clock of the machine, so that the histories of several processes can be merged. */
+function machineMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
+}
+
 export interface RandomCallerOptions {
   readonly store: KeyValueStore;
   readonly name: string;
@@ -145,10 +150,10 @@ export class RandomCaller {
    * failed read is dropped, because it tells nothing.
    */
   async #record(change: Operation["change"], call: () => Promise<Answer>): Promise<void> {
-    const startedMs = performance.now();
+    const startedMs = machineMs();
     try {
       const answer = await call();
-      this.operations.push({ startedMs, endedMs: performance.now(), ...answer });
+      this.operations.push({ startedMs, endedMs: machineMs(), ...answer });
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       if (change !== undefined) this.operations.push({ startedMs, endedMs: Infinity, change, sight: undefined });
