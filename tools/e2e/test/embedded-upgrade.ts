@@ -12,8 +12,11 @@ import { hasRelease, installRelease, isLater, RELEASE_0_3_0, type EarlierRelease
 import { sharesEntries } from "../src/write-batches.ts";
 
 const PROGRAM = join(import.meta.dirname, "programs/busy-instance.ts");
-const CURRENT = { module: join(import.meta.dirname, "../../../packages/embedded/src/index.ts"), version: "current" };
-const STEP_MS_MAX = 90_000;
+export const CURRENT = {
+  module: join(import.meta.dirname, "../../../packages/embedded/src/index.ts"),
+  version: "current",
+};
+export const STEP_MS_MAX = 90_000;
 const WRITES_BETWEEN_STEPS = 10;
 /** The pause between the writes of an instance. At this rate, three instances keep two cores busy. */
 export const PAUSE_MS = 20;
@@ -73,7 +76,7 @@ function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers
   return peers.findIndex((peer) => addresses[0]?.includes(`/${peer.split(":")[1]}/`));
 }
 
-async function prepareRelease(release: EarlierRelease, skip: TestContext["skip"]) {
+export async function prepareRelease(release: EarlierRelease, skip: TestContext["skip"]) {
   skip(!(await hasRelease(release)), `this clone lacks the commit ${release.commit}`);
   const { embedded } = await installRelease(release);
   const root = await mkdtemp(join(tmpdir(), "aspen-upgrade-"));
