@@ -25,6 +25,7 @@ export interface NodeConfig extends LogRetention {
   /**
    * The memory that the node sizes its caches and unflushed changes for; at least 128 MiB. Connections and calls under
    * way take more. Default: 160 MiB in `open`, and elsewhere a cache of an eighth of what the process may use.
+   * Without this setting, the unflushed changes of a large state may take up to a twelfth of what the process may use.
    */
   readonly memoryBytesMax?: number | undefined;
   /** The memory for caching entries of the state. By default it follows from `memoryBytesMax`. */

@@ -78,7 +78,7 @@ export const stateMachineLimits = {
   flushAfterBytesMax: 192 * 1_048_576,
   /**
    * A flush that would rewrite this much of the file is postponed while the node is busy, that is, while it applies
-   * more than `quietEntriesMax` entries in `flushAfterMs`.
+   * more than `quietEntriesMax` entries, or changes as many keys, in `flushAfterMs`.
    */
   expensiveFlushBytesMin: 128 * 1_048_576,
   quietEntriesMax: 1_000,

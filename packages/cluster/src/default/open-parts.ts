@@ -294,7 +294,7 @@ export class NodeBuilder {
     const logger = this.#logger.child({ part: "state" });
     const storageGuard = new DirectoryGuard(dataDirectory);
     const stateMachine = await (this.#openStateMachine === undefined
-      ? openSqliteState({ version, cacheBytesMax: cacheBytesOf(config ?? {}), storageGuard }, logStore, {
+      ? openSqliteState({ version, config: config ?? {}, storageGuard }, logStore, {
           dataDirectory,
           logger,
         })
@@ -407,18 +407,19 @@ const SQL_PREPARATION_DELAY_MS = 500;
 
 interface StateSettings {
   readonly version: number;
-  readonly cacheBytesMax: number | undefined;
+  readonly config: Partial<NodeConfig>;
   readonly storageGuard: DirectoryGuard;
 }
 
 async function openSqliteState(
-  { version, cacheBytesMax, storageGuard }: StateSettings,
+  { version, config, storageGuard }: StateSettings,
   log: LogStore,
   { dataDirectory, logger }: StateMachineContext,
 ): Promise<KeyValueStateMachine> {
   const directory = dataPaths(dataDirectory).state;
   // Release 0.1.0 must still be able to read the state in a directory of its format.
   const format = version === 1 ? 3 : 6;
+  const cacheBytesMax = cacheBytesOf(config);
   const cache = cacheBytesMax === undefined ? {} : { cacheBytesMax };
   const outcome = await openSqliteStateMachine({
     directory,
@@ -426,6 +427,7 @@ async function openSqliteState(
     log,
     format,
     ...cache,
+    mayOutgrowCache: config.memoryBytesMax === undefined,
     findLoss: storageGuard.findLoss,
     sqlProcessesPrepared: PREPARED_SQL_PROCESSES,
     sqlPreparationDelayMs: SQL_PREPARATION_DELAY_MS,

@@ -8,7 +8,7 @@ import { AspenError, type Logger } from "@aspenjs/api";
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type AspenNode, type NodeConfig } from "@aspenjs/cluster";
 import { NodeBuilder, type NodeBuilderOptions } from "@aspenjs/cluster/default";
-import { resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { cacheBytesOf, resolveNodeConfig } from "@aspenjs/cluster/internal";
 import { dataPaths } from "@aspenjs/data-directory";
 import { readOrCreateOwnSecret } from "@aspenjs/data-directory/fs";
 import { faultError } from "@aspenjs/data-directory/internal";
@@ -112,7 +112,12 @@ function configOf(given: Partial<NodeConfig>): NodeConfig {
     const type = typeof (NODE_CONFIG_DEFAULTS[name as keyof NodeConfig] ?? 0);
     if (typeof value !== type || Number.isNaN(value)) throw wrongOpenCall(`options.config.${name} must be a ${type}`);
   }
-  return resolveNodeConfig(1, { memoryBytesMax: EMBEDDED_MEMORY_BYTES, ...Object.fromEntries(entries) });
+  // The default sizes only the cache, so that the memtables can grow with a large state unless the user sets a limit.
+  const cache =
+    given.memoryBytesMax === undefined
+      ? { cacheBytesMax: Math.floor(cacheBytesOf({ memoryBytesMax: EMBEDDED_MEMORY_BYTES }) ?? 0) }
+      : {};
+  return resolveNodeConfig(1, { ...cache, ...Object.fromEntries(entries) });
 }
 
 /**

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { flushLimitsOf } from "./flush-limits.ts";
 import { decideFlush } from "./flush-plan.ts";
 
 const LIMITS = {
@@ -13,12 +14,13 @@ const LITTLE = {
   logBytes: 999,
   memoryBytes: 9_999,
   rewrittenBytes: 0,
+  scatteredBytes: 0,
   applyMs: 8,
   keyCount: 1,
   isReplaying: false,
 };
 const EXPENSIVE = { rewrittenBytes: 2 ** 30 };
-const BUSY = { periodCount: 5, recentEntryCount: 5_000 };
+const BUSY = { periodCount: 5, recentChangeCount: 5_000 };
 
 test.each([
   [{}, undefined, "wait"],
@@ -34,9 +36,30 @@ test.each([
   [{}, BUSY, "flush"],
   [EXPENSIVE, BUSY, "wait"],
   [EXPENSIVE, { ...BUSY, periodCount: 6 }, "flush"],
-  [EXPENSIVE, { ...BUSY, recentEntryCount: 10 }, "flush"],
+  [EXPENSIVE, { ...BUSY, recentChangeCount: 10 }, "flush"],
   [{ ...EXPENSIVE, entryCount: 100 }, BUSY, "flush"],
 ])("MQ8: with %j after %j, the decision is %s", (backlog, waited, decision) => {
   const applied = { ...LITTLE, ...backlog };
   expect(decideFlush(applied, applied, LIMITS, waited)).toBe(decision);
+});
+
+const MIB = 1_048_576;
+
+test.each([
+  ["a small state", { stateMib: 64, memoryMib: 7 }, "flush"],
+  ["a small state", { stateMib: 64, applyMs: 800 }, "flush"],
+  ["a large state", { memoryMib: 49, applyMs: 3_990 }, "wait"],
+  ["a large state", { memoryMib: 50 }, "stall"],
+  ["a huge state", { stateMib: 1e5, applyMs: 4_000 }, "stall"],
+  ["a huge state", { stateMib: 1e5, memoryMib: 192 }, "stall"],
+  ["a long log", { logBytes: 256 * MIB }, "flush"],
+  ["little memory", { budgetMib: 28, memoryMib: 10 }, "flush"],
+  ["a given bound", { given: { flushAfterBytes: MIB }, memoryMib: 1 }, "flush"],
+  ["a given bound", { given: { flushAfterReplayMs: 100 }, applyMs: 100 }, "flush"],
+  ["a replay of two memtables", { isReplaying: true, memoryMib: 99, applyMs: 9_000 }, "wait"],
+])("MQ8: the bounds grow with the state: for %s with %j, the decision is %s", (_, values, decision) => {
+  const { stateMib = 449, memoryMib = 0, budgetMib = 1_024, given, ...rest } = values;
+  const limits = flushLimitsOf({ cacheBytesMax: 28 * MIB, budgetBytes: budgetMib * MIB }, 0, given);
+  const applied = { ...LITTLE, scatteredBytes: stateMib * MIB, memoryBytes: memoryMib * MIB, ...rest };
+  expect(decideFlush(applied, applied, limits)).toBe(decision);
 });

@@ -22,6 +22,14 @@ export interface FlushLimits {
   readonly flushAfterMs: number;
 }
 
+/** The bounds of a flush, and how far two of them may grow with the state. Without a maximum, a bound is fixed. */
+export interface GrowingLimits extends FlushLimits {
+  /** The memtable may grow to this share of what its flush would rewrite. */
+  readonly grownShare?: number;
+  readonly grownBytesMax?: number | undefined;
+  readonly grownReplayMsMax?: number | undefined;
+}
+
 /** What was applied since the last flush began. */
 export interface Backlog {
   readonly entryCount: number;
@@ -29,6 +37,8 @@ export interface Backlog {
   readonly memoryBytes: number;
   /** About how much of the file a flush would write again: one page for each changed key. */
   readonly rewrittenBytes: number;
+  /** The part of `rewrittenBytes` that is due to existing keys. New entries share pages at the end of the table. */
+  readonly scatteredBytes: number;
 }
 
 export interface Replay {
@@ -43,11 +53,11 @@ export interface Replay {
 export type FlushDecision = "wait" | "flush" | "stall";
 
 /**
- * How many periods of `flushAfterMs` the oldest unflushed entry has waited, and how many entries came in the last one.
+ * How many periods of `flushAfterMs` the oldest unflushed entry has waited, and how many changes came in the last one.
  */
 export interface Waited {
   readonly periodCount: number;
-  readonly recentEntryCount: number;
+  readonly recentChangeCount: number;
 }
 
 /**
@@ -67,6 +77,12 @@ const REPLAY_FACTOR = 4;
  */
 const REPLAY_MS = { entry: 0.01, logByte: 0.000_006, key: 0.008 };
 
+/**
+ * Changes that are scattered over a large file rewrite most of its pages, however many they are. So once a flush would
+ * rewrite this much, the bounds on memory and replay grow in proportion, and more changes share each page.
+ */
+const GROWTH_FROM_BYTES = 64 * 1_048_576;
+
 function replayMsOf({ entryCount, logBytes }: Backlog, { applyMs, keyCount }: Replay): number {
   return applyMs + entryCount * REPLAY_MS.entry + logBytes * REPLAY_MS.logByte + keyCount * REPLAY_MS.key;
 }
@@ -74,18 +90,31 @@ function replayMsOf({ entryCount, logBytes }: Backlog, { applyMs, keyCount }: Re
 /**
  * Decides whether the memtable is flushed now. The caller passes `waited` at the end of each period of `flushAfterMs`.
  */
-export function decideFlush(backlog: Backlog, replay: Replay, limits: FlushLimits, waited?: Waited): FlushDecision {
-  const sizeShare = Math.max(
-    backlog.entryCount / limits.flushAfterEntries,
-    backlog.logBytes / limits.flushAfterLogBytes,
-    backlog.memoryBytes / limits.flushAfterBytes,
-  );
-  const timeShare = replayMsOf(backlog, replay) / (limits.flushAfterReplayMs ?? Infinity);
-  const share = replay.isReplaying ? sizeShare / REPLAY_FACTOR : Math.max(sizeShare, timeShare);
-  if (share >= 1) return share >= STALL_FACTOR ? "stall" : "flush";
+export function decideFlush(backlog: Backlog, replay: Replay, limits: GrowingLimits, waited?: Waited): FlushDecision {
+  if (hasReached(STALL_FACTOR, backlog, replay, limits)) return "stall";
+  if (hasReached(1, backlog, replay, limits)) return "flush";
   if (waited === undefined) return "wait";
-  const isBusy = waited.recentEntryCount > stateMachineLimits.quietEntriesMax;
+  const isBusy = waited.recentChangeCount > stateMachineLimits.quietEntriesMax;
   return isExpensive(backlog) && isBusy && waited.periodCount < PERIODS_MAX ? "wait" : "flush";
+}
+
+/**
+ * Whether the backlog has reached a bound, times `factor`. The factor does not apply to a grown bound, which already
+ * takes much memory and makes the replay long (MQ8).
+ */
+function hasReached(factor: number, backlog: Backlog, replay: Replay, limits: GrowingLimits): boolean {
+  const { flushAfterReplayMs = Infinity, grownShare = 0, grownBytesMax = 0, grownReplayMsMax = 0 } = limits;
+  const growth = backlog.scatteredBytes / GROWTH_FROM_BYTES;
+  const grownBytes = growth > 1 ? Math.min(grownBytesMax, backlog.scatteredBytes * grownShare) : 0;
+  const grownMs = growth > 1 ? Math.min(grownReplayMsMax, growth * flushAfterReplayMs) : 0;
+  const sizeFactor = replay.isReplaying ? factor * REPLAY_FACTOR : factor;
+  const memtableCount = replay.isReplaying ? 2 : 1;
+  return (
+    backlog.entryCount >= sizeFactor * limits.flushAfterEntries ||
+    backlog.logBytes >= sizeFactor * limits.flushAfterLogBytes ||
+    backlog.memoryBytes >= Math.max(sizeFactor * limits.flushAfterBytes, memtableCount * grownBytes) ||
+    (!replay.isReplaying && replayMsOf(backlog, replay) >= Math.max(factor * flushAfterReplayMs, grownMs))
+  );
 }
 
 /**

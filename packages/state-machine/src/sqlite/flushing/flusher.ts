@@ -2,12 +2,12 @@ import type { StorageFault } from "@aspenjs/api";
 import { expectDetachedBuffers, SerialQueue } from "@aspenjs/runtime/internal";
 import type { BoundStatement } from "../database/statements.ts";
 import type { WritingResults, WritingTask } from "../maintenance/writing-work.ts";
-import { decideFlush, type FlushLimits, type Waited } from "./flush-plan.ts";
+import { decideFlush, type GrowingLimits, type Waited } from "./flush-plan.ts";
 import type { Frozen, LiveState } from "./live-state.ts";
 
 export interface FlusherParts {
   readonly databasePath: string;
-  readonly limits: FlushLimits;
+  readonly limits: GrowingLimits;
   readonly checkpointAfterBytes: number;
   /**
    * Runs a write or a checkpoint, on the calling thread if `isSmall` and otherwise on a worker thread. It resolves with
@@ -128,12 +128,14 @@ export class Flusher {
   }
 
   /**
-   * Sets the timer for the flush by age. `entryCount` is the number of unflushed entries at the start of this period.
+   * Sets the timer for the flush by age. `changeCount` is the number of unflushed changes at the start of this period.
    */
-  #collect(entryCount: number, periodCount: number): void {
+  #collect(changeCount: number, periodCount: number): void {
     const cancelTimer = this.#parts.setTimer?.(this.#parts.limits.flushAfterMs, () => {
-      const current = this.#parts.live()?.backlog.entryCount;
-      if (current !== undefined && this.#decide({ periodCount, recentEntryCount: current - entryCount }) === "wait") {
+      const live = this.#parts.live();
+      // Keys count too, because one entry can hold the writes of many callers.
+      const current = live && Math.max(live.backlog.entryCount, live.replay.keyCount);
+      if (current !== undefined && this.#decide({ periodCount, recentChangeCount: current - changeCount }) === "wait") {
         this.#collect(current, periodCount + 1);
       } else void this.flush();
     });

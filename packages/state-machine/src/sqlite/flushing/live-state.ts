@@ -148,7 +148,9 @@ export class LiveState {
     const entryCount = this.#state.lastApplied.index - (this.#frozen.at(-1)?.through ?? this.#storedThrough).index;
     const heldBytes = this.options.log === undefined ? this.#logBytes + entryCount * ENTRY_BYTES : 0;
     const memoryBytes = this.#active.byteLength + heldBytes;
-    return { entryCount, logBytes: this.#logBytes, memoryBytes, rewrittenBytes: this.#rewrittenBy(this.#active) };
+    const rewrittenBytes = this.#rewrittenBy(this.#active);
+    const scatteredBytes = Math.min(rewrittenBytes, this.#active.replacedCount * this.#fileSpace.pageBytes);
+    return { entryCount, logBytes: this.#logBytes, memoryBytes, rewrittenBytes, scatteredBytes };
   }
 
   /**

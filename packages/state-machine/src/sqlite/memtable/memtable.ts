@@ -68,6 +68,11 @@ export class Memtable implements KeyValueTable, TableBelow {
     return this.#rowCount;
   }
 
+  /** How many of the rows change or delete a key that the table below has. */
+  get replacedCount(): number {
+    return this.#rowCount - this.#added.size;
+  }
+
   /** About what the rows take in memory. */
   get byteLength(): number {
     return this.#rows.memory.byteLength;
