@@ -11,7 +11,7 @@ import type { SnapshotDirectory } from "./snapshots/snapshot-directory.ts";
 
 export interface MachineParts extends Pick<
   FlusherParts,
-  "databasePath" | "limits" | "checkpointAfterBytes" | "setTimer"
+  "databasePath" | "limits" | "checkpointAfterBytes" | "freeDiskBytes" | "setTimer"
 > {
   /** Aborted when the state machine closes, which ends any wait for free file descriptors or threads. */
   readonly closing?: AbortController;

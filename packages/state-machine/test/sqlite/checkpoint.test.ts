@@ -1,4 +1,4 @@
-import { rm } from "node:fs/promises";
+import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import BetterSqlite3 from "better-sqlite3";
@@ -105,6 +105,43 @@ test("MQ6: after unfinished checkpoints, queries wait until one has finished", a
   const [state] = reader.pragma("wal_checkpoint(NOOP)") as { log: number }[];
   expect(state?.log).toBeLessThan(1_000);
   reader.close();
+  await machine.close();
+  await rm(directory, { recursive: true });
+});
+
+test.each([
+  ["large values", { valueBytes: 12_000, freeBytes: 2 ** 40 }, 8],
+  ["small values", { valueBytes: 3_000, freeBytes: 2 ** 40 }, 1],
+  ["large values on a disk with little room", { valueBytes: 12_000, freeBytes: 2 ** 26 }, 1],
+])("MQ6: under a load of %s (%j), the WAL stays below %i MB, and is emptied at the end", async (_, load, megabytes) => {
+  const directory = await newDirectory();
+  const log = new LogScript();
+  const inline = new InlineMaintenance();
+  let leftCount = 12;
+  const applyMore = () => {
+    const value = new Uint8Array(load.valueBytes).fill(leftCount);
+    const pairs = Array.from({ length: 480_000 / value.length }, (_item, at) => ({ key: `key/${at}`, value }));
+    leftCount -= 1;
+    return machine.apply([log.write({ kind: "setMulti", pairs })]);
+  };
+  const run = async (task) => {
+    if (task.memtable !== undefined && leftCount > 0) await applyMore();
+    return inline.run(task);
+  };
+  const machine = await assembleMachine(directory, {
+    checkpointAfterBytes: 1_000_000,
+    freeDiskBytes: async () => load.freeBytes,
+    writing: { run, close: () => inline.close() },
+  });
+  await applyMore();
+  const lengths: number[] = [];
+  for (let round = 0; round < 12; round += 1) {
+    await machine.flush();
+    lengths.push((await stat(join(directory, "state.sqlite-wal"))).size / 1_000_000);
+  }
+  expect(Math.max(...lengths)).toBeLessThan(megabytes);
+  expect(Math.max(...lengths) > 4).toBe(megabytes === 8);
+  expect(lengths.at(-1)).toBe(0);
   await machine.close();
   await rm(directory, { recursive: true });
 });

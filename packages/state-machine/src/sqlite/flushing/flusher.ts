@@ -9,6 +9,8 @@ export interface FlusherParts {
   readonly databasePath: string;
   readonly limits: GrowingLimits;
   readonly checkpointAfterBytes: number;
+  /** Returns the free space of the disk. Without this function, no checkpoint is postponed. */
+  readonly freeDiskBytes?: (() => Promise<number>) | undefined;
   /**
    * Runs a write or a checkpoint, on the calling thread if `isSmall` and otherwise on a worker thread. It resolves with
    * `undefined` after a fault, which has stopped the state machine.
@@ -44,6 +46,11 @@ const SMALL_BYTES_MAX = 131_072;
  */
 const BATCH_BYTES_MAX = 2_097_152;
 const STATEMENT_BYTES = 512;
+/**
+ * A checkpoint is postponed only after a flush whose rows have `rowBytesMin` on average, until the WAL is `walFactor`
+ * times as long as usual (MQ6), and while the disk has room for `diskFactor` such WALs.
+ */
+const POSTPONING = { rowBytesMin: 4_096, walFactor: 8, diskFactor: 16 };
 
 /** Writes frozen memtables to the file, one transaction each, and runs checkpoints between them. */
 export class Flusher {
@@ -167,11 +174,24 @@ export class Flusher {
       const result = await write({ kind: "write", databasePath, statements: batch, memtable }, isSmall);
       if (result?.kind === "damaged") return this.#giveUp(result.fault);
       if (result?.kind !== "committed" || this.#parts.live() !== live) continue;
+      const hasLargeValues = table.byteLength > table.rowCount * POSTPONING.rowBytesMin;
       live.endFlush();
-      if (result.walBytes >= checkpointAfterBytes && !(await this.#checkpoint())) {
-        this.#parts.onLongWal(result.walBytes);
-      }
+      if (result.walBytes < checkpointAfterBytes) return;
+      if (hasLargeValues && (await this.#mayPostponeCheckpoint(live, result.walBytes))) return;
+      if (!(await this.#checkpoint())) this.#parts.onLongWal(result.walBytes);
     }
+  }
+
+  /**
+   * Large values pass through the history within a few flushes, which reuse its pages. A checkpoint copies only the
+   * last version of a page, so a later one never copies most of them. Another flush must be sure to follow, so that an
+   * idle node keeps no long WAL.
+   */
+  async #mayPostponeCheckpoint(live: LiveState, walBytes: number): Promise<boolean> {
+    const { checkpointAfterBytes, freeDiskBytes } = this.#parts;
+    const walBytesMax = POSTPONING.walFactor * checkpointAfterBytes;
+    if (freeDiskBytes === undefined || walBytes >= walBytesMax || live.backlog.entryCount === 0) return false;
+    return (await freeDiskBytes()) >= POSTPONING.diskFactor * walBytesMax;
   }
 
   #giveUp(fault: StorageFault): void {
