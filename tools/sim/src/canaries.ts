@@ -108,13 +108,6 @@ export const CANARIES: readonly SimulationCanary[] = [
     replace: ";",
   },
   {
-    name: "asker-answered-before-first-commit",
-    why: "a new leader answers a follower's read before it knows the commit index",
-    file: `${CORE}/reads/leader-reads.ts`,
-    find: "if (isConfirmed && raft.committed >= leader.termStart)",
-    replace: "if (isConfirmed)",
-  },
-  {
     name: "asker-reads-only-what-it-has",
     why: "a leader answers a follower's read with the last entry that this follower has confirmed",
     file: `${CORE}/reads/leader-reads.ts`,

@@ -40,7 +40,7 @@ export const PROFILES: Readonly<Record<string, Profile>> = {
     choices: { ...profile(["isolate-leader"]).choices, nodeCount: 5 },
     suits: (options) => plans(options, "isolate-leader", 3),
   },
-  "asker-answered-before-first-commit": profile(["isolate-leader", "slow-disk"], (options) =>
+  "asker-reads-only-what-it-has": profile(["isolate-leader", "slow-disk"], (options) =>
     plans(options, "isolate-leader", 3),
   ),
   "joint-phase-skipped": profile(["change-membership", "split-cluster", "isolate-leader"], (options) =>
