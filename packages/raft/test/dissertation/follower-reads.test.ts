@@ -35,6 +35,30 @@ describe("a read at a follower (R15)", () => {
     expect(afterOneRoundTrip(cluster, 3)).toBe("ready at 4");
   });
 
+  // https://github.com/etcd-io/etcd/issues/10589
+  test("is answered at a learner of the only voter", () => {
+    const cluster = led(2);
+    cluster.change(1, [1], [2]);
+    cluster.run(12);
+    expect(afterOneRoundTrip(cluster, 2)).toBe("ready at 4");
+  });
+
+  // https://github.com/etcd-io/etcd/issues/20418
+  test("confirms no other read when a copy of its request reaches a deposed leader", () => {
+    const cluster = led(3);
+    cluster.read(2);
+    const [request] = cluster.flying("readIndexRequest");
+    cluster.settle();
+    cluster.isolate(1);
+    cluster.run(400, [2, 3]);
+    expect(cluster.view(2).committed).toBe(3);
+    const tokens = [cluster.read(1), cluster.read(2)];
+    const [{ message: answer }] = cluster.receive(1, 2, request);
+    expect(answer).toMatchObject({ kind: "readIndexResponse", readIndex: 2 });
+    cluster.receive(2, 1, answer);
+    expect(tokens.map((token) => cluster.answer(token))).toEqual(["waits", "waits"]);
+  });
+
   test("needs a round in a joint membership, unless the two are a majority of both halves", () => {
     const cluster = led(4);
     cluster.change(1, [1, 2, 3], [4]);
@@ -50,6 +74,7 @@ describe("a read at a follower (R15)", () => {
     expect(cluster.flying("heartbeatRequest")).toHaveLength(2);
   });
 
+  // https://github.com/tikv/tikv/pull/6340
   test("waits for the first commit of the leader's term", () => {
     const cluster = ManualCluster.of(3);
     cluster.step(1, { kind: "campaign" });
