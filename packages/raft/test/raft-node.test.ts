@@ -15,6 +15,20 @@ describe("RaftNode", () => {
     }
   });
 
+  test("RS7: a node takes the state of another member, and keeps its log and vote", async () => {
+    const cluster = new NodeCluster(1);
+    await cluster.form(1, 2, 3);
+    const leader = await cluster.leader();
+    await cluster.clock.settle(cluster.set(leader, "a", "1"));
+    await cluster.clock.advance(500);
+    const [node, source] = [...cluster.nodes.values()].filter((each) => each !== leader);
+    const { hardState, last, purged } = node.raft.view;
+    await cluster.clock.settle(node.raft.replaceState(source.nodeId, last.index, new AbortController().signal));
+    expect(node.machine.latestSnapshot.lastIncluded).toEqual(last);
+    expect(node.raft.view).toMatchObject({ hardState, last, purged });
+    expect(cluster.valueAt(node, "a")).toBe("1");
+  });
+
   test("a follower refuses writes and names the leader", async () => {
     const cluster = new NodeCluster(2);
     await cluster.form(1, 2, 3);
