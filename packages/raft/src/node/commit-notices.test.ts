@@ -1,6 +1,6 @@
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import { CLOSE_APPENDS_MIN, CLOSE_MS, CommitNotices, PENALTY_APPENDS } from "./commit-notices.ts";
+import { CLOSE_MS, CommitNotices, WAIT_CREDIT } from "./commit-notices.ts";
 
 function start() {
   const clock = createVirtualClock();
@@ -24,10 +24,22 @@ test("RS8: the notice of an occasional write leaves at once", async () => {
 
 test("RS8: close writes need no notices, except for the last one", async () => {
   const { clock, told, write } = start();
-  expect(await write(50, CLOSE_MS / 2)).toBe(CLOSE_APPENDS_MIN);
+  expect(await write(50, CLOSE_MS / 2)).toBe(WAIT_CREDIT);
   await clock.advance(CLOSE_MS);
   expect(told.splice(0)).toEqual([2, 3]);
-  expect(await write(2 * PENALTY_APPENDS, 0)).toBe(PENALTY_APPENDS - 1);
+  expect(await write(1, 100)).toBe(1);
+});
+
+test("RS8: few notices are late if each write depends on the last notice", async () => {
+  const { clock, told, write } = start();
+  let lateCount = 0;
+  for (let done = 0; done < 10 * WAIT_CREDIT; done += 1) {
+    if ((await write(1, 0)) === 1) continue;
+    lateCount += 1;
+    await clock.advance(CLOSE_MS);
+    expect(told.splice(0)).toEqual([2, 3]);
+  }
+  expect(lateCount).toBeLessThanOrEqual(10);
 });
 
 test("an append replaces only the notice for its own follower", async () => {

@@ -1,7 +1,10 @@
 /**
  * Saves commit notices (see `NOTICE_SEQUENCE`) while writes follow each other closely. The next append then carries the
- * commit index a moment later, and a notice would only wake each follower once more. So after several such writes in a
- * row, a notice waits briefly, and an append replaces it. A notice that has waited in vain ends the waiting (RS8).
+ * commit index a moment later, and a notice would only wake each follower once more. So the notice waits briefly, and
+ * the append replaces it (RS8).
+ *
+ * Waiting must be earned, because the next write may depend on the notice, as when a lock passes between instances. Each
+ * close append adds one to a credit. A longer pause takes one for each millisecond, and a wait in vain takes several.
  */
 import type { CancelTimer, Clock, NodeId } from "@aspenjs/api";
 import type { Effect } from "../core/effect.ts";
@@ -11,13 +14,9 @@ type Send = Extract<Effect, { readonly kind: "send" }>;
 
 /** An append counts as close if it leaves this soon after a notice was due. A notice waits no longer than that. */
 export const CLOSE_MS = 2;
-/** Notices wait after this many close appends in a row. */
-export const CLOSE_APPENDS_MIN = 4;
-/**
- * After a wait in vain, this many more close appends are needed. The next write may depend on the notice, as when a lock
- * passes between instances, and then only few notices must be late.
- */
-export const PENALTY_APPENDS = 32;
+/** Notices wait while there is this much credit, and a wait in vain costs as much. */
+export const WAIT_CREDIT = 8;
+const CREDIT_MAX = 4 * WAIT_CREDIT;
 
 export class CommitNotices {
   readonly #clock: Clock;
@@ -26,8 +25,7 @@ export class CommitNotices {
   #cancelTimer: CancelTimer | undefined;
   /** When the latest notice was due, if no append has followed it yet. */
   #noticeMs: number | undefined;
-  /** How many more close appends it takes until notices wait. */
-  #appendsNeeded = CLOSE_APPENDS_MIN;
+  #credit = 0;
 
   constructor(clock: Clock, transmit: (send: Send) => void) {
     this.#clock = clock;
@@ -38,7 +36,7 @@ export class CommitNotices {
   send(send: Send): void {
     if (isCommitNotice(send.message)) {
       this.#noticeMs = this.#clock.nowMs();
-      if (this.#appendsNeeded === 0) return this.#hold(send);
+      if (this.#credit >= WAIT_CREDIT) return this.#hold(send);
     } else if (send.message.kind === "appendRequest") {
       this.#noteAppend(send.to);
     }
@@ -55,7 +53,7 @@ export class CommitNotices {
   #hold(notice: Send): void {
     this.#waiting.set(notice.to, notice);
     this.#cancelTimer ??= this.#clock.setTimer(CLOSE_MS, () => {
-      this.#appendsNeeded = PENALTY_APPENDS;
+      this.#credit -= WAIT_CREDIT;
       for (const waiting of this.#waiting.values()) this.#transmit(waiting);
       this.clear();
     });
@@ -64,8 +62,8 @@ export class CommitNotices {
   #noteAppend(to: NodeId): void {
     if (this.#waiting.delete(to) && this.#waiting.size === 0) this.clear();
     if (this.#noticeMs === undefined) return;
-    const isClose = this.#clock.nowMs() - this.#noticeMs <= CLOSE_MS;
+    const pauseMs = this.#clock.nowMs() - this.#noticeMs;
     this.#noticeMs = undefined;
-    this.#appendsNeeded = Math.max(this.#appendsNeeded - 1, isClose ? 0 : CLOSE_APPENDS_MIN);
+    this.#credit = pauseMs <= CLOSE_MS ? Math.min(CREDIT_MAX, this.#credit + 1) : Math.max(0, this.#credit - pauseMs);
   }
 }
