@@ -15,8 +15,9 @@ export {
 } from "./queue/jobs/inspection.ts";
 export { deadLetterIfLost } from "./queue/jobs/lost-jobs.ts";
 export { countJobs } from "./queue/queue-counts.ts";
+export { listSchedules } from "./queue/schedules/list-schedules.ts";
 export { releaseScheduler, useScheduler } from "./queue/schedules/scheduler.ts";
-export { addSchedule, listSchedules, removeSchedule } from "./queue/schedules/schedules.ts";
+export { addSchedule, removeSchedule } from "./queue/schedules/schedules.ts";
 export { WorkerLoop } from "./queue/worker/worker-loop.ts";
 export { addEach, addFirstJobs, planJobs } from "./queue/jobs/replace.ts";
 export { joinPartitions } from "./members/partition-member.ts";

@@ -82,7 +82,7 @@ async function expectQueues(aspen: AspenClient, { nightlyAtMs }: Sample): Promis
   expect(await workOn(aspen, "mail", 1)).toEqual([{ to: "dead" }]);
   expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, dead: 0 });
 
-  expect(await aspen.queue("reports").schedules()).toEqual([{ ...NIGHTLY, nextAtMs: nightlyAtMs }]);
+  expect(await aspen.queue("reports").schedules()).toMatchObject([{ ...NIGHTLY, nextAtMs: nightlyAtMs }]);
   const atNight = coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => nightlyAtMs } });
   expect(await workOn(atNight, "reports", 1)).toEqual([{ kind: "sales" }]);
   expect(await workOn(atNight, "ticks", 1)).toEqual([{ kind: "tick" }]);

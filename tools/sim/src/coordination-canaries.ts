@@ -95,7 +95,7 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
     name: "schedule-adds-without-comparing",
     why: "two processes both add the job of an occurrence",
     file: `${SOURCES}/queue/schedules/scheduler.ts`,
-    find: "transaction(this.#stepsOf(key, schedule, nowMs), [isUnchanged])",
-    replace: "transaction(this.#stepsOf(key, schedule, nowMs))",
+    find: "transaction(advance(this.#parts, key, schedule, nowMs), [isUnchanged])",
+    replace: "transaction(advance(this.#parts, key, schedule, nowMs))",
   },
 ];

@@ -2,7 +2,7 @@ import type { Codec, JsonValue } from "@aspenjs/api/views";
 import type { RateLimitOptions } from "../numbers/rate-limit.ts";
 import type { WaitOptions } from "../signals.ts";
 import type { Transaction } from "../transactions/transaction.ts";
-import type { JobError, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
+import type { JobError, JobHindrance, JobInfo, JobPage, JobState, WorkerInfo } from "./job-info.ts";
 import type { AddedJob, AddOptions, JobOptions, JobTarget, KeepOptions, RetryOptions } from "./job-options.ts";
 
 /** A value as it comes back from JSON: a `Date` is a string. */
@@ -190,6 +190,29 @@ export interface Schedule {
   readonly timeZone: string;
   /** The next occurrence in milliseconds since 1970; `undefined` if there is none. */
   readonly nextAtMs: number | undefined;
+  /**
+   * The last occurrence that has got a job, in milliseconds since 1970, and the id of that job for `get`. The id may be
+   * missing if a process of release 0.5.0 or earlier was the last to write the schedule.
+   */
+  readonly lastRun?: { readonly atMs: number; readonly jobId?: string } | undefined;
+  /**
+   * Why an occurrence would not run now. If several reasons apply, it is the first of these:
+   * - `paused`: the queue is paused.
+   * - `wrongClock`: a wrong clock has moved the schedule into the future. Define it again to move it back.
+   * - `overdue`: `nextAtMs` is more than a minute ago, because no process adds the jobs or the store is full.
+   * - `noWorker`: the queue has no worker.
+   * - `overlap`: the schedule has `overlap: false`, and its last job has not ended. `state` and `waitsFor` are what
+   *   `get` reports for that job.
+   */
+  readonly heldUp?:
+    | { readonly kind: "paused" | "wrongClock" | "overdue" | "noWorker" }
+    | {
+        readonly kind: "overlap";
+        readonly jobId: string;
+        readonly state: "waiting" | "delayed" | "active";
+        readonly waitsFor?: JobHindrance | undefined;
+      }
+    | undefined;
 }
 
 /** Jobs that workers run at least once. A queue needs no creation. An empty one has no keys, unless it has `keep`. */

@@ -110,7 +110,13 @@ test("timgit/pg-boss#914: an occurrence gets one job although the scheduling pro
   await world.advance(5_000);
   expect(seen).toEqual(["01-01T12:00"]);
   expect(await queues[0].schedules()).toEqual([
-    { id: "noon", cron: "0 12 * * *", timeZone: "UTC", nextAtMs: Date.parse("2027-01-02T12:00Z") },
+    {
+      id: "noon",
+      cron: "0 12 * * *",
+      timeZone: "UTC",
+      nextAtMs: Date.parse("2027-01-02T12:00Z"),
+      lastRun: { atMs: Date.parse("2027-01-01T12:00Z"), jobId: expect.any(String) },
+    },
   ]);
   expect(await Promise.all(queues.map((each) => each.unschedule("noon")))).toEqual([true, false, false]);
   await world.settle(Promise.all(workers.map((worker) => worker.close())));

@@ -20,7 +20,7 @@ const OPTIONS = [
 /** The largest job of a schedule. It is small because every worker keeps all schedules of its queue in memory. */
 const JOB_BYTES_MAX = 32 * 1_024;
 
-export type Definition = Stored<Omit<ScheduleHeader, "next" | "last">>;
+export type Definition = Stored<Omit<ScheduleHeader, "next" | "last" | "record">>;
 
 /**
  * Validates the arguments of `schedule` and copies them, so that the caller may change its objects while the call

@@ -9,7 +9,7 @@
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
-import type { KeyValueEntry, TransactionCommand, TransactionOperation } from "@aspenjs/api";
+import type { KeyValueEntry, TransactionCommand } from "@aspenjs/api";
 import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
@@ -17,13 +17,14 @@ import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import { retryInOutage, type Timing } from "../../retry.ts";
 import { retryUntilStored } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
-import { countFitting, transaction } from "../../transactions/write-batcher.ts";
+import { transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
 import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { storedValue, type Stored } from "../stored-job.ts";
-import { AHEAD_MS_MAX, lastOccurrence, occurrencesOf } from "./occurrences.ts";
+import type { Stored } from "../stored-job.ts";
+import { advance } from "./advance.ts";
+import { AHEAD_MS_MAX } from "./occurrences.ts";
 import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 /**
@@ -34,8 +35,6 @@ const TIMER_MS_MAX = 600_000;
 /** How often a scheduler without a watch looks for schedules that other processes have defined. */
 const POLL_MS = 60_000;
 const REST_MS = 10;
-const SKIP_AFTER_MS = 60_000;
-const JOBS_MAX = 100;
 /**
  * How many schedules are advanced concurrently. Many are due at the same moment, such as midnight, and concurrent
  * writes share one disk sync.
@@ -238,7 +237,7 @@ class Scheduler {
     this.#known.delete(key);
     const isUnchanged = { key, target: "modRevision", operator: "=", number: schedule.modRevision } as const;
     try {
-      await this.#write(transaction(this.#stepsOf(key, schedule, nowMs), [isUnchanged]));
+      await this.#write(transaction(advance(this.#parts, key, schedule, nowMs), [isUnchanged]));
       if (this.isPolling) this.#changed.add(key);
     } catch (error) {
       // One schedule that this process cannot run, perhaps for its time zone, must not stop the others.
@@ -252,27 +251,5 @@ class Scheduler {
     const { context } = this.#parts;
     const { signal } = this.#stopping;
     await retryUntilStored(this.#timing, signal, this.#report, () => context.store.write(command, { signal }));
-  }
-
-  #stepsOf(key: string, { header, payload }: Known, nowMs: number): TransactionOperation[] {
-    const nextAfter = occurrencesOf(header);
-    let atMs = header.next ?? undefined;
-    if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
-    if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {
-      atMs = nextAfter(nowMs - SKIP_AFTER_MS);
-    }
-    const jobs: { readonly atMs: number; readonly steps: readonly TransactionOperation[] }[] = [];
-    for (; atMs !== undefined && atMs <= nowMs && jobs.length < JOBS_MAX; atMs = nextAfter(atMs)) {
-      jobs.push({ atMs, steps: this.#parts.storeJob({ ...header.job, scheduledAt: atMs }, payload).steps });
-    }
-    const added = jobs.splice(
-      0,
-      countFitting(jobs, ({ steps }) => steps, 2),
-    );
-    const moved = { ...header, next: jobs[0]?.atMs ?? atMs ?? null, last: added.at(-1)?.atMs ?? header.last };
-    return [
-      { kind: "set", key, value: storedValue({ header: moved, payload }) },
-      ...added.flatMap(({ steps }) => steps),
-    ];
   }
 }

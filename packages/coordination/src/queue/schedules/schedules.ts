@@ -1,19 +1,15 @@
-import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../../arguments.ts";
-import { escapeName, unescapeName } from "../../names.ts";
+import { escapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { wholeEntry } from "../../whole-entry.ts";
 import { warnOf } from "../problems.ts";
-import { prefixRange } from "../queue-keys.ts";
 import type { AnyQueue, QueueParts } from "../queue-parts.ts";
-import type { Schedule } from "../queue.ts";
 import { storedValue } from "../stored-job.ts";
 import type { Definition } from "./definition.ts";
 import { isAhead, occurrencesOf } from "./occurrences.ts";
 import { releaseScheduler, useScheduler } from "./scheduler.ts";
-import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
+import { scheduleOf } from "./stored-schedule.ts";
 
 function keyOf({ keys }: AnyQueue, id: string): string {
   return keys.schedules + escapeName("the id of a schedule", id);
@@ -34,28 +30,6 @@ export async function removeSchedule(parts: AnyQueue, id: string, options?: Wait
   const { deletedCount } = await parts.context.store.write({ kind: "delete", key: keyOf(parts, id) }, options);
   await releaseScheduler(parts, keyOf(parts, id));
   return deletedCount > 0;
-}
-
-export async function listSchedules({ context, keys }: AnyQueue, options?: WaitOptions): Promise<Schedule[]> {
-  assertOptions(options, ["signal"]);
-  const schedules: Schedule[] = [];
-  for await (const listed of scanAll(context.store, { range: prefixRange(keys.schedules) }, options)) {
-    const entry = await wholeEntry(context.store, listed, options);
-    if (entry === undefined) continue;
-    const { key, value } = entry;
-    const header = scheduleOf(value)?.header;
-    if (header === undefined) throw noScheduleError(key);
-    const id = unescapeName(key.slice(keys.schedules.length));
-    const { cron, timeZone, everyMs } = header;
-    schedules.push({
-      id,
-      cron,
-      timeZone,
-      ...(everyMs !== undefined && { everyMs }),
-      nextAtMs: header.next ?? undefined,
-    });
-  }
-  return schedules;
 }
 
 async function define(
@@ -81,7 +55,8 @@ async function define(
     if (next === undefined) {
       throw new AspenError("invalid_request", `the cron expression "${cron}" has no future occurrence`);
     }
-    const step = { kind: "set", key, value: storedValue({ header: { ...settings, next, last }, payload }) } as const;
+    const header = { ...settings, next, last, record: before?.record };
+    const step = { kind: "set", key, value: storedValue({ header, payload }) } as const;
     // An unchanged schedule is not written. Every instance of a service defines its schedules when it starts, and those
     // writes would conflict and wake all workers.
     if (entry?.value.length === step.value.length && entry.value.every((byte, at) => byte === step.value[at])) return;

@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import type { JobSettings } from "../queue-parts.ts";
+import type { Schedule } from "../queue.ts";
 import { splitValue } from "../read-job.ts";
 import type { Stored } from "../stored-job.ts";
 
@@ -19,8 +20,18 @@ export interface ScheduleHeader {
   readonly job: JobSettings;
   /** The first occurrence that has no job yet; `null` if there is none. */
   readonly next: number | null;
-  /** The last occurrence that has got its job, or 0. */
+  /** The last occurrence that has got its job, or was left out for `overlap: false`; or 0. */
   readonly last: number;
+  /**
+   * The last run, and the value that `last` had when this was written. Releases up to 0.5.0 copy the field unchanged
+   * when they add jobs, so it is out of date if the two values differ.
+   */
+  readonly record?: { readonly last: number; readonly run: Schedule["lastRun"] } | undefined;
+}
+
+export function lastRunOf({ last, record, job }: ScheduleHeader): Schedule["lastRun"] {
+  if (record?.last === last) return record.run;
+  return last === 0 ? undefined : { atMs: last, ...(job.id !== undefined && { jobId: job.id }) };
 }
 
 /** Decodes a stored schedule, or returns `undefined` if the value is not one. */
