@@ -4,16 +4,9 @@
  */
 export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue, wakeJob } from "./queue/jobs/control.ts";
 export { listDead, removeDead, retryAllDead, retryDead } from "./queue/jobs/dead-letters.ts";
-export {
-  awaitResult,
-  countOne,
-  getJob,
-  isPaused,
-  listState,
-  listWorkers,
-  untilEmpty,
-} from "./queue/jobs/inspection.ts";
+export { countOne, getJob, isPaused, listState, listWorkers, untilEmpty } from "./queue/jobs/inspection.ts";
 export { deadLetterIfLost } from "./queue/jobs/lost-jobs.ts";
+export { awaitResult } from "./queue/jobs/result.ts";
 export { countJobs } from "./queue/queue-counts.ts";
 export { listSchedules } from "./queue/schedules/list-schedules.ts";
 export { releaseScheduler, useScheduler } from "./queue/schedules/scheduler.ts";

@@ -34,10 +34,16 @@ interface Order {
   /** The number of calls that have not ended. */
   count: number;
   /**
-   * The latest call, if it is an `add` with `replace` that has not begun. Further such calls append their jobs to it,
-   * and so share its writes. Any other call ends this, because later jobs must not overtake that call.
+   * The latest call, if it is an `add` with `replace` or `runAt` that has not begun. Further calls of `add` give their
+   * jobs to it, and so share its writes. Any other call ends this, because later jobs must not overtake that call.
    */
-  joinable?: { readonly jobs: NewJob[]; readonly call: Promise<readonly unknown[]> } | undefined;
+  joinable?: SharedAdd | undefined;
+}
+
+export interface SharedAdd {
+  /** The jobs in the order of their calls. The set is emptied when the work on them begins. */
+  readonly unsent: Set<NewJob>;
+  readonly results: Promise<ReadonlyMap<NewJob, unknown>>;
 }
 
 /**

@@ -7,7 +7,8 @@ import { AnySignal, type WaitOptions } from "../signals.ts";
 import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
 import { inOrder, orderOf, type CallKind } from "./call-order.ts";
 import type { AddedJob, AddOptions } from "./job-options.ts";
-import { addedJob, QueueHandle, QueueParts, type NewJob } from "./queue-parts.ts";
+import { addPlanned } from "./planned-adds.ts";
+import { addedJob, needsPlan, QueueHandle, QueueParts, type NewJob } from "./queue-parts.ts";
 import type { AsJson, Queue, QueueOptions, WorkOptions } from "./queue.ts";
 import { definitionOf } from "./schedules/definition.ts";
 import { startWorker } from "./worker/worker.ts";
@@ -98,32 +99,13 @@ async function add<Job>(parts: QueueParts<Job>, given: Job, options: AddOptions 
   const job = parts.newJob(given, options);
   const signal = options?.signal;
   const call = signal === undefined ? {} : { signal };
-  if (job.replace !== undefined) return replace(job, call);
+  if (needsPlan(job) || orderOf(parts)?.joinable !== undefined) return addPlanned(job, signal);
   return inOrder(parts, "add", [job.id], signal, async () => {
     for (;;) {
       const added = addedJob(job.id, (await writeBatched(parts.context, job.steps, signal))[0]);
       if (added.isAdded || !(await (await loadOnDemand(signal)).deadLetterIfLost(parts, added.id, call))) return added;
     }
   });
-}
-
-async function replace(job: NewJob, options: WaitOptions): Promise<AddedJob> {
-  const { signal } = options;
-  const joined = signal === undefined ? orderOf(job.queue)?.joinable : undefined;
-  const jobs = joined?.jobs ?? [];
-  const place = jobs.push(job) - 1;
-  const call =
-    joined?.call ??
-    inOrder(job.queue, "alone", [], signal, async () => {
-      const { addEach } = await loadOnDemand(signal);
-      if (order?.joinable?.jobs === jobs) order.joinable = undefined;
-      return addEach(jobs, options);
-    });
-  const order: ReturnType<typeof orderOf> = orderOf(job.queue);
-  if (order !== undefined && signal === undefined) order.joinable = { jobs, call };
-  const result = (await call)[place] as AddedJob | { readonly error: unknown };
-  if ("error" in result) throw result.error;
-  return result;
 }
 
 async function addMany<Job>(
@@ -144,16 +126,16 @@ async function addMany<Job>(
   const any = new AnySignal(...signals);
   const added: AddedJob[] = [];
   const stepsOf = ({ steps }: NewJob) => steps;
-  const isReplacing = waiting.some((job) => job.replace !== undefined);
+  const isPlanned = waiting.some(needsPlan);
   const addNext = async (): Promise<AddedJob[]> => {
-    if (isReplacing) return (await loadOnDemand(any.signal)).addFirstJobs(waiting, { signal: any.signal });
+    if (isPlanned) return (await loadOnDemand(any.signal)).addFirstJobs(waiting, { signal: any.signal });
     const batch = waiting.slice(0, countFitting(waiting, stepsOf));
     const results = await writeBatched(parts.context, batch.flatMap(stepsOf), any.signal);
     return batch.map(({ id }, position) => addedJob(id, results[position]));
   };
   try {
     const ids = waiting.flatMap(({ id }) => id ?? []);
-    await inOrder(parts, isReplacing ? "alone" : "add", ids, any.signal, async () => {
+    await inOrder(parts, isPlanned ? "alone" : "add", ids, any.signal, async () => {
       while (waiting.length > 0) {
         const next = await addNext();
         added.push(...next);

@@ -1,6 +1,6 @@
 /**
- * The state of a job. A job that waits for earlier jobs of its group is `waiting`. A job that waits for a retry or for
- * the end of a snooze is `delayed`.
+ * The state of a job. A job that waits for earlier jobs of its group, or for the job with its id, is `waiting`. A job
+ * that waits for a retry or for the end of a snooze is `delayed`.
  */
 export type JobState = "waiting" | "delayed" | "active" | "completed" | "cancelled" | "dead";
 
@@ -74,6 +74,8 @@ export interface JobInfo<Job = unknown, Result = unknown> {
    * cancelled.
    */
   readonly steps?: readonly JobStep[] | undefined;
+  /** The job that `replace: "next"` has added to run after this one, with the same id. Only `get` reports it. */
+  readonly successor?: JobInfo<Job, Result> | undefined;
 }
 
 /** Jobs of one state. A job that changes its state between two pages may be missed or listed twice. */

@@ -5,6 +5,8 @@ import { scanAll } from "@aspenjs/api/views";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
 import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
+import { successorsPrefix } from "./jobs/job-steps.ts";
+import { isSuccessorId } from "./jobs/successors.ts";
 import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
 
 export interface JobListing {
@@ -22,8 +24,9 @@ export interface JobListing {
 }
 
 /**
- * The jobs that run, those that wait for their group, and then the others by priority and due time. Pages are read when
- * they are needed, so a job that changes its state meanwhile may be missed or listed twice.
+ * The jobs that run, those that wait for their group, those in line by priority and due time, and then those that wait
+ * for their id. Pages are read when they are needed, so a job that changes its state meanwhile may be missed or listed
+ * twice.
  */
 export async function* listJobs(
   store: KeyValueStore,
@@ -33,18 +36,21 @@ export async function* listJobs(
   const { prefix = PREFIX_DEFAULT, ...call } = options;
   const keys = new QueueKeys(`${prefix}queue/${escapeName("the queue name", name)}/`);
   const queue = { context: { store, clock: environmentOf(store).clock }, keys };
-  for await (const entry of scanAll(store, { range: prefixRange(keys.jobs) }, call)) {
-    const found = await foundAt(queue, entry, call);
-    const { priority = 0, group, error } = found.header;
-    const job = found.payload === NO_BYTES ? undefined : found.payload;
-    yield {
-      id: found.id,
-      state: stateOf(queue, found),
-      priority,
-      group,
-      attempts: attemptsOf(keys, found),
-      error,
-      job,
-    };
+  for (const folder of [keys.jobs, successorsPrefix(keys)]) {
+    for await (const entry of scanAll(store, { range: prefixRange(folder) }, call)) {
+      if (isSuccessorId(keys, entry.key)) continue;
+      const found = await foundAt(queue, entry, call);
+      const { priority = 0, group, error } = found.header;
+      const job = found.payload === NO_BYTES ? undefined : found.payload;
+      yield {
+        id: found.id,
+        state: stateOf(queue, found),
+        priority,
+        group,
+        attempts: attemptsOf(keys, found),
+        error,
+        job,
+      };
+    }
   }
 }

@@ -7,9 +7,13 @@ import type { Context } from "../context.ts";
 import type { WaitOptions } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
 import type { JobState } from "./job-info.ts";
+import { successorsPrefix } from "./jobs/job-steps.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { jobOf } from "./read-job.ts";
+
+/** A successor has one key for the job and one for its id, and the same range holds both. */
+const KEYS_PER_SUCCESSOR = 2;
 
 export interface Subject {
   readonly context: Pick<Context, "store" | "clock">;
@@ -71,13 +75,19 @@ function estimateLogTime({ key, value }: KeyValueEntry, wallMs: number): number 
   return delayMs === 0 ? Infinity : (stampOf(key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(wallMs - at));
 }
 
-function stateRanges({ waiting, blocked, active, dead }: QueueKeys): KeyRange[] {
-  return [waiting, blocked, active, dead].map(prefixRange);
+function stateRanges(keys: QueueKeys): KeyRange[] {
+  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys)].map(prefixRange);
 }
 
-function withDelayed([inLine = 0, blocked = 0, active = 0, dead = 0]: readonly number[], counted: number): QueueCounts {
+function withDelayed(totals: readonly number[], counted: number): QueueCounts {
+  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0] = totals;
   const delayed = Math.min(inLine, counted);
-  return { waiting: inLine - delayed + blocked, delayed, active, dead };
+  return {
+    waiting: inLine - delayed + blocked + Math.floor(successorKeys / KEYS_PER_SUCCESSOR),
+    delayed,
+    active,
+    dead,
+  };
 }
 
 export type Span = Extract<KeyRange, { readonly kind: "range" }>;
@@ -117,7 +127,8 @@ export async function spansOf(
     if (dueMs === undefined || dueMs <= nowMs) continue;
     delayed.unshift(spanOf(end + formatStamp({ dueMs: nowMs + 1, revision: 0, position: 0 }), end + BEHIND_STAMPS));
   }
-  return state === "delayed" ? delayed : [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed)];
+  if (state === "delayed") return delayed;
+  return [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed), spanOf(successorsPrefix(keys))];
 }
 
 export async function countState(
@@ -128,7 +139,8 @@ export async function countState(
 ): Promise<number> {
   let sum = 0;
   for (const span of await spansOf(subject, state, options, logTimeMs)) {
-    sum += await countKeys(subject.context.store, span, options);
+    const count = await countKeys(subject.context.store, span, options);
+    sum += span.start === successorsPrefix(subject.keys) ? Math.floor(count / KEYS_PER_SUCCESSOR) : count;
   }
   return sum;
 }

@@ -11,6 +11,7 @@
  *     wakes/STAMP                    the job was woken while it was active
  *     completed/ORDER/ID, cancelled/ORDER/ID   a job that is kept; `ended-ids/ID` names the last one with its id
  *     successors/ID/job/STAMP, successors/ID/id/STAMP   the job that takes the id when the one that has it ends
+ *     dates/offset                   turns a `runAt` into a due time; it expires some time after the last such date
  *     dead/ID/STAMP, schedules/ID, settings, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
@@ -90,6 +91,11 @@ export function laneOf(priority = 0): string {
   return `${String(PRIORITY_MAX - priority).padStart(4, "0")}/`;
 }
 
+/** Returns the value of the key that reserves a job's id. It has what is needed to find the job's own key. */
+export function idValueOf({ header: { priority, group } }: StoredJob): Uint8Array {
+  return storedValue({ header: { at: 0, priority, group }, payload: NO_BYTES });
+}
+
 export class QueueKeys {
   readonly prefix: string;
   readonly jobs: string;
@@ -144,14 +150,14 @@ export class QueueKeys {
    */
   add(job: StoredJob, isOnce = false): TransactionOperation[] {
     const { id, group } = job.header;
-    if (id === undefined) return this.putInLine(job);
+    if (id === undefined) return this.#lineUp(job);
     const isFree = [
       isEmpty(this.idPrefix(id)),
       ...(isOnce ? [isAbsent(this.endedId(id)), isEmpty(this.deadPrefix(id))] : []),
     ];
-    if (group === undefined) return [transaction(this.putInLine(job), isFree)];
+    if (group === undefined) return [transaction(this.#lineUp(job), isFree)];
     const { key, blocked } = this.group(group);
-    const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.putInLine(job)];
+    const first = [{ kind: "set", key, value: NO_BYTES } as const, ...this.#lineUp(job)];
     const either = transaction(first, [isAbsent(key)], this.#append(blocked, job, { delayMs: 0 }));
     return [transaction([either], isFree)];
   }
@@ -161,17 +167,26 @@ export class QueueKeys {
    * group, it must be that group's current job.
    */
   putInLine(job: StoredJob): TransactionOperation[] {
-    const { priority = 0, delayMs = 0, runAt, used = 0 } = job.header;
-    const due = runAt === undefined || used > 0 ? { delayMs } : { dueAt: runAt };
-    return this.#append(priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority), job, due);
+    const steps = this.#lineUp(job);
+    // The caller may free the job's id just before, and one branch of a transaction cannot both delete and set a key.
+    return steps[0]?.kind === "set" ? [transaction(steps)] : steps;
+  }
+
+  #lineUp(job: StoredJob): TransactionOperation[] {
+    const { id, priority = 0, delayMs = 0, runAt, stamp, used = 0 } = job.header;
+    const lane = priority === 0 ? this.#defaultLane : this.waiting + laneOf(priority);
+    if (runAt === undefined || used > 0) return this.#append(lane, job, { delayMs });
+    if (stamp === undefined) return this.#append(lane, job, { dueAt: runAt });
+    const step = { kind: "set", key: lane + stamp, value: storedValue(job) } as const;
+    if (id === undefined) return [step];
+    return [step, { kind: "set", key: this.idPrefix(id) + nearStamp(stamp, 1), value: idValueOf(job) }];
   }
 
   #append(prefix: string, job: StoredJob, due: Pick<AppendStep, "delayMs" | "dueAt">): TransactionOperation[] {
     const step = { kind: "append", prefix, value: storedValue(job), ...due } as const;
-    const { id, priority, group } = job.header;
+    const { id } = job.header;
     if (id === undefined) return [step];
-    const value = storedValue({ header: { at: 0, priority, group }, payload: NO_BYTES });
-    return [step, { kind: "append", prefix: this.idPrefix(id), value, ...due }];
+    return [step, { kind: "append", prefix: this.idPrefix(id), value: idValueOf(job), ...due }];
   }
 
   group(group: string): { readonly key: string; readonly blocked: string } {

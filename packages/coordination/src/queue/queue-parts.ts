@@ -46,15 +46,32 @@ export interface NewJob {
   readonly stored: StoredJob;
   /** The transaction steps that add the job if its id is free. */
   readonly steps: readonly TransactionOperation[];
+  readonly isOnce: boolean;
   readonly replace?: AddOptions["replace"];
+}
+
+/** Whether the steps that add the job depend on what the store holds, so that `planJobs` must build them. */
+export function needsPlan({ replace, stored }: NewJob): boolean {
+  return replace !== undefined || stored.header.runAt !== undefined;
+}
+
+/** Returns a name for the job's id that is unique among all queues, or `undefined` if the job has no id. */
+export function nameOf({ queue, id }: NewJob): string | undefined {
+  return id && queue.keys.idPrefix(id);
 }
 
 /**
  * Turns the store's answer into the result of `add`.
  * @param result the result of the transaction step that adds the job
+ * @param step that step, if it comes from a plan, which may have chosen the key itself
  */
-export function addedJob(id: string | undefined, result: OperationResult | undefined): AddedJob {
+export function addedJob(
+  id: string | undefined,
+  result: OperationResult | undefined,
+  step?: TransactionOperation,
+): AddedJob {
   if (result?.kind === "append") return { id: generatedId(result.key), isAdded: true };
+  if (step?.kind === "set") return { id: generatedId(step.key), isAdded: true };
   assert(id !== undefined && result?.kind === "transaction", "a job with an id is added by a nested transaction");
   return { id, isAdded: result.succeeded };
 }
@@ -82,14 +99,16 @@ export class QueueParts<Job> {
   newJob(job: Job, options?: AddOptions): NewJob {
     const settings = this.settingsOf(options);
     const { id, group, once, replace } = options ?? {};
-    const payload = this.payloadOf(job, JOB_BYTES_MAX);
+    const encoded = this.payloadOf(job, JOB_BYTES_MAX);
+    // A plan may encode a job with an id or a date later. Its payload is copied, because the caller may reuse its buffer.
+    const needsCopy = this.codec !== JSON_CODEC && (id !== undefined || settings.runAt !== undefined);
+    const payload = needsCopy ? new Uint8Array(encoded) : encoded;
     if (replace === undefined) return this.storeJob(settings, payload, once);
     assertOneOf("replace", replace, ["waiting", "next", "always"]);
     if (id === undefined || once === true || (replace === "next" && group !== undefined)) {
       throw new AspenError("invalid_request", 'replace needs an id and excludes once, and "next" excludes a group');
     }
-    // The payload is copied, because with `replace: "next"` it is encoded later, and the caller may reuse its buffer.
-    return { ...this.storeJob(settings, new Uint8Array(payload)), replace };
+    return { ...this.storeJob(settings, payload), replace };
   }
 
   storeJob(settings: JobSettings, payload: Uint8Array, isOnce = false): NewJob {
@@ -97,7 +116,7 @@ export class QueueParts<Job> {
     const id = settings.id ?? (settings.group === undefined ? undefined : context.uniqueId());
     const header = { at: Math.floor(context.clock.wallMs()), ...settings };
     const stored = { header: id === undefined ? header : { ...header, id }, payload };
-    return { id, queue: this, stored, steps: this.keys.add(stored, isOnce) };
+    return { id, queue: this, stored, isOnce, steps: this.keys.add(stored, isOnce) };
   }
 
   payloadOf(job: Job, max: number): Uint8Array {

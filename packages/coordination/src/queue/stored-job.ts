@@ -20,6 +20,12 @@ export interface JobHeader extends RetryOptions {
    * estimate for listings.
    */
   readonly runAt?: number | undefined;
+  /** The end of the key that the job has in the line while `runAt` applies. See `jobs/dated-jobs.ts`. */
+  readonly stamp?: string;
+  /** A unique value of a job that was stored as a successor, which tells it from the job before it with the same id. */
+  readonly successorMark?: string;
+  /** Marks a successor that a handler has added through `tx` with the id of its own job. */
+  readonly isSelfAdded?: true;
   readonly priority?: number;
   readonly group?: string;
   readonly scheduledAt?: number;

@@ -8,6 +8,7 @@
 import {
   compareKeys,
   limits,
+  type KeyRange,
   type KeyValueEntry,
   type LeaseBinding,
   type TransactionCommand,
@@ -16,7 +17,7 @@ import {
 import { assertLeaseBinding, assertUserKey, blobReaderOf, integerOf, withWholeValues } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Context } from "../context.ts";
-import type { NewJob } from "../queue/queue-parts.ts";
+import { nameOf, needsPlan, type NewJob } from "../queue/queue-parts.ts";
 
 interface Change {
   /** The last `set` or `delete` of the key. */
@@ -36,6 +37,8 @@ export class Draft {
   onChange: (() => void) | undefined;
   /** Is called before each read, with its key or prefix, and may refuse it by throwing. */
   onRead: ((name: string) => void) | undefined;
+  /** In a handler's transaction, this is the id prefix of the job that ends with the commit. */
+  ending: string | undefined;
   readonly jobs: NewJob[] = [];
   readonly #signal: () => AbortSignal;
   readonly #reads = new Map<string, Promise<Uint8Array | undefined>>();
@@ -54,11 +57,9 @@ export class Draft {
     return this.#revisions.size <= 1;
   }
 
-  /**
-   * Whether a job replaces another. That needs further reads, so `planJobs` builds the jobs' steps instead of `end`.
-   */
-  get hasReplacements(): boolean {
-    return this.jobs.some(({ replace }) => replace !== undefined);
+  /** Whether the jobs' steps depend on what the store holds, so that `planJobs` builds them instead of `end`. */
+  get needsPlan(): boolean {
+    return this.jobs.some((job) => needsPlan(job) || (this.ending !== undefined && nameOf(job) === this.ending));
   }
 
   /**
@@ -84,7 +85,7 @@ export class Draft {
       if (step !== undefined) steps.push(step);
       if (amount !== undefined) steps.push({ kind: "add", key, amount });
     }
-    return this.hasReplacements ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
+    return this.needsPlan ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
@@ -99,13 +100,26 @@ export class Draft {
     this.onRead?.(prefix);
     const changes = [...this.#changes].filter(([key]) => key.startsWith(prefix));
     // One more key is read for each pending change, because each may delete one of the keys that the scan returns.
-    const values = new Map(await this.#readRange(prefix, limit + changes.length));
-    for (const [key, change] of changes) {
-      const value = changed(key, values.get(key), change);
-      if (value === undefined) values.delete(key);
-      else values.set(key, value);
+    const { stored, revision } = await this.#readRange(prefix, limit + changes.length);
+    const values = new Map(stored);
+    let lastKey: string | undefined;
+    try {
+      for (const [key, change] of changes) {
+        const value = changed(key, values.get(key), change);
+        if (value === undefined) values.delete(key);
+        else values.set(key, value);
+      }
+      const pairs = [...values].sort(([left], [right]) => compareKeys(left, right)).slice(0, limit);
+      // A scan that has reached its limit says nothing of later keys, so their changes are no conflict (QT7).
+      lastKey = pairs[limit - 1]?.[0];
+      return pairs;
+    } catch (error) {
+      // The error depends on what was read, which ends with the last stored key unless the read has reached the end.
+      lastKey = stored[limit + changes.length - 1]?.[0];
+      throw error;
+    } finally {
+      this.#noteRange(prefix, lastKey, stored, revision);
     }
-    return [...values].sort(([left], [right]) => compareKeys(left, right)).slice(0, limit);
   }
 
   put(key: string, value: Uint8Array, binding: LeaseBinding): void {
@@ -147,11 +161,8 @@ export class Draft {
     return entry?.value;
   }
 
-  /**
-   * Reads a range, and records two conditions that hold only while it is unchanged (QT1). No key in it may be newer
-   * than the first page, which detects changed and added keys, and the count must be the same, which detects deletions.
-   */
-  async #readRange(prefix: string, limit: number): Promise<Pair[]> {
+  /** Reads the first keys with the prefix, and returns them with the revision of the first page. */
+  async #readRange(prefix: string, limit: number): Promise<{ stored: Pair[]; revision: number }> {
     const { store } = this.context;
     const options = { signal: this.#signal() };
     const all = { kind: "prefix", prefix } as const;
@@ -167,14 +178,23 @@ export class Draft {
       assertScanSize(entries.length);
       ({ continuation } = page);
     } while (continuation !== undefined && entries.length < limit);
-    const end = `${entries.at(-1)?.key ?? ""}\u0000`;
-    const range = continuation === undefined ? all : ({ kind: "range", start: prefix, end } as const);
+    return { stored: entries.map(({ key, value }) => [key, value]), revision: firstRevision };
+  }
+
+  /**
+   * Records two conditions that hold only while the keys with the prefix, up to `lastKey`, are unchanged (QT1). None may
+   * be newer than the read, which detects changed and added keys, and the count must be the same, which detects
+   * deletions.
+   */
+  #noteRange(prefix: string, lastKey: string | undefined, stored: readonly Pair[], revision: number): void {
+    const entries = lastKey === undefined ? stored : stored.filter(([key]) => compareKeys(key, lastKey) <= 0);
+    const range: KeyRange =
+      lastKey === undefined ? { kind: "prefix", prefix } : { kind: "range", start: prefix, end: `${lastKey}\u0000` };
     this.#noteRead(
-      firstRevision,
-      { range, target: "newestModRevision", operator: "<", number: firstRevision + 1 },
+      revision,
+      { range, target: "newestModRevision", operator: "<", number: revision + 1 },
       { range, target: "count", operator: "=", number: entries.length },
     );
-    return entries.map(({ key, value }) => [key, value]);
   }
 
   /**

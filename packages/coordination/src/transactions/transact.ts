@@ -4,17 +4,21 @@
  * Invariants
  * QT3  The function runs again only if its commit has certainly changed nothing.
  * QT4  The caller gets a result, or an error of the function, only from a run that saw the store at one moment.
+ * QT7  The function, like a job's handler, runs again only if something that it has read has changed. If only a job that
+ *      it replaces has changed, only the plan for its jobs is made again.
  */
 import { loadOnDemand } from "#platform/on-demand";
-import type { Compare } from "@aspenjs/api";
+import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { addsOf, orderOf } from "../queue/call-order.ts";
+import { nameOf } from "../queue/queue-parts.ts";
 import { backOff } from "../retry.ts";
 import { AnySignal } from "../signals.ts";
 import { Draft } from "./draft.ts";
+import { ReplanLine } from "./replan-line.ts";
 import { hasStaleReads, readsStillHold } from "./stale-reads.ts";
 import { viewOf } from "./transaction-view.ts";
 import type { Transaction, TransactOptions } from "./transaction.ts";
@@ -22,6 +26,14 @@ import { transaction } from "./write-batcher.ts";
 
 const DEADLINE_MS_DEFAULT = 60_000;
 const NOT_APPLIED = { details: { outcome: "not_applied" }, retryable: false };
+
+/** What applies to all runs of one call. */
+interface Terms {
+  readonly guard: Compare | undefined;
+  /** The time, by the clock for retries, after which a conflict fails the call. */
+  readonly endMs: number;
+  readonly signal: AbortSignal;
+}
 
 export async function transact<Value>(
   context: Context,
@@ -40,12 +52,12 @@ export async function transact<Value>(
   try {
     for (let conflictCount = 0; ; conflictCount += 1) {
       throwIfAborted(any.signal);
-      const outcome = await runOnce(new Draft(context, () => any.signal), run, guard, any.signal);
+      const outcome = await runOnce(new Draft(context, () => any.signal), run, { guard, endMs, signal: any.signal });
       if (outcome !== undefined) return outcome.value;
       if (context.retryClock.nowMs() >= endMs) {
         throw new AspenError(
           "conflict",
-          `other writers kept changing what the transaction read, for ${deadlineMs} ms`,
+          `other writers kept changing what the transaction read or replaced, for ${deadlineMs} ms`,
           NOT_APPLIED,
         );
       }
@@ -63,9 +75,9 @@ export async function transact<Value>(
 async function runOnce<Value>(
   draft: Draft,
   run: (tx: Transaction) => Value | Promise<Value>,
-  guard: Compare | undefined,
-  signal: AbortSignal,
+  terms: Terms,
 ): Promise<{ readonly value: Value } | undefined> {
+  const { signal } = terms;
   let value: Value;
   try {
     value = await unlessAborted(Promise.resolve(run(viewOf(draft))), signal);
@@ -74,31 +86,66 @@ async function runOnce<Value>(
     if (await hasStaleReads(draft, signal)) return undefined;
     throw error;
   }
-  const isCommitted = await commit(draft, guard, signal).catch((error: unknown) => {
+  const isCommitted = await commit(draft, terms).catch((error: unknown) => {
     throw draft.explain(error);
   });
   return isCommitted ? { value } : undefined;
 }
 
-async function commit(draft: Draft, guard: Compare | undefined, signal: AbortSignal): Promise<boolean> {
-  let steps = draft.end();
+async function commit(draft: Draft, terms: Terms): Promise<boolean> {
+  const { guard, endMs, signal } = terms;
+  const { context } = draft;
+  const steps = draft.end();
   // The commit waits for this client's earlier calls on the same queues, so that jobs arrive in the order of the calls
   // (QO2).
   const earlier = draft.jobs
     .flatMap(({ queue, id }) => [addsOf(orderOf(queue)), orderOf(queue)?.changes.get(id)])
     .filter((call) => call !== undefined);
   if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), signal);
-  if (draft.hasReplacements) {
-    const plan = await (await loadOnDemand(signal)).planJobs(draft.jobs, { signal });
-    steps = [...plan.removals, ...steps, ...plan.steps];
-    draft.compares.push(...plan.compares);
-  }
   throwIfAborted(signal);
-  if (guard === undefined && steps.length === 0) return draft.isConsistent || readsStillHold(draft, signal);
-  const { store } = draft.context;
-  const checked = transaction(steps, draft.compares);
-  if (guard === undefined) return (await store.write(checked, { signal })).succeeded;
+  if (!draft.needsPlan) {
+    if (guard === undefined && steps.length === 0) return draft.isConsistent || readsStillHold(draft, signal);
+    return (await writeChecked(draft, steps, terms)).succeeded;
+  }
+  let verdict = await writePlanned(draft, steps, terms);
+  if (verdict !== "stalePlan") return verdict === "committed";
+  const names = draft.jobs.flatMap((job) => (job.replace === undefined ? [] : (nameOf(job) ?? [])));
+  return context.state.get(ReplanLine).run(names, signal, async () => {
+    while (verdict === "stalePlan" && context.retryClock.nowMs() < endMs) {
+      verdict = await writePlanned(draft, steps, terms);
+    }
+    return verdict === "committed";
+  });
+}
+
+/**
+ * Plans the draft's jobs, and writes them with its other changes. The conditions of the plan are nested in those of the
+ * reads, so that the answer shows which have failed (QT7).
+ */
+async function writePlanned(
+  draft: Draft,
+  changes: readonly TransactionOperation[],
+  terms: Terms,
+): Promise<"committed" | "conflict" | "stalePlan"> {
+  const { signal } = terms;
+  const { removals, steps, compares } = await (await loadOnDemand(signal)).planJobs(draft.jobs, { signal });
+  throwIfAborted(signal);
+  const all = [...removals, ...changes, ...steps];
+  const hasConditions = compares.length > 0;
+  const { succeeded, results } = await writeChecked(draft, hasConditions ? [transaction(all, compares)] : all, terms);
+  if (!succeeded) return "conflict";
+  return hasConditions && results[0]?.kind === "transaction" && !results[0].succeeded ? "stalePlan" : "committed";
+}
+
+/** Applies the steps if the draft's reads still hold. @throws AspenError `conflict` if the guard does not */
+async function writeChecked(
+  { context: { store }, compares }: Draft,
+  steps: readonly TransactionOperation[],
+  { guard, signal }: Terms,
+): Promise<Pick<TransactionResult, "succeeded" | "results">> {
+  const checked = transaction(steps, compares);
+  if (guard === undefined) return store.write(checked, { signal });
   const [result] = (await store.write(transaction([checked], [guard]), { signal })).results;
-  if (result?.kind === "transaction") return result.succeeded;
+  if (result?.kind === "transaction") return result;
   throw new AspenError("conflict", "the guard no longer holds: the lock was lost or released", NOT_APPLIED);
 }

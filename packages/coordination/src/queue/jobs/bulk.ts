@@ -5,6 +5,7 @@ import type { WaitOptions } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { foundAt, type Found } from "./find.ts";
+import { isSuccessorId } from "./successors.ts";
 
 /**
  * Returns the error with the outcome `unknown`. It is for a call that makes several writes, of which earlier ones may
@@ -68,7 +69,7 @@ export async function changeAll(
     startRevision ??= revision;
     const commands: TransactionCommand[] = [];
     for (const [position, entry] of entries.entries()) {
-      if (entry.createRevision > startRevision) continue;
+      if (entry.createRevision > startRevision || isSuccessorId(queue.keys, entry.key)) continue;
       const command = await commandOf(await foundAt(queue, entry, options), entries[position + 1]);
       if (command !== undefined) commands.push(command);
       // The commands are sent after each large job, because a whole page of large jobs would not fit into memory.

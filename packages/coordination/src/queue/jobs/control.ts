@@ -15,7 +15,7 @@ import { jsonOrNothing } from "../../transactions/codecs.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";
-import { readLogTime, spansOf } from "../queue-counts.ts";
+import { readLogTime, spansOf, type Span } from "../queue-counts.ts";
 import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
@@ -23,12 +23,21 @@ import { changedJob } from "../read-job.ts";
 import { storedValue } from "../stored-job.ts";
 import { changeAll, partlyDone } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
-import { findLive, workerOf, type Found } from "./find.ts";
+import { findLive, lastUnder, workerOf, type Found } from "./find.ts";
 import { currentHeader } from "./inspection.ts";
-import { dropData, dropSuccessor, emptyMove, takeOut, takeOutOfGroup } from "./job-steps.ts";
+import {
+  dropData,
+  dropSuccessor,
+  emptyMove,
+  promoteSuccessor,
+  successorsPrefix,
+  takeOut,
+  takeOutOfGroup,
+} from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
+import { searchSuccessor } from "./successors.ts";
 
 /**
  * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
@@ -88,27 +97,43 @@ async function change(
 /**
  * Returns the operations that delete a job that has not ended, with its stored step results and with its successor,
  * which is the job that `replace: "next"` has queued behind it.
+ * @param successorSteps can be `promoteSuccessor`, with which the successor stays and gets the id
  */
-export function removalOf({ keys }: AnyQueue, { entry, header }: Found): Steps {
+export function removalOf(
+  { keys }: AnyQueue,
+  { id, entry, header }: Found,
+  successorSteps: typeof dropSuccessor = dropSuccessor,
+): Steps {
   const { key, version } = entry;
+  if (key.startsWith(successorsPrefix(keys))) return dropSuccessor(keys, id);
   const notes = version === 1 ? [] : [keys.returns(key), keys.wakes + stampIn(key)];
   return [
     ...(key.startsWith(keys.blocked) ? takeOut(keys, key, header) : takeOutOfGroup(keys, key, header)),
     ...dropData(keys, originOf(entry, header)),
-    ...(header.id === undefined ? [] : dropSuccessor(keys, header.id)),
+    ...(header.id === undefined ? [] : successorSteps(keys, id)),
     ...notes.map((note) => ({ kind: "delete", key: note }) as const),
   ];
 }
 
 export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  return (
-    (await change(
-      queue,
-      id,
-      options,
-      (found) => !found.entry.key.startsWith(queue.keys.active) && removalOf(queue, found),
-    )) ?? false
-  );
+  const { context, keys } = queue;
+  for (;;) {
+    let active: Found | undefined;
+    const isRemoved = await change(queue, id, options, (found) => {
+      active = found.entry.key.startsWith(keys.active) ? found : undefined;
+      return active === undefined && removalOf(queue, found);
+    });
+    if (active?.header.id === undefined) return isRemoved ?? false;
+    // An active job stays, but its successor waits, and so can be removed (QJ1).
+    const { entry } = await searchSuccessor(queue, id, options);
+    if (entry === undefined) {
+      // If the active job has ended meanwhile, its successor may be in the line by now.
+      if ((await lastUnder(queue, active.entry.key, options)) === undefined) continue;
+      return false;
+    }
+    const removal = transaction(dropSuccessor(keys, id), [exists(entry.key)]);
+    if ((await context.store.write(removal, options)).succeeded) return true;
+  }
 }
 
 export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
@@ -181,12 +206,15 @@ export async function clearJobs(
         : clearKeptUntil(queue, state, logTimeMs - olderThanMs, call));
       continue;
     }
-    for (const span of await spansOf(queue, state, call, logTimeMs)) {
+    const spans = await spansOf(queue, state, call, logTimeMs);
+    // Successors go first, because deleting the job before one moves it to a key that this call has already passed.
+    const isOfSuccessors = ({ start }: Span): number => Number(start === successorsPrefix(queue.keys));
+    for (const span of spans.toSorted((left, right) => isOfSuccessors(right) - isOfSuccessors(left))) {
       count += await changeAll(queue, span, call, (found) => {
         if (found.header.at > newestMs) return undefined;
         if (state === "dead") return deadRemoval(queue, found);
         const isSpared = state === "waiting" && !states.includes("delayed") && hasDelayLeft(queue, found, logTimeMs);
-        return isSpared ? undefined : guarded(queue, found, removalOf(queue, found), call);
+        return isSpared ? undefined : guarded(queue, found, removalOf(queue, found, promoteSuccessor), call);
       });
     }
   }
@@ -194,12 +222,14 @@ export async function clearJobs(
 }
 
 /**
- * Whether a job that waits for its group still has some of its own delay left. Such a job counts as waiting, and the
- * time in its key is when it was added instead of when it is due.
+ * Whether a job that waits for its group or its id still has some of its own delay left. Such a job counts as waiting,
+ * and the time in its key is when it was added instead of when it is due.
  */
 function hasDelayLeft({ keys }: AnyQueue, { entry: { key }, header }: Found, logTimeMs: number): boolean {
-  const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
-  return isInGroup && (stampOf(key)?.dueMs ?? 0) + (header.delayMs ?? 0) > logTimeMs && (header.delayMs ?? 0) > 0;
+  const isBehind = [keys.blocked, keys.waiting + UNSORTED_LANE, successorsPrefix(keys)].some((prefix) =>
+    key.startsWith(prefix),
+  );
+  return isBehind && (stampOf(key)?.dueMs ?? 0) + (header.delayMs ?? 0) > logTimeMs && (header.delayMs ?? 0) > 0;
 }
 
 export async function pauseQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {

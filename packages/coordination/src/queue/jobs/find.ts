@@ -27,6 +27,7 @@ import {
 import type { QueueParts } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
+import { successorsPrefix } from "./job-steps.ts";
 
 /**
  * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,
@@ -69,11 +70,17 @@ export async function foundAt(queue: Subject, entry: KeyValueEntry, options?: Wa
   const { dead, jobs } = queue.keys;
   const job = await readJob(queue, entry, options).catch(async (error: unknown): Promise<StoredJob> => {
     if (!isLost(error)) throw error;
-    const known = key.startsWith(jobs) ? await lostHeader(queue, key, options) : {};
+    const known = key.startsWith(jobs) ? await lostHeader(queue, key, options) : successorHeader(queue.keys, key);
     return { header: { ...known, at: 0, error: String(error) }, payload: NO_BYTES };
   });
   const id = key.startsWith(dead) ? idIn(dead, key) : (job.header.id ?? generatedId(key));
   return { ...job, id, entry };
+}
+
+/** Returns what the key of a successor says of its header, and nothing for any other key. */
+function successorHeader(keys: QueueKeys, key: string): Partial<JobHeader> {
+  const prefix = successorsPrefix(keys);
+  return key.startsWith(prefix) ? { id: unescapeName(key.slice(prefix.length, key.indexOf("/", prefix.length))) } : {};
 }
 
 /** Returns the id from a key of the form `PREFIX/ID/STAMP`. */
@@ -179,6 +186,15 @@ export async function findLive(queue: Subject, id: string, options?: WaitOptions
   return entry && foundAt(queue, entry, options);
 }
 
+/**
+ * Whether the job exists after all. `dead.retry` may have put it back in the queue between the search among the live
+ * jobs and the search among the ended ones.
+ */
+export async function isBack(queue: Subject, id: string, options?: WaitOptions): Promise<boolean> {
+  if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) return false;
+  return (await searchJob(queue, id, options)).missing === undefined;
+}
+
 /** The last job with this id that has ended and is kept. */
 export async function findEnded(
   queue: Subject,
@@ -238,7 +254,9 @@ export function attemptsOf(
   // rewritten when its age limit changes.
   const isKept = !key.startsWith(keys.jobs) && !key.startsWith(keys.dead);
   if (isKept || key.startsWith(keys.blocked) || key.includes(UNSORTED_LANE + stampIn(key))) return used;
-  return Math.min(attempts, used + Number(version > 2) + Number(key.startsWith(keys.active)));
+  // An active job with a high version counts once too. Either its slow worker has taken it back, which is no crash, or
+  // it comes from a crash and its next attempt has not begun.
+  return Math.min(attempts, used + Number(version > 2 || key.startsWith(keys.active)));
 }
 
 /**

@@ -15,19 +15,19 @@ import type { Queue } from "../queue.ts";
 import type { JobHeader } from "../stored-job.ts";
 import {
   attemptsOf,
-  errorOf,
   findEnded,
   findLive,
   foundAt,
   infoOf,
+  isBack,
   lastUnder,
-  searchJob,
   stateOf,
   workerOf,
   type Found,
 } from "./find.ts";
 import { hindranceOf, stepsOf } from "./hindrance.ts";
 import { dataPrefix } from "./job-steps.ts";
+import { findSuccessor, isSuccessorId } from "./successors.ts";
 
 export const LIST_LIMIT_DEFAULT = 100;
 
@@ -40,21 +40,19 @@ export async function getJob<Job, Result>(
   const live = await findLive(queue, id, options);
   const found = live === undefined ? await findEnded(queue, id, options) : { ...live, state: stateOf(queue, live) };
   if (found === undefined) return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
-  const [info, waitsFor, steps] = await Promise.all([
+  const [info, waitsFor, steps, next] = await Promise.all([
     describe<Job, Result>(queue, found, found.state, options),
     live && hindranceOf(queue, live, options),
     live !== undefined || found.state === "dead" ? stepsOf(queue, found, options) : [],
+    live?.header.id === undefined ? undefined : findSuccessor(queue, id, options),
   ]);
-  return { ...info, ...(waitsFor && { waitsFor }), ...(steps.length > 0 && { steps }) };
-}
-
-/**
- * Whether the job exists after all. `dead.retry` may have put it back in the queue between the search among the live
- * jobs and the search among the ended ones.
- */
-async function isBack(queue: Subject, id: string, options?: WaitOptions): Promise<boolean> {
-  if ((await lastUnder(queue, queue.keys.idPrefix(id), options)) === undefined) return false;
-  return (await searchJob(queue, id, options)).missing === undefined;
+  const successor = next && infoOf<Job, Result>(queue, id, "waiting", next);
+  return {
+    ...info,
+    ...(waitsFor && { waitsFor }),
+    ...(steps.length > 0 && { steps }),
+    ...(successor && { successor }),
+  };
 }
 
 /** Returns the job's header, with the number, start time and progress of a running attempt added. */
@@ -85,48 +83,6 @@ async function describe<Job, Result>(
   return { ...infoOf<Job, Result>(queue, id, state, { header, payload }), worker: workerOf(keys, entry.key) };
 }
 
-/** Waits for the job's result. It watches the job's key, and looks for the job again whenever that key has changed. */
-export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
-  assertOptions(options, ["signal"]);
-  const { context, keys } = queue;
-  let ended: Awaited<ReturnType<typeof findEnded>>;
-  let liveRevision = 0;
-  const hasEnded = async (): Promise<boolean> => {
-    const last = await findEnded(queue, id, options);
-    // An ended job counts only if it is newer than the live job that was seen, because an earlier job may have had the
-    // same id.
-    if (last !== undefined && last.entry.createRevision > liveRevision) ended = last;
-    return ended !== undefined;
-  };
-  await follow(context, options?.signal, {
-    read: async () => {
-      if (liveRevision > 0 && (await hasEnded())) return undefined;
-      const { revision } = await context.store.get({ key: keys.endedId(id) }, options);
-      const { entry } = await searchJob(queue, id, options);
-      if (entry === undefined) return void (await hasEnded());
-      liveRevision = entry.modRevision;
-      return { key: entry.key, revision: Math.max(revision, liveRevision) };
-    },
-  });
-  if (ended === undefined) {
-    if (await isBack(queue, id, options)) return awaitResult(queue, id, options);
-    throw new AspenError(
-      "not_found",
-      liveRevision === 0
-        ? "the job is unknown, or is no longer kept; results need the queue option keep.completed"
-        : "the job was removed or replaced, or has ended and is not kept; results need the queue option keep.completed",
-      { details: { id } },
-    );
-  }
-  const { state, header } = ended;
-  const cause = state === "cancelled" ? undefined : errorOf(header);
-  if (state === "completed" && cause === undefined) return header.result as Result;
-  throw new AspenError("conflict", `the job is ${state}${cause === undefined ? "" : `: ${cause.message}`}`, {
-    details: { id, state },
-    cause,
-  });
-}
-
 export async function listState<Job, Result>(
   queue: QueueParts<Job>,
   state: JobState,
@@ -147,7 +103,9 @@ export async function listState<Job, Result>(
     if (after !== undefined && !reverse && compareKeys(after, start) >= 0) start = `${after}\u0000`;
     if (entries.length > limit || compareKeys(start, end) >= 0) continue;
     const request = { range: spanOf(start, end), reverse, pageEntries: Math.min(limit + 1, limits.scanLimitMax) };
-    for await (const entry of scanAll(context.store, request, call)) if (entries.push(entry) > limit) break;
+    for await (const entry of scanAll(context.store, request, call)) {
+      if (!isSuccessorId(keys, entry.key) && entries.push(entry) > limit) break;
+    }
   }
   const jobs: JobInfo<Job, Result>[] = [];
   for (const entry of entries.slice(0, limit)) {

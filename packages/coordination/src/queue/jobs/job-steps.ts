@@ -5,7 +5,7 @@
 import type { TransactionOperation } from "@aspenjs/api";
 import { escapeName } from "../../names.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { isEmpty, moveOne, NO_BYTES, prefixRange, UNSORTED_LANE, type QueueKeys } from "../queue-keys.ts";
+import { idValueOf, isEmpty, moveOne, prefixRange, UNSORTED_LANE, type QueueKeys } from "../queue-keys.ts";
 import { storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
 
 type Steps = TransactionOperation[];
@@ -60,7 +60,7 @@ export function successorsPrefix({ prefix }: QueueKeys): string {
   return `${prefix}successors/`;
 }
 
-function successorPrefix(keys: QueueKeys, id: string): string {
+export function successorPrefix(keys: QueueKeys, id: string): string {
   return `${successorsPrefix(keys)}${escapeName("the id of a job", id)}/`;
 }
 
@@ -70,11 +70,10 @@ function successorPrefix(keys: QueueKeys, id: string): string {
  */
 export function storeSuccessor(keys: QueueKeys, id: string, job: StoredJob): Steps {
   const prefix = successorPrefix(keys, id);
-  const idValue = storedValue({ header: { at: 0, priority: job.header.priority }, payload: NO_BYTES });
   return [
     ...dropSuccessor(keys, id),
     { kind: "append", prefix: `${prefix}job/`, value: storedValue(job) },
-    { kind: "append", prefix: `${prefix}id/`, value: idValue },
+    { kind: "append", prefix: `${prefix}id/`, value: idValueOf(job) },
   ];
 }
 

@@ -14,7 +14,7 @@ import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/stale-reads.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
-import { planJobs, type JobsPlan } from "../jobs/replace.ts";
+import type { JobsPlan } from "../jobs/replace.ts";
 import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
 import { moveOne, NO_BYTES, stampIn } from "../queue-keys.ts";
@@ -25,6 +25,7 @@ import { HandlerRun } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { committed, completed, failed, movedBack, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
+import { plannedOutcome } from "./planned-outcome.ts";
 import type { CrashedJob } from "./trials.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
@@ -295,6 +296,7 @@ export class Attempt<Job> {
     } catch (error) {
       thrown = { error };
     }
+    if (run.draft !== undefined) run.draft.ending = queue.keys.idPrefix(id);
     const changes = run.end();
     // When one of several steps fails, the others still store their results.
     if (run.steps !== undefined) await Promise.allSettled(run.steps.values());
@@ -304,7 +306,7 @@ export class Attempt<Job> {
     const isDone = thrown === undefined && run.decision === undefined;
     if (this.#isOver) host.pool.noteHandlerEnded();
     else if (!isDone) await this.#endUnfinished(run, thrown?.error);
-    else if (run.draft?.hasReplacements === true) await this.#completeReplacing(result, run.draft, changes);
+    else if (run.draft?.needsPlan === true) await this.#completePlanned(result, run.draft, changes);
     else {
       this.#complete(result, { removals: [], steps: changes, compares: [] });
       host.pool.noteHandlerEnded();
@@ -324,16 +326,13 @@ export class Attempt<Job> {
     else this.#fail(error, decision !== undefined);
   }
 
-  async #completeReplacing(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
-    const { context, keys } = this.#host.parts.queue;
-    const { signal } = this;
-    try {
-      const ending = keys.idPrefix(this.claimed.id);
-      const plan = await retryInOutage(context, signal, () => planJobs(draft.jobs, { signal }, ending));
-      this.#complete(result, { ...plan, steps: [...changes, ...plan.steps] });
-    } catch (error) {
-      this.#fail(error);
-    }
+  async #completePlanned(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
+    const { parts, turns } = this.#host;
+    // The handler has returned in time, so its time limit does not apply to the plan.
+    this.#clearTimers();
+    const done = completed(parts, this.#claim, result, turns);
+    const failedWith = (error: unknown) => failed(parts.queue, this.#claim, error, this.claimed.isLast);
+    this.#end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
   }
 
   #complete(result: unknown, changes: JobsPlan): void {

@@ -108,7 +108,7 @@ export class HandlerRun {
   end(): TransactionOperation[] {
     this.#isEnded = true;
     const changes = this.draft?.end() ?? [];
-    if (changes.length === 0 && this.draft?.hasReplacements !== true) return changes;
+    if (changes.length === 0 && this.draft?.needsPlan !== true) return changes;
     for (const name of this.#reads ?? []) this.#neededReads?.delete(name);
     const [step] = this.#neededReads?.values() ?? [];
     if (step !== undefined) {

@@ -36,6 +36,8 @@ export interface Outcome {
    * must not be recorded before the worker has seen that change (QO1).
    */
   readonly endsTurn?: boolean;
+  /** Is set if the steps depend on jobs that `tx` replaces. It reads those again, and returns the outcome to send. */
+  readonly replan?: (signal: AbortSignal) => Promise<Outcome>;
 }
 
 /** A claimed job, with what its attempt has added to the header. */
@@ -52,9 +54,9 @@ export interface Claim extends StoredJob {
   readonly unstored?: readonly TransactionOperation[];
 }
 
-/** Whether the outcome can fail with a conflict, because the handler has read keys through `tx`. */
-export function mayConflict({ kind, steps: [step] }: Outcome): boolean {
-  return kind === "committed" && step?.kind === "transaction" && step.compares.length > 0;
+/** Whether the outcome can fail with a conflict, because the handler has read keys or replaced jobs through `tx`. */
+export function mayConflict({ kind, steps: [step], replan }: Outcome): boolean {
+  return kind === "committed" && step?.kind === "transaction" && (step.compares.length > 0 || replan !== undefined);
 }
 
 export function completed<Job>(
@@ -91,12 +93,15 @@ export function completed<Job>(
 
 /**
  * Combines the end of a job with the changes of its handler's `tx` into one step, which fails if what `tx` has read has
- * changed.
+ * changed. The conditions of the plan are nested in that step, so that the answer shows which have failed (QT7).
  */
 export function committed(done: Outcome, changes: JobsPlan, reads: TransactionCommand["compares"]): Outcome {
   const { removals, steps, compares } = changes;
   // The job ends before the other changes, so that the handler can add the next one with the same id.
-  const commit = (own: Outcome["steps"]) => [transaction([...removals, ...own, ...steps], [...reads, ...compares])];
+  const commit = (own: Outcome["steps"]) => {
+    const all = [...removals, ...own, ...steps];
+    return [transaction(compares.length === 0 ? all : [transaction(all, compares)], reads)];
+  };
   return {
     ...done,
     kind: "committed",

@@ -2,7 +2,7 @@
  * A worker's calls to the store. It sends each turn, which is one batch of outcomes, permits and claims, as a
  * transaction. When the transaction's conditions fail, it reads which jobs the worker still has.
  */
-import type { KeyValueEntry, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { retryInOutage } from "../../retry.ts";
 import { isFull, retryUntilStored } from "../full-store.ts";
@@ -12,7 +12,7 @@ import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
 import { isAbsent, stampIn } from "../queue-keys.ts";
 import type { Attempt } from "./attempt.ts";
-import type { Item, QueueStatus, Turn, WorkerEvent } from "./core/messages.ts";
+import type { Item, QueueStatus, Turn, Verdict, WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
 import { Throttle } from "./throttle.ts";
@@ -107,13 +107,13 @@ export class Turns<Job> {
     this.own.turn += 1;
     this.#noteLogTime(last.logTimeMs, sentMs);
     let position = 0;
-    const hasSucceeded = steps.map(({ length }) => {
+    const verdicts = items.map((item, index) => {
       const first = results[position];
-      position += length;
-      return first?.kind !== "transaction" || first.succeeded;
+      position += steps[index]?.length ?? 0;
+      return this.#verdictOf(item, first);
     });
     const grantedCount = this.#throttle?.noteAnswers(results.slice(position, position + asking.length)) ?? 0;
-    host.tell({ kind: "answered", revision, hasSucceeded, grantedCount });
+    host.tell({ kind: "answered", revision, verdicts, grantedCount });
     if (claimLimit === 0) return;
     this.#notifier.noteClaim(last, revision);
     for (const entry of last.entries) host.onClaimed(entry, last.logTimeMs);
@@ -153,9 +153,26 @@ export class Turns<Job> {
     for (const [key, attempt] of host.attempts) attempt.noteWoken(woken.get(stampIn(key)));
   }
 
+  /** Makes the plan of a job's outcome again, because a job that it replaces has changed (QT7). */
+  async replan(job: Attempt<Job>, signal: AbortSignal): Promise<void> {
+    const outcome = await this.#host.core.outcomeOf(job).replan?.(signal);
+    assert(outcome !== undefined, "only an outcome with a plan can be stale");
+    throwIfAborted(signal);
+    this.#host.tell({ kind: "replanned", job, outcome });
+  }
+
   close(): void {
     this.#notifier.close();
     this.#throttle?.close();
+  }
+
+  /** @param result the result of the item's first step, which `committed` has built if the handler has used `tx` */
+  #verdictOf({ job, write }: Item<Attempt<Job>>, result: OperationResult | undefined): Verdict {
+    if (write !== undefined || result?.kind !== "transaction") return "stored";
+    if (!result.succeeded) return "conflict";
+    const [planned] = result.results;
+    const hasPlan = this.#host.core.outcomeOf(job).replan !== undefined;
+    return hasPlan && planned?.kind === "transaction" && !planned.succeeded ? "stalePlan" : "stored";
   }
 
   readonly #stepsOf = ({ job, write }: Item<Attempt<Job>>): readonly TransactionOperation[] =>

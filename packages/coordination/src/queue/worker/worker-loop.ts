@@ -142,6 +142,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       const plan = this.core.plan(this.turns.queueStatus);
       if (plan.kind === "exit") return;
       if (plan.kind === "send") await this.turns.send(plan.turn, signal);
+      else if (plan.kind === "replan") await this.turns.replan(plan.job, signal);
       else if (plan.kind === "catchUp") await this.turns.catchUp(signal);
       else {
         const { promise, resolve } = Promise.withResolvers<void>();

@@ -16,6 +16,8 @@ export interface Write {
 export interface Item<Job> {
   readonly job: Job;
   readonly write?: Write;
+  /** Marks an outcome whose plan for the jobs of `tx` was stale. It is planned again when it is the next to be sent. */
+  readonly isStale?: boolean;
   sentInTurn?: number;
 }
 
@@ -47,6 +49,7 @@ export interface QueueStatus<Job> {
 
 export type Plan<Job> =
   | { readonly kind: "exit" | "catchUp" | "wait" }
+  | { readonly kind: "replan"; readonly job: Job }
   | { readonly kind: "send"; readonly turn: Turn<Job> };
 
 /**
@@ -55,12 +58,15 @@ export type Plan<Job> =
  */
 export type CrashHistory = "clean" | "crashed" | "suspect";
 
+/** `conflict` means that what a handler has read has changed, and `stalePlan` that only a job that it replaces has. */
+export type Verdict = "stored" | "conflict" | "stalePlan";
+
 export type JobEvent<Job> =
   | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
   | { readonly kind: "prepared"; readonly job: Job; readonly past: CrashHistory }
-  | { readonly kind: "ended"; readonly job: Job; readonly outcome: Outcome }
+  | { readonly kind: "ended" | "replanned"; readonly job: Job; readonly outcome: Outcome }
   | { readonly kind: "write"; readonly job: Job; readonly write: Write };
 
 export type WorkerEvent<Job> =
@@ -73,8 +79,8 @@ export type WorkerEvent<Job> =
   | {
       readonly kind: "answered";
       readonly revision: number;
-      /** For each item of the answered transaction, whether its own conditions held. */
-      readonly hasSucceeded: readonly boolean[];
+      /** What has become of each item of the answered transaction. */
+      readonly verdicts: readonly Verdict[];
       readonly grantedCount: number;
     }
   | { readonly kind: "refused"; readonly error: unknown; readonly isFull: boolean }

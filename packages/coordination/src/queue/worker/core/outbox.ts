@@ -33,6 +33,10 @@ export class Outbox<Job> {
     this.#singleCount += 1;
   }
 
+  replaceFirst(item: Item<Job>): void {
+    this.#items[0] = item;
+  }
+
   noteSent(items: readonly Item<Job>[], turn: number): void {
     if (this.#singleCount > 0) this.#singleCount -= 1;
     for (const item of items) item.sentInTurn = turn;

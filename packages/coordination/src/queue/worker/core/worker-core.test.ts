@@ -13,7 +13,7 @@ function setUp(concurrency, { hasRateLimit = false, jobs = [] } = {}) {
     const { kind, turn } = core.plan({ ...AROUND, countFitting: ({ length }) => length, ...status });
     return turn === undefined ? kind : { ...turn, items: turn.items.map(({ job }) => job) };
   };
-  const answer = (change = {}) => tell({ kind: "answered", revision: 1, hasSucceeded: [], grantedCount: 0, ...change });
+  const answer = (change = {}) => tell({ kind: "answered", revision: 1, verdicts: [], grantedCount: 0, ...change });
   const claim = (job, past = "clean") => [...tell({ kind: "claimed", job }), ...tell({ kind: "prepared", job, past })];
   const end = (job, outcome = DONE) => [
     ...tell({ kind: "handlerEnded", job }),

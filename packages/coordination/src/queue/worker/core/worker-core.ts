@@ -76,12 +76,15 @@ export class WorkerCore<Job> {
     return effects;
   }
 
-  /** Chooses the next action. The caller must report the result of `send` or `catchUp` before it calls this again. */
+  /** Chooses the next action. The caller must report the result of each but `wait` before it calls this again. */
   plan(status: QueueStatus<Job>): Plan<Job> {
     assert(this.#turnState.kind !== "sending", "QS1: one turn is under way at a time");
     if (this.#mode !== "working" && this.#jobs.size === 0 && !this.isBehind) return { kind: "exit" };
     if (status.isStale) this.#turnState = { kind: "behind" };
     if (this.isBehind) return { kind: "catchUp" };
+    // Stale outcomes are planned one at a time, just before their turns, so that they do not outdate each other again.
+    const [first] = this.#outbox.items;
+    if (first?.isStale === true) return { kind: "replan", job: first.job };
     const turn = this.#nextTurn(status);
     if (partCount(turn) === 0) return { kind: "wait" };
     this.#outbox.noteSent(turn.items, status.turn);
@@ -93,6 +96,8 @@ export class WorkerCore<Job> {
     const { isSingle, items: waiting } = this.#outbox;
     const { needingPermits, freeSlots, due } = this.#jobs;
     const items = waiting.slice(0, isSingle ? 1 : status.countFitting(waiting));
+    const stalePosition = items.findIndex(({ isStale }) => isStale);
+    if (stalePosition >= 0) items.length = stalePosition;
     if (isSingle && items.length > 0) return { items, permits: [], claimLimit: 0 };
     const permits = [...needingPermits].slice(0, status.permitCount);
     const freedCount = items.filter((item) => this.#freesSlot(item)).length;
@@ -145,6 +150,9 @@ export class WorkerCore<Job> {
         if (!isLive) return;
         jobs.move(job, { kind: "ended", outcome: event.outcome });
         return this.#outbox.add({ job });
+      case "replanned":
+        jobs.move(job, { kind: "ended", outcome: event.outcome });
+        return this.#outbox.replaceFirst({ job });
       default:
         return unreachable(event);
     }
@@ -225,12 +233,13 @@ export class WorkerCore<Job> {
     return turn;
   }
 
-  #onAnswered({ revision, hasSucceeded, grantedCount }: EventOf<Job, "answered">): void {
+  #onAnswered({ revision, verdicts, grantedCount }: EventOf<Job, "answered">): void {
     const { items, permits } = this.#endTurn();
     this.#outbox.removeFirst(items.length);
     for (const [position, { job, write }] of items.entries()) {
       if (write !== undefined) this.#emit({ kind: "writeDone", write });
-      else if (this.outcomeOf(job).kind === "committed" && hasSucceeded[position] !== true) this.#repeat(job);
+      else if (this.outcomeOf(job).kind === "committed" && verdicts[position] === "conflict") this.#repeat(job);
+      else if (verdicts[position] === "stalePlan") this.#outbox.add({ job, isStale: true });
       else this.#noteRecorded(job, revision);
     }
     for (const job of permits.slice(0, grantedCount)) {
