@@ -24,7 +24,7 @@ export function drawJob(random: SeededRandom, number: number): Job {
     failures: random.pick([0, 0, 0, 0, 1, 1, ATTEMPTS, "fatal"] as const),
     steps: random.pick([[], [], ["a"], ["a", "b"]]),
     snoozes: random.pick(["never", "never", "never", "never", "briefly", "until woken"] as const),
-    tx: random.below(20) === 0 ? "reads in a step" : random.pick(["unused", "writes", "reads"] as const),
+    tx: random.below(20) === 0 ? "reads in a step" : random.pick(["unused", "writes", "reads", "debounces"] as const),
     hasHugeStep: random.below(12) === 0,
     isSlow: random.below(8) === 0,
     options: {

@@ -21,7 +21,7 @@ export interface Job {
    * How the handler uses `context.tx`. Reads may cause a conflict, after which the handler runs again. A read inside a
    * step must be refused.
    */
-  readonly tx: "unused" | "writes" | "reads" | "reads in a step";
+  readonly tx: "unused" | "writes" | "reads" | "debounces" | "reads in a step";
   /** Whether the job's last step has a result for which the store never has room. */
   readonly hasHugeStep: boolean;
   /** Whether the job's first attempt outlasts the worker's timeout and ignores the abort signal. */

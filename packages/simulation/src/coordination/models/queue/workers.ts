@@ -147,6 +147,8 @@ export class Workers {
     if (tx === "reads") await context.tx.get(TOTAL);
     if (tx === "reads") context.tx.add(TOTAL, 1);
     if (tx !== "unused") context.tx.add(effects + number, run.number);
+    // All these handlers replace one job of a queue without workers, which must not make any of them run again (QT7).
+    if (tx === "debounces") context.tx.enqueue(co.queue("debounced"), number, { id: "all", replace: "next" });
     if (life.steps.size > 0) await program.idle(WORK_MS_MAX);
     await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
     if (program.random.below(6) === 0) riskFault(program, ["pause", "kill"]);
