@@ -1,4 +1,4 @@
-import { SYSTEM_RANDOMS, thisProcess } from "@aspenjs/runtime/internal";
+import { onAbort, SYSTEM_RANDOMS, thisProcess } from "@aspenjs/runtime/internal";
 import type { CallOptions, KeyValueStore } from "@aspenjs/api";
 import {
   askingWrite,
@@ -133,15 +133,23 @@ export class Context {
     return this.#environment.onClose(cleanUp);
   }
 
-  /** Runs the work. `close` waits for it, up to its deadline, before it revokes the lease. */
-  async delayClose<Value>(work: () => Promise<Value>): Promise<Value> {
+  /**
+   * Runs the work. `close` waits for it, up to its deadline, before it revokes the lease.
+   * @param dropped aborts if the work will never end
+   */
+  async delayClose<Value>(work: () => Promise<Value>, dropped?: AbortSignal): Promise<Value> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const unregister = this.onClose(() => promise);
+    const end = (): void => {
+      unregister();
+      resolve();
+    };
+    const removeListener = onAbort(dropped, end);
     try {
       return await work();
     } finally {
-      unregister();
-      resolve();
+      removeListener();
+      end();
     }
   }
 

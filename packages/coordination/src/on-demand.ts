@@ -2,7 +2,8 @@
  * Code that few pages use: all of a queue that a producer does not need, the members of partitions, and the receiving
  * side of topics. A page loads it at its first use.
  */
-export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue, wakeJob } from "./queue/jobs/control.ts";
+export { cancelJob, clearJobs, pauseQueue, removeJob, resumeQueue } from "./queue/jobs/control.ts";
+export { wakeJob } from "./queue/jobs/wake.ts";
 export { listDead, removeDead, retryAllDead, retryDead } from "./queue/jobs/dead-letters.ts";
 export { countOne, getJob, isPaused, listState, listWorkers, untilEmpty } from "./queue/jobs/inspection.ts";
 export { deadLetterIfLost } from "./queue/jobs/lost-jobs.ts";

@@ -19,7 +19,14 @@ export { undoFlippedBit } from "./collections/flipped-bit.ts";
 export { expectDetachedBuffers, freeBytes } from "./collections/free-bytes.ts";
 export { NumberMap } from "./collections/number-map.ts";
 export { TermRuns } from "./collections/term-runs.ts";
-export { bindCallbacks, bindLogger, bindToContext, outsideContext } from "./context/async-context.ts";
+export {
+  bindCallbacks,
+  bindLogger,
+  bindToContext,
+  createContextVariable,
+  outsideContext,
+  type ContextVariable,
+} from "./context/async-context.ts";
 export { isError, isErrorOf, isPromise } from "./errors/any-realm.ts";
 export { abandonedError } from "./errors/aspen-error.ts";
 export { assert, unreachable } from "./errors/assert.ts";

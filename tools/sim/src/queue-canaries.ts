@@ -92,8 +92,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-snooze-misses-a-wake-up",
     why: "a job that is woken just before it snoozes sleeps on",
-    file: `${SOURCES}/worker/attempt.ts`,
-    find: 'latest > used && kind === "snoozed"',
+    file: `${SOURCES}/worker/pauses.ts`,
+    find: 'this.isWoken && kind === "snoozed"',
     replace: "false",
   },
   {
@@ -155,7 +155,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-step-stores-a-read",
     why: "a step stores what it has read through tx, and a later run commits without that check",
-    file: `${SOURCES}/worker/handler-run.ts`,
+    file: `${SOURCES}/worker/handler-draft.ts`,
     find: "if (this.#currentStep !== undefined) this.#refuse(readInStep(this.#currentStep));",
     replace: "",
   },

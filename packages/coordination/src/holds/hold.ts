@@ -64,6 +64,8 @@ export class KeyHold implements Hold {
 
   readonly token: number;
   readonly guard: Compare;
+  /** Tells the job handler that has taken this hold of its release. */
+  onReleased: (() => void) | undefined;
   readonly #context: Context;
   readonly #grant: Grant;
   readonly #lost = new AbortController();
@@ -149,7 +151,8 @@ export class KeyHold implements Hold {
     this.#unretain();
     this.#onEnded?.();
     const guard = seenAt === undefined ? this.guard : undefined;
-    const deletedCount = await (handOver?.release(lease, key) ?? removeKeys(this.#context, lease, [key], guard));
+    const removing = handOver?.release(lease, key) ?? removeKeys(this.#context, lease, [key], guard);
+    const deletedCount = await (this.onReleased === undefined ? removing : removing.finally(this.onReleased));
     if (deletedCount === 0) this.lose(lossOfKey(what));
   }
 

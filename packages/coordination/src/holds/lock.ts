@@ -2,6 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import { assertFunction, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { currentHandler, heldByHandler } from "../handler-scope.ts";
 import type { WaitOptions } from "../signals.ts";
 import { claimantsOf, type Claimants } from "./claimants.ts";
 import { runHolding, type Hold, type KeyHold } from "./hold.ts";
@@ -15,13 +16,13 @@ export interface LockOptions extends WaitOptions {
 }
 
 export async function lock(context: Context, name: string, options?: LockOptions): Promise<KeyHold> {
-  const hold = await enter(context, name, options, true);
+  const hold = await heldByHandler(enter(context, name, options, true));
   assert(hold !== undefined, "a call that may wait ends with a hold");
   return hold;
 }
 
 export function tryLock(context: Context, name: string, options?: LockOptions): Promise<Hold | undefined> {
-  return enter(context, name, options, false);
+  return heldByHandler(enter(context, name, options, false));
 }
 
 type Work<Value> = (hold: Hold) => Value;
@@ -46,7 +47,7 @@ export async function withLock<Value>(
     // a loss.
     if (loss !== undefined && loss.code !== "shutting_down") throw loss;
     return value;
-  });
+  }, currentHandler()?.dropped);
 }
 
 export async function inspectLock(context: Context, name: string, options?: WaitOptions): Promise<Claimants> {

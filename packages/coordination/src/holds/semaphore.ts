@@ -4,12 +4,13 @@ import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { assertInteger, assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { heldByHandler } from "../handler-scope.ts";
 import type { WaitOptions } from "../signals.ts";
 import { jsonOrNothing } from "../transactions/codecs.ts";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
 import { claimantsOf, type Claimants } from "./claimants.ts";
 import { entriesUnder, whole } from "./claims.ts";
-import type { Hold } from "./hold.ts";
+import type { Hold, KeyHold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
 
 const LIMIT_MAX = WHOLE - 1;
@@ -58,11 +59,11 @@ export function semaphore(context: Context, name: string, options: SemaphoreOpti
   const state = new SemaphoreState(context, `the semaphore "${name}"`, prefix, options.limit);
   return {
     async acquire(how) {
-      const hold = await state.enter(how, true);
+      const hold = await heldByHandler(state.enter(how, true));
       assert(hold !== undefined, "a call that may wait ends with a hold");
       return hold;
     },
-    tryAcquire: (how) => state.enter(how, false),
+    tryAcquire: (how) => heldByHandler(state.enter(how, false)),
     setLimit: (limit, how) => state.setLimit(limit, how),
     async claimants(how) {
       assertOptions(how, ["signal"]);
@@ -117,7 +118,7 @@ class SemaphoreState {
     this.#given = given;
   }
 
-  async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<Hold | undefined> {
+  async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<KeyHold | undefined> {
     assertOptions(options, ["permits", "signal"]);
     const { permits = 1, signal } = options ?? {};
     assertInteger("the number of permits", permits, 1, LIMIT_MAX);

@@ -3,6 +3,7 @@ import { beforeClose, limitArguments } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assertOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { currentHandler, type ResultRequest } from "../handler-scope.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
 import { inOrder, orderOf, type CallKind } from "./call-order.ts";
@@ -55,6 +56,8 @@ export function createQueue<Job, Result>(
         ? beforeClose(context.origin, work())
         : inOrder(parts, kind, given as string[], signal, work);
     };
+  const result = onDemand((code) => code.awaitResult<AsJson<Result>>, "wait");
+  const get = onDemand((code) => code.getJob<Job, Result>);
   const members: Queue<Job, Result> = {
     name,
     dead: {
@@ -66,8 +69,11 @@ export function createQueue<Job, Result>(
     add: (job, options) => add(parts, job, options),
     addMany: (jobs, options) => beforeClose(context.origin, addMany(parts, jobs, options)),
     work: (handler, options) => startWorker(parts, handler, options as WorkOptions<Job>),
-    get: onDemand((code) => code.getJob<Job, Result>),
-    result: onDemand((code) => code.awaitResult<AsJson<Result>>, "wait"),
+    get,
+    result: (id, options) => {
+      const request = () => resultRequest(parts, { get, result }, id, options);
+      return (currentHandler()?.result(request()) ?? result(id, options)) as Promise<AsJson<Result>>;
+    },
     list: onDemand((code) => code.listState<Job, Result>),
     count: onDemand((code) => code.countOne),
     counts: onDemand((code) => code.countJobs),
@@ -93,6 +99,23 @@ export function createQueue<Job, Result>(
   const queue = Object.assign(new QueueHandle(parts), members);
   limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });
   return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 });
+}
+
+function resultRequest<Job>(
+  { keys }: QueueParts<Job>,
+  calls: Pick<Queue<Job>, "get" | "result">,
+  id: string,
+  options: WaitOptions | undefined,
+): ResultRequest {
+  return {
+    name: keys.prefix + id,
+    wait: async (signal) => {
+      assertOptions(options, ["signal"]);
+      const any = new AnySignal(options?.signal, signal);
+      return calls.result(id, { signal: any.signal }).finally(() => any.detach());
+    },
+    endedAtMs: async () => (await calls.get(id))?.endedAtMs,
+  };
 }
 
 async function add<Job>(parts: QueueParts<Job>, given: Job, options: AddOptions | undefined): Promise<AddedJob> {

@@ -25,7 +25,7 @@ export type JobHindrance =
    */
   | { readonly kind: "paused" | "noWorker" | "busy" | "trial" }
   /**
-   * The job waits until `untilMs`. `snooze` includes `sleep`. With `rateLimit`, the time is that of the next start of
+   * The job waits until `untilMs`. `snooze` includes `sleep`, and `backoff` that of a step. With `rateLimit`, the time is that of the next start of
    * any job of the queue.
    */
   | { readonly kind: "delay" | "backoff" | "snooze" | "rateLimit"; readonly untilMs: number }
@@ -67,8 +67,10 @@ export interface JobInfo<Job = unknown, Result = unknown> {
   readonly result: Result | undefined;
   /** The id of the worker, while the job is active. */
   readonly worker: string | undefined;
-  /** Why the job does not run. Only `get` reports it, for a job that has not ended and does not run. */
+  /** Why a job that has not ended does not run. `list` reports it only for delayed jobs. */
   readonly waitsFor?: JobHindrance | undefined;
+  /** The sleeps that a delayed or active job is in, if there are any: the ten that end first, in that order. */
+  readonly sleeps?: readonly { readonly name: string; readonly untilMs: number }[] | undefined;
   /**
    * The steps that the job has finished. Only `get` reports them. They are deleted when the job is completed or
    * cancelled.

@@ -7,8 +7,9 @@
  *     job-ids/ID/STAMP               the id is taken; the stamp follows that of the job
  *     groups/GROUP                   one job of the group is waiting or active
  *     returns/STAMP                  how often a worker has returned this large job before it could read its header
- *     job-data/ORIGIN/…              the steps and the status of a job; the origin is a stamp that it has had
- *     wakes/STAMP                    the job was woken while it was active
+ *     job-data/ORIGIN/…              the journal and the status of a job; the origin is a stamp that it has had
+ *     wakes/STAMP                    the job was woken while it was active, so a snooze of this run ends at once
+ *     wakes/STAMP/waits              waits in the journal of this active job were woken
  *     completed/ORDER/ID, cancelled/ORDER/ID   a job that is kept; `ended-ids/ID` names the last one with its id
  *     successors/ID/job/STAMP, successors/ID/id/STAMP   the job that takes the id when the one that has it ends
  *     dates/offset                   turns a `runAt` into a due time; it expires some time after the last such date
@@ -32,6 +33,7 @@ export const PRIORITY_MAX = 1_000;
  * `replace: "next"`. The step that moves such a job cannot know its priority and delay, so a worker files it later.
  */
 export const UNSORTED_LANE = "!/";
+export const WOKEN_WAITS = "/waits";
 export const NO_BYTES = new Uint8Array();
 export const GENERATED_ID = /^\d{4}-[0-9a-z]{22}$/;
 
@@ -139,6 +141,11 @@ export class QueueKeys {
 
   endedId(id: string): string {
     return `${this.prefix}ended-ids/${escapeName("the id of a job", id)}`;
+  }
+
+  wakesOf(jobKey: string): [ofSnooze: string, ofWaits: string] {
+    const key = this.wakes + stampIn(jobKey);
+    return [key, key + WOKEN_WAITS];
   }
 
   returns(jobKey: string): string {

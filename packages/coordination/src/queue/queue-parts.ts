@@ -182,7 +182,7 @@ function assertId(what: string, id: string): void {
   });
 }
 
-function retryOf({ attempts, backoff }: RetryOptions): RetryOptions {
+export function retryOf({ attempts, backoff }: RetryOptions): RetryOptions {
   if (attempts !== undefined) assertInteger("attempts", attempts, 1, Number.MAX_SAFE_INTEGER);
   assertOptions(backoff, ["delayMs", "delayMsMax"]);
   const whole: { delayMs?: number; delayMsMax?: number } = {};

@@ -35,11 +35,15 @@ export interface JobContext {
   /**
    * Calls the function and stores its result as JSON. Later runs of the job get that result instead of a call. Each
    * step of a job needs its own name. Use `tx` only outside of steps.
+   *
+   * With `options`, the step is retried by itself, which uses no attempt of the job. What they leave out comes from the
+   * job's options. If the handler throws the error of the step's last attempt, the job is dead.
    */
-  readonly step: <Value>(name: string, run: () => Value) => Promise<AsJson<Awaited<Value>>>;
+  readonly step: <Value>(name: string, run: () => Value, options?: RetryOptions) => Promise<AsJson<Awaited<Value>>>;
   /**
-   * A step that ends after this many milliseconds or at this date, or when the job is woken. Until then it rejects,
-   * which ends this run as `snooze` does, so the job does not occupy the worker. Later runs pass the step at once.
+   * A timer that outlasts the process. It resolves after this many milliseconds, at this date, or when it is woken. While
+   * the handler waits for nothing but sleeps, the job leaves its worker, and later runs again from the first line. Put
+   * other asynchronous work that runs beside a sleep into a step.
    */
   readonly sleep: (name: string, until: number | Date) => Promise<void>;
   /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
@@ -65,6 +69,8 @@ export interface JobFailure {
   readonly id: string;
   readonly attempt: number;
   readonly isDead: boolean;
+  /** The name of the step, if that has failed and is retried by itself. `attempt` then counts the step's attempts. */
+  readonly step?: string;
 }
 
 /** The options of a worker. Its signal closes it, as `close()` does. */
@@ -236,7 +242,8 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   /** The job with this id that waits or runs, or else the last one that has ended and is kept. */
   get(id: string, options?: WaitOptions): Promise<JobInfo<Job, Result> | undefined>;
   /**
-   * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`.
+   * Waits for the end of a job, and returns what its handler has returned. It needs `keep.completed`. If
+   * `replace: "next"` has put a job behind a started one, it waits for that newer job.
    * @throws AspenError `conflict` if the job is dead or cancelled; `not_found` if it is unknown or not kept
    */
   result(id: string, options?: WaitOptions): Promise<AsJson<Result>>;
@@ -253,10 +260,11 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
    */
   cancel(id: string, options?: WaitOptions): Promise<boolean>;
   /**
-   * Makes a delayed job due now. If the job runs, a snooze of this run ends at once.
-   * @returns `false` if none waits or runs
+   * Ends what the job waits for now: its delay, backoff or snooze, or else the sleeps that it has begun. If the job runs,
+   * a snooze of this run ends at once. With a name as `sleep`, it ends only that sleep, and with `false`, it ends no sleep.
+   * @returns `false` if no such job waits or runs, or if the named sleep is not under way
    */
-  wake(id: string, options?: WaitOptions): Promise<boolean>;
+  wake(id: string, options?: WaitOptions & { readonly sleep?: string | false }): Promise<boolean>;
   /**
    * Deletes the jobs in these states, by default `waiting` and `delayed`. With `olderThanMs`, it spares the jobs that
    * were added, put back or ended within that time.
@@ -271,7 +279,10 @@ export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
   isPaused(options?: WaitOptions): Promise<boolean>;
   /** The workers of the queue in all processes. */
   workers(options?: WaitOptions): Promise<WorkerInfo[]>;
-  /** Removes a job that waits or is delayed. @returns `false` if it runs, is dead or does not exist */
+  /**
+   * Removes a job that waits or is delayed. Of a job that runs, it removes only the successor from `replace: "next"`.
+   * @returns `false` if nothing was removed
+   */
   remove(id: string, options?: WaitOptions): Promise<boolean>;
   /** Counts the waiting, delayed, active and dead jobs. It takes time in proportion to the number of jobs. */
   counts(options?: WaitOptions): Promise<QueueCounts>;

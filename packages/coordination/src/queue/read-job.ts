@@ -38,6 +38,7 @@ export function changedJob({ header, payload }: StoredJob, wallMs: number, chang
       trial: undefined,
       crashes: undefined,
       isSnoozed: undefined,
+      suspension: undefined,
       ...change,
       at: Math.floor(wallMs),
     },

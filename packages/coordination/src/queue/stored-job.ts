@@ -1,6 +1,8 @@
 /** The value of a job's key: one line of JSON, and then the bytes of the job. */
-import type { JobError } from "./job-info.ts";
+import type { JobError, JobInfo } from "./job-info.ts";
 import type { KeepOptions, RetryOptions } from "./job-options.ts";
+
+export const LISTED_SLEEPS_MAX = 10;
 
 /**
  * The line of JSON that is stored with a job. Other releases read it, so a field must never change its meaning. Fields
@@ -57,6 +59,11 @@ export interface JobHeader extends RetryOptions {
    * The name of the last `sleep` that has put the job back in the queue. When the job runs again, that sleep is over.
    */
   readonly asleep?: string | undefined;
+  /**
+   * Is set if the job is in the line because its handler waits for sleeps, or for the retry of a step. Release 0.5.0 copies
+   * this field when it queues the job again, so it applies only while its `at` is that of the header.
+   */
+  readonly suspension?: { readonly at: number; readonly sleeps: NonNullable<JobInfo["sleeps"]> } | undefined;
   /**
    * The number of the attempt that runs isolated, which means with no other job from a crash beside it. See
    * `trials.ts`.

@@ -22,3 +22,11 @@ export const bindLogger: (logger: Logger) => Logger = platform.bindLogger;
 
 /** Returns the options with each of their functions, and their `logger`, bound to the context that is current now. */
 export const bindCallbacks: <Options extends object | undefined>(options: Options) => Options = platform.bindCallbacks;
+
+/** A value that is part of the asynchronous context. In a page, which has no such context, it is never set. */
+export interface ContextVariable<Value> {
+  run<Result>(value: Value, callback: () => Result): Result;
+  getStore(): Value | undefined;
+}
+
+export const createContextVariable: <Value>() => ContextVariable<Value> = platform.createContextVariable;

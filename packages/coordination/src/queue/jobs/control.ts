@@ -1,5 +1,5 @@
 /**
- * The calls that change jobs from outside of their workers, such as `cancel`, `wake` and `clear`.
+ * The calls that change jobs from outside of their workers, such as `cancel` and `clear`.
  *
  * Invariants
  * QO1  Each change requires that the job is as it was read. A change of an active job also writes its worker's key, or
@@ -16,11 +16,10 @@ import { transaction } from "../../transactions/write-batcher.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";
 import { readLogTime, spansOf, type Span } from "../queue-counts.ts";
-import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
+import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob } from "../read-job.ts";
-import { storedValue } from "../stored-job.ts";
 import { changeAll, partlyDone } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
 import { findLive, lastUnder, workerOf, type Found } from "./find.ts";
@@ -38,12 +37,6 @@ import { deadLetterIfLost } from "./lost-jobs.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 import { searchSuccessor } from "./successors.ts";
-
-/**
- * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
- * delete that key when it ends the job.
- */
-const WAKE_TTL_MS = 7 * 86_400_000;
 
 type Steps = readonly TransactionOperation[];
 
@@ -78,11 +71,11 @@ export async function guarded(
  * @param stepsOf returns the steps, or the result of the call if there is nothing to change
  * @returns `undefined` if there is no such job
  */
-async function change(
+export async function change(
   queue: AnyQueue,
   id: string,
   options: WaitOptions | undefined,
-  stepsOf: (found: Found) => Steps | boolean | Promise<Steps>,
+  stepsOf: (found: Found) => Steps | boolean | Promise<Steps | boolean>,
 ): Promise<boolean | undefined> {
   assertOptions(options, ["signal"]);
   for (;;) {
@@ -106,7 +99,7 @@ export function removalOf(
 ): Steps {
   const { key, version } = entry;
   if (key.startsWith(successorsPrefix(keys))) return dropSuccessor(keys, id);
-  const notes = version === 1 ? [] : [keys.returns(key), keys.wakes + stampIn(key)];
+  const notes = version === 1 ? [] : [keys.returns(key), ...keys.wakesOf(key)];
   return [
     ...(key.startsWith(keys.blocked) ? takeOut(keys, key, header) : takeOutOfGroup(keys, key, header)),
     ...dropData(keys, originOf(entry, header)),
@@ -162,29 +155,6 @@ export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptio
     });
   }
   return isCancelled ?? false;
-}
-
-export async function wakeJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
-  const { context, keys } = queue;
-  const logTimeMs = await readLogTime(queue, options);
-  const isLive = await change(queue, id, options, (found) => {
-    const { entry, header } = found;
-    const { key } = entry;
-    const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
-    // The job is running, or was moved back from a worker that may reclaim it. So a separate key records the wake-up.
-    if (entry.version > 1 && !isInGroup) {
-      return [{ kind: "set", key: keys.wakes + stampIn(key), value: NO_BYTES, ttlMs: WAKE_TTL_MS }, emptyMove(keys)];
-    }
-    if ((header.delayMs ?? 0) === 0) return true;
-    const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined });
-    if (isInGroup) {
-      return [{ kind: "set", key, value: storedValue(job) }];
-    }
-    const isDue = (stampOf(key)?.dueMs ?? 0) <= logTimeMs;
-    return isDue || [...takeOut(keys, key, header), ...keys.putInLine(job)];
-  });
-  return isLive ?? false;
 }
 
 export async function clearJobs(

@@ -72,6 +72,7 @@ function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): T
     trial: _trial,
     crashes: _crashes,
     isSnoozed: _isSnoozed,
+    suspension: _suspension,
     ...settings
   } = header;
   const { steps } = queue.storeJob({ ...settings, id, origin: originOf(entry, header) }, payload);

@@ -9,6 +9,8 @@ import type { JobHindrance, JobStep } from "../job-info.ts";
 import { spanOf, type Subject } from "../queue-counts.ts";
 import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";
 import { jobOf } from "../read-job.ts";
+import { STEPS } from "../steps/records.ts";
+import type { JobHeader } from "../stored-job.ts";
 import type { Bucket } from "../worker/throttle.ts";
 import { foundAt, idIn, lastUnder, type Found } from "./find.ts";
 import { dataPrefix } from "./job-steps.ts";
@@ -39,9 +41,7 @@ export async function hindranceOf(
   if (paused !== undefined) return { kind: "paused" };
   const untilMs = header.at + (header.delayMs ?? 0);
   const isDelayed = (header.delayMs ?? 0) > 0 && entry.version === 1 && untilMs > context.clock.wallMs();
-  if (isDelayed) {
-    return { kind: header.startedAt === undefined ? "delay" : header.isSnoozed ? "snooze" : "backoff", untilMs };
-  }
+  if (isDelayed) return delayOf(header);
   if (workers.length === 0) return { kind: "noWorker" };
   if (entry.key.startsWith(keys.blocked)) return { kind: "group", id: await jobBefore(queue, found, options) };
   const buckets = workers.map(({ value }) => (jsonOrNothing(value) as { rate?: Bucket } | undefined)?.rate);
@@ -50,6 +50,11 @@ export async function hindranceOf(
     ...(await Promise.all([...distinct.values()].map((bucket) => waitMsOf(queue, bucket, options)))),
   );
   return waitMs > 0 ? { kind: "rateLimit", untilMs: Math.ceil(context.clock.wallMs() + waitMs) } : { kind: "busy" };
+}
+
+/** Returns what a delayed job waits for. */
+export function delayOf({ at, delayMs = 0, startedAt, isSnoozed }: JobHeader): JobHindrance {
+  return { kind: startedAt === undefined ? "delay" : isSnoozed ? "snooze" : "backoff", untilMs: at + delayMs };
 }
 
 /**
@@ -94,7 +99,7 @@ export async function stepsOf(
 ): Promise<JobStep[]> {
   const origin = originOf(entry, header);
   if (origin === undefined) return [];
-  const prefix = `${dataPrefix(keys, origin)}steps/`;
+  const prefix = dataPrefix(keys, origin) + STEPS;
   const { entries, isTruncated } = await context.store.scan({ range: prefixRange(prefix) }, options);
   const steps = [...entries];
   if (isTruncated) {

@@ -25,8 +25,9 @@ import {
   workerOf,
   type Found,
 } from "./find.ts";
-import { hindranceOf, stepsOf } from "./hindrance.ts";
+import { delayOf, hindranceOf, stepsOf } from "./hindrance.ts";
 import { dataPrefix } from "./job-steps.ts";
+import { sleepsInLine, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
 
 export const LIST_LIMIT_DEFAULT = 100;
@@ -79,8 +80,17 @@ async function describe<Job, Result>(
 ): Promise<JobInfo<Job, Result>> {
   const { keys } = queue;
   const { id, entry, payload } = found;
-  const header = await currentHeader(queue, found, options);
-  return { ...infoOf<Job, Result>(queue, id, state, { header, payload }), worker: workerOf(keys, entry.key) };
+  const readSleeps = state === "delayed" ? sleepsInLine : state === "active" ? sleepsInWorker : undefined;
+  const [header, sleeps = []] = await Promise.all([
+    currentHeader(queue, found, options),
+    readSleeps?.(queue, found, options),
+  ]);
+  return {
+    ...infoOf<Job, Result>(queue, id, state, { header, payload }),
+    worker: workerOf(keys, entry.key),
+    ...(state === "delayed" && { waitsFor: delayOf(header) }),
+    ...(sleeps.length > 0 && { sleeps }),
+  };
 }
 
 export async function listState<Job, Result>(

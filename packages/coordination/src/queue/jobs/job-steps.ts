@@ -22,6 +22,11 @@ export function dataPrefix({ prefix }: QueueKeys, origin: string): string {
   return `${prefix}job-data/${origin}/`;
 }
 
+/** Returns the key that a `wake` writes if it leaves a suspended job asleep. */
+export function wokenKey(keys: QueueKeys, origin: string): string {
+  return `${dataPrefix(keys, origin)}woken`;
+}
+
 export function dropData(keys: QueueKeys, origin: string | undefined): Steps {
   return origin === undefined ? [] : [{ kind: "deleteRange", range: prefixRange(dataPrefix(keys, origin)) }];
 }

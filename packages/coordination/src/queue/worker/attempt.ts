@@ -14,17 +14,18 @@ import type { Draft } from "../../transactions/draft.ts";
 import { hasStaleReads } from "../../transactions/stale-reads.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
-import type { JobsPlan } from "../jobs/replace.ts";
 import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
-import { moveOne, NO_BYTES, stampIn } from "../queue-keys.ts";
+import { moveOne, NO_BYTES } from "../queue-keys.ts";
+import type { Suspension } from "../steps/durable-run.ts";
 import { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
-import { HandlerRun } from "./handler-run.ts";
+import { HandlerRun, type RunEnd, type RunHost } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { committed, completed, failed, movedBack, returned, snoozed, type Claim, type Outcome } from "./outcomes.ts";
+import { Pauses } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
 import type { CrashedJob } from "./trials.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
@@ -51,6 +52,10 @@ export interface AttemptHost<Job> {
    */
   untilOwnershipConfirmed(): Promise<void> | undefined;
   tell(event: WorkerEvent<Attempt<Job>>): void;
+  /** Gets a suspended job back from the line, because its handler has gone on. */
+  takeBack(attempt: Attempt<Job>, mark: string): void;
+  /** The attempts whose jobs are being taken back, by the mark in the job's header. */
+  readonly stirred: Map<string | undefined, Attempt<Job>>;
   readonly fail: (error: unknown) => void;
 }
 
@@ -61,20 +66,16 @@ interface Run {
   conflictCount: number;
 }
 
-export class Attempt<Job> {
+export class Attempt<Job> implements RunHost {
   readonly claimed: ClaimedJob;
+  /** The latest call of the handler. */
+  handler: HandlerRun<Job> | undefined;
   readonly #host: AttemptHost<Job>;
   readonly #claimedAtLogMs: number | undefined;
-  /**
-   * The revision of the last `wake` call for this job, and of the last one that has already ended a wait in this
-   * worker.
-   */
-  readonly #wakes = { latest: 0, used: 0 };
   #run: Run | undefined;
-  #endParking: (() => void) | undefined;
+  #pauses: Pauses<Job> | undefined;
   #crashedJob: CrashedJob | undefined;
   #data: JobData | undefined;
-  #draft: Draft | undefined;
   #controller: AbortController | undefined;
   #timers: CancelTimer[] = [];
 
@@ -96,8 +97,16 @@ export class Attempt<Job> {
     return (this.#data ??= new JobData(this.#host.parts, this));
   }
 
+  get pauses(): Pauses<Job> {
+    return (this.#pauses ??= new Pauses(this.#host, this));
+  }
+
+  get logTimeMs(): number {
+    return this.#host.turns.logTimeMs;
+  }
+
   prepare(): void {
-    if (this.claimed.job.payload === NO_BYTES) this.#continueAfter(this.#readLarge(), () => this.#examine());
+    if (this.claimed.job.payload === NO_BYTES) this.continueAfter(this.#readLarge(), () => this.#examine());
     else this.#examine();
   }
 
@@ -107,7 +116,7 @@ export class Attempt<Job> {
 
   start(): void {
     if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
-    else this.#continueAfter(this.#recordCrash(), () => this.#startInTurn());
+    else this.continueAfter(this.#recordCrash(), () => this.#startInTurn());
   }
 
   /**
@@ -119,24 +128,14 @@ export class Attempt<Job> {
     const resume = (): void => this.#host.tell({ kind: "paused", job: this });
     this.#limitTime();
     if (count === 0) resume();
-    else this.#continueAfter(backOff(this.#host.parts.queue.context, count - 1, this.signal), resume);
+    else this.continueAfter(backOff(this.#host.parts.queue.context, count - 1, this.signal), resume);
   }
 
-  park({ kind, job }: Outcome): void {
-    const { claimed } = this;
-    if (kind === "retried") claimed.noteUnrecordedFailure();
-    claimed.job = { ...claimed.job, header: { ...claimed.job.header, asleep: job?.header.asleep } };
-    this.#leaveTrials();
-    this.#run = undefined;
-    this.#controller = undefined;
-    this.#endParking = () => {
-      this.#endParking = undefined;
-      this.#wakes.used = this.#wakes.latest;
-      this.#clearTimers();
-      this.#host.tell({ kind: "rested", job: this });
-    };
-    this.#timers.push(this.#host.parts.queue.context.clock.setTimer(job?.header.delayMs ?? 0, this.#endParking));
-    this.noteWoken(this.#wakes.latest);
+  park(outcome: Outcome): void {
+    if (outcome.kind === "retried") this.claimed.noteUnrecordedFailure();
+    if (this.handler?.isSuspended !== true) this.#controller = undefined;
+    this.#leaveRun();
+    this.pauses.park(outcome);
   }
 
   /** Ends the attempt without counting it, and aborts the handler's signal. The job keeps its place in the queue. */
@@ -148,32 +147,52 @@ export class Attempt<Job> {
 
   /** Fails the attempt because the cluster has refused the handler's transaction or result. */
   refuse(error: unknown): void {
-    this.#fail(this.#draft?.explain(error) ?? error);
+    this.#fail(this.handler?.draft?.explain(error) ?? error);
   }
 
   release(isCutShort: boolean): void {
     this.#leaveTrials();
+    this.#pauses?.noteReleased();
     if (!isCutShort) return;
     this.#clearTimers();
     this.#abort(attemptOver());
   }
 
-  noteWoken(revision = 0): void {
-    this.#wakes.latest = Math.max(this.#wakes.latest, revision);
-    if (revision > this.#wakes.used) this.#endParking?.();
+  stepsOf(outcome: Outcome): readonly TransactionOperation[] {
+    return this.#pauses === undefined && !this.claimed.wasMovedBack ? outcome.steps : this.pauses.stepsOf(outcome);
   }
 
-  /**
-   * Returns the transaction steps that record the outcome. If the job was woken since its run began, a snooze loses its
-   * delay.
-   */
-  stepsOf({ kind, steps, job }: Outcome): readonly TransactionOperation[] {
-    const { latest, used } = this.#wakes;
-    if (latest === 0 && !this.claimed.wasMovedBack) return steps;
-    const { queue } = this.#host.parts;
-    const isWoken = latest > used && kind === "snoozed";
-    const own = isWoken ? snoozed(queue, this.#claim, { delayMs: 0, asleep: job?.header.asleep }).steps : steps;
-    return [...own, { kind: "delete", key: queue.keys.wakes + stampIn(this.claimed.key) }];
+  onHandlerEnded(end: RunEnd): void {
+    const host = this.#host;
+    const draft = this.handler?.draft;
+    this.#noteHandlerEnded();
+    if (this.#isOver) host.pool.noteHandlerEnded();
+    else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
+    else if (draft?.needsPlan === true) this.#completePlanned(end.result, draft, end.changes).catch(host.fail);
+    else {
+      const outcome = completed(host.parts, this.claim, end.result, host.turns);
+      const changes = { removals: [], steps: end.changes, compares: [] };
+      this.#end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
+      host.pool.noteHandlerEnded();
+    }
+  }
+
+  onSuspended(suspension: Suspension): void {
+    this.#noteHandlerEnded();
+    const outcome = this.pauses.suspend(suspension);
+    if (outcome !== undefined) return this.#end(outcome);
+    this.#leaveRun();
+    this.#host.tell({ kind: "suspended", job: this });
+  }
+
+  onStirred(): void {
+    this.pauses.noteStirred();
+  }
+
+  abortLosers(): void {
+    if (this.#isOver) return;
+    this.#abort(new AspenError("conflict", "the handler has ended, and no longer waits for this step"));
+    this.#controller = undefined;
   }
 
   /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
@@ -191,6 +210,13 @@ export class Attempt<Job> {
 
   #examine(): void {
     const { claimed } = this;
+    const earlier = this.#host.stirred.get(claimed.job.header.mark);
+    if (earlier !== undefined && this.#claimedAtLogMs === undefined) {
+      // The worker has taken this job back, and its handler goes on with the signal that it has.
+      this.#host.stirred.delete(claimed.job.header.mark);
+      this.handler = earlier.handler;
+      this.#controller = earlier.#controller;
+    }
     if (claimed.isUnsorted) this.#sortIn();
     else if (claimed.hasCrashedAlone) {
       this.#fail(timeoutOf("its worker crashed or lost its lease during the last attempt"));
@@ -206,7 +232,7 @@ export class Attempt<Job> {
     const nowMs = this.#claimedAtLogMs;
     const waitedMs = nowMs === undefined ? 0 : nowMs - (stampOf(this.claimed.key)?.dueMs ?? nowMs);
     this.#end(
-      snoozed(this.#host.parts.queue, this.#claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }),
+      snoozed(this.#host.parts.queue, this.claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }),
     );
   }
 
@@ -217,13 +243,13 @@ export class Attempt<Job> {
     const forget = { kind: "delete", key: queue.keys.returns(claimed.key) } as const;
     if (large.kind === "lost") {
       claimed.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
-      const { fallbacks = [], ...outcome } = failed(queue, this.#claim, large.error, true);
+      const { fallbacks = [], ...outcome } = failed(queue, this.claim, large.error, true);
       return this.#end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
     }
     claimed.job = large.job;
     if (large.returnCount === 0) return;
     claimed.noteCleanReturns(large.returnCount);
-    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.#claim).steps] });
+    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.claim).steps] });
   }
 
   /**
@@ -238,7 +264,7 @@ export class Attempt<Job> {
   async #rewrite(isIsolated: boolean): Promise<void> {
     const { claimed } = this;
     const { queue } = this.#host.parts;
-    const claim = this.#claim;
+    const claim = this.claim;
     const header = { ...claim.header, startedAt: this.startedAt ?? Math.floor(queue.context.clock.wallMs()) };
     const { steps, job } = returned(queue, { ...claim, header, unstored: [] }, isIsolated ? claimed.number : undefined);
     try {
@@ -273,72 +299,54 @@ export class Attempt<Job> {
       if (wait !== undefined) void wait.then(() => this.#startInTurn());
       // A worker never runs two handlers for one id (QA2), so the job is postponed while an earlier one still runs.
       else if (host.runningIds.has(this.claimed.id)) {
-        this.#end(snoozed(host.parts.queue, this.#claim, { delayMs: OVERLAP_DELAY_MS }));
-      } else host.parts.inContext(() => this.#runJobHandler()).catch(host.fail);
+        this.#end(snoozed(host.parts.queue, this.claim, { delayMs: OVERLAP_DELAY_MS }));
+      } else host.parts.inContext(() => this.#runHandler()).catch(host.fail);
     });
   }
 
-  /** Calls the handler and ends the attempt. Keep the name: `reasonOf` cuts stored stack traces at this method. */
-  async #runJobHandler(): Promise<void> {
+  #runHandler(): Promise<void> {
     const host = this.#host;
-    const { queue, handler } = host.parts;
-    const { id, number: attempt, isLast: isLastAttempt, job } = this.claimed;
-    const { at, addedAt: addedAtMs = at, group, scheduledAt: scheduledAtMs } = job.header;
     host.tell({ kind: "handlerStarted", job: this });
     if (this.#run === undefined) this.#noteStart();
-    const run = new HandlerRun(queue.context, { id, attempt, isLastAttempt, addedAtMs, group, scheduledAtMs }, this);
-    host.runningIds.add(id);
-    let result: unknown;
-    let thrown: { readonly error: unknown } | undefined;
-    try {
-      // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
-      result = await handler(queue.decode(job.payload, id), run.jobContext);
-    } catch (error) {
-      thrown = { error };
-    }
-    if (run.draft !== undefined) run.draft.ending = queue.keys.idPrefix(id);
-    const changes = run.end();
-    // When one of several steps fails, the others still store their results.
-    if (run.steps !== undefined) await Promise.allSettled(run.steps.values());
-    host.runningIds.delete(id);
-    host.tell({ kind: "handlerEnded", job: this });
-    this.#draft = run.draft;
-    const isDone = thrown === undefined && run.decision === undefined;
-    if (this.#isOver) host.pool.noteHandlerEnded();
-    else if (!isDone) await this.#endUnfinished(run, thrown?.error);
-    else if (run.draft?.needsPlan === true) await this.#completePlanned(result, run.draft, changes);
-    else {
-      this.#complete(result, { removals: [], steps: changes, compares: [] });
-      host.pool.noteHandlerEnded();
-    }
+    host.runningIds.add(this.claimed.id);
+    if (this.handler?.isSuspended === true) return this.handler.resume(this);
+    this.handler = new HandlerRun(host.parts, this);
+    return this.handler.start();
   }
 
-  async #endUnfinished({ draft, decision }: HandlerRun, thrown: unknown): Promise<void> {
+  #noteHandlerEnded(): void {
+    this.#host.runningIds.delete(this.claimed.id);
+    this.#host.tell({ kind: "handlerEnded", job: this });
+  }
+
+  /** Ends the time limit and the trial of a job that will rest in the worker. Both begin anew when it goes on. */
+  #leaveRun(): void {
+    this.#clearTimers();
+    this.#leaveTrials();
+    this.#run = undefined;
+  }
+
+  async #endUnfinished(end: Exclude<RunEnd, { kind: "done" }>, draft: Draft | undefined): Promise<void> {
     const { parts, signals } = this.#host;
-    if (draft !== undefined && (await hasStaleReads(draft, this.signal))) {
+    if (end.kind === "repeat" || (draft !== undefined && (await hasStaleReads(draft, this.signal)))) {
       return this.#host.tell({ kind: "conflicted", job: this });
     }
-    if (decision?.kind === "snooze") return this.#end(snoozed(parts.queue, this.#claim, decision.change));
-    const error = decision === undefined ? thrown : decision.error;
+    if (end.kind === "snooze") {
+      return this.#end(snoozed(parts.queue, this.claim, { delayMs: end.delayMs, isSnoozed: true }));
+    }
     // A handler that fails because the worker or its client is closing uses no attempt, and its job is returned (QA3).
-    const isCutShort = signals.stopping.aborted && AspenError.isCode(error, "shutting_down");
-    if (isCutShort || (signals.closing.aborted && decision === undefined)) this.#return();
-    else this.#fail(error, decision !== undefined);
+    const isCutShort = signals.stopping.aborted && AspenError.isCode(end.error, "shutting_down");
+    if (isCutShort || (signals.closing.aborted && end.kind === "thrown")) this.#return();
+    else this.#fail(end.error, end.kind === "fail");
   }
 
   async #completePlanned(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
     const { parts, turns } = this.#host;
     // The handler has returned in time, so its time limit does not apply to the plan.
     this.#clearTimers();
-    const done = completed(parts, this.#claim, result, turns);
-    const failedWith = (error: unknown) => failed(parts.queue, this.#claim, error, this.claimed.isLast);
+    const done = completed(parts, this.claim, result, turns);
+    const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
     this.#end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
-  }
-
-  #complete(result: unknown, changes: JobsPlan): void {
-    const { parts, turns } = this.#host;
-    const outcome = completed(parts, this.#claim, result, turns);
-    this.#end(this.#draft === undefined ? outcome : committed(outcome, changes, this.#draft.compares));
   }
 
   #noteStart(): void {
@@ -352,7 +360,7 @@ export class Attempt<Job> {
       this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
     }
     hooks.onStart?.({
-      ...infoOf(queue, id, "active", this.#claim),
+      ...infoOf(queue, id, "active", this.claim),
       attempts: number,
       worker: workerOf(queue.keys, key),
     });
@@ -375,22 +383,22 @@ export class Attempt<Job> {
   /**
    * Calls `goOn` when the work is done. If the attempt has ended meanwhile, it is not called, and an error is ignored.
    */
-  #continueAfter(work: Promise<void>, goOn: () => void): void {
-    work.then(() => this.#isOver || goOn()).catch((error: unknown) => this.#isOver || this.#host.fail(error));
+  continueAfter<Value>(work: Promise<Value>, goOn: (value: Value) => void): void {
+    work.then((value) => this.#isOver || goOn(value)).catch((error: unknown) => this.#isOver || this.#host.fail(error));
   }
 
   #fail(error: unknown, isFinal = false): void {
-    if (!this.#isOver) this.#end(failed(this.#host.parts.queue, this.#claim, error, isFinal || this.claimed.isLast));
+    if (!this.#isOver) this.#end(failed(this.#host.parts.queue, this.claim, error, isFinal || this.claimed.isLast));
   }
 
   #return(): void {
     const isRead = this.claimed.job.payload !== NO_BYTES;
-    this.#end((isRead ? returned : movedBack)(this.#host.parts.queue, this.#claim));
+    this.#end((isRead ? returned : movedBack)(this.#host.parts.queue, this.claim));
   }
 
   #end(outcome: Outcome): void {
     this.#clearTimers();
-    this.#endParking = undefined;
+    this.#pauses?.cancelRest();
     this.#host.tell({ kind: "ended", job: this, outcome });
   }
 
@@ -401,13 +409,14 @@ export class Attempt<Job> {
 
   #abort(reason: unknown): void {
     this.#host.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
+    this.handler?.noteOver();
   }
 
   get #isOver(): boolean {
     return (this.#host.core.stateOf(this)?.kind ?? "ended") === "ended";
   }
 
-  get #claim(): Claim {
+  get claim(): Claim {
     const { header } = this.claimed.job;
     const startedAt = this.startedAt ?? header.startedAt;
     if (this.#data === undefined) return this.claimed.claimWith({ startedAt });

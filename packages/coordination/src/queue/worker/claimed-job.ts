@@ -5,11 +5,11 @@ import type { KeyValueEntry } from "@aspenjs/api";
 import { generatedId, NO_BYTES, stampIn, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { jobOf } from "../read-job.ts";
+import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import type { CrashHistory } from "./core/messages.ts";
 import type { Claim } from "./outcomes.ts";
 
-const ATTEMPTS_DEFAULT = 3;
 /**
  * The version of a job's key that was written and then claimed once. Each move of the key raises its version, so a
  * higher one shows that the job was moved back to the queue, as happens after a crash.

@@ -1,99 +1,243 @@
 import type { TransactionOperation } from "@aspenjs/api";
 import { assertNoSurplus, durationUntil } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assertFunction, wholeMs } from "../../arguments.ts";
+import { assertFunction, assertOptions, wholeMs } from "../../arguments.ts";
 import type { Context } from "../../context.ts";
-import { escapeName } from "../../names.ts";
-import { Draft } from "../../transactions/draft.ts";
+import { HANDLER_SCOPE, type HandlerScope } from "../../handler-scope.ts";
+import type { Draft } from "../../transactions/draft.ts";
 import { viewOf } from "../../transactions/transaction-view.ts";
-import type { Transaction } from "../../transactions/transaction.ts";
+import type { RetryOptions } from "../job-options.ts";
 import { asError, messageOf } from "../problems.ts";
-import { JSON_CODEC } from "../queue-parts.ts";
+import { JSON_CODEC, retryOf } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
-import type { JobHeader } from "../stored-job.ts";
+import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
+import type { StepWork } from "../steps/durable-calls.ts";
+import { DurableRun, type DurableHost, type Suspension } from "../steps/durable-run.ts";
+import type { Journal } from "../steps/journal.ts";
+import type { Call } from "../steps/open-calls.ts";
+import type { Ending } from "../steps/records.ts";
+import { causesOf, lacksItsClass } from "../steps/stored-error.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
+import { HandlerDraft, StepGuard } from "./handler-draft.ts";
 import type { JobData } from "./job-data.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
+/** The attempt in which a handler runs. */
 export interface RunHost {
   readonly signal: AbortSignal;
   readonly data: JobData;
   readonly claimed: ClaimedJob;
+  readonly logTimeMs: number;
+  untilOwnershipConfirmed(): Promise<void>;
+  onHandlerEnded(end: RunEnd): void;
+  onSuspended(suspension: Suspension): void;
+  onStirred(): void;
+  /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
+  abortLosers(): void;
 }
 
 /** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
-export type Decision =
-  | { readonly kind: "snooze"; readonly change: Partial<JobHeader> }
+type Decision =
+  | { readonly kind: "snooze"; readonly delayMs: number }
   | { readonly kind: "fail"; readonly error: unknown };
 
-type Facts = Omit<JobContext, "signal" | "tx" | "step" | "sleep" | "progress" | "snooze" | "fail">;
+export type RunEnd =
+  | Decision
+  | { readonly kind: "done"; readonly result: unknown; readonly changes: readonly TransactionOperation[] }
+  | { readonly kind: "thrown"; readonly error: unknown }
+  /** The handler must be called again in the same attempt. */
+  | { readonly kind: "repeat" };
 
 /**
- * One call of a handler, with the `JobContext` that the handler gets. The signal and the transaction are created at
- * their first use, because most handlers use neither, and both cost more than the rest of an attempt.
- *
- * QT6  A later run skips a stored step, and so would commit without checking what that step has read through `tx`. Such
- *      a read is therefore refused. While steps run in parallel, it is not known whose read it is. Those steps store
- *      the names of these reads, and a run that skips them may commit only if it has made the same reads itself.
+ * One call of a handler, with the `JobContext` that the handler gets. The signal, the transaction and the steps are set up
+ * at their first use, because most handlers use none of them, and each costs more than the rest of an attempt.
  */
-export class HandlerRun {
-  readonly jobContext: JobContext;
+export class HandlerRun<Job> implements DurableHost {
   draft: Draft | undefined;
-  decision: Decision | undefined;
-  /** The results of the `step` calls of this run, by the name of the step. */
-  steps: Map<string, Promise<unknown>> | undefined;
-  #isEnded = false;
-  /**
-   * The name of the step whose function is running. It is `undefined` when steps run in parallel, because a use of `tx`
-   * may then come from any of them, or from other code.
-   */
-  #currentStep: string | undefined;
-  #openStepCount = 0;
-  #hasParallelSteps = false;
-  /**
-   * `#reads` has the keys that this run has read through `tx`. `#neededReads` has the keys that were read during its
-   * stored steps, each with the step's name. The run may commit only if it has read those itself (QT6).
-   */
-  #reads: string[] | undefined;
-  #neededReads: Map<string, string> | undefined;
+  readonly #parts: WorkerParts<Job>;
+  readonly #link: HandlerScope["link"] = { handler: this };
+  #host: RunHost;
+  #decision: Decision | undefined;
+  #state: "running" | "suspended" | "ended" = "running";
+  #durable: DurableRun | undefined;
+  #guard: StepGuard | undefined;
 
-  constructor(context: Context, facts: Facts, host: RunHost) {
-    const tx = (): Transaction => {
-      this.draft ??= new Draft(context, () => host.signal);
-      this.draft.onChange ??= () => {
-        if (this.#currentStep === undefined) return;
-        this.#refuse(`a retry would lose changes of tx during the step "${this.#currentStep}"; make them after it`);
-      };
-      this.draft.onRead ??= (name) => {
-        (this.#reads ??= []).push(name);
-        if (this.#currentStep !== undefined) this.#refuse(readInStep(this.#currentStep));
-      };
-      if (this.#isEnded) this.draft.end();
+  constructor(parts: WorkerParts<Job>, host: RunHost) {
+    this.#parts = parts;
+    this.#host = host;
+  }
+
+  get signal(): AbortSignal {
+    return this.#host.signal;
+  }
+
+  get hasDecided(): boolean {
+    return this.#decision !== undefined;
+  }
+
+  get isSuspended(): boolean {
+    return this.#state === "suspended";
+  }
+
+  start(): Promise<void> {
+    // A handler that takes only the job cannot sleep. It gets no scope, which slows all promises down in Node.js 22.
+    if (this.#parts.handler.length === 1) return this.#runJobHandler();
+    return HANDLER_SCOPE.run({ link: this.#link }, () => this.#runJobHandler());
+  }
+
+  /** Lets a suspended handler go on where it is. */
+  async resume(host: RunHost): Promise<void> {
+    this.#host = host;
+    this.#state = "running";
+    try {
+      await this.deref().resume();
+    } catch (error) {
+      await this.#giveUp(error);
+    }
+  }
+
+  /** Call it when the attempt is over, or when a suspended handler cannot go on. */
+  noteOver(): void {
+    if (this.isSuspended) this.#durable?.drop();
+    else this.#durable?.sequencer.check();
+  }
+
+  noteWoken(): void {
+    this.#durable?.sequencer.noteDeadlinesChanged();
+  }
+
+  /** Returns the steps and sleeps of this run. It has the name that it has in a `WeakRef`, which can take its place. */
+  deref(): DurableRun {
+    return (this.#durable ??= new DurableRun(this.#parts.queue.context, this));
+  }
+
+  nowMs(): number {
+    return this.#host.logTimeMs;
+  }
+
+  readJournal(): Promise<Journal> {
+    return this.#host.data.readJournal();
+  }
+
+  untilOwnershipConfirmed(): Promise<void> {
+    return this.#host.untilOwnershipConfirmed();
+  }
+
+  report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void {
+    this.#parts.report(error, retried && { id: this.#host.claimed.id, isDead: false, ...retried });
+  }
+
+  onStepEnded(name: string, { reads }: Ending): void {
+    if (reads !== undefined) this.#stepGuard.noteNeeded(name, reads);
+  }
+
+  onSuspended(suspension: Suspension): void {
+    this.#state = "suspended";
+    this.#link.handler = new WeakRef(this.deref());
+    this.#host.onSuspended(suspension);
+  }
+
+  onStirred(): void {
+    this.#host.onStirred();
+  }
+
+  onStranded(): void {
+    this.#giveUp(this.signal.reason).catch((error: unknown) => this.report(error));
+  }
+
+  /** Calls the handler and ends the run. Keep the name: `reasonOf` cuts stored stack traces at this method. */
+  async #runJobHandler(): Promise<void> {
+    const { queue, handler } = this.#parts;
+    const { id, job } = this.#host.claimed;
+    let result: unknown;
+    let thrown: RunEnd | undefined;
+    try {
+      // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
+      result = await handler(queue.decode(job.payload, id), this.#jobContext());
+    } catch (error) {
+      thrown = { kind: "thrown", error };
+    }
+    const durable = this.#durable;
+    if (durable !== undefined) await durable.untilRunning();
+    const changes = this.#end();
+    if (durable !== undefined && (await durable.finish((this.#decision ?? thrown) === undefined))) {
+      this.#host.abortLosers();
+    }
+    const end = this.#decision ?? thrown ?? { kind: "done", result, changes };
+    this.#host.onHandlerEnded(durable === undefined || end.kind === "done" ? end : await this.#prepareNextRun(end));
+  }
+
+  /** Ends the run of a handler that will never go on. */
+  async #giveUp(error: unknown): Promise<void> {
+    this.deref().drop();
+    this.#end();
+    this.#host.onHandlerEnded(await this.#prepareNextRun(this.#decision ?? { kind: "thrown", error }));
+  }
+
+  async #prepareNextRun(end: RunEnd): Promise<RunEnd> {
+    const error = "error" in end ? end.error : undefined;
+    const isDead = end.kind === "fail" || (end.kind === "thrown" && this.#host.claimed.isLast);
+    const isFinal = await this.deref().prepareNextRun(error, isDead);
+    // The handler may have rethrown a replayed failure only because `instanceof` has failed. So the step runs again.
+    if (causesOf(error).some(lacksItsClass)) return { kind: "repeat" };
+    return isFinal ? { kind: "fail", error } : end;
+  }
+
+  /**
+   * Makes the handler's context refuse further calls.
+   * @returns the operations that apply the changes of `tx`
+   */
+  #end(): TransactionOperation[] {
+    const { draft } = this;
+    this.#state = "ended";
+    this.#link.handler = undefined;
+    if (draft === undefined) return [];
+    draft.ending = this.#parts.queue.keys.idPrefix(this.#host.claimed.id);
+    const changes = draft.end();
+    const problem = changes.length > 0 || draft.needsPlan ? this.#stepGuard.uncheckedRead() : undefined;
+    if (problem !== undefined) this.#decision ??= { kind: "fail", error: new AspenError("invalid_request", problem) };
+    return changes;
+  }
+
+  #jobContext(): JobContext {
+    const { context } = this.#parts.queue;
+    const { id, number, isLast, job } = this.#host.claimed;
+    const signal = (): AbortSignal => this.signal;
+    const tx = () => {
+      this.draft ??= new HandlerDraft(context, signal, this.#stepGuard);
+      if (this.#state === "ended") this.draft.end();
       return viewOf(this.draft);
     };
-    this.jobContext = {
-      id: facts.id,
-      attempt: facts.attempt,
-      isLastAttempt: facts.isLastAttempt,
-      addedAtMs: facts.addedAtMs,
-      group: facts.group,
-      scheduledAtMs: facts.scheduledAtMs,
-      step: (...given) => this.#step(host, given) as never,
+    return {
+      id,
+      attempt: number,
+      isLastAttempt: isLast,
+      addedAtMs: job.header.addedAt ?? job.header.at,
+      group: job.header.group,
+      scheduledAtMs: job.header.scheduledAt,
+      step: (...given) => this.deref().step(given[0], () => this.#workOf(given)) as never,
       progress: (...given) => {
         assertNoSurplus<JobContext["progress"]>("progress", 1, given);
-        return this.#isEnded ? Promise.resolve() : host.data.report(given[0]);
+        return this.#state === "ended" ? Promise.resolve() : this.#host.data.report(given[0]);
       },
-      sleep: (...given) => this.#sleep(context, host, given),
+      sleep: (...given) => {
+        if (this.#state === "ended") return new Promise(() => undefined);
+        return this.deref().sleep(given[0], () => {
+          assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
+          return delayOf(context, "sleep", given[1]);
+        }) as Promise<void>;
+      },
       snooze: (...given) => {
         assertNoSurplus<JobContext["snooze"]>("snooze", 1, given);
-        return this.#snooze({ delayMs: delayOf(context, "snooze", given[0]) });
+        const error = new AspenError("conflict", "the job is snoozed; let this error end the handler");
+        return this.#decide({ kind: "snooze", delayMs: delayOf(context, "snooze", given[0]) }, error);
       },
       fail: (...given) => {
         assertNoSurplus<JobContext["fail"]>("fail", 1, given);
-        this.decision ??= { kind: "fail", error: given[0] };
-        throw asError(given[0]);
+        return this.#decide({ kind: "fail", error: given[0] }, asError(given[0]));
       },
       get signal() {
-        return host.signal;
+        return signal();
       },
       get tx() {
         return tx();
@@ -101,96 +245,51 @@ export class HandlerRun {
     };
   }
 
-  /**
-   * Ends the run, after which the handler's context refuses calls.
-   * @returns the operations that apply the changes of `tx`
-   */
-  end(): TransactionOperation[] {
-    this.#isEnded = true;
-    const changes = this.draft?.end() ?? [];
-    if (changes.length === 0 && this.draft?.needsPlan !== true) return changes;
-    for (const name of this.#reads ?? []) this.#neededReads?.delete(name);
-    const [step] = this.#neededReads?.values() ?? [];
-    if (step !== undefined) {
-      this.decision ??= { kind: "fail", error: new AspenError("invalid_request", readInStep(step)) };
-    }
-    return changes;
+  #decide(decision: Decision, error: Error): never {
+    this.#decision ??= decision;
+    throw error;
   }
 
-  #snooze(change: Partial<JobHeader>): never {
-    this.decision ??= { kind: "snooze", change: { ...change, isSnoozed: true } };
-    throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
-  }
-
-  /**
-   * Implements `sleep` as a step. The first run snoozes the job, and the cluster's time makes it due again. The next
-   * run finds the sleep's name in the job's header, and stores the step as done.
-   */
-  async #sleep(context: Context, host: RunHost, given: [name: string, until: number | Date]): Promise<void> {
-    assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
-    const [asleep, until] = given;
-    const delayMs = delayOf(context, "sleep", until);
-    await this.#step(host, [
-      asleep,
-      () => void (host.claimed.job.header.asleep === asleep || this.#snooze({ delayMs, asleep })),
-    ]);
-  }
-
-  async #step(host: RunHost, given: [name: string, run: () => unknown]): Promise<unknown> {
-    const [name, run] = given;
-    assertNoSurplus<JobContext["step"]>("step", 2, given);
+  #workOf(given: [name: string, run: () => unknown, options?: RetryOptions | undefined]): StepWork {
+    const [, run, options] = given;
+    assertNoSurplus<JobContext["step"]>("step", 3, given);
     assertFunction("the second argument of step(name, run)", run);
-    if (this.#isEnded || this.decision !== undefined) {
+    assertOptions(options, ["attempts", "backoff"]);
+    if (this.#state === "ended" || this.hasDecided) {
       throw new AspenError("invalid_request", "the handler has ended; await each step");
     }
-    const steps = (this.steps ??= new Map());
-    if (steps.has(name)) {
-      throw new AspenError("invalid_request", `the step "${name}" has run already; give each its own name`);
-    }
-    const result = host.data.step(escapeName("the name of a step", name), () => this.#call(name, run));
-    steps.set(name, result);
-    if (this.#openStepCount++ > 0) {
-      this.#hasParallelSteps = true;
-      this.#currentStep = undefined;
-    }
+    const { attempts = ATTEMPTS_DEFAULT, backoff } = {
+      ...this.#parts.queue.defaults,
+      ...this.#host.claimed.job.header,
+      ...retryOf(options ?? {}),
+    };
+    return { run: (call) => this.#callStep(call, run), retry: options ? { attempts, backoff } : undefined };
+  }
+
+  async #callStep(step: Call, run: () => unknown): Promise<Ending> {
+    const ending = await this.#stepGuard.during(step.name, () => HANDLER_SCOPE.run({ link: this.#link, step }, run));
     try {
-      const stored = await result;
-      for (const read of stored.reads ?? []) (this.#neededReads ??= new Map()).set(read, name);
-      return stored.result;
-    } catch (error) {
-      // A failed step is forgotten, so that the handler may call it again under the same name.
-      steps.delete(name);
-      throw error;
-    } finally {
-      this.#openStepCount -= 1;
+      return JSON_CODEC.decode(JSON_CODEC.encode(ending)) as Ending;
+    } catch (cause) {
+      return this.#refuse(`the result of the step "${step.name}" cannot be stored: ${messageOf(cause)}`);
     }
   }
 
-  async #call(name: string, run: () => unknown): Promise<Uint8Array> {
-    const readCount = this.#reads?.length ?? 0;
-    this.#currentStep = name;
-    const running = new Promise((resolve) => resolve(run()));
-    if (this.#hasParallelSteps) this.#currentStep = undefined;
-    const result = await running.finally(() => (this.#currentStep = undefined));
-    try {
-      const reads = this.#reads?.slice(readCount) ?? [];
-      return JSON_CODEC.encode(reads.length === 0 ? { result } : { result, reads });
-    } catch (cause) {
-      return this.#refuse(`the result of the step "${name}" cannot be stored: ${messageOf(cause)}`);
-    }
+  get #stepGuard(): StepGuard {
+    return (this.#guard ??= new StepGuard(
+      () => this.#durable,
+      (message) => this.#refuse(message),
+    ));
   }
 
   /** Fails the job without a retry, because a retry would repeat the step's effect and then fail in the same way. */
   #refuse(message: string): never {
-    return this.jobContext.fail(new AspenError("invalid_request", message));
+    const error = new AspenError("invalid_request", message);
+    return this.#decide({ kind: "fail", error }, error);
   }
 }
 
 function delayOf({ clock }: Context, call: string, until: number | Date): number {
   const delayMs = typeof until === "object" ? durationUntil("the date", until, clock.wallMs()) : until;
   return wholeMs(`the time of ${call}, unless it is a Date,`, delayMs);
-}
-
-function readInStep(step: string): string {
-  return `a retry would not check what tx reads during the step "${step}"; read it after the step, or read with the client`;
 }

@@ -10,11 +10,11 @@ import { messageOf, reasonOf } from "../problems.ts";
 import { moveOne, stampIn } from "../queue-keys.ts";
 import { JOB_BYTES_MAX, JSON_CODEC, type AnyQueue } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
-import { storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
+import { backoffMsOf } from "../steps/backoff.ts";
+import type { Suspension } from "../steps/durable-run.ts";
+import { isSleep } from "../steps/records.ts";
+import { LISTED_SLEEPS_MAX, storedValue, type JobHeader, type StoredJob } from "../stored-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
-
-const BACKOFF_MS_DEFAULT = 1_000;
-const BACKOFF_MS_MAX_DEFAULT = 3_600_000;
 
 export interface Outcome {
   /**
@@ -126,22 +126,42 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
     const moved = [moveOne(key, keys.deadPrefix(id) + stampIn(key)), ...finish(keys, key, header).slice(1)];
     return { kind: "dead", ...withUnstored(claim, steps, moved), job, error };
   }
-  const { delayMs: firstMs = BACKOFF_MS_DEFAULT, delayMsMax = Math.max(firstMs, BACKOFF_MS_MAX_DEFAULT) } =
-    header.backoff ?? defaults.backoff ?? {};
-  const baseMs = Math.min(delayMsMax, firstMs * 2 ** Math.min(number - 1, 53));
-  const delayMs = Math.min(delayMsMax, baseMs + Math.floor((baseMs * context.random.below(256)) / 1_024));
+  const delayMs = backoffMsOf(header.backoff ?? defaults.backoff, number, context.random);
   return { ...snoozed(queue, claim, { ...change, delayMs }), kind: "retried", error };
 }
 
 /**
  * Returns the outcome that queues the job again under a new key, behind the jobs of its priority that are due earlier.
  */
-export function snoozed({ keys, context }: AnyQueue, claim: Claim, change: Partial<JobHeader>): Outcome {
+export function snoozed(
+  { keys, context }: AnyQueue,
+  claim: Claim,
+  change: Partial<JobHeader>,
+  wallMs: number = context.clock.wallMs(),
+): Outcome {
   const { id, key, header, number } = claim;
-  const job = changedJob(claim, context.clock.wallMs(), { id, used: number - 1, runAt: undefined, ...change });
+  const job = changedJob(claim, wallMs, { id, used: number - 1, runAt: undefined, ...change });
   const steps = [...takeOut(keys, key, header), ...keys.putInLine(job), ...(claim.unstored ?? [])];
   if (header.origin !== undefined) steps.push({ kind: "delete", key: `${dataPrefix(keys, header.origin)}status` });
   return { kind: "snoozed", steps, job };
+}
+
+/**
+ * Returns the outcome that queues a suspended job for the end of its first wait. If that is a sleep, the header names it
+ * as release 0.5.0 does, so that a worker of that release can go on with the job.
+ */
+export function suspended(queue: AnyQueue, claim: Claim, { waits, delayMs }: Suspension, mark: string): Outcome {
+  const at = Math.floor(queue.context.clock.wallMs());
+  const sleeps = waits
+    .filter(isSleep)
+    .slice(0, LISTED_SLEEPS_MAX)
+    .map(({ name, untilMs }) => ({ name, untilMs }));
+  const [first] = waits;
+  const cause =
+    first && isSleep(first)
+      ? ({ asleep: first.name, isSnoozed: true } as const)
+      : { asleep: undefined, error: first?.error, reason: undefined };
+  return snoozed(queue, claim, { ...cause, delayMs, mark, suspension: { at, sleeps } }, at);
 }
 
 /**

@@ -10,7 +10,7 @@ import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { follow } from "../follow.ts";
 import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
-import { isAbsent, stampIn } from "../queue-keys.ts";
+import { isAbsent } from "../queue-keys.ts";
 import type { Attempt } from "./attempt.ts";
 import type { Item, QueueStatus, Turn, Verdict, WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
@@ -150,7 +150,7 @@ export class Turns<Job> {
     if (isPaused && !this.#isPaused) this.#waitForResume().catch(host.fail);
     this.#notifier.notify();
     for (const [key, entry] of active) if (!host.attempts.has(key)) host.onClaimed(entry, undefined);
-    for (const [key, attempt] of host.attempts) attempt.noteWoken(woken.get(stampIn(key)));
+    if (woken.size > 0) for (const attempt of host.attempts.values()) attempt.pauses.noteWoken(woken);
   }
 
   /** Makes the plan of a job's outcome again, because a job that it replaces has changed (QT7). */

@@ -5,7 +5,7 @@ import type { WaitOptions } from "../../signals.ts";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { isPaused } from "../jobs/inspection.ts";
-import { isUnchanged, moveOne, prefixRange, stampIn } from "../queue-keys.ts";
+import { isUnchanged, moveOne, prefixRange } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
@@ -13,10 +13,7 @@ import type { WorkerKeys } from "./worker-keys.ts";
 interface WorkerJobs {
   /** The jobs that the worker has, by key. */
   readonly active: ReadonlyMap<string, KeyValueEntry>;
-  /**
-   * The jobs that were woken while they ran. Each is listed by its stamp, the end of its key, with the revision of the
-   * wake-up.
-   */
+  /** The revisions of the keys below `wakes/`, which tell of the jobs that were woken while they ran. */
   readonly woken: ReadonlyMap<string, number>;
   readonly isPaused: boolean;
 }
@@ -47,7 +44,7 @@ export async function readWorkerJobs(
       ]);
       return {
         active,
-        woken: new Map(wakes.map(({ key, modRevision }) => [stampIn(key), modRevision])),
+        woken: new Map(wakes.map(({ key, modRevision }) => [key.slice(keys.wakes.length), modRevision])),
         isPaused: paused,
       };
     }

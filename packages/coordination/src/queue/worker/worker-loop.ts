@@ -5,7 +5,7 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unreachable } from "@aspenjs/runtime/internal";
-import { backOff } from "../../retry.ts";
+import { backOff, retryInOutage } from "../../retry.ts";
 import { waitForSpace } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
 import { infoOf } from "../jobs/find.ts";
@@ -16,6 +16,7 @@ import { WorkerCore } from "./core/worker-core.ts";
 import type { Outcome } from "./outcomes.ts";
 import { rescueJobs } from "./rescue.ts";
 import { Sweeper } from "./sweeper.ts";
+import { takeBack } from "./take-back.ts";
 import { Turns, type TurnsHost } from "./turns.ts";
 import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 import { poolOf, type WorkerPool } from "./worker-pool.ts";
@@ -36,6 +37,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly pool: WorkerPool;
   readonly attempts: Map<string, Attempt<Job>> = new Map();
   readonly runningIds: Set<string> = new Set();
+  readonly stirred: Map<string | undefined, Attempt<Job>> = new Map();
   /** Aborts all of the worker's calls to the store. */
   readonly #ending: AnySignal;
   readonly #leaving = new AnySignal();
@@ -101,6 +103,18 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     const job = new Attempt(this, entry, logTimeMs);
     this.attempts.set(entry.key, job);
     this.tell({ kind: "claimed", job });
+  }
+
+  takeBack(attempt: Attempt<Job>, mark: string): void {
+    const { queue, report } = this.parts;
+    const { closing } = queue.context;
+    const worker = () => (this.signals.stopping.aborted || attempt.pauses.isWoken ? undefined : this.turns.own);
+    this.stirred.set(mark, attempt);
+    void retryInOutage(queue.context, closing, () => takeBack(queue, attempt.claimed.id, mark, worker()))
+      .then(() => this.untilOwnershipConfirmed())
+      .catch((error: unknown) => closing.aborted || report(error))
+      // By now the worker has read its jobs. If no new attempt has taken the handler over, the job has gone elsewhere.
+      .finally(() => this.stirred.delete(mark) && attempt.handler?.noteOver());
   }
 
   untilOwnershipConfirmed(): Promise<void> | undefined {

@@ -74,9 +74,14 @@ function reporter<Job>(name: string, { onError, onFail }: Hooks<Job>): WorkerPar
   return (error, failure) => {
     if (onError !== undefined) onError(asError(error), failure);
     else if (failure === undefined) warnOf(name, "a worker or a schedule has a problem", error);
-    else if (onFail === undefined) {
-      const { id, attempt, isDead } = failure;
-      warnOf(name, `job ${JSON.stringify(id)} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}`, error);
+    else if (onFail === undefined || failure.step !== undefined) {
+      const { id, attempt, isDead, step } = failure;
+      const what = step === undefined ? "job" : `the step ${JSON.stringify(step)} of job`;
+      warnOf(
+        name,
+        `${what} ${JSON.stringify(id)} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}`,
+        error,
+      );
     }
   };
 }

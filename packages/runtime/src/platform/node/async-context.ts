@@ -1,5 +1,5 @@
 /** The functions of `context/async-context.ts` on Node.js, Bun and Deno. */
-import { AsyncResource } from "node:async_hooks";
+import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Logger } from "../../logging/logger.ts";
 
 const RESOURCE_TYPE = "Aspen";
@@ -41,6 +41,8 @@ export function bindToContext<Arguments extends unknown[], Result>(
 }
 
 export const outsideContext = <Result>(run: () => Result): Result => runInCopy(EMPTY, run);
+
+export const createContextVariable = <Value>(): AsyncLocalStorage<Value> => new AsyncLocalStorage();
 
 export const bindLogger = (logger: Logger): Logger => loggerIn(new AsyncResource(RESOURCE_TYPE), logger);
 

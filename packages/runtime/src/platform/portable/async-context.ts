@@ -10,3 +10,11 @@ export const outsideContext = <Result>(run: () => Result): Result => run();
 export const bindLogger = (logger: Logger): Logger => logger;
 
 export const bindCallbacks = <Options extends object | undefined>(options: Options): Options => options;
+
+export const createContextVariable = (): {
+  run<Result>(value: unknown, callback: () => Result): Result;
+  getStore(): undefined;
+} => ({
+  run: (_, callback) => callback(),
+  getStore: () => undefined,
+});

@@ -9,8 +9,8 @@ export type HeldState =
   /** The worker reads the job, and finds out whether it may run. */
   | { readonly kind: "preparing" }
   /**
-   * The job waits without a slot: for its turn to run after repeated crashes, or for a retry that a full store could
-   * not record.
+   * The job waits without a slot: for its turn to run after repeated crashes, for the end of a sleep, or for a retry
+   * that a full store could not record.
    */
   | { readonly kind: "resting" }
   /** The job's wait is over, and it needs a free slot. */
@@ -36,7 +36,7 @@ const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   due: ["needsPermit", "starting", "ended"],
   needsPermit: ["starting", "ended"],
   starting: ["running", "ended"],
-  running: ["repeating", "ended"],
+  running: ["repeating", "resting", "ended"],
   repeating: ["needsPermit", "running", "ended"],
   // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
   ended: ["ended", "repeating", "resting"],
@@ -99,10 +99,15 @@ export class HeldJobs<Job> {
     assert(from !== undefined && NEXT_KINDS[from].includes(next.kind), "a job follows the drawing of its states");
     this.#leave(job, from);
     this.#states.set(job, next);
-    if (next.kind === "resting") this.#slots.delete(job);
-    else if (next.kind === "due") this.due.add(job);
+    if (next.kind === "resting" || next.kind === "due") this.#slots.delete(job);
     else if (next.kind !== "ended") this.#slots.add(job);
+    if (next.kind === "due") this.due.add(job);
     if (next.kind === "needsPermit") this.needingPermits.add(job);
+  }
+
+  /** Lets a resting job occupy a slot until it is due, so that the worker claims no further job in its place. */
+  keepSlot(job: Job): void {
+    this.#slots.add(job);
   }
 
   remove(job: Job): void {

@@ -63,6 +63,8 @@ export type Verdict = "stored" | "conflict" | "stalePlan";
 
 export type JobEvent<Job> =
   | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
+  /** The handler waits for a sleep, and stays in memory until the job has `rested`. */
+  | { readonly kind: "suspended"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
   | { readonly kind: "prepared"; readonly job: Job; readonly past: CrashHistory }

@@ -14,7 +14,7 @@ import type { Item, JobEvent, CrashHistory, Plan, QueueStatus, Turn, WorkerEffec
 import { Outbox } from "./outbox.ts";
 
 const CLAIM_MAX = 1_000;
-/** The most jobs that may wait for their retry in the worker's memory, because the store is too full to record it. */
+/** The most jobs that may rest in the worker's memory without a slot. */
 const PARKED_MAX = 10_000;
 
 /** A worker passes through these modes in this order, and never goes back. */
@@ -139,6 +139,8 @@ export class WorkerCore<Job> {
       case "handlerEnded":
         jobs.noteHandlerEnded(job);
         return kind === undefined ? this.#emit({ kind: "unstuck" }) : undefined;
+      case "suspended":
+        return kind === "running" ? this.#onSuspended(job) : undefined;
       case "conflicted":
         return kind === "running" ? this.#repeat(job) : undefined;
       case "paused":
@@ -205,6 +207,12 @@ export class WorkerCore<Job> {
     }
     this.#jobs.move(job, { kind: this.#jobs.stateOf(job)?.kind === "repeating" ? "running" : "starting" });
     this.#emit({ kind: "start", job });
+  }
+
+  #onSuspended(job: Job): void {
+    this.#jobs.move(job, { kind: "resting" });
+    if (this.#jobs.countWithoutSlot > PARKED_MAX) this.#jobs.keepSlot(job);
+    if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
   }
 
   #repeat(job: Job): void {

@@ -1,0 +1,84 @@
+/**
+ * Stores what a step has thrown, and rebuilds it for a later run, whose `catch` must take the same path. A class cannot
+ * be stored, so the process remembers the classes of the errors that it has stored.
+ */
+import { AspenError } from "@aspenjs/runtime";
+import { isError } from "@aspenjs/runtime/internal";
+import { messageOf } from "../problems.ts";
+
+const VALUE_LENGTH_MAX = 16_384;
+const FIELDS_MAX = 32;
+const CAUSES_MAX = 4;
+const CLASSES_MAX = 1_000;
+
+export type StoredError =
+  | { readonly kind: "value"; readonly value: unknown }
+  | {
+      readonly kind: "error";
+      readonly className: string;
+      readonly name: string;
+      readonly message: string;
+      readonly stack: string;
+      /** The error's own properties that have a JSON form, such as `code` and `status`. */
+      readonly fields: Readonly<Record<string, unknown>>;
+      readonly cause?: StoredError | undefined;
+    };
+
+const BUILT_IN = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, AggregateError, AspenError];
+/** The prototypes of the stored errors, by the names of their class and of the error. */
+const prototypes = new Map<string, object>();
+const withoutClass = new WeakSet<object>();
+
+export function storedErrorOf(thrown: unknown, depth = 0): StoredError {
+  if (!isError(thrown)) return { kind: "value", value: jsonOf(() => thrown) };
+  const field = (key: string): unknown => jsonOf(() => Reflect.get(thrown, key));
+  const className = messageOf(thrown.constructor?.name);
+  const name = messageOf(field("name"));
+  if (prototypes.size < CLASSES_MAX) prototypes.set(`${className} ${name}`, Object.getPrototypeOf(thrown) as object);
+  const keys = ["code", ...Object.keys(thrown)].filter((key) => key !== "cause").slice(0, FIELDS_MAX);
+  return {
+    kind: "error",
+    className,
+    name,
+    message: messageOf(thrown),
+    stack: messageOf(field("stack") ?? ""),
+    fields: Object.fromEntries(keys.map((key) => [key, field(key)])),
+    cause: thrown.cause === undefined || depth === CAUSES_MAX ? undefined : storedErrorOf(thrown.cause, depth + 1),
+  };
+}
+
+export function rebuiltError(stored: StoredError): unknown {
+  if (stored.kind === "value") return stored.value;
+  const { className, name, message, stack, fields, cause } = stored;
+  const error = new Error(message, cause && { cause: rebuiltError(cause) });
+  for (const [key, value] of Object.entries({ name, stack, ...fields })) {
+    Object.defineProperty(error, key, { value, writable: true, configurable: true, enumerable: key in fields });
+  }
+  const prototype =
+    prototypes.get(`${className} ${name}`) ?? BUILT_IN.find((each) => each.name === className)?.prototype;
+  if (prototype === undefined) withoutClass.add(error);
+  else Object.setPrototypeOf(error, prototype);
+  return error;
+}
+
+/** Whether this is a rebuilt error whose class this process does not know, so that `instanceof` fails for it. */
+export function lacksItsClass(error: unknown): boolean {
+  return isError(error) && withoutClass.has(error);
+}
+
+/** Returns the error and its causes. */
+export function causesOf(error: unknown, depth = 0): unknown[] {
+  const hasCause = isError(error) && error.cause !== undefined && depth < CAUSES_MAX;
+  return hasCause ? [error, ...causesOf(error.cause, depth + 1)] : [error];
+}
+
+/** Returns a value after a round trip through JSON, or `undefined` if it is too long or has no JSON form. */
+function jsonOf(read: () => unknown): unknown {
+  try {
+    const text = JSON.stringify(read()) as string | undefined;
+    return text === undefined || text.length > VALUE_LENGTH_MAX ? undefined : JSON.parse(text);
+  } catch {
+    // Errors of HTTP clients hold sockets and other circular objects, which a later run cannot use anyway.
+    return undefined;
+  }
+}
