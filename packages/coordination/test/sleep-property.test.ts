@@ -6,6 +6,8 @@ import { generate, interpret, runOnPlainTimers, Services } from "./generated-han
 import { World } from "./world.ts";
 
 const OPTIONS = { attempts: 1_000, keep: { completed: { count: 1_000 } } };
+/** The first seed kills a handler that awaits a result after it has caught a failure. */
+const FOUND_SEEDS = [[950_188_900]];
 const WORKER = { ttlMs: 86_400_000, onError: () => undefined };
 
 /**
@@ -77,6 +79,6 @@ test(
       fc.pre(!hasTie);
       expect(await runAsJob(generated, wakes, someTimes(), random)).toEqual(outcome);
     });
-    await fc.assert(property, { numRuns: amount({ small: 150, large: 2_000 }) });
+    await fc.assert(property, { numRuns: amount({ small: 150, large: 2_000 }), examples: FOUND_SEEDS });
   },
 );

@@ -227,6 +227,8 @@ export class DurableRun implements CallHost {
 
   onFailure(error: unknown, note: Note, isFinal: boolean): void {
     this.#failures.set(error, { note, isFinal });
+    // If the handler still runs in the next turn, it has caught the error, which is then stored.
+    this.sequencer.check();
   }
 
   onRetry(call: Call, error: unknown, attempt: number): void {
@@ -241,10 +243,11 @@ export class DurableRun implements CallHost {
     if (state.kind === "finishing" && !open.some((call) => state.needed.has(call) && open.isWorking(call))) {
       state.resolve();
     }
-    const waiting = state.kind === "running" ? open.awaitedWaits() : [];
+    if (state.kind !== "running") return;
+    if (this.#journal?.hasStaged === true) return void this.sequencer.pausedDuring(this.journal.flush());
+    const waiting = open.awaitedWaits();
     if (waiting.length === 0) return;
     if (this.isEnding) this.#host.onStranded();
-    else if (this.journal.hasStaged) void this.sequencer.pausedDuring(this.journal.flush());
     else if (this.#holds.size === 0) this.#suspendUnlessDue(waiting);
   }
 

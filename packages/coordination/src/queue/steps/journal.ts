@@ -1,8 +1,8 @@
 /**
  * What the runs of one job have done so far, in memory. `records.ts` has the stored form.
  *
- * A change is either saved at once or staged. Staged changes are written before the next step starts, and before the job
- * is suspended. If the handler returns first, they are never written, because no run will follow.
+ * A change is either saved at once or staged. Staged changes are written before the next step starts, and when the
+ * handler waits. If the handler returns first, they are never written, because no run will follow.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { escapeName, unescapeName } from "../../names.ts";
