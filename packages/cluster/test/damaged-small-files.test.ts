@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
-import { decodeTransferProgress, encodeTransferProgress } from "../src/documents/transfers/transfer-progress.ts";
+import {
+  decodeTransferProgress,
+  encodeTransferProgress,
+} from "../src/content/documents/transfers/transfer-progress.ts";
 
 /** Every flipped bit, and every tail of zeros. */
 function* damagedCopies(whole: Uint8Array): Generator<Buffer> {

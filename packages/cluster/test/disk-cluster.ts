@@ -11,9 +11,9 @@ import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { NodeBuilder } from "../src/default/index.ts";
-import type { NodeConfig } from "../src/node-config.ts";
+import type { NodeConfig } from "../src/foundation/node-config.ts";
 import type { AspenNode, IssueTicketOptions } from "../src/node/aspen-node.ts";
-import { withMethod } from "../src/replication/trace-step.ts";
+import { withMethod } from "../src/core/replication/trace-step.ts";
 
 const FAST: Partial<NodeConfig> = { heartbeatMs: 50, electionMsMin: 400, electionMsMax: 800, failoverMsMax: 60 };
 const CHECK_PERIOD_MS = 20;

@@ -5,8 +5,8 @@ import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { bytes, withCodec, type AspenClient } from "@aspenjs/client";
 import { encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { NodeConfig } from "../src/node-config.ts";
-import { DRIFT_BOUNDS_DEFAULT } from "../src/observation/clock-estimate.ts";
+import type { NodeConfig } from "../src/foundation/node-config.ts";
+import { DRIFT_BOUNDS_DEFAULT } from "../src/core/observation/clock-estimate.ts";
 import { BLOB_GRACE_MS, MemoryCluster } from "./memory-cluster.ts";
 
 const KIB = 1_024;

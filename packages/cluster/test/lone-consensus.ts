@@ -2,8 +2,8 @@ import type { AspenError, Clock, CommandResult, KeyValueStateMachine, LogAction 
 import { decodeLogCommand, encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { UnsealedCommand } from "@aspenjs/raft";
 import { createMemoryStateMachine } from "@aspenjs/state-machine/memory";
-import { LogClock } from "../src/replication/log-clock.ts";
-import { ConsensusGateway } from "../src/replication/consensus-gateway.ts";
+import { LogClock } from "../src/core/replication/log-clock.ts";
+import { ConsensusGateway } from "../src/core/replication/consensus-gateway.ts";
 
 /** Consensus without other nodes: a proposal is committed and applied at once, unless the test holds it back. */
 export class LoneConsensus {

@@ -13,12 +13,12 @@ import {
 } from "@aspenjs/protocol";
 import { createMemoryStateMachine, MemoryStateDisk } from "@aspenjs/state-machine/memory";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
-import type { NodeConfig } from "../src/node-config.ts";
+import type { NodeConfig } from "../src/foundation/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { createAspenNode } from "../src/node/add-consensus.ts";
-import type { ObservationParts } from "../src/observation/node-observer.ts";
-import type { TraceStep } from "../src/replication/trace-step.ts";
-import type { DiscoveryWithSettings } from "../src/peers/known-peers.ts";
+import type { ObservationParts } from "../src/core/observation/node-observer.ts";
+import type { TraceStep } from "../src/core/replication/trace-step.ts";
+import type { DiscoveryWithSettings } from "../src/membership/peers/known-peers.ts";
 import type { MemoryDocumentFiles } from "../src/memory/memory-document-files.ts";
 import { MemoryStorage } from "../src/memory/memory-storage.ts";
 

@@ -15,8 +15,8 @@ import { decodeClientCall, encodeClientAnswer, encodeClientTicket, PROTOCOL_IDS 
 import { encodeLogCommand } from "@aspenjs/protocol/internal";
 import type { CommittedRead } from "@aspenjs/raft";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
-import { LogFeed } from "../src/streams/log/log-feed.ts";
-import { serveLog } from "../src/streams/log/log-service.ts";
+import { LogFeed } from "../src/features/streams/log/log-feed.ts";
+import { serveLog } from "../src/features/streams/log/log-service.ts";
 
 const OPEN_GATE = { mayConnect: () => true, mayUse: () => true };
 /** Small, so that a few entries fill many pages. */

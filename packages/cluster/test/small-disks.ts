@@ -8,7 +8,7 @@ import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { readIdentity } from "@aspenjs/transport/libp2p";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
 import { NodeBuilder } from "../src/default/index.ts";
-import type { NodeConfig } from "../src/node-config.ts";
+import type { NodeConfig } from "../src/foundation/node-config.ts";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 
 /** Nodes with real logs and states, each on a tmpfs of its own size or on the disk of the tests. */

@@ -9,7 +9,7 @@ import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memo
 import { expect, vi } from "vitest";
 import type { AspenNode } from "../src/node/aspen-node.ts";
 import { NodeBuilder, type DefaultNodeOptions } from "../src/default/index.ts";
-import type { NodeConfig } from "../src/node-config.ts";
+import type { NodeConfig } from "../src/foundation/node-config.ts";
 
 const FAST: Partial<NodeConfig> = { heartbeatMs: 50, electionMsMin: 400, electionMsMax: 800, failoverMsMax: 60 };
 /** Node 1 compacts its log, the others keep all of it. */

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { expect, onTestFinished, test } from "vitest";
-import type { TracedStep, TraceStep } from "../src/replication/trace-step.ts";
+import type { TracedStep, TraceStep } from "../src/core/replication/trace-step.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
 
 interface Span extends TracedStep {

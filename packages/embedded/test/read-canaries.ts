@@ -11,7 +11,7 @@ export const READ_CANARIES: readonly (Canary & { readonly phases: readonly strin
   },
   {
     name: "a node with a second member still counts as alone",
-    file: "packages/cluster/src/clients/lone-leader.ts",
+    file: "packages/cluster/src/features/keys/lone-leader.ts",
     find: 'if (this.#standing.kind !== "ended") this.#become({ kind: "unknown" });',
     replace: "",
     phases: ["transfer", "following"],

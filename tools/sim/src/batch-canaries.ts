@@ -1,7 +1,7 @@
 /** Bugs to plant into the handling of write batches, from the client through the log to its subscribers. */
 import type { Canary } from "@aspenjs/canary";
 
-const BATCHER = "packages/cluster/src/replication/write-batcher.ts";
+const BATCHER = "packages/cluster/src/core/replication/write-batcher.ts";
 const REPLICA = "packages/state-machine/src/replica-state.ts";
 
 export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
@@ -52,14 +52,14 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "subscriber-misses-a-write",
     why: "a subscriber of the log gets only the first writes of a batch",
-    file: "packages/cluster/src/streams/log/log-filter.ts",
+    file: "packages/cluster/src/features/streams/log/log-filter.ts",
     find: "commandsOfEntry(payload.command).map(",
     replace: "commandsOfEntry(payload.command).slice(0, 3).map(",
   },
   {
     name: "batch-folded-in-reverse",
     why: "a subscriber of an earlier release gets the writes of a batch in the wrong order",
-    file: "packages/cluster/src/streams/log/fold-batch.ts",
+    file: "packages/cluster/src/features/streams/log/fold-batch.ts",
     find: "writes.flatMap((write) => stepsOf(write.action))",
     replace: "writes.toReversed().flatMap((write) => stepsOf(write.action))",
   },

@@ -3,10 +3,10 @@ import { AspenError, type Clock, type CommandResult } from "@aspenjs/api";
 import { encodeClientAnswer, protocolLimits } from "@aspenjs/protocol";
 import type { BatchedAnswer } from "@aspenjs/protocol/internal";
 import { encodeWireError } from "@aspenjs/transport/internal";
-import { assertWithoutBlobs } from "../blobs/old-clients.ts";
-import type { ActivityRecorder } from "../observation/activity-recorder.ts";
-import type { WriteOutcome } from "../replication/write-batcher.ts";
-import type { BatchHandler, Handler, RequestContext } from "./request-handlers.ts";
+import type { WriteOutcome } from "../core/replication/write-batcher.ts";
+import type { BatchHandler, Handler, RequestContext } from "../foundation/request-handlers.ts";
+import type { ActivityRecorder } from "./activity-recorder.ts";
+import { assertWithoutBlobs } from "./old-clients.ts";
 
 export interface BatchAnswerDeps {
   /** Rejects with the error of a handler, extended by what the node knows about its cause. */

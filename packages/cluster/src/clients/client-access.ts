@@ -1,9 +1,9 @@
 import { isMember, type NodeId, type PeerId } from "@aspenjs/api";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import { removedNodeError, type HelloAnswer, type Permission, type Routing } from "@aspenjs/protocol/internal";
-import type { PeerDirectory } from "../admission/peer-directory.ts";
-import { assertInScope } from "../tickets/key-scope.ts";
-import type { ShownTicket, TicketChecker } from "../tickets/ticket-checker.ts";
+import type { PeerDirectory } from "../core/network/peer-directory.ts";
+import { assertInScope } from "../core/tickets/key-scope.ts";
+import type { ShownTicket, TicketChecker } from "../core/tickets/ticket-checker.ts";
 import type { ConnectedClients } from "./client-limits.ts";
 
 export interface ClientAccessDeps {

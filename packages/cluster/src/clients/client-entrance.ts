@@ -1,15 +1,15 @@
 import { AspenError, type PeerId } from "@aspenjs/api";
+import { isLocalCaller } from "../core/network/local-callers.ts";
+import { TicketIssuer } from "../core/tickets/ticket-issuer.ts";
+import type { Needs } from "../foundation/feature.ts";
+import type { Handlers } from "../foundation/request-handlers.ts";
 import { limits } from "../limits.ts";
-import { isLocalCaller } from "../local-client/local-callers.ts";
-import { LocalClient } from "../local-client/local-client.ts";
-import type { Needs } from "../node/feature.ts";
-import { ActivityRecorder } from "../observation/activity-recorder.ts";
-import type { RegistryKeeper } from "../registry/registry-keeper.ts";
-import { TicketIssuer } from "../tickets/ticket-issuer.ts";
+import type { RegistryKeeper } from "../membership/registry/registry-keeper.ts";
+import { ActivityRecorder } from "./activity-recorder.ts";
 import { ClientAccess } from "./client-access.ts";
 import { ConnectedClients, Places } from "./client-limits.ts";
 import { serveRequests } from "./client-service.ts";
-import type { Handlers } from "./request-handlers.ts";
+import { LocalClient } from "./local/local-client.ts";
 
 export type ClientEntrance = ReturnType<typeof createClientEntrance>;
 

@@ -2,8 +2,8 @@ import { SILENT_LOGGER } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
+import { resolveNodeConfig } from "../foundation/node-config.ts";
 import { limits } from "../limits.ts";
-import { resolveNodeConfig } from "../node-config.ts";
 import { ConnectedClients, Places } from "./client-limits.ts";
 
 const KEY = { filter: { kind: "key", key: "k" } } as const;

@@ -1,7 +1,7 @@
 import { PROTOCOL_IDS } from "@aspenjs/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { MemoryCluster } from "../../test/memory-cluster.ts";
-import { DRIFT_BOUNDS_DEFAULT } from "../observation/clock-estimate.ts";
+import { DRIFT_BOUNDS_DEFAULT } from "../core/observation/clock-estimate.ts";
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 const CALL = { deadlineMs: 10_000 };

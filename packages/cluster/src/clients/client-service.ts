@@ -8,11 +8,11 @@ import {
   type RequestKind,
 } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
-import { assertWithoutBlobs } from "../blobs/old-clients.ts";
-import type { ActivityRecorder } from "../observation/activity-recorder.ts";
+import type { Handler, Handlers } from "../foundation/request-handlers.ts";
+import type { ActivityRecorder } from "./activity-recorder.ts";
 import { answeringBatches } from "./answer-batch.ts";
 import type { ClientAccess } from "./client-access.ts";
-import type { Handler, Handlers } from "./request-handlers.ts";
+import { assertWithoutBlobs } from "./old-clients.ts";
 
 export interface ClientServiceDeps {
   readonly transport: Pick<Transport, "handle">;

@@ -2,7 +2,7 @@ import {
   compactDataDirectory as compact,
   type CompactDataDirectoryOptions as Options,
 } from "@aspenjs/data-directory/fs";
-import type { NodeConfig } from "../node-config.ts";
+import type { NodeConfig } from "../foundation/node-config.ts";
 
 /** Which stopped node to compact, and whether to upgrade its format too. */
 export type CompactDataDirectoryOptions = Options & { readonly config?: Partial<NodeConfig> };

@@ -7,10 +7,10 @@ import type { DhtNodeOptions } from "@aspenjs/discovery/libp2p";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
-import type { PeerDirectory } from "../admission/peer-directory.ts";
-import type { StorageGuard } from "../node/storage-watch.ts";
-import type { NodeDiscovery } from "../peers/known-peers.ts";
-import type { OwnSettings } from "../peers/own-addresses.ts";
+import type { PeerDirectory } from "../core/network/peer-directory.ts";
+import type { StorageGuard } from "../core/space/storage-watch.ts";
+import type { NodeDiscovery } from "../membership/peers/known-peers.ts";
+import type { OwnSettings } from "../membership/peers/own-addresses.ts";
 import { answeringPeers } from "./answering-peers.ts";
 import { resolveMember } from "./name-lookup.ts";
 

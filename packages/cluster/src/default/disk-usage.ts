@@ -2,7 +2,7 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { diskSpace, fileLength, ifPresent, isShortage } from "@aspenjs/runtime/internal/fs";
 import { dataPaths } from "@aspenjs/data-directory";
-import type { DiskUsage } from "../space/space-budget.ts";
+import type { DiskUsage } from "../core/space/space-budget.ts";
 
 /**
  * Measures the disk space of a data directory. If its subdirectories are on different disks, the one with the least

@@ -33,15 +33,21 @@ import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
 import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
-import { PeerDirectory } from "../admission/peer-directory.ts";
+import { PeerDirectory } from "../core/network/peer-directory.ts";
+import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../core/observation/clock-estimate.ts";
+import type { ObservationParts } from "../core/observation/node-observer.ts";
+import type { TraceStep } from "../core/replication/trace-step.ts";
+import {
+  cacheBytesOf,
+  clientProblem,
+  memoryProblem,
+  NODE_CONFIG_DEFAULTS,
+  type NodeConfig,
+} from "../foundation/node-config.ts";
 import { limits } from "../limits.ts";
-import { cacheBytesOf, clientProblem, memoryProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
-import type { AspenNode } from "../node/aspen-node.ts";
+import type { InstanceSearch, DiscoveryWithSettings } from "../membership/peers/known-peers.ts";
 import { createAspenNode } from "../node/add-consensus.ts";
-import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../observation/clock-estimate.ts";
-import type { ObservationParts } from "../observation/node-observer.ts";
-import type { InstanceSearch, DiscoveryWithSettings } from "../peers/known-peers.ts";
-import type { TraceStep } from "../replication/trace-step.ts";
+import type { AspenNode } from "../node/aspen-node.ts";
 import { openDiscovery, ownSettingsOf, type DiscoveryContext, type DiscoveryOptions } from "./discovery.ts";
 import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";

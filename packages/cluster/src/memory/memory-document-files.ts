@@ -1,7 +1,7 @@
 import { SharedDocument, type DocumentOptions, type SortedRow, type SortedStore } from "@aspenjs/docs-crdt";
 import { MemoryStore } from "@aspenjs/docs-crdt/memory";
 import { assert } from "@aspenjs/runtime/internal";
-import type { ClosedFiles, DocumentFiles, TemporaryFiles } from "../documents/document-files.ts";
+import type { ClosedFiles, DocumentFiles, TemporaryFiles } from "../foundation/document-files.ts";
 
 const ALL_ROWS = { from: Uint8Array.of(), before: Uint8Array.of(0xff, 0xff), limit: Infinity };
 

@@ -4,11 +4,11 @@ import { MemoryCatalog, MemoryContentFiles } from "@aspenjs/blobs/internal";
 import type { IdentityStore, NodeIdentity, SecretStore } from "@aspenjs/data-directory";
 import { PeerBook } from "@aspenjs/discovery";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
-import { PeerDirectory } from "../admission/peer-directory.ts";
-import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "../node-config.ts";
-import type { AspenNodeParts } from "../node/node-parts.ts";
-import { DRIFT_BOUNDS_DEFAULT } from "../observation/clock-estimate.ts";
-import { MemorySecretStore } from "../secrets/secret-store.ts";
+import { PeerDirectory } from "../core/network/peer-directory.ts";
+import { DRIFT_BOUNDS_DEFAULT } from "../core/observation/clock-estimate.ts";
+import { MemorySecretStore } from "../core/secrets/secret-store.ts";
+import { NODE_CONFIG_DEFAULTS, type NodeConfig } from "../foundation/node-config.ts";
+import type { AspenNodeParts } from "../foundation/node-parts.ts";
 import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
 /** The parts that `MemoryStorage` does not provide, because their own packages have in-memory implementations. */

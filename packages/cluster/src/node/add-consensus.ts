@@ -2,23 +2,23 @@
 // the clock of the log and the guard of disk space. `default/open-parts.ts` is step 1, and `add-features.ts` is next.
 import type { CommandResult, StorageFault } from "@aspenjs/api";
 import { createRaftNode, type RaftListener } from "@aspenjs/raft";
-import { BackgroundFaults } from "../background-faults.ts";
-import { ReferencedBlobs } from "../blobs/referenced-blobs.ts";
-import { ClientLoad } from "../clients/client-load.ts";
-import { ComparisonPoint } from "../comparison/comparison-point.ts";
-import { InstanceRoster } from "../membership/instance-roster.ts";
-import { raftOptions, resolveNodeConfig, type NodeConfig } from "../node-config.ts";
-import { KnownPeers } from "../peers/known-peers.ts";
-import { ConsensusGateway } from "../replication/consensus-gateway.ts";
-import { LogClock } from "../replication/log-clock.ts";
-import { WriteTrace } from "../replication/trace-step.ts";
-import { SpaceGuard } from "../space/space-guard.ts";
-import { TermGate } from "../time/term-gate.ts";
-import { AspenNode } from "./aspen-node.ts";
+import { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
+import { ClientLoad } from "../core/network/client-load.ts";
+import { ComparisonPoint } from "../core/replication/comparison-point.ts";
+import { ConsensusGateway } from "../core/replication/consensus-gateway.ts";
+import { LogClock } from "../core/replication/log-clock.ts";
+import { NextApply } from "../core/replication/next-apply.ts";
+import { TermGate } from "../core/replication/term-gate.ts";
+import { WriteTrace } from "../core/replication/trace-step.ts";
+import { SpaceGuard } from "../core/space/space-guard.ts";
+import { StorageWatch } from "../core/space/storage-watch.ts";
+import { raftOptions, resolveNodeConfig, type NodeConfig } from "../foundation/node-config.ts";
+import type { AspenNodeParts } from "../foundation/node-parts.ts";
+import { InstanceRoster } from "../membership/peers/instance-roster.ts";
+import { KnownPeers } from "../membership/peers/known-peers.ts";
+import { BackgroundFaults } from "../tasks/background-faults.ts";
 import { addFeatures } from "./add-features.ts";
-import { NextApply } from "./next-apply.ts";
-import type { AspenNodeParts } from "./node-parts.ts";
-import { StorageWatch } from "./storage-watch.ts";
+import { AspenNode } from "./aspen-node.ts";
 
 /** A node that is ready to be started, or the fault of storage that prevented creating it. */
 export type CreateAspenNodeOutcome =

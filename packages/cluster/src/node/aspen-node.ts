@@ -17,12 +17,12 @@ import type { CoreClient } from "@aspenjs/client/internal";
 import type { NodeIdentity } from "@aspenjs/data-directory";
 import type { TicketAccess } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
-import { LoneLeader } from "../clients/lone-leader.ts";
-import type { LocalClientOptions } from "../local-client/local-client.ts";
-import { startServices, stopServices } from "../service.ts";
+import type { LocalClientOptions } from "../clients/local/local-client.ts";
+import { LoneLeader } from "../features/keys/lone-leader.ts";
+import { isInitialized, recordOf } from "../foundation/node-parts.ts";
+import type { NodeWarning } from "../foundation/node-warnings.ts";
+import { startServices, stopServices } from "../tasks/service.ts";
 import type { NodeWithFeatures } from "./add-features.ts";
-import { isInitialized, recordOf } from "./node-parts.ts";
-import type { NodeWarning } from "./node-warnings.ts";
 
 /** What the bearer of a new ticket may do, with which keys, and for how long. */
 export interface IssueTicketOptions {

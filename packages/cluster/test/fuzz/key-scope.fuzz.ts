@@ -4,7 +4,7 @@ import { ByteSource } from "@aspenjs/fuzz/byte-source";
 import { bytesOf } from "@aspenjs/fuzz/text-bytes";
 import type { ClientRequest } from "@aspenjs/protocol";
 import { operationOf } from "@aspenjs/protocol/internal";
-import { assertInScope } from "../../src/tickets/key-scope.ts";
+import { assertInScope } from "../../src/core/tickets/key-scope.ts";
 
 interface Scoped {
   readonly prefixes: readonly string[];
@@ -103,13 +103,13 @@ export const target = defineTarget<Scoped>({
   canaries: [
     {
       name: "the end of a range is not looked at",
-      file: "packages/cluster/src/tickets/key-scope.ts",
+      file: "packages/cluster/src/core/tickets/key-scope.ts",
       find: "return start.startsWith(prefix) && (end.startsWith(prefix) || end === prefixEnd(prefix));",
       replace: "return start.startsWith(prefix);",
     },
     {
       name: "one key of many is enough",
-      file: "packages/cluster/src/tickets/key-scope.ts",
+      file: "packages/cluster/src/core/tickets/key-scope.ts",
       find: "keys.every(isKeyAllowed) &&",
       replace: "(keys.length === 0 || keys.some(isKeyAllowed)) &&",
     },

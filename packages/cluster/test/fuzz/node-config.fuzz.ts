@@ -3,7 +3,7 @@ import { RAFT_CONFIG_DEFAULTS } from "@aspenjs/raft";
 import { assertRaftConfig } from "@aspenjs/raft/internal";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import { ByteSource } from "@aspenjs/fuzz/byte-source";
-import { NODE_CONFIG_DEFAULTS, resolveNodeConfig, type NodeConfig } from "../../src/node-config.ts";
+import { NODE_CONFIG_DEFAULTS, resolveNodeConfig, type NodeConfig } from "../../src/foundation/node-config.ts";
 
 const NUMBERS = [
   "heartbeatMs",
@@ -56,7 +56,7 @@ export const target = defineTarget<NodeConfig>({
   canaries: [
     {
       name: "values that do not go together",
-      file: "packages/cluster/src/node-config.ts",
+      file: "packages/cluster/src/foundation/node-config.ts",
       find: "if (problem === undefined) return config;",
       replace: "if (problem === undefined || config.heartbeatMs > 50) return config;",
     },

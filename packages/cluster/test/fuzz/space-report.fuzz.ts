@@ -1,7 +1,7 @@
 import { DecodeError, decodeRow } from "@aspenjs/codec";
 import { defineTarget, throwing } from "@aspenjs/fuzz";
 import fc from "fast-check";
-import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/space/space-report.ts";
+import { decodeSpaceReport, encodeSpaceReport, type SpaceReport } from "../../src/core/space/space-report.ts";
 
 const quota = fc.record({ quotaBytes: fc.integer({ min: 1 }), usedBytes: fc.maxSafeNat() }, { noNullPrototype: true });
 const space = fc.record(
@@ -36,7 +36,7 @@ export const target = defineTarget<SpaceReport>({
   canaries: [
     {
       name: "cells after the quota",
-      file: "packages/cluster/src/space/space-report.ts",
+      file: "packages/cluster/src/core/space/space-report.ts",
       find: "  row.end();\n",
       replace: "",
     },

@@ -7,7 +7,7 @@ import {
   decodeTransferProgress,
   encodeTransferProgress,
   type TransferProgress,
-} from "../../src/documents/transfers/transfer-progress.ts";
+} from "../../src/content/documents/transfers/transfer-progress.ts";
 
 const text = fc.string({ unit: "grapheme-ascii", maxLength: 20 });
 const withChecksum = (row: Uint8Array) => new Uint8Array(Buffer.concat([hash("sha256", row, "buffer"), row]));

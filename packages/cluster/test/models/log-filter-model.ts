@@ -2,7 +2,7 @@ import type { Compare, KeyRange, LogAction, LogEntry, LogRecord, TransactionOper
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { decodeLogStreamEvent, encodeLogCommand, encodeLogStreamEvent } from "@aspenjs/protocol/internal";
 import { expect } from "vitest";
-import { LogFilter, recordsOf } from "../../src/streams/log/log-filter.ts";
+import { LogFilter, recordsOf } from "../../src/features/streams/log/log-filter.ts";
 
 /** A key or bound with a mark that occurs nowhere else. */
 interface Marked {

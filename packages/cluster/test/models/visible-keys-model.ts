@@ -1,7 +1,7 @@
 import { compareKeys, type KeyRange } from "@aspenjs/api";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { VisibleKeys } from "../../src/tickets/visible-keys.ts";
+import { VisibleKeys } from "../../src/core/tickets/visible-keys.ts";
 
 /** Characters next to each place where the order of UTF-16 differs, next to surrogates, and the last one of all. */
 const CHARACTERS = ["\u0000", "\u0001", "a", "b", "\uD7FF", "\uE000", "\uFFFF", "\u{10000}", "\u{10FFFF}"];

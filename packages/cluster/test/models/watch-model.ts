@@ -2,7 +2,7 @@ import type { AspenError, ChangePage, Revision, RevisionChanges, WatchFilter } f
 import { isWatched } from "@aspenjs/api/internal";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { WatchHub, type ChangeSource, type Watcher } from "../../src/streams/watch/watch-hub.ts";
+import { WatchHub, type ChangeSource, type Watcher } from "../../src/features/streams/watch/watch-hub.ts";
 
 const KEYS = ["a", "b", "ba", "c"] as const;
 const FILTERS: readonly WatchFilter[] = [

@@ -15,7 +15,7 @@ import {
   shortageError,
   systemErrorCode,
 } from "@aspenjs/runtime/internal/fs";
-import type { ClosedFiles, DocumentFiles } from "../../documents/document-files.ts";
+import type { ClosedFiles, DocumentFiles } from "../../foundation/document-files.ts";
 
 /** Stores this node's replicas of documents, one SQLite file each. */
 export class DocumentDirectory implements DocumentFiles {

@@ -1,0 +1,28 @@
+import type { NodeDocuments } from "../content/documents/node-documents.ts";
+import { recordIssuers } from "../core/tickets/ticket-lineage.ts";
+import type { Needs } from "../foundation/feature.ts";
+import type { Handlers } from "../foundation/request-handlers.ts";
+import type { ClientEntrance } from "./client-entrance.ts";
+
+export function ticketsFeature(
+  { state, tickets, revoked, peerLogger }: Needs<"state" | "tickets" | "revoked" | "peerLogger">,
+  { clients, documents }: { clients: ClientEntrance; documents: NodeDocuments | undefined },
+) {
+  const { issuer } = clients;
+  const logger = peerLogger.child({ part: "client" });
+  const handlers: Omit<Handlers<"tickets">, "rotateSecret"> = {
+    async issueTicket(request, { ticket }) {
+      await recordIssuers(state, ticket.id);
+      return issuer.issueClientTicket(request, ticket);
+    },
+    joinTicket: (_request, { ticket }) => issuer.issueJoinTicket(ticket),
+    async revokeTicket({ ticketId, expiresAtMs }, { ticket }) {
+      const count = await revoked.revoke({ ticketId, expiresAtMs }, ticket.id);
+      logger.log("info", "a ticket was revoked", { ticketId });
+      tickets.disconnectInvalid();
+      await documents?.applyRevocations();
+      return count;
+    },
+  };
+  return { name: "client tickets", stop: () => tickets.stop(), onApplied: () => tickets.noteApplied(), handlers };
+}

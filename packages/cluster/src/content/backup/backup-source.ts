@@ -1,0 +1,248 @@
+/**
+ * Makes a backup from the state of this node. SPEC.md of `@aspenjs/protocol`, section 11.
+ *
+ * Invariants
+ * KK1  A backup has everything that was acknowledged before it was asked for, and is the state as of one log entry.
+ * KK2  The blobs that its entries name stay on this node until the backup has ended, even if no key names them any
+ *      more.
+ * KK3  Memory holds two parts at most, however large the state is.
+ * KK4  Every document that an entry lists is there, with all that this node and the members it can reach have of it.
+ *      Keys of documents whose content is left out are reported.
+ */
+import { AspenError, type SnapshotContents, type SnapshotReader, type ValueBlob } from "@aspenjs/api";
+import { leasePagesOf } from "@aspenjs/api/internal";
+import { protocolLimits, type BackupDocument, type BackupHead, type BackupOmissions } from "@aspenjs/protocol";
+import {
+  BackupWriter,
+  encodeBackupBlob,
+  encodeBackupDocument,
+  encodeBackupHead,
+  encodeBackupLeases,
+} from "@aspenjs/protocol/internal";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import { isLostError, lostError, type LostValues } from "../blobs/lost-values.ts";
+import { DocumentCopies, type CopiedDocuments, type DocumentContent } from "./document-copies.ts";
+
+/** The access that a backup needs to the blobs (large values) of this node. */
+export interface BackupBlobs {
+  /**
+   * Protects these blobs from garbage collection on this node until `release`, whether or not they have arrived yet.
+   */
+  hold(blobs: readonly ValueBlob[]): { release(): void };
+  readonly lost: Pick<LostValues, "keysOf">;
+  isHere(blob: ValueBlob): boolean;
+  /** Returns these blobs, plus those child blobs of directories among them that this node has. @throws AspenError */
+  withChildren(blobs: readonly ValueBlob[]): Promise<readonly ValueBlob[]>;
+  /** Returns the blob with this hash, or `undefined` if this node lacks all or part of it. */
+  find(hash: string): ValueBlob | undefined;
+  /** Fetches the blob from other members to this node. @throws AspenError */
+  fetch(blob: ValueBlob): Promise<void>;
+  /**
+   * Reads the content of the blob, which is first fetched from other members if this node lacks it.
+   * @throws AspenError
+   */
+  read(blob: ValueBlob): AsyncIterable<Uint8Array>;
+}
+
+export interface BackupSourceDeps {
+  readonly state: Pick<ConsensusGateway, "freshen">;
+  /** `undefined` on a node that stores no large values. */
+  readonly blobs: BackupBlobs | undefined;
+  /** `undefined` on a node that has no documents. */
+  readonly documents: CopiedDocuments | undefined;
+  readonly clusterId: string;
+  readonly release: string;
+  readonly wallMs: () => number;
+  /**
+   * Whether to go on if no member has the content of a large value. The backup then has its key without the content.
+   */
+  readonly isSkippingLostValues: boolean;
+  readonly onOmitted: (omissions: BackupOmissions) => void;
+}
+
+/** How often a backup tries to open a snapshot, which a newer snapshot may replace before it is open. */
+const ATTEMPTS_MAX = 5;
+
+/**
+ * Yields the bytes of a backup.
+ * @throws AspenError `unavailable` without a quorum; `unsupported`; `corrupt`, `disk_full`
+ */
+export async function* backupBytes(deps: BackupSourceDeps): AsyncGenerator<Uint8Array, void> {
+  const reader = await openSnapshotReader(deps);
+  let held: ReturnType<BackupBlobs["hold"]> | undefined;
+  let copies: DocumentCopies | undefined;
+  try {
+    held = deps.blobs?.hold(reader.contents.blobs);
+    const fetched = await fetchBlobs(reader.contents.blobs, deps);
+    const content = documentContentOf(deps.blobs);
+    copies = await DocumentCopies.make(deps.documents, reader, content);
+    for (const blob of copies?.missingBlobs ?? []) await content.fetch(blob);
+    const named = withDocumentBlobs(fetched, copies, deps);
+    const contents = { ...reader.contents, blobs: (await deps.blobs?.withChildren(named)) ?? named };
+    const heldAll = deps.blobs?.hold(contents.blobs);
+    held?.release();
+    held = heldAll;
+    const writer = new BackupWriter();
+    yield writer.part("head", encodeBackupHead(headOf(contents, copies?.documents ?? [], deps)));
+    yield* entryParts(reader, writer);
+    for await (const leases of leasePagesOf(reader, protocolLimits.backupPartEntriesMax)) {
+      yield writer.part("leases", encodeBackupLeases(leases));
+    }
+    yield* blobParts(contents.blobs, writer, deps.blobs);
+    for (const document of copies?.documents ?? []) {
+      yield writer.part("document", encodeBackupDocument(document));
+      for await (const bytes of copies?.read(document) ?? []) yield writer.part("content", bytes);
+    }
+    yield writer.end();
+  } finally {
+    held?.release();
+    await copies?.remove();
+    await reader.close();
+  }
+}
+
+/**
+ * Fetches all content before the first byte is sent, so that one error can name all keys whose content is lost.
+ * @returns the blobs that are here now
+ */
+async function fetchBlobs(
+  named: readonly ValueBlob[],
+  { blobs, isSkippingLostValues }: BackupSourceDeps,
+): Promise<readonly ValueBlob[]> {
+  if (blobs === undefined) return named;
+  const lost = new Set<string>();
+  for (const blob of named) {
+    await blobs.fetch(blob).catch((error: unknown) => {
+      if (!isLostError(error)) throw error;
+      lost.add(blob.hash);
+    });
+  }
+  if (lost.size === 0 || isSkippingLostValues) {
+    return named.filter((blob) => !lost.has(blob.hash) || blobs.isHere(blob));
+  }
+  throw lostError(blobs.lost.keysOf([...lost]), '; "aspen cluster backup --skip-lost-values" backs up the rest');
+}
+
+/**
+ * Gives the backup of documents access to blobs. It remembers which blobs no member has, so that each is requested only
+ * once.
+ */
+function documentContentOf(blobs: BackupBlobs | undefined): DocumentContent {
+  const absent = new Set<string>();
+  return {
+    isHere: (hash) => blobs?.find(hash) !== undefined,
+    async fetch(blob) {
+      if (absent.has(blob.hash)) return;
+      await blobs?.fetch(blob).catch((error: unknown) => {
+        const isAbsent = AspenError.isCode(error, "not_found") || AspenError.isCode(error, "unavailable");
+        if (!isAbsent && !isLostError(error)) throw error;
+        absent.add(blob.hash);
+      });
+    },
+  };
+}
+
+/**
+ * Adds the blobs that documents reference to the list. A blob that no member has is left out and reported through
+ * `onOmitted`. The document gets it later, when the peer that has it connects again.
+ */
+function withDocumentBlobs(
+  named: readonly ValueBlob[],
+  copies: DocumentCopies | undefined,
+  { blobs, onOmitted }: BackupSourceDeps,
+): readonly ValueBlob[] {
+  const all = new Map(named.map((blob) => [blob.hash, blob]));
+  for (const hash of copies?.blobHashes ?? []) {
+    const blob = all.get(hash) ?? blobs?.find(hash);
+    if (blob !== undefined) all.set(hash, blob);
+  }
+  const keys = (copies?.missingKeys ?? []).filter(({ hash }) => !all.has(hash));
+  if (keys.length > 0) onOmitted({ keyCount: keys.length, keys: keys.map(({ document, key }) => ({ document, key })) });
+  return [...all.values()];
+}
+
+/**
+ * Opens a snapshot after a linearizable read, so that the backup has every write that was acknowledged before it (KK1).
+ */
+async function openSnapshotReader({ state }: BackupSourceDeps): Promise<SnapshotReader> {
+  const machine = await state.freshen("linearizable");
+  if (machine.openReader !== undefined) {
+    return machine.openReader().catch((error: unknown) => {
+      throw error instanceof AspenError ? noSnapshotError(error) : error;
+    });
+  }
+  for (let attempt = 1; ; attempt += 1) {
+    const taken = await machine.takeSnapshot();
+    if (taken.kind === "fault") throw noSnapshotError(taken.fault);
+    const source = await machine.openSnapshot();
+    try {
+      if (source === undefined) throw new AspenError("unavailable", "the snapshot was removed");
+      if (source.openReader === undefined) throw new AspenError("unsupported", "the state of this node has no backups");
+      return await source.openReader();
+    } catch (error) {
+      if (!AspenError.isCode(error, "unavailable") || attempt === ATTEMPTS_MAX) throw error;
+    } finally {
+      await source?.close();
+    }
+  }
+}
+
+/**
+ * Reports a failed snapshot as `unavailable`, unless the disk is full, because that code makes the client ask another
+ * node.
+ */
+function noSnapshotError({ code, message }: { readonly code: string; readonly message: string }): AspenError {
+  const reason = `this node cannot take a snapshot for the backup: ${message}`;
+  return new AspenError(code === "disk_full" ? "disk_full" : "unavailable", reason);
+}
+
+function headOf(
+  { blobs, leases, ...counts }: SnapshotContents,
+  documents: readonly BackupDocument[],
+  { clusterId, release, wallMs }: BackupSourceDeps,
+): BackupHead {
+  return {
+    ...counts,
+    clusterId,
+    release,
+    createdMs: Math.max(0, Math.round(wallMs())),
+    leaseCount: counts.leaseCount ?? leases.length,
+    blobCount: blobs.length,
+    blobBytes: totalBytes(blobs),
+    documentCount: documents.length,
+    documentBytes: totalBytes(documents),
+  };
+}
+
+function totalBytes(items: readonly { readonly byteLength: number }[]): number {
+  return items.reduce((sum, { byteLength }) => sum + byteLength, 0);
+}
+
+/** Yields the key-value entries page by page, and reads the next page while the current one is being sent. */
+async function* entryParts(reader: SnapshotReader, writer: BackupWriter): AsyncGenerator<Uint8Array, void> {
+  let next = reader.entriesAfter("");
+  for (;;) {
+    const page = await next;
+    if (page === undefined) return;
+    next = reader.entriesAfter(page.lastKey);
+    // If the client disconnects, the reader is closed and this prefetch fails. That must not be an unhandled rejection.
+    next.catch(() => undefined);
+    const part = writer.part("entries", page.part);
+    // `release` is optional, because the reader of another storage backend may keep the bytes of its pages.
+    page.release?.();
+    yield part;
+  }
+}
+
+async function* blobParts(
+  named: readonly ValueBlob[],
+  writer: BackupWriter,
+  blobs: BackupBlobs | undefined,
+): AsyncGenerator<Uint8Array, void> {
+  if (named.length === 0) return;
+  if (blobs === undefined) throw new AspenError("unsupported", "this node has no large values; ask another one");
+  for (const blob of named) {
+    yield writer.part("blob", encodeBackupBlob(blob));
+    for await (const bytes of blobs.read(blob)) yield writer.part("content", bytes);
+  }
+}

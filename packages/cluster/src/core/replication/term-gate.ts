@@ -1,0 +1,105 @@
+/** Holds writes and reads back until a new leader has set log time and deleted the keys that have expired (KTI3). */
+import { AspenError, type CommandResult, type NodeRecord, type Term } from "@aspenjs/api";
+import { notLeaderError } from "@aspenjs/protocol/internal";
+import type { RaftNode } from "@aspenjs/raft";
+import { limits } from "../../limits.ts";
+import { asAspenError } from "../../tasks/background-faults.ts";
+import type { Proposer } from "./trace-step.ts";
+
+export interface TermGateDeps {
+  readonly raft: Pick<RaftNode<CommandResult>, "view" | "assertApplying">;
+  readonly proposer: Proposer;
+}
+
+export class TermGate implements Proposer {
+  /**
+   * Asks the leader, and resolves when it has begun to serve. `timeFeature` sets this function, because the client for
+   * peers is created after the gate.
+   */
+  askLeader: (leader: NodeRecord) => Promise<void> = () => Promise.resolve();
+  readonly #deps: TermGateDeps;
+  #term: Term = 0;
+  #isLeading = false;
+  /** The latest term whose leader is known to serve. */
+  #openTerm: Term | undefined;
+  #held: (() => void)[] = [];
+  #asking: Promise<void> | undefined;
+
+  constructor(deps: TermGateDeps) {
+    this.#deps = deps;
+  }
+
+  get isOpen(): boolean {
+    return this.#openTerm === this.#term;
+  }
+
+  noteRole(isLeading: boolean, term: Term): void {
+    if (term !== this.#term) this.#asking = undefined;
+    this.#isLeading = isLeading;
+    this.#term = term;
+    this.#release();
+  }
+
+  open(): void {
+    this.#openTerm = this.#term;
+    this.#release();
+  }
+
+  propose(command: Parameters<Proposer["propose"]>[0]): Promise<CommandResult> {
+    const { proposer } = this.#deps;
+    return this.#isLeading && this.isOpen ? proposer.propose(command) : this.asLeader(() => proposer.propose(command));
+  }
+
+  readIndex(mode: Parameters<Proposer["readIndex"]>[0]): Promise<void> {
+    const openTerm = this.#openTerm;
+    return this.#deps.proposer.readIndex(mode).then(() => {
+      return openTerm === this.#term ? undefined : this.#untilOpen().then(() => this.readIndex(mode));
+    });
+  }
+
+  /**
+   * Runs the work once this leader has begun to serve (the gate is open), in the order of the calls.
+   * @throws AspenError `not_leader`
+   */
+  async asLeader<Value>(work: () => Value | Promise<Value>): Promise<Value> {
+    const { raft } = this.#deps;
+    raft.assertApplying();
+    if (!this.#isLeading) throw notLeaderError(raft.view.leader);
+    if (this.isOpen) return work();
+    if (this.#held.length >= limits.heldCallsMax) {
+      const details = { outcome: "not_applied" } as const;
+      throw new AspenError("unavailable", "the leader is still deleting expired keys; try again", { details });
+    }
+    return new Promise((resolve) => void this.#held.push(() => resolve(this.asLeader(work))));
+  }
+
+  #release(): void {
+    for (const run of this.#held.splice(0)) run();
+  }
+
+  async #untilOpen(): Promise<void> {
+    if (this.#isLeading) await this.asLeader(() => undefined);
+    else if (!this.isOpen) await (this.#asking ??= this.#ask().finally(() => (this.#asking = undefined)));
+  }
+
+  async #ask(): Promise<void> {
+    const term = this.#term;
+    const { leader, membership } = this.#deps.raft.view;
+    const record = membership.membership.nodes.find(({ nodeId }) => nodeId === leader);
+    if (record === undefined) throw notLeaderError(undefined);
+    try {
+      await this.askLeader(record);
+    } catch (cause) {
+      // After a timeout the caller begins its read again, which fails if the leader is gone.
+      if (AspenError.isCode(cause, "timeout")) return;
+      // A leader of an earlier release does not know this request, and counts as serving. Any other error fails the
+      // read.
+      if (!AspenError.isCode(cause, "invalid_request")) {
+        throw new AspenError("unavailable", `the new leader does not serve yet: ${asAspenError(cause).message}`, {
+          cause,
+        });
+      }
+    }
+    if (term === this.#term) this.#openTerm = term;
+  }
+}

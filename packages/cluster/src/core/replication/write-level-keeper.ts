@@ -1,0 +1,208 @@
+/**
+ * Raises the write level of the cluster, the version number that says which kinds of log commands all members can apply
+ * (`write-level.ts` of `@aspenjs/api`). It keeps out commands and nodes that do not fit the level.
+ *
+ * Invariants
+ * KWL1  A command is proposed only when the replicated state has the level that it needs.
+ * KWL2  A level is proposed only when every member, learners included, has just said that it supports it. Members need
+ *       not be up afterwards.
+ * KWL3  A node that does not support the level, or one that is being proposed, does not become a member.
+ * KWL4  While a member could still go back to an earlier release, the level rises only for a command that needs it.
+ */
+import { AspenError, type Logger, type NodeRecord, type PeerId } from "@aspenjs/api";
+import { WRITE_LEVEL_MAX, WRITE_LEVELS, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { notLeaderError } from "@aspenjs/protocol/internal";
+import type { RaftView } from "@aspenjs/raft";
+import { limits } from "../../limits.ts";
+import { FIRST_DATA_FORMAT } from "../network/features.ts";
+import type { PeerClient } from "../network/peer-client.ts";
+import type { ConsensusGateway } from "./consensus-gateway.ts";
+import type { LeaderTerm } from "./leader-terms.ts";
+
+export interface WriteLevelKeeperDeps {
+  readonly state: ConsensusGateway;
+  readonly raft: { readonly view: Pick<RaftView, "role" | "leader" | "membership"> };
+  readonly peers: Pick<PeerClient, "listFeatures">;
+  readonly localPeerId: PeerId;
+  /** The features that this node supports. */
+  readonly features: readonly string[];
+  readonly logger: Logger;
+}
+
+interface Answer {
+  readonly member: NodeRecord;
+  /** The features of the member, or `undefined` if it has not answered. */
+  readonly features: readonly string[] | undefined;
+}
+
+const NOT_APPLIED = { outcome: "not_applied" } as const;
+
+/** For the error message: why a node that supports only this write level may be stuck at it. */
+const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
+  [WRITE_LEVELS.coordination]: "has a state machine without an expiry index",
+  [WRITE_LEVELS.writeOrder]: "has a state machine without scanSystem",
+  [WRITE_LEVELS.documentRows]: "runs release 0.4.0 or has a state machine without appliesBatches",
+};
+
+export class WriteLevelKeeper {
+  readonly #deps: WriteLevelKeeperDeps;
+  /** The highest write level that this node has seen in its state. */
+  #level = 0;
+  /**
+   * The highest write level that this node has proposed, even if it does not know whether the proposal was committed.
+   */
+  #proposed = 0;
+  /**
+   * The features that the founding members have reported. They are kept because a member may stop before the first
+   * leader can ask it again.
+   */
+  #founders = new Map<PeerId, readonly string[]>();
+  #asking: Promise<readonly Answer[]> | undefined;
+  #proposing: Promise<void> | undefined;
+
+  constructor(deps: WriteLevelKeeperDeps) {
+    this.#deps = deps;
+  }
+
+  /** The features that this node reports to others. */
+  get features(): readonly string[] {
+    return this.#deps.features;
+  }
+
+  /** Starts trying to raise the write level, for one term of this node as the leader. */
+  beginTerm(term: LeaderTerm): void {
+    void this.#raiseInTerm(term);
+  }
+
+  /** Whether the replicated state has reached this write level. @throws AspenError if it cannot be read */
+  has(level: number): boolean {
+    if (level > this.#level) this.#level = writeLevelIn(this.#deps.state.machine);
+    return level <= this.#level;
+  }
+
+  /**
+   * Raises the write level to this one if needed, because a command may be proposed only once the state has its level
+   * (KWL1).
+   * @throws AspenError `unsupported`, `unavailable`, `not_leader`
+   */
+  async require(level: number): Promise<void> {
+    const { state, raft } = this.#deps;
+    if (raft.view.role !== "leader") throw notLeaderError(raft.view.leader);
+    await state.freshen("linearizable");
+    if (this.has(level)) return;
+    const answers = await this.#raise(true);
+    if (!this.has(level)) throw refusalOf(answers, level);
+  }
+
+  /** Runs the founding of a cluster, and raises the level before it returns. The members must be connected. */
+  async found(members: readonly NodeRecord[], bootstrap: () => Promise<void>): Promise<void> {
+    const answers = await Promise.all(members.map((member) => this.#ask(member)));
+    if (supportedLevel(answers, false) > 0) {
+      this.#founders = new Map(answers.map(({ member, features = [] }) => [member.peerId, features]));
+    }
+    await bootstrap();
+    await this.#tryToRaise();
+  }
+
+  /**
+   * Asks a connected node that is to become a member whether it supports the cluster's write level, without which it
+   * must not join (KWL3).
+   * @returns a check, to be called in the same turn as the change of the membership. It throws AspenError `unsupported`
+   * @throws AspenError `unavailable`
+   */
+  async checkNewMember(node: NodeRecord): Promise<() => void> {
+    const { features } = await this.#ask(node);
+    if (features === undefined) {
+      throw new AspenError("unavailable", `node ${node.nodeId} does not answer`, { details: NOT_APPLIED });
+    }
+    const supported = writeLevelOfFeatures(features);
+    if (supported < WRITE_LEVEL_MAX) await this.#deps.state.freshen("linearizable");
+    return () => {
+      if (this.#proposed <= supported && !this.has(supported + 1)) return;
+      const reason = LOW_LEVEL_REASONS[supported] ?? "runs an earlier release";
+      const message = `node ${node.nodeId} ${reason}, which cannot apply the writes of this cluster. Upgrade it first`;
+      throw new AspenError("unsupported", message, { details: { ...NOT_APPLIED, nodeId: node.nodeId } });
+    };
+  }
+
+  async #raiseInTerm(term: LeaderTerm): Promise<void> {
+    if (await this.#tryToRaise()) return;
+    term.setTimer(limits.writeLevelPeriodMs, () => void this.#raiseInTerm(term));
+  }
+
+  /** Tries once to raise the write level. @returns whether no further attempt is needed while this node runs */
+  async #tryToRaise(): Promise<boolean> {
+    const { features, logger } = this.#deps;
+    try {
+      const ownLevel = writeLevelOfFeatures(features);
+      if (features.includes(FIRST_DATA_FORMAT) || this.has(ownLevel)) return true;
+      await this.#raise(false);
+      return this.has(ownLevel);
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      logger.log("debug", "the write level cannot be raised now", { reason: error.message });
+      return false;
+    }
+  }
+
+  /**
+   * Asks all members, and raises the write level to the highest that all of them have just said they support (KWL2).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async #raise(isNeeded: boolean): Promise<readonly Answer[]> {
+    const { raft } = this.#deps;
+    const members = () => raft.view.membership.membership.nodes;
+    // Writes that wait for the level share one round of questions.
+    this.#asking ??= Promise.all(members().map((member) => this.#ask(member))).finally(
+      () => (this.#asking = undefined),
+    );
+    const asked = await this.#asking;
+    // Read the members again, because a node may have joined meanwhile. It counts as not having answered.
+    const answers = members().map(
+      (member) => asked.find((answer) => answer.member.peerId === member.peerId) ?? { member, features: undefined },
+    );
+    const level = supportedLevel(answers, isNeeded);
+    if (!this.has(level)) await (this.#proposing ??= this.#propose(level).finally(() => (this.#proposing = undefined)));
+    return answers;
+  }
+
+  async #propose(level: number): Promise<void> {
+    const { state, logger } = this.#deps;
+    this.#proposed = Math.max(this.#proposed, level);
+    await state.propose({ kind: "raiseWriteLevel", level });
+    this.#founders.clear();
+    logger.log("info", "all members support a higher write level, and the cluster uses it", { writeLevel: level });
+  }
+
+  async #ask(member: NodeRecord): Promise<Answer> {
+    const { peers, localPeerId, features } = this.#deps;
+    const known = member.peerId === localPeerId ? features : this.#founders.get(member.peerId);
+    try {
+      return { member, features: known ?? (await peers.listFeatures(member)) };
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      // `invalid_request` comes only from release 0.1.0, which does not know this request and has no features.
+      return { member, features: error.code === "invalid_request" ? [] : undefined };
+    }
+  }
+}
+
+function supportedLevel(answers: readonly Answer[], isNeeded: boolean): number {
+  // While a member could still go back to release 0.1.0, the level rises only for a command that needs it (KWL4).
+  if (!isNeeded && answers.some(({ features }) => features?.includes(FIRST_DATA_FORMAT))) return 0;
+  return Math.min(WRITE_LEVEL_MAX, ...answers.map(({ features = [] }) => writeLevelOfFeatures(features)));
+}
+
+function refusalOf(answers: readonly Answer[], level: number): AspenError {
+  const named = (members: readonly Answer[]): string =>
+    `${members.length === 1 ? "node" : "nodes"} ${members.map(({ member }) => member.nodeId).join(", ")}`;
+  const silent = answers.filter(({ features }) => features === undefined);
+  const earlier = answers.filter(({ features }) => features !== undefined && writeLevelOfFeatures(features) < level);
+  const need = "this write needs release 0.3.0 or later on every member";
+  if (earlier.length === 0) {
+    const message = `${need}, and the release of ${named(silent)} is not known yet. Start or remove what is down; a removal loses what only that node has`;
+    return new AspenError("unavailable", message, { details: NOT_APPLIED });
+  }
+  const unknown = silent.length === 0 ? "" : `, and start ${named(silent)}`;
+  return new AspenError("unsupported", `${need}. Upgrade ${named(earlier)}${unknown}`, { details: NOT_APPLIED });
+}

@@ -1,0 +1,119 @@
+import { limits } from "@aspenjs/api";
+import { WRITE_LEVEL_KEY, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { logCommandCells } from "@aspenjs/protocol/internal";
+import { createVirtualClock } from "@aspenjs/runtime/deterministic";
+import { expect, test } from "vitest";
+import { mockFunction } from "../../../test/mock-function.ts";
+import { BLOB, createWriteDeps, set, setBlob, TICKET } from "../../../test/write-deps.ts";
+import { acceptWrite } from "./accept-write.ts";
+
+const SESSION = { sessionId: 1, sequence: 2, acknowledgedThrough: 0 };
+const ORDERED = { ...SESSION, after: [1] };
+const SCOPED = { ...TICKET, keyPrefixes: ["a/"] };
+const GRANT = { kind: "leaseGrant", ttlMs: 5_000 };
+const REVOKE = { kind: "leaseRevoke", leaseId: 4 };
+const KEEPING = { ...set("a/1"), keepLifetime: true };
+
+async function accept(deps, command, { session, ticket = TICKET, mayShareEntry = false } = {}) {
+  const cells = logCommandCells({ action: command, session });
+  return acceptWrite(deps, { command, session, cells, ticket, mayShareEntry });
+}
+
+test.each([
+  { name: "a write to a system key", command: set(WRITE_LEVEL_KEY), code: "invalid_request" },
+  { name: "FS1: a write without room", command: set("full"), code: "resource_exhausted" },
+  { name: "FS1: a large value without room", command: setBlob("full"), code: "resource_exhausted" },
+  { name: "a write that a member cannot apply", command: KEEPING, level: WRITE_LEVELS.first, code: "unsupported" },
+  {
+    name: "an order that a member cannot keep",
+    session: ORDERED,
+    level: WRITE_LEVELS.writeOrder - 1,
+    code: "unsupported",
+  },
+  {
+    name: "an earlier client's reference",
+    command: setBlob("a"),
+    ticket: { keyPrefixes: [] },
+    code: "invalid_request",
+  },
+  {
+    name: "a reference on a node without blobs",
+    command: setBlob("a"),
+    parts: { largeValues: undefined },
+    code: "invalid_request",
+  },
+])("$name is refused, and does not reach the log", async ({ command = set("a"), level, parts, code, ...write }) => {
+  const { deps, proposed } = createWriteDeps(level);
+  await expect(accept({ ...deps, ...parts }, command, write)).rejects.toMatchObject({ code });
+  expect(proposed).toEqual([]);
+});
+
+test.each([
+  { name: "without a session", level: WRITE_LEVELS.first, mayShareEntry: false },
+  { name: "with a session", session: SESSION, level: WRITE_LEVELS.first, mayShareEntry: false },
+  { name: "with an order", session: ORDERED, level: WRITE_LEVELS.writeOrder, mayShareEntry: false },
+  { name: "of a batch", session: ORDERED, level: WRITE_LEVELS.batches, mayShareEntry: true },
+])("a write $name is charged and proposed at once, as it arrived", async ({ level, session, mayShareEntry }) => {
+  const { deps, proposed, admitted } = createWriteDeps(level);
+  const command = set("a");
+  const result = accept(deps, command, { session, mayShareEntry });
+  expect(proposed).toEqual([{ names: ["a"], command, action: command, session, mayShareEntry }]);
+  expect(admitted).toEqual([["a", logCommandCells({ action: command, session }).byteLength]]);
+  expect(await result).toBe("a");
+});
+
+test("a write waits for the write level that it needs, and is then checked for space", async () => {
+  const { deps, proposed, admitted } = createWriteDeps(WRITE_LEVELS.first);
+  const raised = Promise.withResolvers();
+  deps.writeLevel.require = mockFunction(() => raised.promise);
+  const result = accept(deps, KEEPING);
+  await createVirtualClock().advance(0);
+  expect([deps.writeLevel.require.mock.calls, proposed]).toEqual([[[WRITE_LEVELS.coordination]], []]);
+  raised.resolve();
+  expect([await result, admitted.length]).toEqual(["a/1", 1]);
+});
+
+test("a large value is proposed only when its blobs are safe", async () => {
+  const { deps, proposed } = createWriteDeps();
+  deps.largeValues.write = mockFunction(async () => "not proposed");
+  expect([await accept(deps, setBlob("a")), proposed]).toEqual(["not proposed", []]);
+  const [[blobs, ticket, propose]] = deps.largeValues.write.mock.calls;
+  expect([blobs, ticket, await propose()]).toEqual([[BLOB], TICKET, "a"]);
+});
+
+/** Lease 4 has a key that the ticket with prefixes does not cover. */
+function withForeignLease() {
+  const scene = createWriteDeps();
+  const { state } = scene.deps;
+  state.machine.lease = (leaseId) => (leaseId === 4 ? { leaseId } : undefined);
+  state.machine.leaseKeys = () => ({ keyCount: 1, keys: ["b/1"] });
+  state.freshen = async () => state.machine;
+  return scene;
+}
+
+test.each([
+  ["set", set("a/1"), set("a/1")],
+  ["grant", GRANT, GRANT],
+  ["set under a foreign lease", { ...set("a/1"), leaseId: 4 }, { ...set("a/1"), leaseId: limits.leaseIdMax }],
+  ["revocation of a foreign lease", REVOKE, { ...REVOKE, leaseId: limits.leaseIdMax }],
+])("KA2: a %s by a ticket with prefixes reaches only its own session and leases", async (_name, command, action) => {
+  for (const session of [SESSION, undefined]) {
+    const { deps, proposed } = withForeignLease();
+    await accept(deps, command, { session, ticket: SCOPED });
+    expect(proposed).toMatchObject([{ action, session: session && { ...session, sessionId: 101 } }]);
+  }
+});
+
+test("KA3: a lease that a ticket with prefixes is granted gets an owner", async () => {
+  const { deps } = createWriteDeps();
+  deps.state.propose = mockFunction(async () => ({ kind: "written", result: { kind: "leaseGrant", leaseId: 4 } }));
+  await accept(deps, GRANT, { ticket: SCOPED });
+  expect(deps.state.propose.mock.calls.map(([action]) => action)).toMatchObject([GRANT, { success: [{ leaseId: 4 }] }]);
+});
+
+test("KA3: a ticket for all keys deletes the owner of a lease before it revokes the lease", async () => {
+  const { deps, proposed } = createWriteDeps();
+  deps.state.machine.get = () => ({});
+  await accept(deps, REVOKE);
+  expect(proposed).toMatchObject([{ action: { kind: "delete" } }, { action: REVOKE }]);
+});

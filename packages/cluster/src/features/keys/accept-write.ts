@@ -1,0 +1,86 @@
+/**
+ * Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what
+ * passes.
+ */
+import { AspenError, type CommandResult, type WriteCommand } from "@aspenjs/api";
+import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
+import type { SessionReference } from "@aspenjs/protocol";
+import { logCommandCells } from "@aspenjs/protocol/internal";
+import { writtenBlobs } from "../../clients/written-blobs.ts";
+import type { LargeValues } from "../../content/blobs/large-values.ts";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
+import type { SpaceGuard } from "../../core/space/space-guard.ts";
+import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
+import { LeaseAccess } from "../leases/lease-access.ts";
+import type { SessionNumbers } from "./session-numbers.ts";
+
+export interface WriteDeps {
+  readonly state: ConsensusGateway;
+  readonly space?: Pick<SpaceGuard, "admitWrite">;
+  readonly sessions: SessionNumbers;
+  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
+  /** `undefined` on a node that refuses large values. */
+  readonly largeValues: Pick<LargeValues, "write"> | undefined;
+}
+
+export interface IncomingWrite {
+  readonly session: SessionReference | undefined;
+  readonly command: WriteCommand;
+  /** The session and the command as the client has encoded them. */
+  readonly cells: Uint8Array;
+  /** The client's ticket, which has been checked to cover the keys of the command. */
+  readonly ticket: ShownTicket;
+  /** Whether the write may share a log entry with others: it arrived in a batch, and all members support batches. */
+  readonly mayShareEntry: boolean;
+}
+
+/**
+ * Checks a write and proposes it. It throws or rejects with `AspenError`. It is not `async`, so that most writes wait
+ * for no extra promise here.
+ */
+export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
+  const { writeLevel } = deps;
+  assertWriteCommand(write.command);
+  if (write.session?.after !== undefined && !writeLevel.has(WRITE_LEVELS.writeOrder)) {
+    throw new AspenError("unsupported", "not every member can order writes; send this one after the earlier ones");
+  }
+  const level = writeLevelOf(write.command);
+  if (writeLevel.has(level)) return admit(deps, write);
+  return writeLevel.require(level).then(() => admit(deps, write));
+}
+
+function admit(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
+  const { space, largeValues } = deps;
+  const { command, cells, ticket } = write;
+  space?.admitWrite(command, cells.byteLength);
+  const blobs = writtenBlobs(command);
+  if (blobs === undefined) return propose(deps, write);
+  if (ticket.knowsLargeValues !== true || largeValues === undefined) {
+    throw new AspenError("invalid_request", "a value of this form is a reference to a blob. Use a newer client");
+  }
+  return largeValues.write(blobs, ticket, () => propose(deps, write));
+}
+
+function propose(deps: WriteDeps, write: IncomingWrite): Promise<CommandResult> {
+  const { command, cells, ticket, mayShareEntry } = write;
+  // Most writes need no check of leases or of their session, and go into the log as the client has encoded them.
+  if (ticket.keyPrefixes.length === 0 && command.kind !== "leaseRevoke") {
+    return deps.state.proposeWrite(command, cells, mayShareEntry);
+  }
+  return proposeChecked(deps, write);
+}
+
+async function proposeChecked(
+  deps: WriteDeps,
+  { command, session: given, ticket, mayShareEntry }: IncomingWrite,
+): Promise<CommandResult> {
+  const { state, sessions } = deps;
+  const session = given && (await sessions.resolve(given, ticket.keyPrefixes));
+  const access = new LeaseAccess(state, ticket.keyPrefixes);
+  if (command.kind === "leaseGrant") return access.grant(command, session);
+  if (command.kind === "leaseRevoke") return access.revoke(command, session);
+  const action = await access.usableCommand(command);
+  const cells = logCommandCells(session === undefined ? { action } : { action, session });
+  return state.proposeWrite(action, cells, mayShareEntry);
+}

@@ -1,0 +1,172 @@
+import {
+  AspenError,
+  limits,
+  type Clock,
+  type KeyValueEntry,
+  type KeyValueStateMachine,
+  type ReadConsistency,
+  type ReadLabel,
+  type ScanResult,
+  type SqlQueryResult,
+} from "@aspenjs/api";
+import {
+  assertLeaseId,
+  assertLeasePosition,
+  assertReadEntries,
+  assertReadKeys,
+  assertScanLimit,
+  assertSqlDeadline,
+  assertSqlQuery,
+  assertUserKey,
+  encodeContinuation,
+  scanQuery,
+  utf8ByteLength,
+} from "@aspenjs/api/internal";
+import type { ScanKeysRequest, SqlQueryCallRequest, TermAnswer } from "@aspenjs/protocol/internal";
+import type { RaftView } from "@aspenjs/raft";
+import { termToWitness } from "@aspenjs/raft/internal";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { TermGate } from "../../core/replication/term-gate.ts";
+import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
+import type { Handlers, RequestContext } from "../../foundation/request-handlers.ts";
+import { LeaseAccess } from "../leases/lease-access.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
+import { WitnessPolicy } from "./witness-policy.ts";
+
+export interface ReadHandlerDeps {
+  readonly raft: { readonly view: RaftView };
+  readonly state: ConsensusGateway;
+  readonly gate: Pick<TermGate, "isOpen">;
+  readonly leases: LeaseKeeper;
+  readonly tickets: Pick<TicketChecker, "clientCount">;
+  readonly clock: Pick<Clock, "nowMs">;
+}
+
+/**
+ * Creates the handlers of reads. Each waits until the state machine is as fresh as the client asks for, and then reads
+ * from it.
+ */
+export function readHandlers(deps: ReadHandlerDeps): Omit<Handlers<"reads">, "getTime"> {
+  const { raft, state, leases } = deps;
+  const witnessPolicy = new WitnessPolicy(deps.clock, deps.tickets);
+  return {
+    async get({ key, consistency }, { incoming }) {
+      assertUserKey(key);
+      if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
+      const machine = await state.freshen(consistency);
+      return { ...labelOf(machine, consistency), entry: machine.get(key) };
+    },
+    // Witnesses are the followers that the client asks for their term in parallel. If the answer has a term, the client
+    // must confirm with them that this node still leads.
+    async getWitnessed({ key, witnesses }, { incoming }) {
+      assertUserKey(key);
+      witnessPolicy.noteGet(incoming.peerId);
+      // After this error, clients of every release repeat the get as an ordinary read, and try reads with witnesses
+      // less and less often.
+      if (!witnessPolicy.allowsWitnesses) {
+        throw new AspenError("resource_exhausted", "this node has too many clients for reads with witnesses");
+      }
+      const { machine } = state;
+      const { index } = machine.appliedState.lastApplied;
+      const term = deps.gate.isOpen ? termToWitness(raft.view, index, witnesses) : undefined;
+      if (term === undefined) await state.freshen("linearizable");
+      return { term, ...labelOf(machine, "linearizable"), entry: machine.get(key) };
+    },
+    getTerm: () => termOf(raft.view),
+    async getMulti({ keys, consistency }, { incoming }) {
+      assertReadKeys(keys);
+      if (consistency === "linearizable") witnessPolicy.noteGet(incoming.peerId);
+      const machine = await state.freshen(consistency);
+      return { ...labelOf(machine, consistency), entries: entriesOf(machine, keys) };
+    },
+    scan: (request) => scanKeys(state, request),
+    async getLease({ leaseId, keysLimit, consistency }, { ticket }) {
+      assertLeaseId(leaseId);
+      assertScanLimit(keysLimit);
+      const machine = await state.freshen(consistency);
+      const access = new LeaseAccess(state, ticket.keyPrefixes);
+      const { lease: stored, keyCount, keys } = access.view(machine, leaseId, keysLimit);
+      const lease = stored === undefined ? undefined : leases.statusOf(stored);
+      return { ...labelOf(machine, consistency), lease, keyCount, keys: keysOfOnePage(keys) };
+    },
+    async listLeases({ after, limit, consistency }) {
+      assertLeasePosition(after);
+      assertScanLimit(limit);
+      const machine = await state.freshen(consistency);
+      const found = machine.leases(after, limit + 1);
+      const page = found.slice(0, limit).map((lease) => leases.statusOf(lease));
+      return { ...labelOf(machine, consistency), leases: page, isTruncated: found.length > limit };
+    },
+    query: (request, context) => runQuery(deps, request, context),
+  };
+}
+
+/**
+ * Reads the keys, but stops once the entries exceed an answer, so that a refusal does not load all the large values.
+ * @throws AspenError `batch_too_large`
+ */
+function entriesOf(machine: KeyValueStateMachine, keys: readonly string[]): readonly (KeyValueEntry | undefined)[] {
+  const entries: (KeyValueEntry | undefined)[] = [];
+  let valueBytes = 0;
+  for (const key of keys) {
+    const entry = machine.get(key);
+    entries.push(entry);
+    valueBytes += entry?.value.byteLength ?? 0;
+    if (valueBytes > limits.scanPageBytesMax) break;
+  }
+  assertReadEntries(entries);
+  return entries;
+}
+
+async function scanKeys(state: ConsensusGateway, { continuation, ...scan }: ScanKeysRequest): Promise<ScanResult> {
+  const { consistency } = scan;
+  const query = scanQuery(continuation === undefined ? scan : { ...scan, continuation });
+  const machine = await state.freshen(consistency);
+  const page = machine.scan(query);
+  const result = { ...labelOf(machine, consistency), ...page };
+  const last = page.entries.at(-1);
+  if (!page.isTruncated || last === undefined) return result;
+  return { ...result, continuation: encodeContinuation({ after: last.key, reverse: query.reverse }) };
+}
+
+/**
+ * Runs an SQL query in another process, on a snapshot that is at least as new as what a read on this node would see
+ * now.
+ */
+async function runQuery(
+  { state, clock }: ReadHandlerDeps,
+  request: SqlQueryCallRequest,
+  context: RequestContext,
+): Promise<SqlQueryResult> {
+  const { sql, parameters, consistency } = request;
+  const { deadlineMs, ticket, incoming } = context;
+  const { keyPrefixes } = ticket;
+  assertSqlQuery(sql, parameters);
+  assertSqlDeadline(deadlineMs);
+  const reader = state.machine.sql;
+  if (reader === undefined) throw new AspenError("unsupported", "the state machine of this node has no SQL");
+  const endMs = clock.nowMs() + deadlineMs;
+  const machine = await state.freshen(consistency);
+  const appliedIndexMin = machine.appliedState.lastApplied.index;
+  const remainingMs = Math.max(1, endMs - clock.nowMs());
+  const reading = { sql, parameters, keyPrefixes, appliedIndexMin, deadlineMs: remainingMs, signal: incoming.signal };
+  return { consistency, ...(await reader.read(reading)) };
+}
+
+function labelOf(machine: KeyValueStateMachine, consistency: ReadConsistency): ReadLabel {
+  return { consistency, appliedIndex: machine.appliedState.lastApplied.index, revision: machine.revision };
+}
+
+function termOf({ hardState, leader }: RaftView): TermAnswer {
+  return { term: hardState.term, leader };
+}
+
+/** Returns as many of the first keys as fit in one answer. */
+function keysOfOnePage(keys: readonly string[]): readonly string[] {
+  let size = 0;
+  const end = keys.findIndex((key) => {
+    size += utf8ByteLength(key);
+    return size > limits.scanPageBytesMax;
+  });
+  return end < 0 ? keys : keys.slice(0, end);
+}

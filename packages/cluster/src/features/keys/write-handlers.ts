@@ -1,0 +1,53 @@
+import { AspenError } from "@aspenjs/api";
+import { assertLeaseId, assertUserKey, WRITE_LEVELS, writeRefusalError } from "@aspenjs/api/internal";
+import { writeRequestCells } from "@aspenjs/protocol/internal";
+import type { Handlers } from "../../foundation/request-handlers.ts";
+import { LeaseAccess } from "../leases/lease-access.ts";
+import type { LeaseKeeper } from "../leases/lease-keeper.ts";
+import { acceptBatch } from "./accept-batch.ts";
+import { acceptWrite, type WriteDeps } from "./accept-write.ts";
+
+export interface WriteHandlerDeps extends WriteDeps {
+  readonly leases: LeaseKeeper;
+}
+
+/** Creates the handlers of the requests that change the state, and so go through consensus. */
+export function writeHandlers(deps: WriteHandlerDeps): Handlers<"writes"> {
+  const { state, leases, sessions, writeLevel } = deps;
+  return {
+    write: ({ session, command }, { incoming, ticket }) =>
+      acceptWrite(deps, { session, command, cells: writeRequestCells(incoming.body), ticket, mayShareEntry: false }),
+    writeBatch: ({ items }, { ticket }) => acceptBatch(deps, items, ticket),
+    async openSession(_request, { ticket }) {
+      const result = await state.propose({ kind: "openSession" });
+      if (result.kind === "sessionOpened") return sessions.numberFor(result.sessionId, ticket.keyPrefixes);
+      throw new AspenError("internal", `opening a session ended as ${result.kind}`);
+    },
+    async closeSession({ session }, { ticket }) {
+      return state.propose({ kind: "closeSession" }, await sessions.resolve(session, ticket.keyPrefixes));
+    },
+    async setLifetime({ key, modRevision, ttlMs }) {
+      assertUserKey(key);
+      // Waiting for the write level also brings this node's state up to date for the read below.
+      await writeLevel.require(WRITE_LEVELS.coordination);
+      const entry = state.machine.get(key);
+      if (entry?.modRevision !== modRevision) return false;
+      // The value may be a reference to a blob. It needs no check, because the swap succeeds only while the key still
+      // has that value.
+      const swap = {
+        kind: "compareAndSwap",
+        key,
+        value: entry.value,
+        expected: { kind: "modRevision", modRevision },
+      } as const;
+      deps.space?.admitWrite(swap, entry.value.byteLength);
+      const outcome = await state.propose(ttlMs === undefined ? swap : { ...swap, ttlMs });
+      if (outcome.kind === "refused") throw writeRefusalError(outcome.reason);
+      return outcome.kind === "written" && outcome.result.kind === "compare" && outcome.result.outcome === "ok";
+    },
+    async keepLeaseAlive({ leaseId }, { ticket }) {
+      assertLeaseId(leaseId);
+      return leases.keepAlive(await new LeaseAccess(state, ticket.keyPrefixes).usable(leaseId));
+    },
+  };
+}

@@ -1,0 +1,190 @@
+/**
+ * Decides which leases a ticket with key prefixes may use: a lease has a number and no key, so the prefixes alone do
+ * not tell. A ticket for all keys may use every lease.
+ *
+ * Invariants
+ * KA1  A ticket may use the leases that were created with it, or with another ticket whose keys it covers as well; and
+ *      those that have keys, all of which it covers.
+ * KA2  To a ticket that may not use a lease, the lease does not exist. The node substitutes an id that no lease has, so
+ *      that the outcome is the same in every case, also in a branch of a transaction that is not taken.
+ * KA3  The owner of a lease is an entry of the replicated state, under a system key that is bound to the lease. It ends
+ *      with the lease, and clients neither see nor count it.
+ */
+import {
+  AspenError,
+  limits,
+  SYSTEM_KEY_PREFIX,
+  type CommandResult,
+  type KeyValueStateMachine,
+  type LeaseGrantCommand,
+  type LeaseId,
+  type LeaseKeys,
+  type LeaseRevokeCommand,
+  type StoredLease,
+  type WriteCommand,
+} from "@aspenjs/api";
+import { mapCommand } from "@aspenjs/api/internal";
+import { tryDecode } from "@aspenjs/codec/internal";
+import type { SessionReference } from "@aspenjs/protocol";
+import { decodeLeaseOwner, encodeLeaseOwner, leaseOwnerKey } from "@aspenjs/protocol/internal";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import { VisibleKeys } from "../../core/tickets/visible-keys.ts";
+
+export interface VisibleLease extends LeaseKeys {
+  readonly lease: StoredLease | undefined;
+}
+
+const NO_LEASE: VisibleLease = { lease: undefined, keyCount: 0, keys: [] };
+/**
+ * How many keys of a lease are checked first. That is enough to refuse most foreign leases without reading all keys of
+ * a large one.
+ */
+const FIRST_KEYS = 16;
+
+/** Decides which leases one request may use, given the key prefixes of its ticket. */
+export class LeaseAccess {
+  readonly #state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">;
+  readonly #keyPrefixes: readonly string[];
+  readonly #visible: VisibleKeys;
+  /** Caches the result for each lease, because a transaction may name one lease many times. */
+  readonly #checked = new Map<LeaseId, Promise<LeaseId>>();
+
+  /** @param keyPrefixes the prefixes of the ticket; an empty list means all keys */
+  constructor(state: Pick<ConsensusGateway, "machine" | "freshen" | "propose">, keyPrefixes: readonly string[]) {
+    this.#state = state;
+    this.#keyPrefixes = keyPrefixes;
+    this.#visible = new VisibleKeys(keyPrefixes);
+  }
+
+  /**
+   * Grants a lease. For a ticket with key prefixes, it also stores them as the owner, in a system key bound to the
+   * lease (KA3).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async grant(command: LeaseGrantCommand, session?: SessionReference): Promise<CommandResult> {
+    const { leaseId } = command;
+    // Do not claim a lease that existed before. A repeated grant gets its first result, but that lease may have ended,
+    // and another one may have taken its number.
+    const isTaken = leaseId !== undefined && this.#state.machine.lease(leaseId) !== undefined;
+    const result = await this.#state.propose(command, session);
+    if (this.#keyPrefixes.length === 0 || isTaken) return result;
+    if (result.kind === "written" && result.result.kind === "leaseGrant") await this.#own(result.result.leaseId);
+    return result;
+  }
+
+  /**
+   * Revokes a lease. The system key that records its owner is deleted first, so that it is not counted among the
+   * deleted keys.
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async revoke(command: LeaseRevokeCommand, session?: SessionReference): Promise<CommandResult> {
+    const leaseId = await this.usable(command.leaseId);
+    const key = leaseOwnerKey(leaseId);
+    if (this.#state.machine.get(key) !== undefined) await this.#state.propose({ kind: "delete", key });
+    return this.#state.propose({ ...command, leaseId }, session);
+  }
+
+  /** Returns a lease and its keys as far as the ticket may see them. @param keysLimit how many of the keys to return */
+  view(machine: KeyValueStateMachine, leaseId: LeaseId, keysLimit: number): VisibleLease {
+    if (!this.#mayUse(machine, leaseId)) return NO_LEASE;
+    const lease = machine.lease(leaseId);
+    if (this.#keyPrefixes.length > 0) {
+      const keys = keysOf(machine, leaseId, limits.changedKeysMax).keys.filter((key) => this.#visible.has(key));
+      return { lease, keyCount: keys.length, keys: keys.slice(0, keysLimit) };
+    }
+    return { lease, ...keysOf(machine, leaseId, keysLimit) };
+  }
+
+  /**
+   * Returns the given id if the ticket may use the lease. Otherwise it returns an unused id, so that the lease seems
+   * not to exist (KA2).
+   * @throws AspenError as `RaftNode.readIndex`
+   */
+  usable(leaseId: LeaseId): Promise<LeaseId> {
+    const checked = this.#checked.get(leaseId) ?? this.#check(leaseId);
+    this.#checked.set(leaseId, checked);
+    return checked;
+  }
+
+  async #check(leaseId: LeaseId): Promise<LeaseId> {
+    if (this.#mayUse(this.#state.machine, leaseId)) return leaseId;
+    // Check again on the current state, because the lease, its owner or its keys may be newer than what this node has
+    // applied.
+    const machine = await this.#state.freshen("linearizable");
+    // The id of a lease that has ended is not replaced, because a repeated write must stay the same to get its first
+    // result.
+    if (machine.lease(leaseId) === undefined || this.#mayUse(machine, leaseId)) return leaseId;
+    return unusedNumber(machine);
+  }
+
+  /**
+   * Replaces the ids of leases that the ticket may not use with an unused id, so that they seem not to exist (KA2).
+   * @throws AspenError as `usable`
+   */
+  async usableCommand(command: WriteCommand): Promise<WriteCommand> {
+    if (this.#keyPrefixes.length === 0) return command;
+    const named: LeaseId[] = [];
+    mapCommand(command, { lease: (leaseId) => void named.push(leaseId) });
+    if (named.length === 0) return command;
+    const usable = new Map<LeaseId, LeaseId>();
+    for (const leaseId of named) usable.set(leaseId, await this.usable(leaseId));
+    return mapCommand(command, { lease: (leaseId) => usable.get(leaseId) });
+  }
+
+  async #own(leaseId: LeaseId): Promise<void> {
+    const key = leaseOwnerKey(leaseId);
+    try {
+      await this.#state.propose({
+        kind: "transaction",
+        compares: [{ key, target: "version", operator: "=", number: 0 }],
+        success: [{ kind: "set", key, value: encodeLeaseOwner(this.#keyPrefixes), leaseId }],
+        failure: [],
+      });
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      // The lease exists, but has no owner yet. A retryable error makes the client repeat the grant, which gets the
+      // same lease and stores the owner.
+      const details = { outcome: "unknown" };
+      throw new AspenError("unavailable", "the owner of the lease could not be stored", { cause: error, details });
+    }
+  }
+
+  /**
+   * A ticket may use a lease if it covers all prefixes of the ticket that created it, or if the lease has keys and it
+   * covers them all (KA1).
+   */
+  #mayUse(machine: KeyValueStateMachine, leaseId: LeaseId): boolean {
+    if (this.#keyPrefixes.length === 0) return true;
+    const isReached = (key: string): boolean => this.#visible.has(key);
+    const owner = ownerOf(machine, leaseId);
+    if (owner.length > 0 && owner.every(isReached)) return true;
+    const first = keysOf(machine, leaseId, FIRST_KEYS);
+    if (first.keyCount === 0 || !first.keys.every(isReached)) return false;
+    return first.keyCount <= FIRST_KEYS || keysOf(machine, leaseId, first.keyCount).keys.every(isReached);
+  }
+}
+
+/** Returns the keys bound to a lease, without the system key that records its owner, which sorts first. */
+function keysOf(machine: KeyValueStateMachine, leaseId: LeaseId, limit: number): LeaseKeys {
+  const { keyCount, keys } = machine.leaseKeys(leaseId, limit + 1);
+  if (keys[0]?.startsWith(SYSTEM_KEY_PREFIX) !== true) return { keyCount, keys: keys.slice(0, limit) };
+  return { keyCount: keyCount - 1, keys: keys.slice(1) };
+}
+
+/** Returns the key prefixes of the ticket that created the lease, or none if that ticket was for all keys. */
+function ownerOf(machine: KeyValueStateMachine, leaseId: LeaseId): readonly string[] {
+  const entry = machine.get(leaseOwnerKey(leaseId));
+  if (entry === undefined) return [];
+  // An owner that cannot be decoded counts as none, because a later release may have written it in another form.
+  return tryDecode(decodeLeaseOwner, entry.value) ?? [];
+}
+
+/**
+ * Returns the highest lease id that is not in use. It stays the same until a lease takes it, so that a repeated command
+ * stays the same.
+ */
+function unusedNumber(machine: KeyValueStateMachine): LeaseId {
+  let leaseId = limits.leaseIdMax;
+  while (machine.lease(leaseId) !== undefined) leaseId -= 1;
+  return leaseId;
+}

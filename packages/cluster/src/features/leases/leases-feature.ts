@@ -1,0 +1,18 @@
+import type { LeaderDuty } from "../../core/replication/leader-terms.ts";
+import type { Needs } from "../../foundation/feature.ts";
+import { LeaseKeeper, type LeaseKeeperDeps } from "./lease-keeper.ts";
+
+export function leasesFeature(
+  node: Needs<"state" | "logClock" | "testClock" | "clientLoad" | "clock" | "logger">,
+  { outage }: Required<Pick<LeaseKeeperDeps, "outage">>,
+) {
+  const leases = new LeaseKeeper({
+    ...node,
+    outage,
+    isExact: node.testClock !== undefined,
+    hasManyClients: () => node.clientLoad.isHigh,
+    logger: node.logger.child({ part: "leases" }),
+  });
+  const leaderDuty: LeaderDuty = (term) => leases.beginTerm(term);
+  return { name: "leases", stop: () => leases.stop(), leaderDuty, leases };
+}

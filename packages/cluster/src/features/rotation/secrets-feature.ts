@@ -1,0 +1,28 @@
+import type { Feature, Needs } from "../../foundation/feature.ts";
+import { SecretRotator } from "./secret-rotator.ts";
+
+export function secretsFeature(
+  node: Needs<"keyring" | "admission" | "revoked" | "nodeId" | "raft" | "state" | "directory" | "peers"> &
+    Needs<"clock" | "random" | "logger">,
+) {
+  const rotator = new SecretRotator({
+    ...node,
+    logger: node.logger.child({ part: "secrets" }),
+    isLeading: () => node.raft.view.role === "leader",
+    sendSecrets: (member, secrets) => node.peers.sendSecrets(member, secrets),
+    onRetired: () => node.admission.readmit(),
+  });
+  return {
+    name: "secret rotation",
+    start: () => rotator.resume(),
+    stop: () => rotator.stop(),
+    leaderDuty: () => rotator.resume(),
+    handlers: {
+      async rotateSecret(request, { ticket }) {
+        if (request.step === "begin") await node.revoked.beforeRotation();
+        return rotator.serve(request, ticket.secretName);
+      },
+    },
+    peerHandlers: { holdSecrets: async ({ secrets }) => ({ isHolding: await rotator.hold(secrets) }) },
+  } satisfies Feature;
+}

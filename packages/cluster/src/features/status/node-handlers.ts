@@ -1,0 +1,70 @@
+import type { NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
+import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
+import type { ClientEntrance } from "../../clients/client-entrance.ts";
+import type { LargeValues } from "../../content/blobs/large-values.ts";
+import { MANY_CLIENTS } from "../../core/network/features.ts";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { SpaceGuard } from "../../core/space/space-guard.ts";
+import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
+import type { NodeConfig } from "../../foundation/node-config.ts";
+import type { Handlers } from "../../foundation/request-handlers.ts";
+import type { RegistryKeeper } from "../../membership/registry/registry-keeper.ts";
+import type { BackgroundFaults } from "../../tasks/background-faults.ts";
+import type { StateComparison } from "../comparison/state-comparison.ts";
+
+export interface NodeHandlerDeps {
+  readonly nodeId: NodeId;
+  readonly config: NodeConfig;
+  readonly state: ConsensusGateway;
+  readonly tickets: TicketChecker;
+  /** `undefined` on a node that stores no large values. */
+  readonly largeValues: LargeValues | undefined;
+  readonly observe: () => Promise<NodeObservation>;
+  readonly registry: RegistryKeeper;
+  readonly clients: Pick<ClientEntrance, "activity" | "connected">;
+  readonly comparison: StateComparison;
+  readonly faults: BackgroundFaults;
+  readonly space: SpaceGuard;
+}
+
+/**
+ * Creates the handlers of requests about this node: its features, its view of the other members, and the health of its
+ * state.
+ */
+export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
+  const { nodeId, config, state, tickets, largeValues, observe, registry, clients } = deps;
+  const { inlineValueBytesMax } = config;
+  return {
+    exchangeFeatures({ features }, { incoming }) {
+      const knowsLargeValues = features.includes(LARGE_VALUES);
+      tickets.noteFeatures(incoming.peerId, { knowsLargeValues, writeLevel: writeLevelOfFeatures(features) });
+      const writes = writeLevelFeatures(COMMAND_LEVEL_MAX);
+      const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
+      return {
+        features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice],
+        inlineValueBytesMax,
+      };
+    },
+    observe: () => observe(),
+    observeLinks: () => observe(),
+    listNodes: () => registry.list(),
+    activity: () => clients.activity.describe(),
+    checkState: () => ({
+      nodeId,
+      damage: state.machine.damage?.message,
+      ...(largeValues?.repairs ?? { damagedBlobs: 0, repairedBlobs: 0 }),
+    }),
+    checkStateDetails: (_request, { ticket }) => ({ nodeId, ...stateDetails(deps, ticket.keyPrefixes) }),
+  };
+}
+
+function stateDetails(deps: NodeHandlerDeps, keyPrefixes: readonly string[]): StateDetails {
+  const { comparison, largeValues, space, faults } = deps;
+  const hashes = largeValues?.lost.hashes ?? [];
+  const lostKeys = largeValues?.lost.keysOf(hashes, keyPrefixes) ?? [];
+
+  const failingTasks = faults.failing.map((fault) => (keyPrefixes.length === 0 ? fault : { ...fault, reason: "" }));
+  const found = { lostValues: hashes.length, lostKeys, ...(failingTasks.length === 0 ? {} : { failingTasks }) };
+  return { ...comparison.details, ...found, space: space.describe() };
+}

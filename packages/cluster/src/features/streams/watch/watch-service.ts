@@ -1,0 +1,35 @@
+import type { Transport } from "@aspenjs/api";
+import { PROTOCOL_IDS } from "@aspenjs/protocol";
+import { Ticker } from "@aspenjs/runtime/internal";
+import { limits } from "../../../limits.ts";
+import { CatchUpTurns } from "./catch-up-turns.ts";
+import { WatchSender, type WatchSenderDeps } from "./watch-sender.ts";
+import { WriteTurns } from "./write-turns.ts";
+
+export interface WatchServiceDeps extends Omit<
+  WatchSenderDeps,
+  "stream" | "turns" | "catchUps" | "ticker" | "isOneOfMany"
+> {
+  readonly transport: Pick<Transport, "handle">;
+}
+
+/** Serves watches over `/aspen/watch/1`. Any node does, from what it has applied itself. */
+export function serveWatches(deps: WatchServiceDeps): void {
+  const { hub, clock } = deps;
+  let streamCount = 0;
+  const isOneOfMany = (): boolean => streamCount > limits.fewClientsMax;
+  const shared = {
+    ...deps,
+    turns: new WriteTurns(clock),
+    catchUps: new CatchUpTurns(hub, clock, isOneOfMany),
+    ticker: new Ticker(clock, limits.streamProgressMs),
+    isOneOfMany,
+  };
+  deps.transport.handle(PROTOCOL_IDS.watch, {
+    onStream: async (stream) => {
+      deps.authorize(stream.peerId);
+      streamCount += 1;
+      await new WatchSender({ ...shared, stream }).run().finally(() => (streamCount -= 1));
+    },
+  });
+}

@@ -1,0 +1,223 @@
+/**
+ * Makes log time count the time in which no node has led, or nothing was written. One `TimeKeeper` serves one term.
+ *
+ * Invariants
+ * KTI1  The leader keeps each member's wall clock, as an offset from log time, in the replicated state. A clock that is
+ *       set while a leader runs changes only its offset.
+ * KTI2  A new leader adds the time that a majority of the voters has measured, each on its own clock.
+ * KTI3  It does so before the first command of its term, and deletes the expired keys before any node answers a read.
+ * KTI5  The correction of a clock does not count as time. The record has the trusted offset, which is the highest that
+ *       a right clock can have, and a clock that was behind measures from there.
+ */
+import { AspenError, type Membership, type NodeId, type NodeRecord, type Term } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { CLOCK_RECORD_KEY, decodeClockRecord, encodeClockRecord, type ClockRecord } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
+import type { Needs } from "../../foundation/feature.ts";
+import { limits } from "../../limits.ts";
+import { nextResumedMs, type Outage } from "../leases/lease-timing.ts";
+import {
+  AGREEMENT_MS,
+  firstOffsets,
+  hasMoved,
+  loneOffsetMs,
+  measureGap,
+  nextOffsets,
+  ofMajority,
+  type Reading,
+  type Readings,
+} from "./clock-offsets.ts";
+import { isVoid, type LastCommand } from "./void-record.ts";
+
+export interface TimeKeeperDeps extends Needs<"nodeId" | "raft" | "logClock" | "peers" | "clock" | "logger"> {
+  /** Access to the state that bypasses `TermGate`, which holds other writes back until the time is set. */
+  readonly state: ConsensusGateway;
+  /** The term of the last command in the log, as of this leader's election. */
+  readonly lastCommand: LastCommand;
+  /** Whether this node has run since before that term, and its wall clock has not been set since. */
+  readonly isSteadySince: (term: Term) => boolean;
+}
+
+const CLOCK_POLL_MS = 1_000;
+/**
+ * How long a new leader waits for a further voter to settle a disagreement of clocks. It waits `MAJORITY_WAIT_MS` for a
+ * majority to answer at all.
+ */
+const DISAGREEMENT_WAIT_MS = 3_000;
+const MAJORITY_WAIT_MS = 10_000;
+const LARGE_GAP_MS = 60_000;
+/**
+ * The leader reports its own wall clock as the date if that is this close to the majority's, because it is more exact
+ * than the recorded offsets.
+ */
+const OWN_CLOCK_MS = 250;
+
+export class TimeKeeper {
+  readonly #deps: TimeKeeperDeps;
+  readonly #term: LeaderTerm;
+  #record: ClockRecord | undefined;
+  #isRecorded = false;
+  /**
+   * The members whose clocks were read in this term. The others have offsets of earlier terms, which lack the time that
+   * this election has lost.
+   */
+  readonly #measured = new Set<NodeId>();
+
+  constructor(deps: TimeKeeperDeps, term: LeaderTerm) {
+    this.#deps = deps;
+    this.#term = term;
+  }
+
+  /**
+   * Adds the downtime that a majority of the voters has measured to log time (KTI2). Call it once, when all entries of
+   * earlier terms are applied.
+   */
+  async catchUp(): Promise<Outage> {
+    const { nodeId: leader, raft, state, logClock, logger, isSteadySince } = this.#deps;
+    const { voters } = this.#membership;
+    const before = this.#storedRecord();
+    const recordedMs = state.machine.logTimeMs;
+    // On a single node, lease holders get their grace for reconnecting only once, and downtime counts against it,
+    // because the node may run for only a moment each time.
+    const outage = { recordedMs, resumedMs: voters.length === 1 ? 0 : (before?.resumedMs ?? 0) };
+    const readings = await this.#readVoters(before);
+    if (this.#term.isOver) return outage;
+    const { gapMs, gapMsMax } = measureGap(before, voters, readings);
+    const loneMs = voters.length === 1 ? readings.get(leader)?.highMs : undefined;
+    const hasGoneBack =
+      before !== undefined && loneMs !== undefined && loneMs < loneOffsetMs(before, leader) - AGREEMENT_MS;
+    logClock.advance(gapMs);
+    if (gapMs >= LARGE_GAP_MS) logger.log("info", "time has passed since the last write, and it counts", { gapMs });
+    if (gapMsMax - gapMs >= LARGE_GAP_MS || hasGoneBack) {
+      logger.log("warn", "a wall clock was changed, so keys may expire late; check the clocks", { gapMs, gapMsMax });
+    }
+    for (const [nodeId, { lowMs, highMs }] of readings) {
+      this.#measured.add(nodeId);
+      readings.set(nodeId, { lowMs: lowMs - gapMs, highMs: highMs - gapMs });
+    }
+    const isLeaderSteady = before !== undefined && isSteadySince(before.term);
+    this.#record = {
+      term: raft.view.hardState.term,
+      resumedMs: nextResumedMs(outage, logClock.nowMs()),
+      ...firstOffsets(before, this.#membership, { leader, readings, isLeaderSteady }),
+    };
+    this.#pollLater();
+    return outage;
+  }
+
+  /**
+   * Stores the members' clock offsets from log time in the replicated state, if they have changed (KTI1).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async record(readings: Readings = this.#readOwn()): Promise<void> {
+    if (this.#record === undefined || this.#term.isOver) return;
+    const knownCount = this.#measured.size;
+    for (const nodeId of readings.keys()) this.#measured.add(nodeId);
+    const offsets = nextOffsets(this.#record, this.#membership, readings);
+    const hasChanged = hasMoved(this.#record, readings) || offsets.trustedOffsetMs !== this.#record.trustedOffsetMs;
+    if (this.#isRecorded && this.#measured.size === knownCount && !hasChanged) return;
+    this.#record = { ...this.#record, ...offsets };
+    this.#isRecorded = false;
+    await this.#deps.state.propose({ kind: "set", key: CLOCK_RECORD_KEY, value: encodeClockRecord(this.#record) });
+    this.#isRecorded = true;
+  }
+
+  /** Returns the cluster's wall-clock time: the time that the clocks of a majority of the voters have reached. */
+  wallMs(): number {
+    const { clock, logClock } = this.#deps;
+    const offsetsMs = this.#membership.voters.flatMap((nodeId) => this.#record?.offsetsMs.get(nodeId) ?? []);
+    const ownMs = Math.floor(clock.wallMs());
+    const agreedMs = logClock.nowMs() + ofMajority(offsetsMs);
+    return offsetsMs.length < 2 || Math.abs(agreedMs - ownMs) < OWN_CLOCK_MS ? ownMs : agreedMs;
+  }
+
+  get #membership(): Membership {
+    return this.#deps.raft.view.membership.membership;
+  }
+
+  /**
+   * Reads the stored record of the clocks. It is ignored if a leader that did not count downtime has written commands
+   * since (KTI4).
+   */
+  #storedRecord(): ClockRecord | undefined {
+    const { state, lastCommand, logger } = this.#deps;
+    try {
+      const entry = state.machine.get(CLOCK_RECORD_KEY);
+      const record = entry && mustDecode(decodeClockRecord, entry.value, "unsupported", "a newer release wrote it");
+      return record === undefined || isVoid(record, lastCommand, state.machine) ? undefined : record;
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      logger.log("warn", "the record of the clocks cannot be read, so keys may expire late", { reason: error.message });
+      return undefined;
+    }
+  }
+
+  async #readVoters(record: ClockRecord | undefined): Promise<Map<NodeId, Reading>> {
+    const { clock } = this.#deps;
+    const { voters } = this.#membership;
+    const startMs = clock.nowMs();
+    const readings = this.#readOwn();
+    const isEnough = (): boolean => {
+      const waitedMs = clock.nowMs() - startMs;
+      if (this.#term.isOver || waitedMs >= MAJORITY_WAIT_MS) return true;
+      if (2 * voters.filter((nodeId) => readings.has(nodeId)).length <= voters.length) return false;
+      const { gapMs, gapMsMax } = measureGap(record, voters, readings);
+      return gapMsMax - gapMs < AGREEMENT_MS || waitedMs >= DISAGREEMENT_WAIT_MS;
+    };
+    // For the very first record, wait for all members that run. Later leaders wait only for enough voters, and so not
+    // for the node whose failure caused the election.
+    if (record === undefined) await this.#readOthers(readings);
+    while (record !== undefined && !isEnough()) {
+      await this.#readOthers(readings, isEnough);
+      if (!isEnough()) await sleep(clock, limits.pollMs);
+    }
+    // Return a copy, because late answers may still be added to the original.
+    return new Map(readings);
+  }
+
+  #readOwn(): Map<NodeId, Reading> {
+    const { nodeId, clock, logClock } = this.#deps;
+    const beforeMs = logClock.nowMs();
+    const wallMs = Math.floor(clock.wallMs());
+    return new Map([[nodeId, { lowMs: wallMs - logClock.nowMs(), highMs: wallMs - beforeMs }]]);
+  }
+
+  /**
+   * Reads the clocks of the other members into `readings`. Members that do not answer are skipped; `NodeObserver`
+   * reports them.
+   */
+  async #readOthers(readings: Map<NodeId, Reading>, isEnough = (): boolean => false): Promise<void> {
+    const { peers, logClock } = this.#deps;
+    const enough = Promise.withResolvers<void>();
+    const ask = async ({ nodeId, peerId }: NodeRecord): Promise<void> => {
+      const sentMs = logClock.nowMs();
+      try {
+        const { answeredAtMs } = await peers.request(peerId, { kind: "compareClocks" }, CLOCK_POLL_MS);
+        readings.set(nodeId, { lowMs: answeredAtMs - logClock.nowMs(), highMs: answeredAtMs - sentMs });
+      } catch (error) {
+        if (!(error instanceof AspenError)) throw error;
+      }
+      if (isEnough()) enough.resolve();
+    };
+    const missing = this.#membership.nodes.filter(({ nodeId }) => !readings.has(nodeId));
+    await Promise.race([enough.promise, Promise.all(missing.map(ask))]);
+  }
+
+  #pollLater(): void {
+    this.#term.setTimer(CLOCK_POLL_MS, () => void this.#poll());
+  }
+
+  async #poll(): Promise<void> {
+    const readings = this.#readOwn();
+    try {
+      await this.#readOthers(readings);
+      await this.record(readings);
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#deps.logger.log("debug", "the clocks cannot be recorded now", { reason: error.message });
+    }
+    this.#pollLater();
+  }
+}

@@ -1,0 +1,135 @@
+import {
+  AspenError,
+  type Clock,
+  type ClusterController,
+  type Logger,
+  type NodeRecord,
+  type PeerAddress,
+} from "@aspenjs/api";
+import type { NodeDescription } from "@aspenjs/protocol/internal";
+import type { PeerClient } from "../../core/network/peer-client.ts";
+import { limits } from "../../limits.ts";
+import { RepeatingTask } from "../../tasks/repeating-task.ts";
+import type { KnownPeers } from "../peers/known-peers.ts";
+import { explainOwnAddresses } from "../peers/own-addresses.ts";
+import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
+
+export interface ClusterBootstrapDeps {
+  readonly discoveredPeers: () => readonly PeerAddress[];
+  /** Returns a reason to believe that a cluster exists although discovery has found no member, if there is one. */
+  readonly obstacle?: () => string | undefined;
+  readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
+  readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
+  readonly controller: Pick<ClusterController, "init">;
+  readonly self: () => NodeRecord;
+  readonly isInitialized: () => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/**
+ * Failures are logged as warnings only after this long. Even in a healthy start, a founding node may ask to join before
+ * the first leader has reached it, and be refused.
+ */
+const QUIET_FAILURES_MS = 10_000;
+
+/**
+ * Brings a node that knows only the cluster secret into a cluster: asks the discovered peers who they are, and joins
+ * their cluster or founds one with them if no cluster is in sight and exactly the expected number of new nodes has met
+ * (KB1 to KB3). It ends as soon as the node belongs to a cluster.
+ */
+export class ClusterBootstrap {
+  readonly #deps: ClusterBootstrapDeps;
+  readonly #rounds = new RepeatingTask();
+  #hasStarted = false;
+  /** The current plan as text, and since when it has been the same. */
+  #plan = { text: "", sinceMs: 0 };
+  #failingSinceMs: number | undefined;
+
+  constructor(deps: ClusterBootstrapDeps) {
+    this.#deps = deps;
+  }
+
+  /**
+   * Starts looking for a cluster. Only the first call has an effect.
+   * @param foundingNodeCount `undefined` if the node may only join a cluster
+   */
+  start(foundingNodeCount: number | undefined): void {
+    if (this.#hasStarted) return;
+    this.#hasStarted = true;
+    this.#rounds.start(this.#deps.clock, limits.bootstrapPeriodMs, () => this.#try(foundingNodeCount));
+  }
+
+  stop(): void {
+    void this.#rounds.stop();
+  }
+
+  async #try(foundingNodeCount: number | undefined): Promise<void> {
+    const { isInitialized, discoveredPeers, self, clock, logger } = this.#deps;
+    if (isInitialized()) return this.stop();
+    const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
+    const others = descriptions.filter((description) => typeof description === "object");
+    const refusals = descriptions.filter((description) => typeof description === "string");
+    const plan = planBootstrap({
+      self: self(),
+      others,
+      refusals,
+      obstacle: this.#deps.obstacle?.(),
+      foundingNodeCount,
+    });
+    const settledMs = this.#note(plan);
+    try {
+      await this.#follow(plan, settledMs);
+      this.#failingSinceMs = undefined;
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#failingSinceMs ??= clock.nowMs();
+      const level = clock.nowMs() - this.#failingSinceMs < QUIET_FAILURES_MS ? "info" : "warn";
+      logger.log(level, "this node is in no cluster yet, and tries again", {
+        reason: `${error.code}: ${error.message}`,
+      });
+    }
+  }
+
+  async #follow(plan: BootstrapPlan, settledMs: number): Promise<void> {
+    const { peers, controller, self, logger } = this.#deps;
+    if (plan.kind === "join") {
+      await peers.joinAsLearner(self(), plan.addresses);
+      logger.log("info", "joined the cluster as a learner");
+    } else if (plan.kind === "found" && settledMs >= limits.bootstrapSettleMs) {
+      const { membership } = await controller.init(plan.members);
+      logger.log("info", "founded the cluster", { voters: membership.voters.join(", ") });
+    }
+  }
+
+  /**
+   * Asks a peer to describe itself. Returns the reason as a string if the peer has the secret but refuses this node,
+   * and `undefined` if it cannot be reached or lacks the secret.
+   */
+  async #describe(peer: PeerAddress): Promise<NodeDescription | string | undefined> {
+    try {
+      return await this.#deps.peers.describe(peer);
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      if (error.code === "forbidden") return error.message;
+      const fields = { peerId: peer.peerId, reason: error.message };
+      this.#deps.logger.log("debug", "a discovered peer is not counted", fields);
+      return undefined;
+    }
+  }
+
+  /**
+   * Records the plan, and returns for how many milliseconds it has been the same. Founding waits for a stable plan,
+   * because nodes that start together are discovered one after the other.
+   */
+  #note(plan: BootstrapPlan): number {
+    const { knownPeers, clock, logger } = this.#deps;
+    const text =
+      plan.kind === "wait" ? [plan.reason, ...explainOwnAddresses(knownPeers?.own)].join("; ") : JSON.stringify(plan);
+    if (text !== this.#plan.text) {
+      this.#plan = { text, sinceMs: clock.nowMs() };
+      if (plan.kind === "wait") logger.log("info", "waiting for a cluster", { reason: text });
+    }
+    return clock.nowMs() - this.#plan.sinceMs;
+  }
+}

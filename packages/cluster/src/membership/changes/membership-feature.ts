@@ -1,0 +1,40 @@
+import { FETCHES_CONTENT } from "../../core/network/features.ts";
+import type { Feature, Needs } from "../../foundation/feature.ts";
+import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import { clusterHandlers } from "./cluster-handlers.ts";
+import { LearnerPromoter } from "./learner-promoter.ts";
+import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
+import { MemberContent, type MemberContentDeps } from "./member-content.ts";
+
+type MembershipNeeds = Needs<
+  "identity" | "identityStore" | "knownPeers" | "nodeId" | "state" | "roster" | "nextApply"
+> &
+  Needs<"raft" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
+
+export function membershipFeature(
+  node: MembershipNeeds,
+  uses: Pick<LocalControllerDeps, "writeLevel"> & Pick<MemberContentDeps, "registry" | "largeValues" | "documents">,
+) {
+  const { raft, config, clock, logger } = node;
+  const founding = new FoundingAgreement(node.identityStore, () => node.knownPeers?.otherCluster);
+  const content = new MemberContent({ ...node, ...uses });
+  const controller = new LocalController({ ...node, ...uses, founding, content });
+  // Learners on the roster are left out, because they are managed instances, to which `VoterKeeper` gives votes.
+  const learners = () =>
+    raft.view.role === "leader" ? node.directory.membership.learners.filter((nodeId) => !node.roster.has(nodeId)) : [];
+  const promoter = config.isPromotingLearners
+    ? new LearnerPromoter({ controller, clock, logger, learners })
+    : undefined;
+  const feature = {
+    name: "membership",
+    start: () => promoter?.start(),
+    stop: () => {
+      promoter?.stop();
+      content.stop();
+    },
+    handlers: clusterHandlers(controller),
+    peerHandlers: { fetchContent: ({ voters }, { signal }) => content.fetch({ voters, signal }) },
+    offers: [FETCHES_CONTENT],
+  } satisfies Feature;
+  return { ...feature, controller, founding, content };
+}

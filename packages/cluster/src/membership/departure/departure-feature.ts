@@ -1,0 +1,45 @@
+import type { Feature, Needs } from "../../foundation/feature.ts";
+import { handOverMsOf } from "../../foundation/node-config.ts";
+import { limits } from "../../limits.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
+import { Departure, type DepartureDeps } from "./departure.ts";
+
+interface Uses extends Pick<DepartureDeps, "formation" | "content" | "standings" | "warnings"> {
+  readonly registry: Pick<RegistryKeeper, "leave">;
+}
+
+/**
+ * Adds the orderly departure of a node: before it stops, it hands its vote and its content over to the members that
+ * stay.
+ */
+export function departureFeature(
+  node: Needs<"nodeId" | "raft" | "transport" | "directory" | "config" | "willBeTakenOver" | "clock" | "logger">,
+  uses: Uses,
+) {
+  const { standings, registry } = uses;
+  const logger = node.logger.child({ part: "departure" });
+  let departure: Promise<void> | undefined;
+  const depart = (onWaiting: (reason: string) => void): Promise<void> =>
+    (departure ??= new Departure({ ...node, ...uses, logger, onWaiting }).run());
+  const feature = {
+    name: "departure",
+    start: () => standings.start(),
+    extraStopMs: Math.max(0, handOverMsOf(node.config) - limits.departureMs),
+    async stop(reason) {
+      try {
+        if (reason === "failed") return;
+        await depart(() => {});
+        await registry.leave();
+      } finally {
+        standings.stop();
+      }
+    },
+    peerHandlers: {
+      announceClosing: (_message, { peerId }) => {
+        standings.noteClosing(peerId);
+        return departure !== undefined;
+      },
+    },
+  } satisfies Feature;
+  return { ...feature, depart };
+}

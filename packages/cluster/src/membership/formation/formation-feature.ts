@@ -1,0 +1,198 @@
+import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
+import type { ClientEntrance } from "../../clients/client-entrance.ts";
+import type { NodeObserver } from "../../core/observation/node-observer.ts";
+import type { Feature, Needs } from "../../foundation/feature.ts";
+import { isInitialized, recordOf } from "../../foundation/node-parts.ts";
+import type { NodeWarnings } from "../../foundation/node-warnings.ts";
+import { limits } from "../../limits.ts";
+import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
+import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { LocalController } from "../changes/local-controller.ts";
+import type { MemberContent } from "../changes/member-content.ts";
+import type { MemberStandings } from "../departure/member-standings.ts";
+import type { RegistryKeeper } from "../registry/registry-keeper.ts";
+import { ClusterFormation } from "./cluster-formation.ts";
+import { withoutPeerId, type FormationView } from "./formation-plan.ts";
+import { FoundingId } from "./founding-id.ts";
+import { LeaderCalls } from "./leader-calls.ts";
+import { MemberSearch } from "./member-search.ts";
+import { MemberSurvey } from "./member-survey.ts";
+import { OtherClusters } from "./other-clusters.ts";
+import { cloneError } from "./refusals.ts";
+import { VoterKeeper } from "./voter-keeper.ts";
+
+type FormationNeeds = Needs<
+  "nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers" | "state" | "roster" | "config"
+> &
+  Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "nextApply" | "random" | "clock" | "logger">;
+
+interface Uses {
+  readonly clients: ClientEntrance;
+  readonly registry: RegistryKeeper;
+  readonly controller: LocalController;
+  readonly content: MemberContent;
+  readonly observer: NodeObserver | undefined;
+  readonly founding: FoundingAgreement;
+  readonly standings: Pick<MemberStandings, "noteClosing" | "hasJustLostMember">;
+  readonly warnings: NodeWarnings;
+}
+
+/** Adds formation to a node: it founds or joins a cluster, and stays a member. */
+export function formationFeature(node: FormationNeeds, uses: Uses) {
+  const { identity, discovery } = node;
+  const { clients, controller, founding, registry } = uses;
+  const logger = node.logger.child({ part: "formation" });
+  const survey = createSurvey(node);
+  const search = createSearch(node, survey);
+  const list = search ?? survey;
+  let startMs = Infinity;
+  let keeper: VoterKeeper | undefined;
+  const foundingId = new FoundingId(node.state, node.random);
+  const otherClusters = new OtherClusters({ ...node, ...uses, foundingId, survey: list, logger });
+  const view = (): FormationView => ({
+    ...viewOf(node, uses, list, startMs),
+    search: search?.view,
+    foundingId: foundingId.value,
+    strangers: otherClusters.strangers,
+  });
+  const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
+  const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
+  const bootstrap = createBootstrap(node, controller);
+  const feature = {
+    name: "formation",
+    start() {
+      startMs = node.clock.nowMs();
+      list.start();
+    },
+    stop() {
+      formation.stop();
+      list.stop();
+      bootstrap?.stop();
+    },
+    onApplied: () => node.nextApply.noteApplied(),
+    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, registry, foundingId, logger }, term)),
+    peerHandlers: {
+      describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
+      hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
+      prepareInit: (message) => prepareMember(node, founding, message),
+      describeFounding: () => ({
+        node: recordOf(node),
+        foundingId: foundingId.value,
+        hasLeader: node.raft.view.leader !== undefined,
+      }),
+      announceCopy: (message, { peerId }) => {
+        // Instances of release 0.4.0 have no other way to say that they are closing.
+        if (message.phase === "leaving" && message.node.peerId === peerId) uses.standings.noteClosing(peerId);
+        return calls.receive(message, peerId);
+      },
+      joinAsLearner: (message, { peerId }) => {
+        logger.log("info", "a node asks to join", { nodeId: message.node.nodeId, peerId: message.node.peerId });
+        return calls.atLeader(message, peerId, () => controller.addLearner(message.node));
+      },
+    },
+  } satisfies Feature;
+  const cloneCheck = { name: "clone check", start: () => assertNoClone(node, uses, survey) };
+  return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
+}
+
+function createSurvey(node: FormationNeeds): MemberSurvey {
+  const { discovery, knownPeers, directory } = node;
+  return new MemberSurvey({
+    ...node,
+    addresses: discovery?.members ?? [],
+    resolve: discovery?.resolve,
+    onFound(peer, description) {
+      knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY });
+      directory.noteDescribed(description);
+    },
+  });
+}
+
+function createSearch(node: FormationNeeds, survey: MemberSurvey): MemberSearch | undefined {
+  const { knownPeers } = node;
+  const settings = knownPeers?.search;
+  if (knownPeers === undefined || settings === undefined) return undefined;
+  return new MemberSearch({ ...node, settings, hints: () => knownPeers.discovered, isUrgent: () => survey.isUrgent });
+}
+
+function viewOf(
+  node: FormationNeeds,
+  { registry, observer, standings }: Uses,
+  { reports }: Pick<MemberSurvey, "reports">,
+  startMs: number,
+): FormationView {
+  const { membership, leader } = node.raft.view;
+  const silent = observer?.silentPeers ?? [];
+  return {
+    self: recordOf(node),
+    reports,
+    membership: isInitialized(node) ? node.directory.withLatestAddresses(membership.membership) : undefined,
+    connectedPeers: node.transport.connectedPeers.filter((peerId) => !silent.includes(peerId)),
+    hasLeader: leader !== undefined,
+    isRemoved: registry.list().some(({ nodeId, status }) => nodeId === node.nodeId && status === "removed"),
+    voters: node.config.voters,
+    invited: node.roster.value.invited,
+    isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
+    hasJustLostMember: standings.hasJustLostMember,
+    obstacle: node.knownPeers?.foundingObstacle,
+    own: node.knownPeers?.own,
+  };
+}
+
+/**
+ * Refuses to start if another node runs on a copy of this data directory. The clone would take over the connections of
+ * the original, and vote a second time.
+ * @throws AspenError `conflict`
+ */
+async function assertNoClone(node: FormationNeeds, { registry }: Uses, survey: MemberSurvey): Promise<void> {
+  if (!isInitialized(node)) return;
+  const { nodes } = node.directory.withLatestAddresses(node.raft.view.membership.membership);
+  // The recorded address of a single-node cluster is not probed, because a clone of such a node is simply a cluster of
+  // its own. Listed addresses are still probed.
+  const former = nodes.length > 1 ? (nodes.find(({ nodeId }) => nodeId === node.nodeId)?.addresses ?? []) : [];
+  // The membership has the address at which the node joined. If no list leads to an original that has moved since, only
+  // the registry does.
+  const latest = nodes.length > 1 && node.knownPeers?.search !== undefined ? registry.storedOwnAddresses() : [];
+  const address = await survey.findClone([...new Set([...former, ...latest].map(withoutPeerId))]);
+  if (address !== undefined) throw cloneError(address);
+}
+
+function createBootstrap(node: FormationNeeds, controller: LocalController): ClusterBootstrap | undefined {
+  const { knownPeers } = node;
+  if (knownPeers === undefined) return undefined;
+  return new ClusterBootstrap({
+    ...node,
+    discoveredPeers: () => knownPeers.discovered,
+    obstacle: () => knownPeers.foundingObstacle,
+    controller,
+    self: () => recordOf(node),
+    isInitialized: () => isInitialized(node),
+    logger: node.logger.child({ part: "bootstrap" }),
+  });
+}
+
+/**
+ * Answers a node that wants to make this one a member. Being added as a learner is always accepted. A founding is
+ * accepted only without a cluster, and for one list of members.
+ */
+async function prepareMember(
+  node: FormationNeeds,
+  founding: FoundingAgreement,
+  { clusterId, membership }: PrepareInitMessage,
+): Promise<PrepareInitAnswer> {
+  const { identity } = node;
+  if (clusterId !== identity.clusterId) {
+    return { kind: "refused", code: "forbidden", reason: "this node belongs to another cluster" };
+  }
+  const record = membership.nodes.find((candidate) => candidate.nodeId === identity.nodeId);
+  if (record?.peerId !== identity.peerId) {
+    return { kind: "refused", code: "invalid_request", reason: "the membership does not name this node" };
+  }
+  if (membership.learners.includes(identity.nodeId)) return { kind: "accepted" };
+  if (isInitialized(node)) {
+    return { kind: "refused", code: "already_initialized", reason: "this node belongs to a cluster already" };
+  }
+  const refusal = await founding.agree(membership);
+  if (refusal !== undefined) return { kind: "refused", code: "already_initialized", reason: refusal };
+  return { kind: "accepted" };
+}

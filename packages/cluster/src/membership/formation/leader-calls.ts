@@ -1,0 +1,205 @@
+import { AspenError, type PeerAddress, type PeerId } from "@aspenjs/api";
+import { clientTicketBytes, decodeClientAnswer, encodeClientCall, PROTOCOL_IDS } from "@aspenjs/protocol";
+import {
+  deniesMembership,
+  notLeaderError,
+  type ClusterMessageAnswerOf,
+  type JoinAsLearnerMessage,
+  type NodeDescription,
+} from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import type { ClientEntrance } from "../../clients/client-entrance.ts";
+import type { Needs } from "../../foundation/feature.ts";
+import { limits } from "../../limits.ts";
+import { asAspenError } from "../../tasks/background-faults.ts";
+import { addressOf, answeringNodes, kinshipOf, missingMajority, type FormationView } from "./formation-plan.ts";
+import type { VoterKeeper } from "./voter-keeper.ts";
+import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
+
+export type LeaderAnswer =
+  | Verdict
+  /** No leader was reached. */
+  | { readonly kind: "failed"; readonly error: AspenError }
+  /** The leader that was reached through the address `by` does not have this node as a member, and does not add it. */
+  | { readonly kind: "denied"; readonly isOwnCluster: boolean; readonly by: string };
+
+export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport" | "peers" | "knownPeers" | "clock"> {
+  readonly view: () => FormationView;
+  readonly keeper: () => VoterKeeper | undefined;
+  readonly clients: Pick<ClientEntrance, "local" | "issuer">;
+}
+
+/**
+ * Delivers the announcements and join requests of instances to the leader, through another member if their lists do not
+ * include it.
+ */
+export class LeaderCalls {
+  readonly #deps: LeaderCallsDeps;
+  /** A short-lived cache of the text that names the missing voters, because thousands of requests may fail at once. */
+  #missing: { readonly text: string | undefined; readonly untilMs: number } | undefined;
+
+  constructor(deps: LeaderCallsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Announces this node to the leader. While it knows none, it asks the nodes of its list to pass the message on. */
+  async announce(announcement: Announcement): Promise<LeaderAnswer> {
+    const view = this.#deps.view();
+    const members = messengersOf(view);
+    const errors: AspenError[] = [];
+    let denial: LeaderAnswer | undefined;
+    for (const { peerId, addresses } of view.hasLeader ? [view.self] : members) {
+      try {
+        return verdictOf(
+          await (view.hasLeader ? this.receive(announcement, peerId) : this.#deps.peers.request(peerId, announcement)),
+        );
+      } catch (cause) {
+        const error = asAspenError(cause);
+        errors.push(error);
+        const isOwnCluster = view.hasLeader || kinshipOf(view, peerId) === "own";
+        if (deniesMembership(error) && (isOwnCluster || denial === undefined)) {
+          denial = { kind: "denied", isOwnCluster, by: addressOf({ addresses }) };
+        }
+      }
+    }
+    if (errors.some(({ code }) => code === "invalid_request")) {
+      return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
+    }
+    const error = errors.find(({ retryable }) => !retryable) ?? errors.find(namesMissingVoters) ?? errors[0];
+    return denial ?? failed(error ?? new AspenError("unavailable", "no member answers"));
+  }
+
+  /**
+   * Handles the announcement of an instance.
+   * @returns the answer in its wire form: what the instance has to wait for, or `undefined` if the leader agrees
+   */
+  receive(announcement: Announcement, sender: PeerId): Promise<string | undefined> {
+    const { transport, knownPeers } = this.#deps;
+    const { node } = announcement;
+    return this.atLeader(announcement, sender, async () => {
+      const keeper = this.#deps.keeper();
+      if (keeper === undefined || keeper.isOver) {
+        throw new AspenError("unavailable", "the leader was just elected, and deletes expired keys first");
+      }
+      const hasMoved = sender !== node.peerId && !transport.connectedPeers.includes(node.peerId);
+      if (hasMoved) knownPeers?.note({ ...node, source: "static", expiresAtMs: Infinity });
+      const verdict = await keeper.receive(announcement);
+      return verdict.kind === "wait" ? verdict.reason : undefined;
+    });
+  }
+
+  /**
+   * Calls `answer` if this node is the leader. Otherwise it forwards the message to the leader, unless it was forwarded
+   * once already.
+   * @throws AspenError
+   */
+  async atLeader<Message extends Announcement | JoinAsLearnerMessage>(
+    message: Message,
+    sender: PeerId,
+    answer: () => Promise<ClusterMessageAnswerOf<Message>>,
+  ): Promise<ClusterMessageAnswerOf<Message>> {
+    const { raft, directory, peers } = this.#deps;
+    const isOwn = message.node.peerId === sender;
+    if (!isOwn && !directory.isMember(sender)) {
+      throw new AspenError("forbidden", "a node can only ask to join itself, under its own peer id");
+    }
+    const { role, leader } = raft.view;
+    if (role === "leader") return answer();
+    const peerId = leader === undefined ? undefined : directory.peerIdOf(leader);
+    if (peerId === undefined) throw this.explain(new AspenError("unavailable", "no leader is known"));
+    if (!isOwn) throw notLeaderError(leader);
+    return peers.request(peerId, message).catch((error: unknown) => {
+      // A leader of an earlier release refuses forwarded messages, so the sender is redirected to ask the leader
+      // itself.
+      throw AspenError.isCode(error, "forbidden") && !deniesMembership(error) ? notLeaderError(leader) : error;
+    });
+  }
+
+  /** Adds the names of the missing voters to an error that the lack of a majority may have caused. */
+  explain(error: unknown): unknown {
+    if (!AspenError.isCode(error, "unavailable") && !AspenError.isCode(error, "not_leader")) return error;
+    const { raft, view, clock } = this.#deps;
+    if (this.#missing === undefined || clock.nowMs() >= this.#missing.untilMs) {
+      const { role, leader } = raft.view;
+      const text = leader === undefined || role === "leader" ? missingMajority(view()) : undefined;
+      this.#missing = { text, untilMs: clock.nowMs() + limits.pollMs };
+    }
+    const missing = this.#missing.text;
+    if (missing === undefined) return error;
+    return new AspenError(error.code, `${error.message}: ${missing}`, {
+      details: { ...error.details, missingVoters: true },
+    });
+  }
+
+  /**
+   * Asks a member for the leader's address by greeting it as a client, because earlier releases tell only their clients
+   * where the leader is.
+   */
+  async #leaderKnownTo(peerId: PeerId): Promise<readonly PeerAddress[]> {
+    const { clients } = this.#deps;
+    // The ticket replaces that of the local callers, which share this connection, so it must allow as much as theirs.
+    const ticket = clientTicketBytes(
+      clients.issuer.issueClientTicket({ access: "admin", keyPrefixes: [], ttlMs: undefined }),
+    );
+    assert(ticket.kind === "bytes", "a node can read its own ticket");
+    const deadlineMs = limits.clusterCallMs;
+    const hello = encodeClientCall({ deadlineMs, request: { kind: "hello", ticket: ticket.bytes } });
+    const { nodes, leader } = decodeClientAnswer(
+      "hello",
+      await clients.local.borrowed.request(peerId, PROTOCOL_IDS.client, hello, { deadlineMs }),
+    );
+    return nodes.filter(({ nodeId }) => nodeId === leader);
+  }
+
+  /** Under a leader of release 0.3.0 or earlier, an instance joins and takes a free vote by itself. */
+  async #askEarlierRelease(
+    { node, phase, voters = VOTERS_DEFAULT, unlisted }: Announcement,
+    members: readonly PeerAddress[],
+  ): Promise<Verdict> {
+    const { directory, peers, clients } = this.#deps;
+    const { membership } = directory;
+    if (phase === "empty") {
+      const [leader] = await Promise.allSettled(members.slice(0, 1).map(({ peerId }) => this.#leaderKnownTo(peerId)));
+      await peers.joinAsLearner(
+        node,
+        [...(leader?.status === "fulfilled" ? leader.value : []), ...members].flatMap(({ addresses }) => addresses),
+      );
+    }
+    if (phase !== "complete" || !membership.learners.includes(node.nodeId)) return AGREED;
+    const replace = unlisted.find((nodeId) => membership.voters.includes(nodeId));
+    if (replace === undefined && membership.voters.length >= voters) return AGREED;
+    const client = clients.local.createClient();
+    const options = { ...(replace !== undefined && { replace }), deadlineMs: limits.clusterCallMs };
+    try {
+      await client.cluster.promoteLearner(node.nodeId, options);
+    } finally {
+      await client.close();
+    }
+    return wait("the members are being changed");
+  }
+}
+
+/**
+ * Returns the listed nodes that could forward a message to this node's leader. Those that are most likely to reach a
+ * leader come first.
+ */
+function messengersOf(view: FormationView): readonly NodeDescription[] {
+  const rank = ({ peerId, isInitialized }: NodeDescription): number =>
+    Number(isInitialized) + Number(view.strangers?.find(({ node }) => node.peerId === peerId)?.hasLeader !== false);
+  return answeringNodes(view.reports)
+    .filter(({ peerId }) => kinshipOf(view, peerId) !== "other")
+    .toSorted((left, right) => rank(right) - rank(left));
+}
+
+/** Whether `explain` has added to the error which voters are missing, on this node or on another one. */
+export function namesMissingVoters({ details }: AspenError): boolean {
+  return details["missingVoters"] === true;
+}
+
+function verdictOf(reason: string | undefined): Verdict {
+  return reason === undefined ? AGREED : wait(reason);
+}
+
+function failed(error: AspenError): LeaderAnswer {
+  return { kind: "failed", error };
+}

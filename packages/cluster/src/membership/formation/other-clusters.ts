@@ -1,0 +1,117 @@
+/**
+ * Finds clusters that have the secret of this one, and tells the program and the health check of them. A stranger is a
+ * connected node that has proved the secret and is not a member. Most strangers are instances that are about to join.
+ *
+ * Invariant
+ * MF7  An instance asks each stranger for its founding id for as long as it runs. It reports a stranger with another
+ *      id, and does not become ready while its list leads to such a stranger that has a leader.
+ */
+import { AspenError, type PeerId } from "@aspenjs/api";
+import { OTHER_CLUSTER_TASK, shortAddress } from "@aspenjs/protocol/internal";
+import { sleep } from "@aspenjs/runtime/internal";
+import type { Needs } from "../../foundation/feature.ts";
+import type { NodeWarnings } from "../../foundation/node-warnings.ts";
+import { limits } from "../../limits.ts";
+import { addressOf, type Stranger } from "./formation-plan.ts";
+import type { FoundingId } from "./founding-id.ts";
+import type { MemberSurvey } from "./member-survey.ts";
+import { NEVER_MERGED } from "./refusals.ts";
+import { timing } from "./timing.ts";
+
+export interface OtherClustersDeps extends Needs<"transport" | "directory" | "peers" | "faults" | "clock" | "logger"> {
+  readonly foundingId: Pick<FoundingId, "value">;
+  readonly survey: Pick<MemberSurvey, "reports">;
+  readonly warnings: NodeWarnings;
+}
+
+const ADDRESSES_IN_MESSAGE_MAX = 5;
+
+export class OtherClusters {
+  readonly #deps: OtherClustersDeps;
+  /**
+   * The latest answer of each non-member. Answers stay for a while, so that a node that is restarted again and again is
+   * reported only once.
+   */
+  readonly #answers = new Map<PeerId, { readonly stranger: Stranger | undefined; readonly atMs: number }>();
+  /** Since when each listed address refuses this node, as the nodes of a restored or recovered cluster do. */
+  #refusingSinceMs = new Map<string, number>();
+  #isReported = false;
+
+  constructor(deps: OtherClustersDeps) {
+    this.#deps = deps;
+  }
+
+  /** The answers of the connected nodes that have the secret and are not members. */
+  get strangers(): readonly Stranger[] {
+    return this.#connectedStrangers.flatMap((peerId) => this.#answers.get(peerId)?.stranger ?? []);
+  }
+
+  /** Asks each connected non-member with the secret for its founding id, unless it has just answered. */
+  async askStrangers(): Promise<void> {
+    const { peers, clock } = this.#deps;
+    for (const [peerId, { atMs }] of this.#answers) {
+      if (clock.nowMs() - atMs > timing.strangerMemoryMs) this.#answers.delete(peerId);
+    }
+    const ask = async (peerId: PeerId): Promise<void> => {
+      const last = this.#answers.get(peerId);
+      if (clock.nowMs() - (last?.atMs ?? -Infinity) < limits.formationPeriodMs) return;
+      const stranger = await peers
+        .request(peerId, { kind: "describeFounding" }, limits.featuresMs)
+        .catch((error: unknown) => {
+          // Keep the last answer if the request fails: the node has an earlier release, or does not answer at the
+          // moment.
+          if (error instanceof AspenError) return last?.stranger;
+          throw error;
+        });
+      this.#answers.set(peerId, { stranger, atMs: clock.nowMs() });
+    };
+    await Promise.all(this.#connectedStrangers.map(ask));
+  }
+
+  /** Keeps asking non-members for their founding ids, and reports any other cluster (MF7), until the signal aborts. */
+  async watch(signal: AbortSignal): Promise<void> {
+    for (; !signal.aborted; await sleep(this.#deps.clock, limits.surveyPeriodMs, signal)) {
+      await this.askStrangers();
+      if (!signal.aborted) this.#report([...new Set([...this.#withOtherId(), ...this.#refusing()])]);
+    }
+  }
+
+  get #connectedStrangers(): readonly PeerId[] {
+    const { transport, directory } = this.#deps;
+    return transport.connectedPeers.filter((peerId) => directory.isAdmitted(peerId) && !directory.isMember(peerId));
+  }
+
+  #withOtherId(): readonly string[] {
+    const own = this.#deps.foundingId.value;
+    if (own === undefined) return [];
+    const strangers = [...this.#answers.values()].flatMap(({ stranger }) => stranger ?? []);
+    return strangers.filter(({ foundingId = own }) => foundingId !== own).map(({ node }) => addressOf(node));
+  }
+
+  #refusing(): readonly string[] {
+    const nowMs = this.#deps.clock.nowMs();
+    const addresses = this.#deps.survey.reports.flatMap(({ kind, address }) => (kind === "refusing" ? address : []));
+    this.#refusingSinceMs = new Map(addresses.map((address) => [address, this.#refusingSinceMs.get(address) ?? nowMs]));
+    // Only a refusal that lasts two survey periods counts, because a single one may come from a node that is just
+    // adopting the id of this cluster.
+    const lasting = [...this.#refusingSinceMs].filter(([, sinceMs]) => nowMs - sinceMs >= 2 * limits.surveyPeriodMs);
+    return lasting.map(([address]) => shortAddress(address));
+  }
+
+  #report(addresses: readonly string[]): void {
+    const { faults, warnings, logger } = this.#deps;
+    const wasReported = this.#isReported;
+    this.#isReported = addresses.length > 0;
+    if (!this.#isReported) {
+      if (wasReported) logger.log("info", "the other cluster no longer answers");
+      return faults.show(OTHER_CLUSTER_TASK, undefined);
+    }
+    const places = addresses.slice(0, ADDRESSES_IN_MESSAGE_MAX).join(", ");
+    const problem = `another cluster with the same secret runs at ${places}: it has other data, and gives out the same locks`;
+    faults.show(OTHER_CLUSTER_TASK, problem);
+    if (wasReported) return;
+    const message = `${problem}. ${NEVER_MERGED}`;
+    logger.log("warn", message);
+    warnings.emit({ code: "ASPEN_OTHER_CLUSTER", message });
+  }
+}

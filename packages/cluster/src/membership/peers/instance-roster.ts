@@ -1,0 +1,49 @@
+import { AspenError, type NodeId } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec/internal";
+import { decodeRoster, encodeRoster, ROSTER_KEY, type Roster } from "@aspenjs/protocol/internal";
+import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
+import { SystemValue } from "../../core/replication/system-value.ts";
+
+/**
+ * The replicated list of the instances whose membership the leader manages. It lets a new leader know the absent ones
+ * too.
+ */
+export class InstanceRoster {
+  readonly #stored: SystemValue<Roster>;
+
+  constructor(state: ConsensusGateway) {
+    const decode = (bytes: Uint8Array) =>
+      mustDecode(decodeRoster, bytes, "unsupported", "a newer release wrote the roster");
+    this.#stored = new SystemValue(state, { key: ROSTER_KEY, decode, encode: encodeRoster, onChange: () => {} });
+  }
+
+  /** The current roster. While the state cannot be read, it is the roster as it was last read, and `update` fails. */
+  get value(): Roster {
+    try {
+      this.#stored.refresh();
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+    }
+    return this.#stored.value ?? { members: [], invited: [] };
+  }
+
+  has(nodeId: NodeId): boolean {
+    return this.value.members.includes(nodeId) || this.isInvited(nodeId);
+  }
+
+  isInvited(nodeId: NodeId): boolean {
+    return this.value.invited.includes(nodeId);
+  }
+
+  invite(nodeId: NodeId): Promise<void> {
+    return this.update(({ members, invited }) => ({ members, invited: [...new Set([...invited, nodeId])] }));
+  }
+
+  /** Changes the roster, and writes nothing if the result is the same. @throws AspenError as `SystemValue.update` */
+  async update(change: (roster: Roster) => Roster): Promise<void> {
+    await this.#stored.update(() => {
+      const next = change(this.value);
+      return JSON.stringify(next) === JSON.stringify(this.value) ? undefined : next;
+    });
+  }
+}

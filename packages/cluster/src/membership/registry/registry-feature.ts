@@ -1,0 +1,33 @@
+import { AspenError } from "@aspenjs/api";
+import type { PeerHandlers } from "../../core/network/peer-service.ts";
+import type { Needs } from "../../foundation/feature.ts";
+import { serviceOf } from "../../tasks/service.ts";
+import { RegistryKeeper } from "./registry-keeper.ts";
+
+export function registryFeature(
+  node: Needs<
+    "nodeId" | "software" | "roster" | "raft" | "state" | "directory" | "transport" | "dialMembers" | "clock" | "logger"
+  >,
+) {
+  const registry = new RegistryKeeper({
+    ...node,
+    software: node.software,
+    isInvited: (nodeId) => node.roster.isInvited(nodeId),
+    consensus: () => node.raft.metrics(),
+    logger: node.logger.child({ part: "registry" }),
+    onAddressesChanged: node.dialMembers,
+  });
+  const peerHandlers: PeerHandlers<"report"> = {
+    async report(report, { peerId }) {
+      if (node.raft.view.role === "leader" && !node.directory.isMember(peerId)) {
+        // Confirm the leadership before calling the peer a non-member, because a leader that was replaced does not know
+        // the latest members.
+        await node.state.freshen("linearizable");
+        const isInvited = node.roster.isInvited(node.directory.nodeIdOf(peerId) ?? 0);
+        if (isInvited) throw new AspenError("unavailable", "this copy has to join again");
+      }
+      registry.receive(peerId, report);
+    },
+  };
+  return { ...serviceOf("node registry", registry), peerHandlers, registry };
+}

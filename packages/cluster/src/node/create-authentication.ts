@@ -1,0 +1,90 @@
+import type { LogFields, Logger } from "@aspenjs/api";
+import { limitedLogger } from "@aspenjs/runtime/internal";
+import { isLocalCaller } from "../core/network/local-callers.ts";
+import { PeerClient } from "../core/network/peer-client.ts";
+import { UnauthenticatedPeers } from "../core/network/unauthenticated-peers.ts";
+import { Keyring } from "../core/secrets/keyring.ts";
+import { RevokedTickets } from "../core/tickets/revoked-tickets.ts";
+import { TicketChecker } from "../core/tickets/ticket-checker.ts";
+import { isInitialized, type NodeFoundation } from "../foundation/node-parts.ts";
+import { limits } from "../limits.ts";
+import { AdmissionService } from "../membership/admission/admission-service.ts";
+import { PeerConnections } from "../membership/admission/peer-connections.ts";
+
+export type Authentication = ReturnType<typeof createAuthentication>;
+
+/** Creates the parts that authenticate peers by the cluster secret, and clients by their tickets. */
+export function createAuthentication(foundation: NodeFoundation) {
+  const { transport, directory, state, knownPeers, relayIds = [], clock, random, identityStore } = foundation;
+  const { identity } = identityStore;
+  const peerLogger = createPeerLogger(foundation);
+  const keyring = new Keyring({ store: foundation.secrets, state });
+  const revoked = new RevokedTickets(state, keyring, clock);
+  const unauthenticated = new UnauthenticatedPeers({
+    clock,
+    logger: peerLogger,
+    disconnect: (peerId) => void transport.disconnect(peerId),
+  });
+  const admission = new AdmissionService({
+    transport,
+    directory,
+    identity,
+    keyring,
+    random,
+    logger: peerLogger.child({ part: "admission" }),
+    onAdmitted: (peerId) => unauthenticated.remove(peerId),
+    onMutuallyAdmitted: (peerId) => knownPeers?.greet(peerId),
+    learning: {
+      store: identityStore,
+      isEmpty: () => !isInitialized(foundation),
+      onLearned: (clusterId) => knownPeers?.changeCluster(clusterId),
+    },
+  });
+  const tickets = new TicketChecker({
+    get clusterId() {
+      return identity.clusterId;
+    },
+    keyring,
+    revoked,
+    // A member also shows a client ticket, on behalf of the program that runs it. When that ticket ends, the member
+    // must stay connected.
+    transport: {
+      disconnect: async (peerId) => {
+        if (!directory.isMember(peerId)) await transport.disconnect(peerId);
+      },
+    },
+    // An admitted member that cannot prove the new secret after a rotation is disconnected by `readmit`.
+    makesOwnTickets: (peerId) =>
+      isLocalCaller(transport.localPeerId, peerId) || (directory.isMember(peerId) && directory.isAdmitted(peerId)),
+    clock,
+    logger: peerLogger.child({ part: "client" }),
+  });
+  const connections = new PeerConnections({
+    transport,
+    directory,
+    admission,
+    unauthenticated,
+    relayIds,
+    clock,
+    logger: foundation.logger,
+    onDisconnected: (peerId) => tickets.forget(peerId),
+  });
+  const peers = new PeerClient({
+    clock,
+    transport,
+    admission,
+    get clusterId() {
+      return identity.clusterId;
+    },
+  });
+  return { peerLogger, keyring, revoked, unauthenticated, admission, tickets, connections, peers };
+}
+
+/**
+ * Creates a rate-limited logger for messages that unauthenticated peers can cause, so that they cannot flood the log.
+ */
+function createPeerLogger({ logger, clock }: NodeFoundation): Logger {
+  const linesPerSecondMax = limits.unauthenticatedLinesPerSecondMax;
+  const kindOf = (message: string, { reason }: LogFields): string => `${message} ${String(reason)}`;
+  return limitedLogger({ logger, clock, linesPerSecondMax, kindOf });
+}

@@ -1,7 +1,0 @@
-import { searchSeeds } from "@aspenjs/search";
-import { test } from "vitest";
-import { checkLogStreams } from "../../../test/models/log-stream-model.ts";
-
-test("no history of compactions, lagging nodes and lost connections makes a log stream lose or repeat an entry", async () => {
-  await searchSeeds((seed) => checkLogStreams({ seed, numRuns: 100 }));
-});
