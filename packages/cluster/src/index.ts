@@ -19,7 +19,7 @@ export type { IdentityStore, NodeIdentity } from "@aspenjs/data-directory";
 export type { ObservationParts } from "./core/observation/node-observer.ts";
 export type { HeldSecrets, SecretStore } from "@aspenjs/data-directory";
 export type { DocumentFiles } from "./foundation/document-files.ts";
-export type { NodeDiscovery } from "./membership/peers/known-peers.ts";
+export type { NodeDiscovery } from "./foundation/node-discovery.ts";
 export type { DiskUsage } from "./core/space/space-budget.ts";
 export type { TraceStep } from "./core/replication/trace-step.ts";
 export * from "./deprecated.ts";

@@ -4,7 +4,6 @@ import { TicketIssuer } from "../core/tickets/ticket-issuer.ts";
 import type { Needs } from "../foundation/feature.ts";
 import type { Handlers } from "../foundation/request-handlers.ts";
 import { limits } from "../limits.ts";
-import type { RegistryKeeper } from "../membership/registry/registry-keeper.ts";
 import { ActivityRecorder } from "./activity-recorder.ts";
 import { ClientAccess } from "./client-access.ts";
 import { ConnectedClients, Places } from "./client-limits.ts";
@@ -21,7 +20,7 @@ type Network = Needs<"transport" | "directory" | "unauthenticated" | "keyring" |
  */
 export function createClientEntrance(
   node: Network & Needs<"raft" | "identity" | "config" | "observation" | "clock" | "random">,
-  registry: Pick<RegistryKeeper, "isRemoved">,
+  registry: { readonly isRemoved: boolean },
   explain: (error: unknown) => unknown,
 ) {
   const { raft, transport, directory, tickets, identity, config, clock, random } = node;

@@ -1,4 +1,3 @@
-import type { NodeDocuments } from "../content/documents/node-documents.ts";
 import { recordIssuers } from "../core/tickets/ticket-lineage.ts";
 import type { Needs } from "../foundation/feature.ts";
 import type { Handlers } from "../foundation/request-handlers.ts";
@@ -6,7 +5,7 @@ import type { ClientEntrance } from "./client-entrance.ts";
 
 export function ticketsFeature(
   { state, tickets, revoked, peerLogger }: Needs<"state" | "tickets" | "revoked" | "peerLogger">,
-  { clients, documents }: { clients: ClientEntrance; documents: NodeDocuments | undefined },
+  { clients, onRevoked }: { clients: ClientEntrance; onRevoked: () => Promise<void> | undefined },
 ) {
   const { issuer } = clients;
   const logger = peerLogger.child({ part: "client" });
@@ -20,7 +19,7 @@ export function ticketsFeature(
       const count = await revoked.revoke({ ticketId, expiresAtMs }, ticket.id);
       logger.log("info", "a ticket was revoked", { ticketId });
       tickets.disconnectInvalid();
-      await documents?.applyRevocations();
+      await onRevoked();
       return count;
     },
   };

@@ -9,7 +9,7 @@ import { parseNodeAddress } from "@aspenjs/protocol/internal";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { StorageGuard } from "../core/space/storage-watch.ts";
-import type { NodeDiscovery } from "../membership/peers/known-peers.ts";
+import type { NodeDiscovery } from "../foundation/node-discovery.ts";
 import type { OwnSettings } from "../membership/peers/own-addresses.ts";
 import { answeringPeers } from "./answering-peers.ts";
 import { resolveMember } from "./name-lookup.ts";

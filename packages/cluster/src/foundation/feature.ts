@@ -1,7 +1,7 @@
 import type { PeerHandlers } from "../core/network/peer-service.ts";
 import type { LeaderDuty } from "../core/replication/leader-terms.ts";
-import type { Authentication } from "../node/create-authentication.ts";
 import type { Service } from "../tasks/service.ts";
+import type { Authentication } from "./authentication.ts";
 import type { NodeFoundation } from "./node-parts.ts";
 import type { Handlers } from "./request-handlers.ts";
 

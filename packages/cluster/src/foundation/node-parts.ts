@@ -17,7 +17,6 @@ import { selectAddresses } from "@aspenjs/api/internal";
 import type { BlobStore } from "@aspenjs/blobs";
 import type { IdentityStore, NodeIdentity, SecretStore } from "@aspenjs/data-directory";
 import type { RaftFailure, RaftListener, RaftNode } from "@aspenjs/raft";
-import type { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import type { ClientLoad } from "../core/network/client-load.ts";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { ObservationParts } from "../core/observation/node-observer.ts";
@@ -30,11 +29,10 @@ import type { TraceStep } from "../core/replication/trace-step.ts";
 import type { DiskUsage } from "../core/space/space-budget.ts";
 import type { SpaceGuard } from "../core/space/space-guard.ts";
 import type { StorageGuard, StorageWatch } from "../core/space/storage-watch.ts";
-import type { InstanceRoster } from "../membership/peers/instance-roster.ts";
-import type { KnownPeers, NodeDiscovery } from "../membership/peers/known-peers.ts";
 import type { BackgroundFaults } from "../tasks/background-faults.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import type { NodeConfig } from "./node-config.ts";
+import type { NodeDiscovery } from "./node-discovery.ts";
 
 /**
  * The parts that a node is made of. The node owns the transport, the log store and the state machine, and closes them
@@ -111,13 +109,10 @@ export interface NodeFoundation extends AspenNodeParts {
   readonly space: SpaceGuard;
   readonly storageWatch: StorageWatch;
   readonly faults: BackgroundFaults;
-  readonly roster: InstanceRoster;
   readonly clientLoad: ClientLoad;
   readonly nextApply: NextApply;
   readonly comparisonPoint: ComparisonPoint;
   readonly state: ConsensusGateway;
-  readonly blobs: ReferencedBlobs | undefined;
-  readonly knownPeers: KnownPeers | undefined;
   /** Makes the transport connect to all members, at their latest addresses. */
   readonly dialMembers: () => void;
 }

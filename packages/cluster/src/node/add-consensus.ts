@@ -93,9 +93,9 @@ export async function createAspenNode(
   const state = new ConsensusGateway({ raft: gate, machine: stateMachine, logClock });
   space.attach(raft);
   const consensus = { raft, gate, state, logClock, comparisonPoint };
-  const foundation = { ...consensus, space, storageWatch, clientLoad, config, blobs, knownPeers, dialMembers };
+  const foundation = { ...consensus, space, storageWatch, clientLoad, config, knownPeers, dialMembers };
   const shared = { nodeId, identity, faults: new BackgroundFaults(logger), roster: new InstanceRoster(state) };
-  const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }));
+  const node = new AspenNode(addFeatures({ ...parts, ...foundation, ...shared, nextApply: new NextApply() }, blobs));
   reportTo.node = node;
   return { kind: "created", node };
 }

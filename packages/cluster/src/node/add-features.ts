@@ -4,6 +4,7 @@ import { createClientEntrance } from "../clients/client-entrance.ts";
 import { ticketsFeature } from "../clients/tickets-feature.ts";
 import { backupFeature } from "../content/backup/backup-feature.ts";
 import { blobsFeature } from "../content/blobs/blobs-feature.ts";
+import type { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { documentsFeature } from "../content/documents/documents-feature.ts";
 import type { NodeDocuments } from "../content/documents/node-documents.ts";
 import { servePeers } from "../core/network/peer-service.ts";
@@ -25,6 +26,7 @@ import { membershipFeature } from "../membership/changes/membership-feature.ts";
 import { departureFeature } from "../membership/departure/departure-feature.ts";
 import { MemberStandings } from "../membership/departure/member-standings.ts";
 import { formationFeature } from "../membership/formation/formation-feature.ts";
+import type { PeerRecords } from "../membership/peers/peer-records.ts";
 import { registryFeature } from "../membership/registry/registry-feature.ts";
 import { serviceOf, settled } from "../tasks/service.ts";
 import { createAuthentication } from "./create-authentication.ts";
@@ -32,7 +34,7 @@ import { createAuthentication } from "./create-authentication.ts";
 export type NodeWithFeatures = ReturnType<typeof addFeatures>;
 
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
-export function addFeatures(foundation: NodeFoundation) {
+export function addFeatures(foundation: NodeFoundation & PeerRecords, references: ReferencedBlobs | undefined) {
   // A node with documents never counts as alone, because they have outside peers and change without log entries.
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const pollScheduler = new PollScheduler(foundation.clock, isAlone);
@@ -45,9 +47,9 @@ export function addFeatures(foundation: NodeFoundation) {
   const { leases, ...leasing } = leasesFeature(node, time);
   // Documents are passed lazily, because they store their content as large values, so each needs the other.
   const findDocuments = (): NodeDocuments | undefined => documents;
-  const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, documents: findDocuments });
+  const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, references, documents: findDocuments });
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
-  const { comparison, ...comparing } = comparisonFeature(node);
+  const { comparison, ...comparing } = comparisonFeature(node, () => references?.noteStateReplaced());
   const observation = observationFeature(node, { clients, registry, largeValues, comparison });
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
@@ -62,14 +64,14 @@ export function addFeatures(foundation: NodeFoundation) {
   // The services start from top to bottom, and stop from bottom to top.
   const list = [
     { name: "stores", stop: () => closeStores(node) },
-    ticketsFeature(node, { clients, documents }),
+    ticketsFeature(node, { clients, onRevoked: () => documents?.applyRevocations() }),
     serviceOf("peer connections", node.connections),
     serviceOf("transport", transport),
     // The check for a clone of this node comes before anything that opens a session with a peer.
     cloneCheck,
     // The registry starts before consensus, which dials the members, because it may know newer addresses.
     registration,
-    spaceFeature(node, { documents }),
+    spaceFeature(node.space, documents && (() => documents.measure())),
     serviceOf("consensus", raft),
     { name: "polls", ...node.storageWatch.polling(pollScheduler), onApplied: () => pollScheduler.noteApplied() },
     timing,

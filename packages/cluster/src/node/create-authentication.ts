@@ -10,11 +10,10 @@ import { isInitialized, type NodeFoundation } from "../foundation/node-parts.ts"
 import { limits } from "../limits.ts";
 import { AdmissionService } from "../membership/admission/admission-service.ts";
 import { PeerConnections } from "../membership/admission/peer-connections.ts";
-
-export type Authentication = ReturnType<typeof createAuthentication>;
+import type { PeerRecords } from "../membership/peers/peer-records.ts";
 
 /** Creates the parts that authenticate peers by the cluster secret, and clients by their tickets. */
-export function createAuthentication(foundation: NodeFoundation) {
+export function createAuthentication(foundation: NodeFoundation & Pick<PeerRecords, "knownPeers">) {
   const { transport, directory, state, knownPeers, relayIds = [], clock, random, identityStore } = foundation;
   const { identity } = identityStore;
   const peerLogger = createPeerLogger(foundation);

@@ -4,10 +4,11 @@
  * Invariant
  * KX2  A failure leaves the blobs as they are, and the work is tried again.
  */
-import { AspenError, type BlobRepairs, type Clock, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
+import { AspenError, type BlobRepairs, type Clock, type Logger, type ValueBlob } from "@aspenjs/api";
 import type { BlobStore } from "@aspenjs/blobs";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
+import type { ContentRequest } from "../../membership/changes/content-ports.ts";
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import { fetchEach } from "../../tasks/fetch-each.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";
@@ -28,14 +29,6 @@ export interface BlobKeeperDeps {
   readonly logger: Logger;
   readonly faults: BackgroundFaults;
   readonly graceMs: number;
-}
-
-export interface ContentRequest {
-  readonly voters: readonly NodeId[];
-  readonly signal: AbortSignal;
-  readonly isOnline: (nodeId: NodeId) => boolean;
-  /** Reports progress, with an upper bound of the blobs that are still to be fetched. */
-  readonly onLeft: (count: number) => void;
 }
 
 const REVIEW = "the search for missing large values";

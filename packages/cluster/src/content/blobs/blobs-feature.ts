@@ -1,22 +1,29 @@
-import { AspenError } from "@aspenjs/api";
+import { AspenError, type PeerId } from "@aspenjs/api";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import type { Handlers } from "../../foundation/request-handlers.ts";
+import type { PeerRecords } from "../../membership/peers/peer-records.ts";
 import type { RegistryKeeper } from "../../membership/registry/registry-keeper.ts";
 import { serviceOf } from "../../tasks/service.ts";
-import type { NodeDocuments } from "../documents/node-documents.ts";
 import { LargeValues } from "./large-values.ts";
+import type { ReferencedBlobs } from "./referenced-blobs.ts";
 
-type BlobNeeds = Needs<
-  "blobStore" | "blobs" | "space" | "measureDisk" | "observation" | "discovery" | "faults" | "roster"
-> &
+type BlobNeeds = Needs<"blobStore" | "space" | "measureDisk" | "observation" | "discovery" | "faults"> &
+  Pick<PeerRecords, "roster"> &
   Needs<"nodeId" | "raft" | "state" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
+
+/** Documents store their large values as blobs, so they have a say in who reads a blob and in when it is removed. */
+interface DocumentsWithBlobs {
+  readonly sync: { mayRead(peerId: PeerId, hash: string): boolean };
+  protectContent(): Promise<void>;
+}
 
 interface Uses {
   readonly clients: ClientEntrance;
   readonly registry: Pick<RegistryKeeper, "list">;
-  readonly documents: () => NodeDocuments | undefined;
+  readonly references: ReferencedBlobs | undefined;
+  readonly documents: () => DocumentsWithBlobs | undefined;
 }
 
 /** After a member has been away for this long, other members take over storing its blobs. */
@@ -48,13 +55,13 @@ export function blobsFeature(node: BlobNeeds, uses: Uses) {
   return { ...serviceOf("large values", largeValues), handlers, peerHandlers, offers, onApplied, largeValues };
 }
 
-function createLargeValues(node: BlobNeeds, { registry, documents }: Uses): LargeValues | undefined {
-  const { blobStore, blobs, raft, clock, observation } = node;
-  if (blobStore === undefined || blobs === undefined) return undefined;
+function createLargeValues(node: BlobNeeds, { registry, references, documents }: Uses): LargeValues | undefined {
+  const { blobStore, raft, clock, observation } = node;
+  if (blobStore === undefined || references === undefined) return undefined;
   return new LargeValues({
     ...node,
     store: blobStore,
-    references: blobs,
+    references,
     logger: node.logger.child({ part: "large values" }),
     leader: () => raft.view.leader,
     isLost: (nodeId) => {

@@ -25,10 +25,11 @@ import type { ConsensusGateway } from "../../core/replication/consensus-gateway.
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { NodeConfig } from "../../foundation/node-config.ts";
 import { limits } from "../../limits.ts";
+import type { ContentRequest, MemberValues } from "../../membership/changes/content-ports.ts";
 import type { InstanceRoster } from "../../membership/peers/instance-roster.ts";
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import { BlobCollector, type CollectedBlobs } from "./blob-collector.ts";
-import { BlobKeeper, type ContentRequest } from "./blob-keeper.ts";
+import { BlobKeeper } from "./blob-keeper.ts";
 import { BlobReplicas } from "./blob-replicas.ts";
 import { BlobScrub } from "./blob-scrub.ts";
 import { BlobsUnderWay } from "./blobs-under-way.ts";
@@ -69,7 +70,7 @@ export interface LargeValuesDeps {
  * Everything that a node does for large values. They are stored as blobs outside of the replicated state, which holds
  * only references to them.
  */
-export class LargeValues {
+export class LargeValues implements MemberValues {
   readonly features: readonly string[] = [LARGE_VALUES];
   readonly lost: LostValues;
   readonly collector: BlobCollector;

@@ -21,8 +21,9 @@ import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { StorageWatch } from "../../core/space/storage-watch.ts";
 import type { DocumentFiles, TemporaryFiles } from "../../foundation/document-files.ts";
 import type { NodeConfig } from "../../foundation/node-config.ts";
+import type { NodeDiscovery } from "../../foundation/node-discovery.ts";
 import { limits } from "../../limits.ts";
-import type { NodeDiscovery } from "../../membership/peers/known-peers.ts";
+import type { MemberDocuments } from "../../membership/changes/content-ports.ts";
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import { settled } from "../../tasks/service.ts";
@@ -74,7 +75,7 @@ const REVOCATION = "the revocation of document tickets";
 /** The error codes which mean that a replica is of no use to other members. */
 const UNUSABLE: ReadonlySet<string> = new Set(["corrupt", "internal", "unsupported", "conflict", "forbidden"]);
 
-export class NodeDocuments {
+export class NodeDocuments implements MemberDocuments {
   readonly catalog: DocumentCatalog;
   readonly replicas: OpenReplicas;
   readonly keeper: ReplicaKeeper;
@@ -181,6 +182,16 @@ export class NodeDocuments {
   async applyRevocations(): Promise<void> {
     this.#reviewTickets();
     await waitAtMost(this.#deps.clock, limits.documentWorkMs, this.#revocations.apply());
+  }
+
+  get isEmpty(): boolean {
+    return this.catalog.page("", "", 1).length === 0;
+  }
+
+  async equalizeWith(member: NodeRecord, signal: AbortSignal): Promise<void> {
+    const equalize = (document: SharedDocument) => this.members.equalize(document, member);
+    const [failure] = (await this.differences.compare(member, equalize, signal)).failures.values();
+    if (failure !== undefined) throw failure;
   }
 
   /**

@@ -7,7 +7,7 @@ import { WRITE_LEVELS, writeLevelFeatures } from "@aspenjs/api/internal";
  */
 export const SESSION_NUMBERS = "sessionNumbers";
 
-/** The feature of documents, which members replicate among themselves; see `content/documents/sync/document-peers.ts`. */
+/** The feature of documents, which members replicate among themselves; see `content/documents/sync`. */
 export const DOCUMENTS = "documents";
 
 /** The node answers `fetchContent`; see `membership/changes/member-content.ts`. */

@@ -22,15 +22,26 @@ import {
   type NodeDescription,
 } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
-import type { ComparisonMessage } from "../../features/comparison/comparison-round.ts";
 import { limits } from "../../limits.ts";
-import type { AdmissionService } from "../../membership/admission/admission-service.ts";
 
 const RELAY_RETRY_MS = 250;
 
+export type ComparisonMessage = Extract<
+  ClusterMessage,
+  { readonly kind: "requestComparison" | "expectComparison" | "getChecksum" }
+>;
+
+/** The exchange in which two nodes prove the cluster secret to each other. */
+interface PeerAdmission {
+  /** Runs the exchange with a connected peer. @throws AspenError */
+  admit(peerId: PeerId): Promise<AdmittedNode>;
+  /** Returns the running exchange that must end before the peer accepts calls, if there is one. */
+  firstExchangeWith(peerId: PeerId): Promise<AdmittedNode> | undefined;
+}
+
 export interface PeerClientDeps {
   readonly transport: Transport;
-  readonly admission: AdmissionService;
+  readonly admission: PeerAdmission;
   readonly clusterId: string;
   readonly clock: Clock;
 }

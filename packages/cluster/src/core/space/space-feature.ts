@@ -1,15 +1,15 @@
-import type { NodeDocuments } from "../../content/documents/node-documents.ts";
-import type { Needs } from "../../foundation/feature.ts";
 import { serviceOf, type Service } from "../../tasks/service.ts";
+import type { OwnSpaceDeps } from "./own-space.ts";
+import type { SpaceGuard } from "./space-guard.ts";
 
 /**
  * Starts and stops the guard of disk space. The guard itself is created before the features, because Raft asks it for
  * room.
  */
 export function spaceFeature(
-  { space }: Needs<"space">,
-  { documents }: { documents: NodeDocuments | undefined },
+  space: SpaceGuard,
+  measureDocuments: OwnSpaceDeps["measureDocuments"] | undefined,
 ): Service {
-  if (documents !== undefined) space.countDocuments(() => documents.measure());
+  if (measureDocuments !== undefined) space.countDocuments(measureDocuments);
   return serviceOf("disk space", space);
 }

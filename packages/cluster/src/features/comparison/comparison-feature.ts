@@ -1,14 +1,15 @@
+import type { ComparisonMessage } from "../../core/network/peer-client.ts";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { Needs } from "../../foundation/feature.ts";
-import type { ComparisonMessage } from "./comparison-round.ts";
 import { StateComparison } from "./state-comparison.ts";
 
-type ComparisonNeeds = Needs<"comparisonPoint" | "blobs" | "observation"> &
+type ComparisonNeeds = Needs<"comparisonPoint" | "observation"> &
   Needs<"nodeId" | "raft" | "state" | "directory" | "peers" | "clock" | "random" | "logger">;
 
-export function comparisonFeature(node: ComparisonNeeds) {
+/** @param onReplaced called when a repair has replaced the state of this node */
+export function comparisonFeature(node: ComparisonNeeds, onReplaced: () => void) {
   const logger = node.logger.child({ part: "comparison" });
-  const comparison = new StateComparison({ ...node, logger, onReplaced: () => node.blobs?.noteStateReplaced() });
+  const comparison = new StateComparison({ ...node, logger, onReplaced });
   const peerHandlers: PeerHandlers<ComparisonMessage["kind"]> = {
     requestComparison: () => comparison.begin(),
     expectComparison: ({ comparisonId }) => comparison.expect(comparisonId),

@@ -2,10 +2,6 @@ import { AspenError, type LogIndex, type Membership, type NodeId, type NodeRecor
 import type { ClusterMessage, ClusterMessageAnswerOf } from "@aspenjs/protocol/internal";
 import { judge, type Ballot, type Verdict } from "./verdict.ts";
 
-export type ComparisonMessage = Extract<
-  ClusterMessage,
-  { readonly kind: "requestComparison" | "expectComparison" | "getChecksum" }
->;
 export type ChecksumAnswer = ClusterMessageAnswerOf<Extract<ClusterMessage, { readonly kind: "getChecksum" }>>;
 
 export interface RoundDeps {

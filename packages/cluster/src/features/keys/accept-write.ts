@@ -2,12 +2,11 @@
  * Checks the write of a client, and proposes it. Its arguments are validated here, so every replica applies what
  * passes.
  */
-import { AspenError, type CommandResult, type WriteCommand } from "@aspenjs/api";
+import { AspenError, type CommandResult, type ValueBlob, type WriteCommand } from "@aspenjs/api";
 import { assertWriteCommand, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import { logCommandCells } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
-import type { LargeValues } from "../../content/blobs/large-values.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
@@ -15,13 +14,22 @@ import type { ShownTicket } from "../../core/tickets/ticket-checker.ts";
 import { LeaseAccess } from "../leases/lease-access.ts";
 import type { SessionNumbers } from "./session-numbers.ts";
 
+interface LargeValueWriter {
+  /** Calls `propose` once enough members have the blobs that the write refers to. @throws AspenError */
+  write(
+    blobs: readonly ValueBlob[],
+    ticket: ShownTicket,
+    propose: () => Promise<CommandResult>,
+  ): Promise<CommandResult>;
+}
+
 export interface WriteDeps {
   readonly state: ConsensusGateway;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly sessions: SessionNumbers;
   readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
   /** `undefined` on a node that refuses large values. */
-  readonly largeValues: Pick<LargeValues, "write"> | undefined;
+  readonly largeValues: LargeValueWriter | undefined;
 }
 
 export interface IncomingWrite {

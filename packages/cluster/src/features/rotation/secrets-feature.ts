@@ -1,9 +1,10 @@
 import type { Feature, Needs } from "../../foundation/feature.ts";
+import type { AdmissionService } from "../../membership/admission/admission-service.ts";
 import { SecretRotator } from "./secret-rotator.ts";
 
 export function secretsFeature(
-  node: Needs<"keyring" | "admission" | "revoked" | "nodeId" | "raft" | "state" | "directory" | "peers"> &
-    Needs<"clock" | "random" | "logger">,
+  node: Needs<"keyring" | "revoked" | "nodeId" | "raft" | "state" | "directory" | "peers"> &
+    Needs<"clock" | "random" | "logger"> & { readonly admission: Pick<AdmissionService, "readmit"> },
 ) {
   const rotator = new SecretRotator({
     ...node,

@@ -1,8 +1,7 @@
-import type { NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
+import type { BlobRepairs, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
 import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import type { LargeValues } from "../../content/blobs/large-values.ts";
 import { MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
@@ -13,13 +12,23 @@ import type { RegistryKeeper } from "../../membership/registry/registry-keeper.t
 import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 
+/** What a node reports about its large values. */
+interface LargeValueStatus {
+  readonly features: readonly string[];
+  readonly repairs: BlobRepairs;
+  readonly lost: {
+    readonly hashes: readonly string[];
+    keysOf(hashes: readonly string[], keyPrefixes: readonly string[]): readonly string[];
+  };
+}
+
 export interface NodeHandlerDeps {
   readonly nodeId: NodeId;
   readonly config: NodeConfig;
   readonly state: ConsensusGateway;
   readonly tickets: TicketChecker;
   /** `undefined` on a node that stores no large values. */
-  readonly largeValues: LargeValues | undefined;
+  readonly largeValues: LargeValueStatus | undefined;
   readonly observe: () => Promise<NodeObservation>;
   readonly registry: RegistryKeeper;
   readonly clients: Pick<ClientEntrance, "activity" | "connected">;

@@ -17,12 +17,8 @@ import {
   type PeerId,
   type ValueBlob,
 } from "@aspenjs/api";
-import type { SharedDocument } from "@aspenjs/docs-crdt";
 import { DOCUMENT_CATALOG_KEY, LARGE_VALUE_MEMBERS_KEY } from "@aspenjs/protocol/internal";
 import { abandonedError, throwIfAborted, waitAtMost } from "@aspenjs/runtime/internal";
-import type { ContentRequest } from "../../content/blobs/blob-keeper.ts";
-import type { LargeValues } from "../../content/blobs/large-values.ts";
-import type { NodeDocuments } from "../../content/documents/node-documents.ts";
 import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import { isQuorum } from "../../core/secrets/rotation-steps.ts";
 import type { Needs } from "../../foundation/feature.ts";
@@ -31,11 +27,12 @@ import { fetchEach } from "../../tasks/fetch-each.ts";
 import { settled } from "../../tasks/service.ts";
 import { withinDeadline } from "../../tasks/waiting.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
+import type { ContentRequest, MemberDocuments, MemberValues } from "./content-ports.ts";
 
 export interface MemberContentDeps extends Needs<"nodeId" | "state" | "directory" | "transport" | "peers" | "clock"> {
   readonly registry: Pick<RegistryKeeper, "list">;
-  readonly largeValues: LargeValues | undefined;
-  readonly documents: NodeDocuments | undefined;
+  readonly largeValues: MemberValues | undefined;
+  readonly documents: MemberDocuments | undefined;
 }
 
 /** What only the disk of this node has, as far as the members that stay have answered. */
@@ -198,7 +195,7 @@ export class MemberContent {
   async #equalizeDocuments(signal: AbortSignal): Promise<void> {
     const { documents, directory, peers, nodeId } = this.#deps;
     await documents?.review();
-    if (documents === undefined || documents.catalog.page("", "", 1).length === 0) return;
+    if (documents === undefined || documents.isEmpty) return;
     const { membership } = directory;
     const others = membership.nodes.filter((member) => member.nodeId !== nodeId);
     // Send each member a cheap request to see whether it is alive, because the connection to a machine that has lost
@@ -207,13 +204,7 @@ export class MemberContent {
     const sources = others.filter((_member, position) => answers[position]?.status === "fulfilled");
     // The members are synchronized in parallel, so that the voters do not wait behind a new member that lacks
     // everything.
-    await settled(
-      sources.map(async (member) => {
-        const equalize = (document: SharedDocument) => documents.members.equalize(document, member);
-        const [failure] = (await documents.differences.compare(member, equalize, signal)).failures.values();
-        if (failure !== undefined) throw failure;
-      }),
-    );
+    await settled(sources.map((member) => documents.equalizeWith(member, signal)));
     await documents.assertReadable();
     if (isQuorum(membership, [nodeId, ...sources.map((member) => member.nodeId)])) return;
     throw new AspenError("unavailable", "most voters do not answer");

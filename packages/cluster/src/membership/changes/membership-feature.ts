@@ -1,14 +1,14 @@
 import { FETCHES_CONTENT } from "../../core/network/features.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import { clusterHandlers } from "./cluster-handlers.ts";
 import { LearnerPromoter } from "./learner-promoter.ts";
 import { LocalController, type LocalControllerDeps } from "./local-controller.ts";
 import { MemberContent, type MemberContentDeps } from "./member-content.ts";
 
-type MembershipNeeds = Needs<
-  "identity" | "identityStore" | "knownPeers" | "nodeId" | "state" | "roster" | "nextApply"
-> &
+type MembershipNeeds = Needs<"identity" | "identityStore" | "nodeId" | "state" | "nextApply"> &
+  PeerRecords &
   Needs<"raft" | "transport" | "directory" | "peers" | "config" | "clock" | "logger">;
 
 export function membershipFeature(

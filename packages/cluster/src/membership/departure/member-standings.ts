@@ -4,10 +4,11 @@ import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { withoutPeerId } from "../formation/formation-plan.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { Standing } from "./departure-plan.ts";
 
-interface Deps extends Needs<"nodeId" | "transport" | "directory" | "roster" | "peers" | "clock"> {
+interface Deps extends Needs<"nodeId" | "transport" | "directory" | "peers" | "clock">, Pick<PeerRecords, "roster"> {
   readonly registry: Pick<RegistryKeeper, "list">;
 }
 

@@ -1,3 +1,4 @@
+import type { PeerId } from "@aspenjs/api";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { NodeObserver } from "../../core/observation/node-observer.ts";
@@ -9,7 +10,7 @@ import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
-import type { MemberStandings } from "../departure/member-standings.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import { ClusterFormation } from "./cluster-formation.ts";
 import { withoutPeerId, type FormationView } from "./formation-plan.ts";
@@ -21,9 +22,8 @@ import { OtherClusters } from "./other-clusters.ts";
 import { cloneError } from "./refusals.ts";
 import { VoterKeeper } from "./voter-keeper.ts";
 
-type FormationNeeds = Needs<
-  "nodeId" | "identity" | "identityStore" | "discovery" | "knownPeers" | "state" | "roster" | "config"
-> &
+type FormationNeeds = Needs<"nodeId" | "identity" | "identityStore" | "discovery" | "state" | "config"> &
+  PeerRecords &
   Needs<"raft" | "transport" | "directory" | "peers" | "faults" | "nextApply" | "random" | "clock" | "logger">;
 
 interface Uses {
@@ -33,7 +33,7 @@ interface Uses {
   readonly content: MemberContent;
   readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
-  readonly standings: Pick<MemberStandings, "noteClosing" | "hasJustLostMember">;
+  readonly standings: { readonly hasJustLostMember: boolean; noteClosing(peerId: PeerId): void };
   readonly warnings: NodeWarnings;
 }
 

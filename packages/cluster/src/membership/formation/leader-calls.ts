@@ -12,6 +12,7 @@ import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import { addressOf, answeringNodes, kinshipOf, missingMajority, type FormationView } from "./formation-plan.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
 import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
@@ -23,7 +24,8 @@ export type LeaderAnswer =
   /** The leader that was reached through the address `by` does not have this node as a member, and does not add it. */
   | { readonly kind: "denied"; readonly isOwnCluster: boolean; readonly by: string };
 
-export interface LeaderCallsDeps extends Needs<"raft" | "directory" | "transport" | "peers" | "knownPeers" | "clock"> {
+export interface LeaderCallsDeps
+  extends Needs<"raft" | "directory" | "transport" | "peers" | "clock">, Pick<PeerRecords, "knownPeers"> {
   readonly view: () => FormationView;
   readonly keeper: () => VoterKeeper | undefined;
   readonly clients: Pick<ClientEntrance, "local" | "issuer">;

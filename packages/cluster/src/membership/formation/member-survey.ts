@@ -4,9 +4,9 @@ import { selectAddresses } from "@aspenjs/api/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
 import { isError, sleep } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
+import type { NodeDiscovery } from "../../foundation/node-discovery.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
-import type { NodeDiscovery } from "../peers/known-peers.ts";
 
 /**
  * What this node has last found at one address. `name` is the entry in its list of members that resolved to this

@@ -5,6 +5,7 @@ import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import type { LocalController } from "../changes/local-controller.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { FoundingId } from "./founding-id.ts";
 import { timing } from "./timing.ts";
@@ -19,9 +20,10 @@ import {
   type VoterChange,
 } from "./voter-plan.ts";
 
-export interface VoterKeeperDeps extends Needs<
-  "nodeId" | "raft" | "state" | "roster" | "transport" | "config" | "clock" | "logger"
-> {
+export interface VoterKeeperDeps
+  extends
+    Needs<"nodeId" | "raft" | "state" | "transport" | "config" | "clock" | "logger">,
+    Pick<PeerRecords, "roster"> {
   readonly controller: LocalController;
   readonly registry: Pick<RegistryKeeper, "absencesMs">;
   readonly foundingId: Pick<FoundingId, "ensure">;

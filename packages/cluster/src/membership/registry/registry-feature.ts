@@ -2,12 +2,14 @@ import { AspenError } from "@aspenjs/api";
 import type { PeerHandlers } from "../../core/network/peer-service.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { serviceOf } from "../../tasks/service.ts";
+import type { PeerRecords } from "../peers/peer-records.ts";
 import { RegistryKeeper } from "./registry-keeper.ts";
 
 export function registryFeature(
   node: Needs<
-    "nodeId" | "software" | "roster" | "raft" | "state" | "directory" | "transport" | "dialMembers" | "clock" | "logger"
-  >,
+    "nodeId" | "software" | "raft" | "state" | "directory" | "transport" | "dialMembers" | "clock" | "logger"
+  > &
+    Pick<PeerRecords, "roster">,
 ) {
   const registry = new RegistryKeeper({
     ...node,
