@@ -56,6 +56,14 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["layer-packages-api", "api/src/rules/other.ts", 'import "@aspenjs/kv-rules";'],
   ["old-entries-of-api", "api/src/memory/index.ts", 'import "@aspenjs/codec";'],
   ["layer-unlisted", "mystery/src/noun.ts", 'import "@aspenjs/api";'],
+  ["cluster-layer-foundation", "cluster/src/foundation/upwards.ts", 'import type { Part } from "../node/part.ts";'],
+  ["cluster-layer-membership-peers", "cluster/src/membership/peers/upwards.ts", 'import "../departure/part.ts";'],
+  ["cluster-layer-features-time", "cluster/src/features/time/sibling.ts", 'import "../keys/part.ts";'],
+  ["cluster-layer-unlisted", "cluster/src/mystery/noun.ts", "export {};"],
+  ["cluster-layer-unlisted", "cluster/src/clients/mystery/noun.ts", "export {};"],
+  ["cluster-limits-are-lowest", "cluster/src/limits.ts", 'import "./node/part.ts";'],
+  ["cluster-content-is-wired-in-node", "cluster/src/default/blobs.ts", 'import "../content/blobs/part.ts";'],
+  ["cluster-content-knows-no-features", "cluster/src/content/blobs/keys.ts", 'import "../../features/keys/part.ts";'],
   ["adapter-lmdb", "log-store/src/driver.ts", 'import "lmdb";'],
   ["entries-stay-light", "log-store/src/index.ts", 'import "./lmdb/store.ts";'],
   ["entries-open-no-socket", "raft/src/index.ts", 'import "node:net";'],
@@ -93,6 +101,9 @@ describe("layers", () => {
     write("packages/log-store/src/lmdb/index.ts", 'export { store } from "./store.ts";\n');
     write("packages/raft/src/allowed.ts", 'import { noun as api } from "@aspenjs/api";\nexport const noun = api;\n');
     write("packages/raft/test/allowed.test.ts", 'import "@aspenjs/log-store";\nimport "@aspenjs/raft";\n');
+    for (const folder of ["node", "membership/departure", "features/keys", "content/blobs"]) {
+      write(`packages/cluster/src/${folder}/part.ts`, "export type Part = string;\n");
+    }
     for (const [, path, statement] of LAYER_BREACHES) {
       write(`packages/${path}`, `${statement}\nexport const noun = 1;\nexport type Noun = string;\n`);
     }
