@@ -22,7 +22,7 @@ for (let seed = 1; seed <= DEPLOY_SEEDS; seed += 1) {
 
 const { result } = await session.post("Profiler.takePreciseCoverage");
 const all = result.flatMap(({ url, functions }) => {
-  const folder = /\/packages\/cluster\/src\/([^/]+)\//.exec(url)?.[1];
+  const folder = /\/packages\/cluster\/src\/([^/]+(?:\/[^/]+)?)\//.exec(url)?.[1];
   // The first function of a script is the module itself.
   return folder === undefined
     ? []
