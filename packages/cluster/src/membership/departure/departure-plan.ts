@@ -1,5 +1,5 @@
 /**
- * Decides when a node that closes may stop. SPEC.md draws these states, and has the rule in full.
+ * Decides when a node that closes may stop. MEMBERSHIP.md draws these states, and has the rule in full.
  *
  * The node cannot know whether it will be restarted, replaced, or is part of a stop of all instances. So it assumes
  * that its disk is deleted afterwards, unless no other member stays: then no successor can take anything over, and

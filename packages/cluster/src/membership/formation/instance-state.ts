@@ -1,5 +1,5 @@
 /**
- * The states of an instance from its start until it is ready, as SPEC.md draws them. `departure-plan.ts` has
+ * The states of an instance from its start until it is ready, as MEMBERSHIP.md draws them. `departure-plan.ts` has
  * the states that follow when it closes.
  */
 import type { AspenError } from "@aspenjs/api";
