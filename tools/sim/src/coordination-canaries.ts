@@ -94,8 +94,8 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
   {
     name: "schedule-adds-without-comparing",
     why: "two processes both add the job of an occurrence",
-    file: `${SOURCES}/queue/schedules/scheduler.ts`,
-    find: "transaction(advance(this.#parts, key, schedule, nowMs), [isUnchanged])",
-    replace: "transaction(advance(this.#parts, key, schedule, nowMs))",
+    file: `${SOURCES}/queue/schedules/advance.ts`,
+    find: "transaction(all, [isUnchanged(key, modRevision)])",
+    replace: "transaction(all)",
   },
 ];

@@ -198,7 +198,8 @@ export interface Schedule {
   readonly nextAtMs: number | undefined;
   /**
    * The last occurrence that has got a job, in milliseconds since 1970, and the id of that job for `get`. The id may be
-   * missing if a process of release 0.5.0 or earlier was the last to write the schedule.
+   * missing just after the job was added, after a crash or an outage at that moment, and if a process of release 0.5.0
+   * or earlier has written the schedule since.
    */
   readonly lastRun?: { readonly atMs: number; readonly jobId?: string } | undefined;
   /**

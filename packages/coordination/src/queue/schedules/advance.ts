@@ -1,25 +1,35 @@
-/** Builds the transaction steps that add the jobs of a schedule's due occurrences, and move the schedule past them. */
-import type { TransactionOperation } from "@aspenjs/api";
+/** Builds the transactions that add the jobs of a schedule's due occurrences, and move the schedule past them. */
+import type { OperationResult, TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { countFitting, transaction } from "../../transactions/write-batcher.ts";
-import { isEmpty } from "../queue-keys.ts";
+import { generatedId, isEmpty, isUnchanged } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { storedValue, type Stored } from "../stored-job.ts";
-import { lastOccurrence, occurrencesOf } from "./occurrences.ts";
+import type { NextOccurrence } from "./cron-times.ts";
+import { lastOccurrence } from "./occurrences.ts";
 import { lastRunOf, type ScheduleHeader } from "./stored-schedule.ts";
 
 const SKIP_AFTER_MS = 60_000;
 const JOBS_MAX = 100;
 /** How many compares and steps of a transaction are kept free for checking and storing the schedule itself. */
-const SCHEDULE_ITEMS = 6;
+const SCHEDULE_ITEMS = 8;
 
-/** @throws AspenError `invalid_request` if this process cannot compute the schedule's times */
+export interface Advance {
+  /** Adds the jobs and moves the schedule, if that is unchanged (QC1). */
+  readonly command: TransactionCommand;
+  /**
+   * Returns the write that records the id of the last job in the schedule, if the store has chosen that id. Choosing
+   * ids beforehand would save this write, but a job with an id of its own costs much more to add and to end.
+   */
+  recordId(result: OperationResult | undefined, revision: number): TransactionCommand | undefined;
+}
+
 export function advance(
-  queue: Pick<AnyQueue, "context" | "keys" | "storeJob">,
-  key: string,
+  queue: Pick<AnyQueue, "keys" | "storeJob">,
+  { key, modRevision }: { readonly key: string; readonly modRevision: number },
   { header, payload }: Stored<ScheduleHeader>,
+  nextAfter: NextOccurrence,
   nowMs: number,
-): TransactionOperation[] {
-  const nextAfter = occurrencesOf(header);
+): Advance {
   let atMs = header.next ?? undefined;
   if (atMs !== undefined && header.missed === "last") atMs = lastOccurrence(nextAfter, atMs, nowMs);
   if (atMs !== undefined && header.missed === "skip" && atMs < nowMs - SKIP_AFTER_MS) {
@@ -27,14 +37,12 @@ export function advance(
   }
   const jobs = [];
   for (; atMs !== undefined && atMs <= nowMs && jobs.length < JOBS_MAX; atMs = nextAfter(atMs)) {
-    // The id is chosen here and not by the store, so that the same write can record it in the schedule.
-    const id = header.job.id ?? queue.context.uniqueId();
-    const { steps } = queue.storeJob({ ...header.job, id, scheduledAt: atMs }, payload);
-    jobs.push({ run: { atMs, jobId: id }, steps });
+    const { id, steps } = queue.storeJob({ ...header.job, scheduledAt: atMs }, payload);
+    jobs.push({ run: { atMs, ...(id !== undefined && { jobId: id }) }, steps });
   }
   const added = jobs.splice(
     0,
-    countFitting(jobs, ({ steps }) => steps, SCHEDULE_ITEMS),
+    countFitting(jobs, (job) => job.steps, SCHEDULE_ITEMS),
   );
   const next = jobs[0]?.run.atMs ?? atMs ?? null;
   const last = added.at(-1)?.run.atMs ?? header.last;
@@ -47,5 +55,13 @@ export function advance(
     header.job.id === undefined
       ? store(added.at(-1)?.run)
       : transaction([store(added[0]?.run)], [isEmpty(queue.keys.idPrefix(header.job.id))], [store()]);
-  return [move, ...added.flatMap(({ steps }) => steps)];
+  const all = [move, ...added.flatMap((job) => job.steps)];
+  return {
+    command: transaction(all, [isUnchanged(key, modRevision)]),
+    recordId: (result, revision) => {
+      const job = result?.kind === "transaction" ? result.results.at(-1) : undefined;
+      if (job?.kind !== "append") return undefined;
+      return transaction([store({ atMs: last, jobId: generatedId(job.key) })], [isUnchanged(key, revision)]);
+    },
+  };
 }

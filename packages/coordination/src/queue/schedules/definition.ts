@@ -17,7 +17,7 @@ const OPTIONS = [
   "backoff",
   "signal",
 ];
-/** The largest job of a schedule. It is small because every worker keeps all schedules of its queue in memory. */
+/** The largest job of a schedule. It is small because every worker reads all schedules of its queue. */
 const JOB_BYTES_MAX = 32 * 1_024;
 
 export type Definition = Stored<Omit<ScheduleHeader, "next" | "last" | "record">>;

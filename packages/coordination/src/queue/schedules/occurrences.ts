@@ -14,10 +14,36 @@ export function occurrencesOf({
   return cronTimes(cron, timeZone);
 }
 
+/** How many expressions, and how many results for each, `sharedOccurrences` remembers. */
+const REMEMBERED_MAX = 256;
+
+/**
+ * Returns a form of `occurrencesOf` that remembers its results. Schedules that are due together mostly have the same
+ * times, and computing those in a time zone costs more than adding the job.
+ */
+export function sharedOccurrences(): typeof occurrencesOf {
+  const byTimes = new Map<string, NextOccurrence>();
+  return (times) =>
+    remembered(byTimes, JSON.stringify([times.cron, times.timeZone, times.everyMs]), () => {
+      const next = occurrencesOf(times);
+      const results = new Map<number, number | undefined>();
+      return (afterMs) => remembered(results, afterMs, next);
+    });
+}
+
+function remembered<Key, Value>(known: Map<Key, Value>, key: Key, compute: (key: Key) => Value): Value {
+  if (known.has(key)) return known.get(key) as Value;
+  if (known.size === REMEMBERED_MAX) known.clear();
+  const value = compute(key);
+  known.set(key, value);
+  return value;
+}
+
 /**
  * Returns the last occurrence up to `untilMs`. It uses a binary search, because a schedule may have missed millions.
  */
 export function lastOccurrence(next: NextOccurrence, firstMs: number, untilMs: number): number {
+  if ((next(firstMs) ?? Infinity) > untilMs) return firstMs;
   let lastMs = firstMs;
   let highMs = untilMs;
   while (lastMs < highMs) {

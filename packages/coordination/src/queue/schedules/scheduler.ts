@@ -9,7 +9,7 @@
  * QC1  Jobs are added in the transaction that moves their schedule past their occurrences, and only if the schedule is
  *      unchanged. So each occurrence gets one job, whichever process is first.
  */
-import type { KeyValueEntry, TransactionCommand } from "@aspenjs/api";
+import type { KeyValueEntry, TransactionCommand, TransactionResult } from "@aspenjs/api";
 import { BACKGROUND_CLOCK } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
@@ -17,15 +17,15 @@ import { onAbort, outsideContext, sleep } from "@aspenjs/runtime/internal";
 import { retryInOutage, type Timing } from "../../retry.ts";
 import { retryUntilStored } from "../full-store.ts";
 import { AnySignal } from "../../signals.ts";
-import { transaction } from "../../transactions/write-batcher.ts";
+import { countFitting, transaction } from "../../transactions/write-batcher.ts";
 import { wholeEntry } from "../../whole-entry.ts";
 import { follow } from "../follow.ts";
 import { prefixRange } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import type { Stored } from "../stored-job.ts";
-import { advance } from "./advance.ts";
-import { AHEAD_MS_MAX } from "./occurrences.ts";
-import { noScheduleError, scheduleOf, type ScheduleHeader } from "./stored-schedule.ts";
+import { advance, type Advance } from "./advance.ts";
+import { AHEAD_MS_MAX, sharedOccurrences, type occurrencesOf } from "./occurrences.ts";
+import { noScheduleError, scheduleOf } from "./stored-schedule.ts";
+import { Timetable } from "./timetable.ts";
 
 /**
  * The longest sleep between two looks at the time. Timers do not notice when the wall clock is set or the machine
@@ -36,13 +36,12 @@ const TIMER_MS_MAX = 600_000;
 const POLL_MS = 60_000;
 const REST_MS = 10;
 /**
- * How many schedules are advanced concurrently. Many are due at the same moment, such as midnight, and concurrent
- * writes share one disk sync.
+ * How many schedules are read and advanced together. Many are due at the same moment, such as midnight. They share a
+ * write, because a client compares the key ranges of all its concurrent writes, which is slow for many.
  */
-const WRITES_AT_A_TIME = 64;
+const BATCH_SCHEDULES = 200;
 
 type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
-type Known = Stored<ScheduleHeader> & { readonly modRevision: number };
 /** What keeps a scheduler running: a worker, or the key of a schedule that this context has defined. */
 type User = object | string;
 type Report = (error: unknown) => void;
@@ -91,8 +90,8 @@ class Scheduler {
   readonly #report: Report;
   readonly #stopping: AnySignal;
   readonly #stopped: Promise<unknown>;
-  /** The schedules by key. One that was due is removed from here until its new state is known. */
-  readonly #known = new Map<string, Known>();
+  /** A schedule that was due is removed from here until its new state is known. */
+  readonly #known = new Timetable();
   readonly #ahead = new Set<string>();
   /** The keys that a scheduler without a watch has to read again. */
   readonly #changed = new Set<string>();
@@ -133,17 +132,14 @@ class Scheduler {
   }
 
   async #poll(): Promise<void> {
-    const { store, clock } = this.#parts.context;
+    const { clock } = this.#parts.context;
     const changed = [...this.#changed];
-    const isAll = clock.nowMs() >= this.#pollAtMs || changed.length > WRITES_AT_A_TIME;
+    const isAll = clock.nowMs() >= this.#pollAtMs || changed.length > Math.max(BATCH_SCHEDULES, this.#known.size);
     const { signal } = this.#stopping;
     this.#changed.clear();
     await retryInOutage(this.#timing, signal, async () => {
       if (isAll) return this.#readAll();
-      for (const key of changed) {
-        const { entry } = await store.get({ key }, { signal });
-        if (entry !== undefined) await this.#note(entry);
-      }
+      for (const keys of batchesOf(changed)) for (const entry of await this.#read(keys)) await this.#note(entry);
     });
     if (isAll) this.#pollAtMs = clock.nowMs() + POLL_MS;
   }
@@ -184,11 +180,9 @@ class Scheduler {
     const entry = await wholeEntry(this.#parts.context.store, listed, { signal: this.#stopping.signal });
     this.#known.delete(key);
     if (entry === undefined) return;
-    const { value, modRevision } = entry;
-    const schedule = scheduleOf(value);
-    if (schedule === undefined) {
-      this.#report(noScheduleError(key));
-    } else this.#known.set(key, { ...schedule, modRevision });
+    const header = scheduleOf(entry.value)?.header;
+    if (header === undefined) this.#report(noScheduleError(key));
+    else this.#known.set(key, { next: header.next, last: header.last });
   }
 
   async #run(): Promise<void> {
@@ -199,7 +193,6 @@ class Scheduler {
       const sleeping = new AnySignal(this.#stopping.signal);
       this.#sleep = sleeping;
       if (this.isPolling) await this.#poll();
-      let nextMs = Infinity;
       const isAsking = this.#known.size > 0 && store.clusterTime !== undefined;
       const clusterMs = isAsking
         ? await retryInOutage(this.#timing, signal, async () => store.clusterTime?.({ signal }))
@@ -207,16 +200,10 @@ class Scheduler {
       const startMs = clusterMs ?? clock.wallMs();
       const localStartMs = clock.nowMs();
       const nowMs = (): number => Math.floor(startMs + (clock.nowMs() - localStartMs));
-      const writes: Promise<void>[] = [];
-      for (const [key, schedule] of this.#known) {
-        const dueMs = schedule.header.next ?? Infinity;
-        if (schedule.header.last > (clusterMs ?? Infinity) + AHEAD_MS_MAX) this.#reportAhead(key);
-        if (dueMs > startMs) nextMs = Math.min(nextMs, dueMs);
-        else if (writes.push(this.#addJobs(key, schedule, nowMs())) === WRITES_AT_A_TIME) {
-          await Promise.all(writes.splice(0));
-        }
-      }
-      await Promise.all(writes);
+      for (const key of this.#known.newlyAhead((clusterMs ?? Infinity) + AHEAD_MS_MAX)) this.#reportAhead(key);
+      const timesOf = sharedOccurrences();
+      for (const keys of batchesOf(this.#known.takeDue(startMs))) await this.#addJobs(keys, timesOf, nowMs());
+      let { nextMs } = this.#known;
       if (this.isPolling) nextMs = Math.min(nextMs, nowMs() + this.#pollAtMs - clock.nowMs());
       // Even a schedule that is always due leaves a moment without a call, in which the process can end.
       if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + REST_MS);
@@ -233,23 +220,58 @@ class Scheduler {
     this.#report(new AspenError("conflict", message, { details: { key } }));
   }
 
-  async #addJobs(key: string, schedule: Known, nowMs: number): Promise<void> {
-    this.#known.delete(key);
-    const isUnchanged = { key, target: "modRevision", operator: "=", number: schedule.modRevision } as const;
+  async #read(keys: readonly string[]): Promise<KeyValueEntry[]> {
+    const { signal } = this.#stopping;
+    const results = await Promise.all(keys.map((key) => this.#parts.context.store.get({ key }, { signal })));
+    return results.flatMap(({ entry }) => entry ?? []);
+  }
+
+  async #addJobs(keys: readonly string[], timesOf: typeof occurrencesOf, nowMs: number): Promise<void> {
+    // Reading the schedules only now keeps their jobs out of memory, and saves the write if another process was first.
+    const entries = await retryInOutage(this.#timing, this.#stopping.signal, () => this.#read(keys));
+    const advances: Advance[] = [];
+    for (const entry of entries) {
+      const schedule = scheduleOf(entry.value);
+      try {
+        if (schedule !== undefined && (schedule.header.next ?? Infinity) <= nowMs) {
+          advances.push(advance(this.#parts, entry, schedule, timesOf(schedule.header), nowMs));
+        }
+        if (this.isPolling) this.#changed.add(entry.key);
+      } catch (error) {
+        // One schedule that this process cannot run, perhaps for its time zone, must not stop the others.
+        if (!AspenError.isCode(error, "invalid_request")) throw error;
+        this.#report(error);
+      }
+    }
+    while (advances.length > 0) {
+      const count = countFitting(advances, ({ command }) => [command]);
+      await this.#send(advances.splice(0, count));
+    }
+  }
+
+  async #send(sent: readonly Advance[]): Promise<void> {
     try {
-      await this.#write(transaction(advance(this.#parts, key, schedule, nowMs), [isUnchanged]));
-      if (this.isPolling) this.#changed.add(key);
+      const { results, revision } = await this.#write(transaction(sent.map(({ command }) => command)));
+      const records = sent.flatMap((each, position) => each.recordId(results[position], revision) ?? []);
+      if (records.length > 0) await this.#write(transaction(records));
     } catch (error) {
-      // One schedule that this process cannot run, perhaps for its time zone, must not stop the others.
       if (!AspenError.isCode(error, "invalid_request")) throw error;
-      this.#report(error);
+      // The schedules are sent again one by one, so that one that the store refuses does not stop the others.
+      if (sent.length === 1) this.#report(error);
+      else for (const each of sent) await this.#send([each]);
     }
   }
 
   /** Repeats the write during an outage, and while the cluster is full. */
-  async #write(command: TransactionCommand): Promise<void> {
+  #write(command: TransactionCommand): Promise<TransactionResult> {
     const { context } = this.#parts;
     const { signal } = this.#stopping;
-    await retryUntilStored(this.#timing, signal, this.#report, () => context.store.write(command, { signal }));
+    return retryUntilStored(this.#timing, signal, this.#report, () => context.store.write(command, { signal }));
   }
+}
+
+function* batchesOf(keys: Iterable<string>): Generator<string[]> {
+  const batch: string[] = [];
+  for (const key of keys) if (batch.push(key) === BATCH_SCHEDULES) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
 }
