@@ -4,21 +4,15 @@
  */
 import type { TransactionCommand } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
-import { AspenError } from "@aspenjs/runtime";
-import { unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
-import { countKeys, spanOf, spansBetween } from "../queue-counts.ts";
+import { spanOf, spansBetween } from "../queue-counts.ts";
 import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
 import { storedValue } from "../stored-job.ts";
-import { writeAll } from "./bulk.ts";
-import { idIn, lastUnder, readJob, searchJob } from "./find.ts";
-import { promoteSuccessor, successorsPrefix, takeOutOfGroup } from "./job-steps.ts";
-
-/** A queue with more jobs than this is searched for lost jobs only if some job is blocked by its group. */
-const SEARCHED_JOBS_MAX = 10_000;
+import { idIn, readJob, searchJob } from "./find.ts";
+import { promoteSuccessor, takeOutOfGroup } from "./job-steps.ts";
 
 /**
  * If the id is reserved but its job is nowhere, this frees the id and the group, and records a dead letter without
@@ -85,43 +79,4 @@ async function stampsUnder(
     stamps.add(stampIn(key));
   }
   return stamps;
-}
-
-/** Finds each reserved id whose job is missing, turns that job into a dead letter, and reports it. */
-export async function deadLetterLostJobs(
-  queue: AnyQueue,
-  report: (error: unknown) => void,
-  options: WaitOptions,
-): Promise<void> {
-  const { context, keys } = queue;
-  const ids = { range: prefixRange(keys.ids), keysOnly: true };
-  const { count, revision } = await context.store.scan({ ...ids, limit: 1 }, options);
-  if (count === 0) return;
-  const isGroupWaiting = (await lastUnder(queue, keys.blocked, options)) !== undefined;
-  if (!isGroupWaiting && (await countKeys(context.store, prefixRange(keys.jobs), options)) > SEARCHED_JOBS_MAX) return;
-  const stamps = await stampsUnder(queue, keys.jobs, options);
-  for await (const { key, modRevision } of scanAll(context.store, ids, options)) {
-    const id = idIn(keys.ids, key);
-    if (modRevision > revision || stamps.has(nearStamp(key, -1))) continue;
-    if (!(await deadLetterIfLost(queue, id, options))) continue;
-    report(new AspenError("corrupt", `the record of job "${id}" is missing; add the job again`, { details: { id } }));
-  }
-}
-
-/**
- * Queues the jobs from `replace: "next"` whose id is free. A worker of release 0.4.0 leaves them behind when it ends a
- * job.
- */
-export async function promoteLeftSuccessors(queue: AnyQueue, options: WaitOptions): Promise<void> {
-  const { context, keys } = queue;
-  const prefix = successorsPrefix(keys);
-  const ids = new Set<string>();
-  for await (const { key } of scanAll(context.store, { range: prefixRange(prefix), keysOnly: true }, options)) {
-    ids.add(unescapeName(key.slice(prefix.length, key.indexOf("/", prefix.length))));
-  }
-  await writeAll(
-    queue,
-    [...ids].map((id) => transaction(promoteSuccessor(keys, id), [isEmpty(keys.idPrefix(id))])),
-    options,
-  );
 }

@@ -3,14 +3,14 @@ import { stampOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { onAbort, sleep } from "@aspenjs/runtime/internal";
-import { retryUntilStored } from "../full-store.ts";
+import { isFull, retryUntilStored } from "../full-store.ts";
 import type { WaitOptions } from "../../signals.ts";
 import type { KeepOptions, Retention } from "../job-options.ts";
 import { writeAll } from "../jobs/bulk.ts";
 import { deadRemoval } from "../jobs/dead-letters.ts";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { applyAge } from "../jobs/kept-ages.ts";
-import { deadLetterLostJobs, promoteLeftSuccessors } from "../jobs/lost-jobs.ts";
+import { continuePass, PAGE_INTERVAL_MS, searchQueue } from "../jobs/repair-search.ts";
 import { retentionOf, trimKept } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
 import { countKeys, readLogTime } from "../queue-counts.ts";
@@ -24,29 +24,36 @@ import type { JobHeader } from "../stored-job.ts";
  */
 const DELAY_MS = 500;
 const DEAD_BATCH_MAX = 200;
+/** How many keys of dead jobs that need not be deleted yet are remembered. */
+const DEAD_AHEAD_MAX = 10_000;
 const SEARCH_INTERVAL_MS = 600_000;
 const IDLE_MS_MIN = 60_000;
 const TIMER_MS_MAX = 86_400_000;
 
+/** Checking the kept jobs of one state against the limits, or searching for jobs to repair. */
+type Task = keyof KeepOptions | "search";
+
 /**
  * A worker's background clean-up of its queue: it deletes the ended jobs that exceed `keep`, and repairs lost jobs. It
- * runs when the worker starts, after jobs have ended, and when kept jobs may have become too old.
+ * runs when the worker starts, after jobs have ended, when kept jobs may have become too old, and for each page of a
+ * pass over a large queue (`repair-search.ts`).
  */
 export class Sweeper {
   readonly #queue: AnyQueue;
   readonly #report: (error: unknown) => void;
   readonly #settings: QueueSettings;
-  /** The states whose kept jobs must be checked against the limits in the next clean-up. */
-  readonly #due = new Set<keyof KeepOptions>(["completed", "dead"]);
+  /** The tasks of the next clean-up. */
+  readonly #due = new Set<Task>(["completed", "dead"]);
   /**
-   * The keys of dead jobs, the oldest last. Jobs that die later are newer, so the keys are read again only when this is
-   * empty.
+   * The keys of the oldest dead jobs, the oldest last. Jobs that die later are newer, so the keys are read again only
+   * when this is empty.
    */
   #dead: string[] = [];
   #revision = Infinity;
   #searchedAtMs = -Infinity;
+  #isInPass = false;
   #wake: (() => void) | undefined;
-  readonly #timers: { -readonly [State in keyof KeepOptions]: CancelTimer } = {};
+  readonly #timers: Partial<Record<Task, CancelTimer>> = {};
 
   constructor(queue: AnyQueue, settings: QueueSettings, report: (error: unknown) => void) {
     this.#queue = queue;
@@ -72,6 +79,7 @@ export class Sweeper {
         const revision = this.#revision;
         const hasCompleted = this.#due.delete("completed");
         const hasDead = this.#due.delete("dead");
+        const isSearchDue = this.#due.delete("search");
         await sleep(context.retryClock, DELAY_MS, stopping);
         await retryUntilStored(context, signal, this.#report, async () => {
           // The settings are read again, because another worker may have raised the limits, and too many jobs would be
@@ -81,10 +89,8 @@ export class Sweeper {
           const dead = this.#settings.boundOf("dead");
           if (hasCompleted && kept !== undefined) await this.#trimKept(kept, revision, { signal });
           if (hasDead && dead !== undefined) await this.#trimDead(dead, { signal });
-          if (stopping.aborted || context.clock.nowMs() < this.#searchedAtMs + SEARCH_INTERVAL_MS) return;
-          await deadLetterLostJobs(this.#queue, this.#report, { signal: stopping });
-          await promoteLeftSuccessors(this.#queue, { signal: stopping });
-          this.#searchedAtMs = context.clock.nowMs();
+          const isOld = !this.#isInPass && context.clock.nowMs() >= this.#searchedAtMs + SEARCH_INTERVAL_MS;
+          if (!stopping.aborted && (isSearchDue || isOld)) await this.#search({ signal: stopping });
         });
       }
     } finally {
@@ -92,11 +98,27 @@ export class Sweeper {
     }
   }
 
-  #lookAgain(state: keyof KeepOptions, delayMs: number): void {
-    this.#timers[state]?.();
+  async #search(options: WaitOptions): Promise<void> {
+    const wasInPass = this.#isInPass;
+    this.#searchedAtMs = this.#queue.context.clock.nowMs();
+    // The timer is set first, so that a search that fails is tried again.
+    this.#lookAgain("search", PAGE_INTERVAL_MS);
+    try {
+      this.#isInPass = await (wasInPass ? continuePass : searchQueue)(this.#queue, this.#report, options);
+    } catch (error) {
+      // Waiting for space here would hold up the deletion of ended jobs, which makes space.
+      if (isFull(error)) return this.#report(error);
+      throw error;
+    }
+    // Another search follows a pass even if no job ends, because a job may have been lost behind the pass's position.
+    if (!this.#isInPass) this.#lookAgain("search", wasInPass ? SEARCH_INTERVAL_MS : Infinity);
+  }
+
+  #lookAgain(task: Task, delayMs: number): void {
+    this.#timers[task]?.();
     if (delayMs === Infinity) return;
-    this.#timers[state] = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
-      this.#due.add(state);
+    this.#timers[task] = this.#queue.context.clock.setTimer(Math.min(TIMER_MS_MAX, delayMs), () => {
+      this.#due.add(task);
       this.#wake?.();
     });
   }
@@ -119,19 +141,23 @@ export class Sweeper {
     const { store } = queue.context;
     const range = prefixRange(queue.keys.dead);
     for (;;) {
-      if (this.#dead.length === 0) {
-        const all: string[] = [];
-        for await (const { key } of scanAll(store, { range, keysOnly: true }, options)) all.push(key);
-        this.#dead = all.sort((left, right) => compareKeys(stampIn(right), stampIn(left)));
-      }
-      const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
-      // There is no dead job now, but this looks again later, because another worker may add one and then close.
-      if (oldest[0] === undefined) return this.#lookAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
       const excess = count === Infinity ? 0 : (await countKeys(store, range, options)) - count;
+      if (excess <= 0 && ageMs === Infinity) return;
+      // There is no dead job now, but this looks again later, because another worker may add one and then close.
+      if ((await store.scan({ range, limit: 1, keysOnly: true }, options)).count === 0) {
+        return this.#lookAgain("dead", Math.max(ageMs, IDLE_MS_MIN));
+      }
       const logTimeMs = ageMs === Infinity ? 0 : await readLogTime(queue, options);
       const leftMsOf = (key: string): number => (stampOf(key)?.dueMs ?? 0) + ageMs - logTimeMs;
-      const old = oldest.filter((key, position) => position < excess || leftMsOf(key) <= 0);
-      if (old.length === 0) return this.#lookAgain("dead", leftMsOf(oldest[0]));
+      const isOld = (key: string, position: number): boolean => position < excess || leftMsOf(key) <= 0;
+      if (this.#dead.length === 0) {
+        // The limits are checked again, because other workers may delete jobs during this long read.
+        this.#dead = await oldestDead(queue, isOld, options);
+        continue;
+      }
+      const oldest = this.#dead.slice(-DEAD_BATCH_MAX).reverse();
+      const old = oldest.filter(isOld);
+      if (old.length === 0) return this.#lookAgain("dead", Math.min(...oldest.map(leftMsOf)));
       const commands: TransactionCommand[] = [];
       for (const entry of await Promise.all(old.map((key) => lastUnder(queue, key, options)))) {
         if (entry !== undefined) commands.push(deadRemoval(queue, await foundAt(queue, entry, options)));
@@ -140,4 +166,28 @@ export class Sweeper {
       this.#dead.length -= old.length;
     }
   }
+}
+
+/**
+ * Returns the keys of the dead jobs that `isOld` selects and of the next `DEAD_AHEAD_MAX`, the oldest last. It has to
+ * read all keys, because they are sorted by id, but it drops the newer ones as it goes.
+ */
+async function oldestDead(
+  { context, keys }: AnyQueue,
+  isOld: (key: string, position: number) => boolean,
+  options: WaitOptions,
+): Promise<string[]> {
+  const oldest: string[] = [];
+  const dropNewer = (): void => {
+    oldest.sort((left, right) => compareKeys(stampIn(left), stampIn(right)));
+    oldest.splice(oldest.findLastIndex(isOld) + 1 + DEAD_AHEAD_MAX);
+  };
+  let keptCount = DEAD_AHEAD_MAX;
+  for await (const { key } of scanAll(context.store, { range: prefixRange(keys.dead), keysOnly: true }, options)) {
+    if (oldest.push(key) < 2 * keptCount) continue;
+    dropNewer();
+    keptCount = oldest.length;
+  }
+  dropNewer();
+  return oldest.reverse();
 }
