@@ -10,16 +10,19 @@ import { TemporaryDirectory } from "../clean-up.ts";
 import { queueOf } from "../coordination/aspen.ts";
 import { fill, work } from "../coordination/loads.ts";
 import { JOB, type JobQueue } from "../coordination/system.ts";
-import { wholeNumber } from "../flags.ts";
+import { wholeNumber, wholeNumbers } from "../flags.ts";
 import { requireRedis } from "../redis-server.ts";
 import { HOST } from "../servers.ts";
 import { MIB, quantile, sum } from "../statistics.ts";
 import { formatRatio, printTable } from "../table.ts";
+import { measureBacklogs, measureSchedules } from "./backlog.ts";
 
 interface JobsFlags {
   readonly installed?: readonly string[];
   readonly nodes: number;
   readonly retained?: number;
+  readonly backlog?: readonly number[];
+  readonly schedules?: readonly number[];
 }
 
 /** Pairs of a worker's concurrency and the number of jobs that are queued before it is measured. */
@@ -37,10 +40,19 @@ export const jobsCommand = new Command("jobs")
   .option("--installed <directories...>", "projects in which aspen is installed; by default the sources are installed")
   .option("--nodes <n>", "how many nodes the program opens", wholeNumber, 1)
   .option("--retained <n>", "instead, show memory and disk over this many jobs with retention", wholeNumber)
-  .action(async ({ installed, nodes, retained }: JobsFlags) => {
-    if (retained === undefined) requireRedis();
+  .option("--backlog <counts>", "instead, start workers on one node with this many delayed jobs", wholeNumbers)
+  .option("--schedules <counts>", "instead, start workers on one node with this many due schedules", wholeNumbers)
+  .action(async ({ installed, nodes, retained, backlog, schedules }: JobsFlags) => {
+    const measuresStart = backlog !== undefined || schedules !== undefined;
+    if (measuresStart && (nodes > 1 || retained !== undefined)) {
+      program.error("--backlog and --schedules exclude --nodes and --retained");
+    }
+    if (retained === undefined && !measuresStart) requireRedis();
     const directory = new TemporaryDirectory().path;
     const projects = installed ?? [(await installFromGit(directory)) ?? program.error("aspen could not be installed")];
+    if (backlog !== undefined) await measureBacklogs(projects, backlog);
+    if (schedules !== undefined) await measureSchedules(projects, schedules);
+    if (measuresStart) return;
     const data = (position: number): string => join(directory, `data-${position}`);
     const clusters: AspenClient[][] = [];
     for (const [position, project] of projects.entries()) {
