@@ -1,7 +1,7 @@
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createProgramFolder } from "./node-program.ts";
+import { createProgramFolder, expectSuccess } from "./node-program.ts";
 
 test("compact gives space back, refuses a directory in use or without a node, and the node starts again", async () => {
   const { root, start } = await createProgramFolder();
@@ -19,7 +19,7 @@ test("compact gives space back, refuses a directory in use or without a node, an
     const refused = isLast ? undefined : await start("compact", "--data-dir", "data").ended;
     if (refused !== undefined) expect(refused.errors).toMatch(/aspen-node: conflict: data is open already/);
     node.child.kill("SIGTERM");
-    expect(await node.ended).toMatchObject({ exitCode: 0 });
+    await expectSuccess(node);
     await rm(join(root, "data", "node.json"));
     if (isLast) continue;
     const done = await start("compact", "--data-dir", "data").ended;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { assert, expect, onTestFinished, test } from "vitest";
-import { NodeProgram } from "./node-program.ts";
+import { expectSuccess, NodeProgram } from "./node-program.ts";
 
 const FLOOD = fileURLToPath(new URL("programs/log-flood.ts", import.meta.url));
 /** A device whose writes fail with ENOSPC. */
@@ -26,7 +26,7 @@ test.skipIf(!existsSync(FULL_DISK))("a node whose log is on a full disk serves, 
   });
   await program.listening(join(root, "data/node.json"));
   program.child.kill("SIGTERM");
-  expect(await program.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(program);
 });
 
 function startFlood(errors: "pipe" | number, ...words: readonly string[]) {

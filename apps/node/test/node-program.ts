@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onTestFinished, vi } from "vitest";
+import { expect, onTestFinished, vi } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 /** A limit for a hanging process. */
@@ -94,4 +94,10 @@ export async function createProgramFolder() {
   };
   const start = (...words: readonly string[]): NodeProgram => startWith({}, ...words);
   return { root, start, startWith };
+}
+
+/** Waits for the program to exit with 0. A failure shows what the program has printed to its standard error. */
+export async function expectSuccess(program: NodeProgram): Promise<void> {
+  const { exitCode, errors } = await program.ended;
+  expect(exitCode, errors).toBe(0);
 }

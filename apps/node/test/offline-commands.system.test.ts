@@ -10,7 +10,7 @@ import { clusterIdOf, ClusterSecret } from "@aspenjs/protocol";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { amount } from "@aspenjs/workspace/amount";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createProgramFolder, NodeProgram } from "./node-program.ts";
+import { createProgramFolder, expectSuccess, NodeProgram } from "./node-program.ts";
 
 const run = promisify(execFile);
 const PRELOAD = fileURLToPath(new URL("programs/copy-at-each-step.ts", import.meta.url));
@@ -78,7 +78,7 @@ function expectWhole(directory: string): Promise<string> {
 async function stepsOf(root: string, words: readonly string[]): Promise<readonly string[]> {
   await mkdir(join(root, "steps"));
   const program = new NodeProgram([...words, "--data-dir", "data"], root, { NODE_OPTIONS });
-  expect(await program.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(program);
   const names = (await readdir(join(root, "steps"))).toSorted((left, right) => Number(left) - Number(right));
   const different = new Map<string, string>();
   for (const path of [...names.map((name) => join(root, "steps", name)), join(root, "data")]) {
@@ -132,7 +132,7 @@ test("the documented undo gives the old cluster back, whole at every step", { ti
   const { root, data, start } = await createService(1);
   const manual = await readFile(new URL("../../../docs/operations/recover.md", import.meta.url), "utf8");
   const [, command = ""] = /## Undo a recovery\n[^]*?aspen-node (.*) --data-dir/.exec(manual) ?? [];
-  expect(await start(...RECOVER, "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(start(...RECOVER, "--data-dir", "data"));
   await withNode(data, (node) => node.store.write({ kind: "delete", key: "other" }));
   await handOver(data);
   const clusterIds: string[] = [];
@@ -173,9 +173,9 @@ test("a killed recovery can be repeated, and an undo that was begun by hand is c
   expect(await new NodeProgram([...RECOVER, "--data-dir", "data"], root, variables).ended).toMatchObject({
     exitCode: null,
   });
-  expect(await start(...RECOVER, "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(start(...RECOVER, "--data-dir", "data"));
   await rename(join(data, "before-recovery", "identity.json"), join(data, "identity.json"));
-  expect(await start("undo-recovery", "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(start("undo-recovery", "--data-dir", "data"));
   expect(await expectWhole(data)).toBe(OLD_ID);
 });
 
@@ -198,7 +198,7 @@ test.skipIf(!IS_ROOT)("owners and modes also stay in a directory that only root 
   await chmod(join(data, "state", "state.sqlite"), 0o640);
   await rm(join(data, "node.lock"));
   for (const words of [["compact", "--upgrade"], RECOVER, ["undo-recovery"]]) {
-    expect(await start(...words, "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
+    await expectSuccess(start(...words, "--data-dir", "data"));
     expect(await filesOfRoot(data)).toBe("");
     expect((await stat(join(data, "state", "state.sqlite"))).mode & 0o777).toBe(0o640);
   }
@@ -230,7 +230,7 @@ test.skipIf(!IS_ROOT)(
       expect(await readdir(data)).toEqual(before);
     }
     await rm(join(log, "filler"));
-    expect(await start(...RECOVER, "--data-dir", "data").ended).toMatchObject({ exitCode: 0 });
+    await expectSuccess(start(...RECOVER, "--data-dir", "data"));
     expect(await expectWhole(data)).not.toBe(OLD_ID);
   },
 );

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NodeProgram } from "./node-program.ts";
+import { expectSuccess, NodeProgram } from "./node-program.ts";
 
 test("of two processes that start with one new directory, one runs and the other exits with a conflict", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-node-"));
@@ -22,12 +22,12 @@ test("of two processes that start with one new directory, one runs and the other
   const winner = rivals[0] === loser ? rivals[1] : rivals[0];
   await winner.listening(nodeFile);
   winner.child.kill("SIGTERM");
-  expect(await winner.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(winner);
 
   // The identity, the secret and the log were created by the same process.
   await rm(nodeFile);
   const next = new NodeProgram(words, root);
   await next.listening(nodeFile);
   next.child.kill("SIGTERM");
-  expect(await next.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(next);
 });

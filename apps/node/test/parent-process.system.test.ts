@@ -2,7 +2,7 @@ import { mkdtemp, open, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NodeProgram } from "./node-program.ts";
+import { expectSuccess, NodeProgram } from "./node-program.ts";
 
 test("--exit-with-parent works with standard input from a file", async () => {
   const root = await mkdtemp(join(tmpdir(), "aspen-node-"));
@@ -23,5 +23,5 @@ test("--exit-with-parent works with standard input from a file", async () => {
     expect(await readFile(`/proc/${program.child.pid}/environ`, "utf8")).toContain("MALLOC_ARENA_MAX=1\0");
   }
   program.child.kill("SIGTERM");
-  expect(await program.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(program);
 });

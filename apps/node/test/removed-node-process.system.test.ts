@@ -5,8 +5,8 @@ import type { NodeRecord } from "@aspenjs/api";
 import { openDefaultNode } from "@aspenjs/cluster/default";
 import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { NodeProgram } from "./node-program.ts";
+import { onTestFinished, test, vi } from "vitest";
+import { expectSuccess, NodeProgram } from "./node-program.ts";
 
 const WAIT = { timeout: 60_000, interval: 20 };
 const LISTEN = "/ip4/127.0.0.1/tcp/0";
@@ -32,5 +32,5 @@ test("a removed node says in its log that it can be stopped", async () => {
   await controller.removeNode(2);
   await leaving.logged("this node was removed from the cluster and serves no clients; stop it");
   leaving.child.kill("SIGTERM");
-  expect(await leaving.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(leaving);
 });

@@ -2,7 +2,7 @@ import { chmod, chown, mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { BackupWriter, encodeBackupHead } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
-import { createProgramFolder } from "./node-program.ts";
+import { createProgramFolder, expectSuccess } from "./node-program.ts";
 
 /** A backup of a cluster without keys. */
 function emptyBackup(): Uint8Array {
@@ -50,7 +50,7 @@ test("restore makes a node that starts, recover makes it a new cluster, and both
   const node = start("--data-dir", "data", "--listen", "/ip4/127.0.0.1/tcp/0");
   await node.listening(join(root, "data", "node.json"));
   node.child.kill("SIGTERM");
-  expect(await node.ended).toMatchObject({ exitCode: 0 });
+  await expectSuccess(node);
   const unasked = await start("recover", "--new-cluster", "--data-dir", "data").ended;
   expect(unasked).toMatchObject({ exitCode: 2, errors: expect.stringContaining("add --yes") });
   const recovered = await start("recover", "--new-cluster", "--yes", "--data-dir", "data").ended;

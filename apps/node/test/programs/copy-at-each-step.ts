@@ -17,11 +17,11 @@ function noteStep(): void {
     if (step === Number(killedAt)) process.kill(process.pid, "SIGKILL");
     return;
   }
-  const userId = process.geteuid?.() ?? 0;
-  process.seteuid?.(process.getuid?.() ?? 0);
   // Worker threads may remove a file meanwhile.
-  execFileSync("sh", ["-c", `cp -a data steps/${step} || (rm -rf steps/${step}; cp -a data steps/${step})`]);
-  process.seteuid?.(userId);
+  const copy = `cp -a data steps/${step} || (rm -rf steps/${step}; cp -a data steps/${step})`;
+  // Only the child returns to the user who started the command. `seteuid` would change all threads of this process, so
+  // a file that another thread is creating would belong to root, and the command could no longer change it.
+  execFileSync("sh", ["-c", copy], { uid: process.getuid?.() });
 }
 
 for (const name of isMainThread && process.send === undefined ? CALLS : []) {
