@@ -90,3 +90,35 @@ test("cleaning spares the jobs of the last five seconds, in each state", async (
   expect(counts).toMatchObject({ failed: 0, completed: 0, waiting: 1, delayed: 1 });
   await expect(queue.clear({ olderThanMs: -1 })).rejects.toMatchObject({ code: "invalid_request" });
 });
+
+test("promoting all jobs spares those that sleep, whose titles name the sleep", async () => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q");
+  const { show, act } = await boardOf(queue);
+  await queue.add(1, { id: "sleeps" });
+  await queue.add(2, { delayMs: 600_000 });
+  const worker = queue.work((_job, { sleep }) => sleep("trial", 600_000));
+  await expect.poll(() => queue.count("delayed"), { timeout: 60_000 }).toBe(2);
+  await worker.close();
+  expect(await act("promote")).toBe("ok");
+  expect((await show("status=delayed")).jobs).toMatchObject([{ id: "sleeps", name: 'q (sleep "trial")' }]);
+  expect(await act("sleeps/promote")).toBe("ok");
+  expect(await queue.count("waiting")).toBe(2);
+});
+
+test.for(["promote", "a/promote"])("%s retries a step, and spares the sleep that is its timeout", async (path) => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q");
+  const { act } = await boardOf(queue);
+  await queue.add(1, { id: "a" });
+  let callCount = 0;
+  const charge = () => Promise.reject(new Error(`refused ${++callCount} times`));
+  const retries = { attempts: 5, backoff: { delayMs: 600_000 } };
+  queue.work((_job, { step, sleep }) => Promise.race([step("charge", charge, retries), sleep("timeout", 86_400_000)]), {
+    onError: () => {},
+  });
+  const counts = async () => [callCount, await queue.count("delayed")];
+  await expect.poll(counts, { timeout: 60_000 }).toEqual([1, 1]);
+  for (const each of ["pause", path, "resume"]) expect(await act(each)).toBe("ok");
+  await expect.poll(counts, { timeout: 60_000 }).toEqual([2, 1]);
+});

@@ -26,7 +26,16 @@ export { unreachableCause, unreachableCauseText } from "./members/unreachable-ca
 export { replaceNode } from "./membership/replace-node.ts";
 export { assertReplaceable, replacementStep, type Replacement } from "./membership/replacement.ts";
 export { fittedHelp } from "./text/help-text.ts";
-export { jobFacts, jobTimeText, processText } from "./text/job-text.ts";
+export {
+  holdUpText,
+  jobFacts,
+  jobTimeText,
+  lastRunText,
+  nextSleep,
+  processText,
+  sleepText,
+  waitText,
+} from "./text/job-text.ts";
 export { parseJson } from "./text/json-text.ts";
 export { printable, printableAscii, printableLines, printableTable, safeJson } from "./text/printable.ts";
 export { formatBytes, formatCount, formatDuration, ratePerSecond } from "./text/quantity.ts";

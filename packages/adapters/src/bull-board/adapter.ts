@@ -15,7 +15,7 @@ import type {
 import { lazyClientOf, type ClientSource } from "../client.ts";
 import { mapInSteps } from "../items.ts";
 import { Lazy } from "../lazy.ts";
-import { boardJob, JOB_STATUSES, refuse, statesOf } from "./board-job.ts";
+import { boardJob, JOB_STATUSES, refuse, sleepToEnd, statesOf } from "./board-job.ts";
 
 const PAGE_JOBS_MAX = 1_000;
 
@@ -113,11 +113,14 @@ export class AspenAdapter<Job = unknown, Result = unknown> extends BaseAdapter {
     await this.#queue.use((queue) => queue.clear());
   }
 
+  /** Wakes the delayed jobs, except those that sleep: the board cannot warn that their handlers would go on early. */
   async promoteAll(): Promise<void> {
     // All ids are collected first. Otherwise the listing would find a woken job again if it failed and was delayed.
     const ids: string[] = [];
-    for await (const { id } of this.#list(["delayed"], PAGE_JOBS_MAX)) ids.push(id);
-    await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id)));
+    for await (const job of this.#list(["delayed"], PAGE_JOBS_MAX)) {
+      if (sleepToEnd(job) === undefined) ids.push(job.id);
+    }
+    await mapInSteps(ids, (id) => this.#queue.use((queue) => queue.wake(id, { sleep: false })));
   }
 
   isPaused(): Promise<boolean> {

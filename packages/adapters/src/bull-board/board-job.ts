@@ -16,6 +16,9 @@ const STATUSES: Readonly<Record<JobState, JobStatus>> = {
   delayed: "delayed",
 };
 
+/** A job's due time and the end of its sleep are computed at different moments, and may differ by this much. */
+const DUE_TOLERANCE_MS = 1_000;
+
 export const JOB_STATUSES: readonly JobStatus[] = [...new Set(Object.values(STATUSES))];
 
 export function statesOf(status: string): JobState[] {
@@ -32,6 +35,24 @@ async function expectDone(action: Promise<boolean>): Promise<void> {
   throw Object.assign(new AspenError("conflict", "the job has changed its state meanwhile"), { statusCode: 409 });
 }
 
+/** Returns the name of the job's first sleep, unless the retry of a step is due before it. */
+export function sleepToEnd({
+  waitsFor,
+  sleeps: [first] = [],
+  dueAtMs = Infinity,
+}: JobInfo<unknown, unknown>): string | undefined {
+  // In a paused queue, `waitsFor` names the pause, so only the times show a backoff.
+  const isRetryFirst =
+    waitsFor?.kind === "paused" ? dueAtMs + DUE_TOLERANCE_MS < (first?.untilMs ?? 0) : waitsFor?.kind === "backoff";
+  return isRetryFirst ? undefined : first?.name;
+}
+
+/** The board has no state for cancelled or sleeping jobs, so their titles tell them from the others of their tab. */
+function titleOf(queueName: string, { state, sleeps }: JobInfo<unknown, unknown>): string {
+  if (sleeps !== undefined) return `${queueName} (sleep ${sleeps.map(({ name }) => `"${name}"`).join(", ")})`;
+  return state === "cancelled" ? `${queueName} (cancelled)` : queueName;
+}
+
 export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>): QueueJob {
   const { id, state, error, priority, group, addedAtMs, dueAtMs, endedAtMs: failedAtMs = 0 } = info;
   const delay = state === "delayed" && dueAtMs !== undefined ? dueAtMs - addedAtMs : 0;
@@ -39,7 +60,7 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
   return {
     opts,
     getState: async () => STATUSES[state],
-    promote: () => expectDone(queue.wake(id)),
+    promote: () => expectDone(queue.wake(id, { sleep: sleepToEnd(info) ?? false })),
     retry: () =>
       state === "dead"
         ? expectDone(queue.dead.retry(id, { failedAtMs }))
@@ -54,7 +75,7 @@ export function boardJob(queue: Queue<unknown>, info: JobInfo<unknown, unknown>)
     updateData: () => refuse("change the data of a job; duplicate it instead"),
     toJSON: () => ({
       id,
-      name: state === "cancelled" ? `${queue.name} (cancelled)` : queue.name,
+      name: titleOf(queue.name, info),
       data: info.job,
       opts,
       delay,

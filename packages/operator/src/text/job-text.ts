@@ -5,7 +5,12 @@ interface Process {
   readonly pid?: number;
 }
 
-type JobTimes = Readonly<Record<"addedAtMs" | "dueAtMs" | "startedAtMs" | "endedAtMs", number | undefined>>;
+type JobTimes = Readonly<Partial<Record<"addedAtMs" | "dueAtMs" | "startedAtMs" | "endedAtMs", number | undefined>>>;
+
+interface Sleep {
+  readonly name: string;
+  readonly untilMs: number;
+}
 
 /** The parts of `JobInfo` that fit on a line. */
 interface ShownJob extends JobTimes {
@@ -19,8 +24,19 @@ interface ShownJob extends JobTimes {
   readonly waitsFor?:
     | { readonly kind: keyof typeof HINDRANCES; readonly untilMs?: number; readonly id?: string | undefined }
     | undefined;
+  readonly sleeps?: readonly Sleep[] | undefined;
   readonly steps?: readonly { readonly name: string }[] | undefined;
 }
+
+/** Why a schedule does not run, as in `Schedule.heldUp`. */
+type HoldUp =
+  | { readonly kind: keyof typeof HOLD_UPS }
+  | ({ readonly kind: "overlap"; readonly jobId: string } & Pick<ShownJob, "state" | "waitsFor">);
+
+const HOUR_MS = 3_600_000;
+
+/** A job's due time and the end of its sleep are computed at different moments, and may differ by this much. */
+const DUE_TOLERANCE_MS = 1_000;
 
 const HINDRANCES = {
   paused: "the queue is paused",
@@ -34,6 +50,13 @@ const HINDRANCES = {
   group: "it is behind another job of its group",
 };
 
+const HOLD_UPS = {
+  paused: HINDRANCES.paused,
+  noWorker: HINDRANCES.noWorker,
+  wrongClock: "a wrong clock has moved it into the future; define it again",
+  overdue: "no process adds its jobs, or the store is full",
+};
+
 /**
  * Returns `host:pid` of the process in which a lock holder or a worker runs. The text is not escaped for a terminal.
  */
@@ -42,18 +65,65 @@ export function processText({ host, pid }: Process): string {
 }
 
 /** Formats the time at which the job ended, is due or started, whichever it has, relative to now. */
-export function jobTimeText(job: JobTimes, wallMs: number, format = formatDuration): string {
+export function jobTimeText(job: JobTimes, wallMs: number, format = durationText): string {
   const atMs = job.endedAtMs ?? job.dueAtMs ?? job.startedAtMs;
   return atMs ? relativeText(atMs - wallMs, format) : "-";
 }
 
-function relativeText(aheadMs: number, format = formatDuration): string {
+/** Counts in days from two days on, because sleeps and schedules often span weeks. */
+function durationText(durationMs: number): string {
+  const hours = Math.round(durationMs / HOUR_MS);
+  return hours < 48 ? formatDuration(durationMs) : `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+function relativeText(aheadMs: number, format = durationText): string {
   return aheadMs > 0 ? `in ${format(aheadMs)}` : `${format(-aheadMs)} ago`;
 }
 
 function hindranceText({ kind, untilMs, id }: NonNullable<ShownJob["waitsFor"]>, wallMs: number): string {
   if (untilMs !== undefined) return `${HINDRANCES[kind]} ${relativeText(untilMs - wallMs)}`;
   return id === undefined ? HINDRANCES[kind] : `${HINDRANCES[kind]}: ${id}`;
+}
+
+function reasonText({ waitsFor, sleeps }: ShownJob, wallMs: number): string | undefined {
+  if (waitsFor?.kind !== "snooze") return waitsFor && hindranceText(waitsFor, wallMs);
+  const wait = sleeps?.[0] === undefined ? "snooze" : `sleep "${sleeps[0].name}"`;
+  return `its ${wait} ends ${relativeText((waitsFor.untilMs ?? wallMs) - wallMs)}`;
+}
+
+/** Returns the job's first sleep, unless the retry of a step is due before it. */
+export function nextSleep({ waitsFor, sleeps: [first] = [], dueAtMs = Infinity }: ShownJob): Sleep | undefined {
+  if (first === undefined || waitsFor?.kind === "backoff") return undefined;
+  // In a paused queue, `waitsFor` names the pause, so only the times show a backoff.
+  return waitsFor?.kind === "paused" && dueAtMs + DUE_TOLERANCE_MS < first.untilMs ? undefined : first;
+}
+
+/** Says what a delayed job waits for, such as `backoff` or `sleep "trial"`. The text is not escaped for a terminal. */
+export function waitText({ waitsFor, sleeps }: Pick<ShownJob, "waitsFor" | "sleeps">): string {
+  if (sleeps === undefined) return waitsFor?.kind ?? "-";
+  const names = sleeps.map(({ name }) => `"${name}"`).join(", ");
+  return `${waitsFor?.kind === "backoff" ? "backoff, " : ""}sleep ${names}`;
+}
+
+/** Names a sleep and its end. The text is not escaped for a terminal. */
+export function sleepText({ name, untilMs }: Sleep, wallMs: number, dateText: (atMs: number) => string): string {
+  return `sleep "${name}" until ${dateText(untilMs)} (${relativeText(untilMs - wallMs)})`;
+}
+
+/** Says how long ago a schedule has last run. */
+export function lastRunText(
+  lastRun: { readonly atMs: number } | undefined,
+  wallMs: number,
+  format = durationText,
+): string {
+  return lastRun === undefined ? "-" : relativeText(lastRun.atMs - wallMs, format);
+}
+
+/** Says why a schedule does not run. The text is not escaped for a terminal. */
+export function holdUpText(heldUp: HoldUp, wallMs: number): string {
+  if (heldUp.kind !== "overlap") return HOLD_UPS[heldUp.kind];
+  const { jobId, state, waitsFor } = heldUp;
+  return `its last job ${jobId} is still ${state}${waitsFor ? `; ${hindranceText(waitsFor, wallMs)}` : ""}`;
 }
 
 /** Returns what is known of a job as pairs of a name and a value. The texts are not escaped for a terminal. */
@@ -68,7 +138,8 @@ export function jobFacts(
   const facts = {
     id: job.id,
     state: job.state,
-    because: job.waitsFor && hindranceText(job.waitsFor, wallMs),
+    because: reasonText(job, wallMs),
+    sleeps: job.sleeps?.map(({ name, untilMs }) => `"${name}" until ${time(untilMs)}`).join(", "),
     attempts: job.attempts,
     priority: job.priority || undefined,
     group: job.group,

@@ -105,9 +105,39 @@ test("dead jobs are retried by their error, a job says why it waits, and a sched
   await memory.press("y", "enter", "tab", "enter");
   expect(memory.text).toMatch(/refused[^]*no worker[^]*charge/);
   await memory.press("esc", "S");
-  expect(memory.text).toMatch(/^yearly +0 0 1 1 \*/m);
+  expect(memory.text).toMatch(/^yearly +0 0 1 1 \* .* - +noWorker/m);
   await memory.press("d", "y");
   expect(await memory.clock.settle(queue.schedules())).toEqual([]);
+});
+
+test("a sleep is named in the list and in the question, and a wake ends no sleep that was not shown", async () => {
+  const { memory, as, go } = await start();
+  const queue = as("billing").queue("q");
+  await memory.clock.settle(queue.add(1, { id: "ada", delayMs: 3_600_000 }));
+  queue.work(async (_job, { sleep }) => {
+    for (const name of ["trial", "grace", "\u001b[2Jlast"]) await sleep(name, 14 * 86_400_000);
+  });
+  const confirmTooLate = async () => {
+    await memory.clock.settle(queue.wake("ada"));
+    await memory.clock.advance(2_000);
+    await memory.press("y");
+    expect(memory.text).toContain("has moved on");
+    await memory.clock.advance(2_000);
+  };
+  await go("queues");
+  await memory.press("enter");
+  expect(memory.text).toMatch(/^ada +0 +delay +in /m);
+  await memory.press("w", "r");
+  await confirmTooLate();
+  expect(memory.text).toMatch(/^ada +0 +sleep "trial" +in 1[34]/m);
+  await memory.press("r");
+  expect(memory.text).toMatch(/sleep "trial" until[^]*14 d/);
+  await confirmTooLate();
+  expect(memory.text).toContain('sleep "grace"');
+  await memory.press("r", "y");
+  await memory.clock.advance(4_000);
+  await memory.press("r");
+  expect(memory.text).toContain('in the sleep "\\u001b[2Jlast"');
 });
 
 test("many jobs come in pages, and a job that goes away says so", async () => {

@@ -1,7 +1,7 @@
 /** The jobs of one state as a table, and one job as a page. */
 import type { JobInfo, JobState } from "@aspenjs/coordination";
 import { errorText } from "@aspenjs/coordination/internal";
-import { encodeText, jobFacts, jobTimeText, printable } from "@aspenjs/operator/internal";
+import { encodeText, jobFacts, jobTimeText, printable, waitText } from "@aspenjs/operator/internal";
 import { toned } from "../../view/line.ts";
 import { shortAge } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
@@ -22,6 +22,7 @@ export function jobTable(
   const columns: readonly TableColumn[] = [
     { heading: "ID", widthMin: 27 },
     { heading: "TRIES", align: "right", dropOrder: 3 },
+    ...(state === "delayed" ? [{ heading: "WAIT", widthMin: 16 }] : []),
     { heading: TIME_HEADINGS[state] ?? "ENDED", align: "right", dropOrder: 2 },
     { heading: "JOB", widthMin: 12 },
     { heading: DETAIL_HEADINGS[state] ?? "ERROR", widthMin: 22, dropOrder: 1 },
@@ -29,12 +30,13 @@ export function jobTable(
   const rows = jobs.map((info): Row => {
     const { id, job = "(lost)", attempts, error, result, progress } = info;
     const detail = (state === "active" ? JSON.stringify(progress) : (error?.message ?? JSON.stringify(result))) ?? "";
+    const wait = state === "delayed" ? [waitText(info)] : [];
     return {
       id: `${info.endedAtMs} ${id}`,
-      text: `${id} ${job} ${detail}`,
-      cells: [id, String(attempts), jobTimeText(info, wallMs, shortAge), job, detail],
+      text: [id, ...wait, job, detail].join(" "),
+      cells: [id, String(attempts), ...wait, jobTimeText(info, wallMs, shortAge), job, detail],
       open: () => jobPage(address, info),
-      ...jobActions(address, info),
+      ...jobActions(address, info, wallMs),
     };
   });
   const advice = state === "completed" || state === "cancelled" ? "; the queue option keep.completed keeps them" : "";
@@ -55,7 +57,8 @@ function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
     isFollowed ||= latest?.endedAtMs === listed.endedAtMs;
     if (isFollowed) info = latest ?? info;
     const { job = "(lost)", error, result } = info;
-    const facts = jobFacts(info, workers, request.host.clock.wallMs(), (atMs) => new Date(atMs).toJSON());
+    const wallMs = request.host.clock.wallMs();
+    const facts = jobFacts(info, workers, wallMs, (atMs) => new Date(atMs).toJSON());
     const sections = [
       facts.map(([name, value]) => name.padEnd(10) + printable(value)).join("\n"),
       // The shortest section comes first, so that a large payload and a long stack trace do not push each other out of
@@ -67,7 +70,12 @@ function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
       ].toSorted((left, right) => left.length - right.length),
     ];
     const head = latest === undefined ? [[toned("warning", "the job is gone; this was its last known state")]] : [];
-    return { kind: "value", head, value: encodeText(sections.join("\n\n")), actions: jobActions(address, info) };
+    return {
+      kind: "value",
+      head,
+      value: encodeText(sections.join("\n\n")),
+      actions: jobActions(address, info, wallMs),
+    };
   });
 }
 

@@ -2,7 +2,7 @@
 import { AspenError } from "@aspenjs/api";
 import { coordinate, type JobInfo, type JobState, type Queue } from "@aspenjs/coordination";
 import type { QueueListing } from "@aspenjs/coordination/internal";
-import { decodeText, formatCount, parseDuration } from "@aspenjs/operator/internal";
+import { decodeText, formatCount, nextSleep, parseDuration, sleepText } from "@aspenjs/operator/internal";
 import type { Resources } from "../../cluster/resources.ts";
 import { limits } from "../../limits.ts";
 import type { Dialog, FieldValues, Review } from "../../state/dialog.ts";
@@ -103,7 +103,8 @@ export function unscheduleAction(address: QueueAddress, id: string): () => Dialo
 }
 
 export function clearAction(address: QueueAddress, state: JobState): () => Dialog {
-  const line = `Deletes all ${state} jobs of ${quoted(address.name)}, also those that a filter hides. This cannot be undone.`;
+  const kind = state === "delayed" ? "delayed and sleeping" : state;
+  const line = `Deletes all ${kind} jobs of ${quoted(address.name)}, also those that a filter hides. This cannot be undone.`;
   return dialogOf(
     address,
     `Clear ${state} jobs`,
@@ -115,7 +116,8 @@ export function clearAction(address: QueueAddress, state: JobState): () => Dialo
   );
 }
 
-export function jobActions(address: QueueAddress, { id, state, endedAtMs: failedAtMs = 0 }: JobInfo): RowActions {
+export function jobActions(address: QueueAddress, info: JobInfo, wallMs: number): RowActions {
+  const { id, state, endedAtMs: failedAtMs = 0 } = info;
   const job = `${quoted(id)} of the queue ${quoted(address.name)}`;
   const action = (verb: string, line: string, done: string, call: QueueCall<boolean>) =>
     dialogOf(address, `${verb} a job`, line, async (queue, options) => {
@@ -133,7 +135,22 @@ export function jobActions(address: QueueAddress, { id, state, endedAtMs: failed
       delete: action("Delete", remove, "is deleted", (queue, options) => queue.dead.remove(id, options)),
     };
   }
-  const wake = action("Wake", `Makes ${job} due now.`, "is due", (queue, options) => queue.wake(id, options));
+  const sleep = nextSleep(info);
+  const wakeShown: QueueCall<boolean> = async (queue, options) => {
+    // The job may begin another sleep while the dialog is open. The read lets the user know, and naming the sleep in
+    // `wake` protects one that begins after the read.
+    const latest = await queue.get(id, options);
+    if ((latest && nextSleep(latest))?.name !== sleep?.name) {
+      throw new AspenError("conflict", "the job has moved on meanwhile, and was not woken");
+    }
+    return queue.wake(id, { sleep: sleep?.name ?? false, ...options });
+  };
+  const line =
+    sleep === undefined
+      ? `Makes ${job} due now.`
+      : `The job ${job} is in the ${sleepText(sleep, wallMs, (atMs) => new Date(atMs).toJSON())}. ` +
+        "This ends that sleep now, and the job goes on as if the time had passed.";
+  const wake = action("Wake", line, "is due", wakeShown);
   const cancel = `Cancels ${job}. If it runs, its signal aborts. This cannot be undone.`;
   return {
     retry: state === "delayed" ? wake : undefined,

@@ -1,4 +1,4 @@
-/** The commands that retry, wake, cancel or remove jobs, which are named by their IDs or chosen with `--all`. */
+/** The commands that retry, cancel or remove jobs, which are named by their IDs or chosen with `--all`. */
 import { AspenError } from "@aspenjs/api";
 import { listJobs } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
@@ -9,11 +9,10 @@ import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
 import { scopedCommand, withScope, type Scope, type ScopeOptions } from "../scope.ts";
-import { deadJobs, jobsIn } from "./list.ts";
 import { queueOf } from "./payload.ts";
+import { CALLS_AT_ONCE, deadJobs, jobsIn } from "./read-jobs.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";
 
-const CALLS_AT_ONCE = 64;
 const NOT_LIVE = "it has ended or does not exist";
 
 interface ChangeOptions extends ScopeOptions {
@@ -88,28 +87,6 @@ function retrying(
   };
 }
 
-export function queueWakeCommand(): AspenCommand {
-  return scopedCommand("wake")
-    .alias("promote")
-    .summary("make delayed jobs due now")
-    .description("Ends the delay, backoff or snooze of jobs. It exits with 3 if one has ended or is missing.")
-    .argument("<name>", "the queue")
-    .argument("[id...]", 'IDs from "aspen queue ls NAME"')
-    .option("--all", "wake all delayed jobs")
-    .examples("aspen queue wake emails welcome-ada")
-    .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
-      changeJobs(invocation, name, ids, options, (scope) => {
-        const queue = queueOf(scope, name);
-        return {
-          verb: "woken",
-          missing: NOT_LIVE,
-          all: () => jobsIn(queue, ["delayed"]),
-          apply: (id) => queue.wake(id),
-        };
-      }),
-    );
-}
-
 export function queueCancelCommand(): AspenCommand {
   return scopedCommand("cancel")
     .summary("cancel jobs, even if they run")
@@ -118,7 +95,7 @@ export function queueCancelCommand(): AspenCommand {
     )
     .argument("<name>", "the queue")
     .argument("[id...]", 'IDs from "aspen queue ls NAME"')
-    .option("--all", "cancel all jobs that wait, are delayed or run")
+    .option("--all", "cancel all jobs that wait, are delayed, sleep or run")
     .examples("aspen queue cancel emails welcome-ada")
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
       changeJobs(invocation, name, ids, options, (scope) => {
@@ -138,7 +115,7 @@ export function queueRemoveCommand(): AspenCommand {
     .argument("<name>", "the queue")
     .argument("[id...]", 'IDs from "aspen queue ls NAME"')
     .option("--dead", "remove dead letters instead of jobs")
-    .option("--all", "remove all jobs that do not run, or with --dead all dead letters")
+    .option("--all", "remove all jobs that do not run, even sleeping ones, or with --dead all dead letters")
     .examples("aspen queue rm emails --dead --all")
     .run((invocation, name: string, ids: string[], options: ChangeOptions) =>
       changeJobs(invocation, name, ids, options, (scope) => {
@@ -165,39 +142,57 @@ async function changeJobs(
   changeOf: (scope: Scope) => Change,
 ): Promise<ExitCode> {
   const isAll = options.all === true;
-  if (isAll === given.length > 0) throw new UsageError("specify either the IDs of jobs or --all");
+  assertIdsOrAll(given, options);
   return withScope(invocation, options, async (scope) => {
     await hintIfUnknown(invocation, scope, name);
-    const { verb, missing, all, apply } = changeOf(scope);
+    const change = changeOf(scope);
     // The IDs are read first, so that jobs which arrive in the meantime cannot keep the command running.
     const found = new Set(given);
-    if (isAll) for await (const { id } of all()) found.add(id);
-    const ids = [...found];
-    const changed: string[] = [];
-    const refused: string[] = [];
-    const refuse = (id: string, problem: string): void => {
-      refused.push(id);
-      invocation.hint(`aspen: job ${printable(id)} was not ${verb}: ${problem}`);
-    };
-    const change = async (id: string): Promise<void> => {
-      try {
-        if (await apply(id)) changed.push(id);
-        else if (!isAll) refuse(id, missing);
-      } catch (error) {
-        if (!AspenError.isCode(error, "conflict") && !AspenError.isCode(error, "unsupported")) throw error;
-        refuse(id, error.message);
-      }
-    };
-    using interruption = watchForInterruption(invocation.host);
-    for (let start = 0; start < ids.length && !interruption.signal.aborted; start += CALLS_AT_ONCE) {
-      await Promise.all(ids.slice(start, start + CALLS_AT_ONCE).map(change));
-    }
-    await invocation.print({ json: { [verb]: changed, refused }, ...countReport(verb, changed.length) });
-    if (interruption.signal.aborted) return EXIT_CODES.failed;
-    return refused.length === 0 ? EXIT_CODES.ok : EXIT_CODES.negative;
+    if (isAll) for await (const { id } of change.all()) found.add(id);
+    const { changed, refused, exitCode } = await applyChange(invocation, [...found], isAll, change);
+    await invocation.print({ json: { [change.verb]: changed, refused }, ...countReport(change.verb, changed.length) });
+    return exitCode;
   });
 }
 
+export function assertIdsOrAll(ids: readonly string[], { all = false }: ChangeOptions): void {
+  if (all === ids.length > 0) throw new UsageError("specify either the IDs of jobs or --all");
+}
+
+/** Changes the jobs until the user interrupts. With `isAll`, a job that has gone meanwhile does not count as refused. */
+export async function applyChange(
+  invocation: Invocation,
+  ids: readonly string[],
+  isAll: boolean,
+  { verb, missing, apply }: Omit<Change, "all">,
+): Promise<{ changed: string[]; refused: string[]; exitCode: ExitCode }> {
+  const changed: string[] = [];
+  const refused: string[] = [];
+  const refuse = (id: string, problem: string): void => {
+    refused.push(id);
+    invocation.hint(`aspen: job ${printable(id)} was not ${verb}: ${problem}`);
+  };
+  const change = async (id: string): Promise<void> => {
+    try {
+      if (await apply(id)) changed.push(id);
+      else if (!isAll) refuse(id, missing);
+    } catch (error) {
+      if (!AspenError.isCode(error, "conflict") && !AspenError.isCode(error, "unsupported")) throw error;
+      refuse(id, error.message);
+    }
+  };
+  using interruption = watchForInterruption(invocation.host);
+  for (let start = 0; start < ids.length && !interruption.signal.aborted; start += CALLS_AT_ONCE) {
+    await Promise.all(ids.slice(start, start + CALLS_AT_ONCE).map(change));
+  }
+  if (interruption.signal.aborted) return { changed, refused, exitCode: EXIT_CODES.failed };
+  return { changed, refused, exitCode: refused.length === 0 ? EXIT_CODES.ok : EXIT_CODES.negative };
+}
+
+export function jobCountText(count: number): string {
+  return `${formatCount(count)} ${count === 1 ? "job" : "jobs"}`;
+}
+
 export function countReport(verb: string, count: number): Omit<Report, "json"> {
-  return { table: () => `${verb} ${formatCount(count)} ${count === 1 ? "job" : "jobs"}`, raw: () => `${count}\n` };
+  return { table: () => `${verb} ${jobCountText(count)}`, raw: () => `${count}\n` };
 }

@@ -47,7 +47,10 @@ export function queueClearCommand(): AspenCommand {
         const states = statesOf(options.state ?? ["waiting", "delayed"]);
         if (options.yes !== true) {
           const counts = await Promise.all(
-            states.map(async (state) => `${formatCount(await queue.count(state))} ${state}`),
+            states.map(
+              async (state) =>
+                `${formatCount(await queue.count(state))} ${state === "delayed" ? "delayed or asleep" : state}`,
+            ),
           );
           if (!(await isConfirmed(invocation, `delete the jobs of "${printable(name)}" (${counts.join(", ")})`))) {
             invocation.hint("nothing was deleted");
@@ -61,7 +64,7 @@ export function queueClearCommand(): AspenCommand {
     );
 }
 
-async function isConfirmed({ host }: Invocation, action: string): Promise<boolean> {
+export async function isConfirmed({ host }: Invocation, action: string): Promise<boolean> {
   if (!host.terminal.input.isTty) throw new UsageError(`add --yes to ${action}`);
   const prompt = host.openPrompt();
   const answer = await prompt.read(`${action}? [y/N] `).finally(() => prompt.close());

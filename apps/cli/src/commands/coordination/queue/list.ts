@@ -1,4 +1,4 @@
-import type { DeadJob, JobInfo, JobState, Queue } from "@aspenjs/coordination";
+import type { DeadJob, JobInfo, JobState } from "@aspenjs/coordination";
 import { JOB_STATES, listJobs, listQueues, type JobListing, type QueueListing } from "@aspenjs/coordination/internal";
 import {
   cutToWidth,
@@ -10,6 +10,7 @@ import {
   printable,
   printableValue,
   UsageError,
+  waitText,
 } from "@aspenjs/operator/internal";
 import { Option } from "commander";
 import { countParser } from "../../../arguments/arg-parser.ts";
@@ -19,10 +20,15 @@ import type { JsonValue, Report, TableView } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
 import { queueOf } from "./payload.ts";
+import { deadJobs, jobsIn, withWaits, type ListedJob } from "./read-jobs.ts";
+import { sleepLines } from "./sleep-lines.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";
 
 /** The width to which a dead job is cut if the output is not a terminal. */
 const JOB_COLUMNS_MAX = 80;
+const WAIT_COLUMNS_MAX = 32;
+/** A narrower terminal has no room for what jobs wait for beside all other columns. */
+const WIDE_COLUMNS_MIN = 120;
 
 interface ListOptions extends ScopeOptions {
   readonly dead?: boolean;
@@ -45,8 +51,9 @@ export function queueListCommand(): AspenCommand {
     .option("--limit <n>", "list at most this many jobs", countParser(1), limits.jobsListedDefault)
     .addOption(new Option("--all", "list jobs without a limit").conflicts("limit"))
     .notes(`
-TIME is when a job is due, has started or has ended. Completed and cancelled jobs are kept only if the program sets the
-queue option keep.completed.
+WAIT is what a delayed job waits for: a delay, a backoff, a snooze, or a sleep with its name. TIME is when a job is due,
+has started or has ended. Completed and cancelled jobs are kept only if the program sets the queue option
+keep.completed. A narrow terminal shows fewer columns.
 `)
     .examples("aspen queue ls", "aspen queue ls emails --state all")
     .run(async (invocation, name: string | undefined, options: ListOptions) => {
@@ -69,7 +76,8 @@ queue option keep.completed.
         if (options.state !== undefined) {
           return stateReport(options.state, ...(await take(jobsIn(queueOf(scope, name), statesOf([options.state])))));
         }
-        return jobsReport(...(await take(listJobs(scope.store, name, scope.where))));
+        const [jobs, isTruncated] = await take(listJobs(scope.store, name, scope.where));
+        return jobsReport(await withWaits(queueOf(scope, name), jobs), isTruncated);
       });
       await invocation.print(report);
     });
@@ -81,26 +89,6 @@ export function stateOption(flags: string, description: string): Option {
 
 export function statesOf(chosen: readonly (JobState | "all")[]): readonly JobState[] {
   return JOB_STATES.filter((state) => chosen.includes(state) || chosen.includes("all"));
-}
-
-export async function* jobsIn(
-  queue: Queue<Uint8Array>,
-  states: readonly JobState[],
-): AsyncGenerator<JobInfo<Uint8Array>, void> {
-  for (const state of states) {
-    for (let page = await queue.list(state); ; page = await queue.list(state, { after: page.next })) {
-      yield* page.jobs;
-      if (page.next === undefined) break;
-    }
-  }
-}
-
-export async function* deadJobs(queue: Queue<Uint8Array>): AsyncGenerator<DeadJob<Uint8Array>, void> {
-  let page = await queue.dead.list();
-  for (let last = page.at(-1); last !== undefined; last = page.at(-1)) {
-    yield* page;
-    page = await queue.dead.list({ after: last.id });
-  }
 }
 
 function queuesReport(listings: readonly QueueListing[]): Report {
@@ -127,19 +115,21 @@ function queuesReport(listings: readonly QueueListing[]): Report {
   };
 }
 
-function jobsReport(jobs: readonly JobListing[], isTruncated: boolean): Report {
-  return {
-    ...machineReport(jobs.map(jobJson), isTruncated),
-    table: (view) =>
-      itemTable(jobs, view, {
-        ID: ({ id }) => printable(id),
-        STATE: ({ state }) => state,
-        PRIORITY: right(({ priority }) => priority),
-        ATTEMPTS: right(({ attempts }) => attempts),
-        GROUP: ({ group = "-" }) => printable(group),
-        JOB: ({ job }) => jobCell(job, view.widthMax),
-      }),
+function jobsReport(jobs: readonly ListedJob[], isTruncated: boolean): Report {
+  const table = (view: TableView): string => {
+    const hasRoom = isWide(view);
+    const rows = itemTable(jobs, view, {
+      ID: ({ id }) => printable(id),
+      STATE: ({ state, sleeps }) => (hasRoom || sleeps === undefined ? state : "asleep"),
+      PRIORITY: right(({ priority }) => priority),
+      ATTEMPTS: right(({ attempts }) => attempts),
+      GROUP: ({ group = "-" }) => printable(group),
+      ...(hasRoom && jobs.some(isDelayed) && { WAIT: waitCell, TIME: (job) => jobTimeText(job, Date.now()) }),
+      JOB: ({ job }) => jobCell(job, view.widthMax),
+    });
+    return hasRoom ? rows : [rows, ...sleepLines(jobs.flatMap(({ sleeps = [] }) => sleeps))].join("\n");
   };
+  return { ...machineReport(jobs.map(jobJson), isTruncated), table };
 }
 
 function stateReport(chosen: JobState | "all", jobs: readonly JobInfo<Uint8Array>[], isTruncated: boolean): Report {
@@ -153,8 +143,11 @@ function stateReport(chosen: JobState | "all", jobs: readonly JobInfo<Uint8Array
     return itemTable(jobs, view, {
       ID: ({ id }) => printable(id),
       ...(chosen === "all" ? { STATE: ({ state }) => state } : { ATTEMPTS: right(({ attempts }) => attempts) }),
+      ...(jobs.some(isDelayed) && { WAIT: waitCell }),
       TIME: (job) => jobTimeText(job, Date.now()),
-      JOB: ({ job }) => jobCell(job, view.widthMax),
+      ...((isWide(view) || jobs.every(({ sleeps }) => sleeps === undefined)) && {
+        JOB: ({ job }) => jobCell(job, view.widthMax),
+      }),
     });
   };
   return { ...machineReport(jobs.map(infoJson), isTruncated), table };
@@ -195,6 +188,18 @@ function jobFields(payload: Uint8Array | undefined): Readonly<Record<string, Jso
   if (payload === undefined) return {};
   const job = parseJson(decodeText(payload) ?? "") as JsonValue | undefined;
   return job === undefined ? { jobBase64: Buffer.from(payload).toString("base64") } : { job };
+}
+
+function isWide({ widthMax = Infinity }: TableView): boolean {
+  return widthMax >= WIDE_COLUMNS_MIN;
+}
+
+function isDelayed({ state }: Pick<JobInfo, "state">): boolean {
+  return state === "delayed";
+}
+
+function waitCell(job: ListedJob | JobInfo): string {
+  return isDelayed(job) ? cutToWidth(printable(waitText(job)), WAIT_COLUMNS_MAX) : "-";
 }
 
 function jobCell(payload: Uint8Array | undefined, widthMax: number | undefined): string {

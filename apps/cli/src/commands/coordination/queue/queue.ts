@@ -1,10 +1,11 @@
 import { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { queueAddCommand } from "./add.ts";
-import { queueCancelCommand, queueRemoveCommand, queueRetryCommand, queueWakeCommand } from "./change.ts";
+import { queueCancelCommand, queueRemoveCommand, queueRetryCommand } from "./change.ts";
 import { queueClearCommand, queuePauseCommand } from "./control.ts";
 import { queueListCommand } from "./list.ts";
 import { queueSchedulesCommand, queueUnscheduleCommand } from "./schedules.ts";
 import { queueShowCommand, queueWorkersCommand } from "./show.ts";
+import { queueWakeCommand } from "./wake.ts";
 import { queueWorkCommand } from "./work.ts";
 
 export function queueCommand(): AspenCommand {

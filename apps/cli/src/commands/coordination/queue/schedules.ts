@@ -1,6 +1,6 @@
 /** The commands that list and stop the schedules of a queue. Only programs can create schedules. */
 import { AspenError } from "@aspenjs/api";
-import { printable } from "@aspenjs/operator/internal";
+import { holdUpText, lastRunText, printable } from "@aspenjs/operator/internal";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { itemTable } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
@@ -10,7 +10,7 @@ import { hintIfUnknown } from "./unknown-queue.ts";
 export function queueSchedulesCommand(): AspenCommand {
   return scopedCommand("schedules")
     .summary("list the schedules of a queue")
-    .description("Lists the schedules of a queue with their times and their next occurrence.")
+    .description("Lists the schedules of a queue with their times, their next and last run, and why one is held up.")
     .argument("<name>", "the queue")
     .examples("aspen queue schedules reports")
     .run(async (invocation, name: string, options: ScopeOptions) => {
@@ -22,13 +22,20 @@ export function queueSchedulesCommand(): AspenCommand {
       await invocation.print({
         json: { schedules },
         jsonLines: schedules,
-        table: (view) =>
-          itemTable(schedules, view, {
+        table: (view) => {
+          const table = itemTable(schedules, view, {
             ID: ({ id }) => printable(id),
             TIMES: ({ cron }) => printable(cron),
             ZONE: ({ timeZone }) => printable(timeZone),
             NEXT: ({ nextAtMs }) => (nextAtMs === null ? "-" : new Date(nextAtMs).toJSON()),
-          }),
+            LAST: ({ lastRun }) => lastRunText(lastRun, Date.now()),
+          });
+          // The reasons are below the table, because a terminal would cut them off in a column.
+          const reasons = schedules.flatMap(({ id, heldUp }) =>
+            heldUp === undefined ? [] : printable(`${id} is held up: ${holdUpText(heldUp, Date.now())}`),
+          );
+          return reasons.length === 0 ? table : [table, "", ...reasons].join("\n");
+        },
         raw: () => schedules.map(({ id }) => `${id}\n`).join(""),
       });
     });
