@@ -58,8 +58,8 @@ test.for(["ls q", "ls q --state delayed", "ls q --state all"])("%s tells sleeps 
 
 test.for(["ls q", "ls q --state delayed"])("%s names sleeps within 80 columns", async (line) => {
   const { queue, aspen } = await start();
-  await queue.add("long ID", { delayMs: DAY_MS });
-  const output = stripVTControlCharacters((await aspen(line, { isTty: true })).output);
+  await queue.add("a job with a generated ID", { delayMs: DAY_MS });
+  const output = stripVTControlCharacters((await aspen(line, { isTty: true, columns: 80 })).output);
   expect(output).toMatch(/^ada .*sleep/m);
   expect(output).toMatch(/"trial".*in 14 d/);
   expect(output).not.toMatch(/.{81}/);
