@@ -101,5 +101,7 @@ await io.sockets.adapter.init();
 server.listen(Number(PORT), "127.0.0.1", () => console.log(`Open http://127.0.0.1:${PORT}`));
 
 await Promise.race([once(process, "SIGINT"), once(process, "SIGTERM")]);
+// A connection that stays busy would hold up the stop until the process is killed, and Aspen would hand nothing over.
+setTimeout(() => server.closeAllConnections(), 5_000).unref();
 await Promise.all([io.close(), worker.close()]);
 await aspen.close();

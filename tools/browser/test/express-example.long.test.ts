@@ -1,4 +1,5 @@
 import { once } from "node:events";
+import { request } from "node:http";
 import { open } from "@aspenjs/embedded";
 import { io } from "socket.io-client";
 import { expect, onTestFinished, test } from "vitest";
@@ -54,6 +55,15 @@ test("sessions, the limit and a burst of messages outlast the leader's process",
     expect(texts.findIndex((text, position) => text !== messageAt(position))).toBe(-1);
   }
   for (const instance of instances) expect((await get(instance, "/me")).text).toBe('"ada@example.org"');
+});
+
+test("a request that never ends does not hold up the stop", { timeout: 240_000 }, async () => {
+  const [instance] = (await startExample(1)) as [ExampleInstance];
+  const headers = { expect: "100-continue", "content-type": "application/x-www-form-urlencoded" };
+  const endless = request(`${instance.url}/sign-in`, { method: "POST", headers });
+  await once(endless, "continue");
+  const [exitCode] = await Promise.all([instance.stop("SIGTERM"), once(endless, "error")]);
+  expect(exitCode).toBe(0);
 });
 
 browserTest("the page chats, and bull-board lists jobs of every state and retries a dead one", async (browsers) => {
