@@ -1,4 +1,5 @@
 # Stop this with "docker compose stop". After "docker compose down", new containers get new volumes, and start without data.
+# The old volumes then stay on the machine, with all data and the secret, unless you add --volumes.
 services:
   app:
     build: .
@@ -17,7 +18,9 @@ services:
     healthcheck:
       test: [CMD, node, -e, "fetch('http://127.0.0.1:8080/ready').then(({ ok }) => process.exit(ok ? 0 : 1))"]
       interval: 5s
+      timeout: 5s
       # A new instance first fetches all data.
       start_period: 15m
-    stop_grace_period: 35s
+    # This covers 10 s for the last requests, and 30 s for Aspen's close.
+    stop_grace_period: 40s
     restart: unless-stopped

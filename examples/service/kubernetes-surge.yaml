@@ -45,7 +45,8 @@ spec:
     metadata:
       labels: { app: app }
     spec:
-      terminationGracePeriodSeconds: 35
+      # This covers 5 s for preStop, 10 s for the last requests, and 30 s for Aspen's close.
+      terminationGracePeriodSeconds: 45
       securityContext:
         { runAsNonRoot: true, runAsUser: 1000, runAsGroup: 1000, fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch }
       # The failure of one machine should cost one instance.
@@ -73,6 +74,11 @@ spec:
           readinessProbe:
             httpGet: { path: /ready, port: http }
             periodSeconds: 2
+            timeoutSeconds: 3
+          # Kubernetes stops a pod without waiting for proxies to remove it. This hook delays SIGTERM to give them time.
+          lifecycle:
+            preStop:
+              exec: { command: [sleep, "5"] }
           resources:
             requests: { cpu: 250m, memory: 512Mi }
           volumeMounts:

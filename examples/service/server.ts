@@ -2,16 +2,23 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { open } from "aspen";
 
 const VALUE_BYTES_MAX = 8 * 1024 * 1024;
-/** With the 30 s that `close` needs, this is the grace of 35 s in the Compose file and the manifests. */
+/** The timeout of a readiness probe must be longer than this. */
+const READY_MS = 2_000;
+/** The platform's grace period must cover DRAIN_MS, this time, and 30 s for `close`. */
 const LAST_REQUESTS_MS = 5_000;
-const { DATA = "data", PORT = "8080", LISTEN, PEERS, VOTERS, ASPEN_SECRET } = process.env;
+const { DATA = "data", PORT = "8080", DRAIN_MS = "5000", LISTEN, PEERS, VOTERS, ASPEN_SECRET } = process.env;
 
 // The first process of a container ignores signals that have no handler, so this comes before the wait of `open`.
 const stopping = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => stopping.abort());
+// After a failed hand-over, this disk may have data that no other has. The exit code tells a deploy to keep it.
+process.on("warning", (warning) => {
+  if ("code" in warning && warning.code === "ASPEN_HAND_OVER") process.exitCode = 1;
+});
 
 const aspen = await open({
   directory: DATA,
@@ -26,14 +33,17 @@ const aspen = await open({
     process.exit(1);
   },
 }).catch((error: unknown) => {
-  if (stopping.signal.aborted) process.exit(0);
+  if (stopping.signal.aborted) process.exit();
   throw error;
 });
 
 async function answer(request: IncomingMessage): Promise<[status: number, body?: string]> {
   const { method, url = "", headers } = request;
-  // The port opens only after `open` has resolved, and closes at SIGTERM. So an instance that answers is ready.
-  if (url === "/ready") return [200];
+  if (url === "/ready") {
+    // A majority must confirm a read of any key, so this throws on an instance that is cut off.
+    await aspen.get("ready", { deadlineMs: READY_MS });
+    return [stopping.signal.aborted ? 503 : 200];
+  }
   if (!url.startsWith("/values/")) return [404];
   const key = url.slice(1);
   if (method === "GET") {
@@ -52,7 +62,7 @@ const server = createServer((request, response) => {
     .catch((error: unknown) => [503, String(error)] as const)
     .then(([status, body]) => {
       response.setHeader("content-type", "text/plain; charset=utf-8");
-      // A connection that stays open would hold up the stop.
+      // An open connection stays with this instance even after a proxy has removed it, so the client must reconnect.
       if (stopping.signal.aborted) response.setHeader("connection", "close");
       response.writeHead(status).end(body);
     });
@@ -60,6 +70,9 @@ const server = createServer((request, response) => {
 await once(server.listen(Number(PORT)), "listening");
 
 if (!stopping.signal.aborted) await once(stopping.signal, "abort");
+// Proxies learn of a stop late, and `server.close` cuts idle connections on which a request may just be arriving.
+// So the instance serves for another 5 s, which is as long as Node.js lets clients keep an idle connection.
+await sleep(Number(DRAIN_MS));
 setTimeout(() => server.closeAllConnections(), LAST_REQUESTS_MS).unref();
 await once(server.close(), "close");
 await aspen.close();

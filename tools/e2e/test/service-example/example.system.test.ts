@@ -1,18 +1,30 @@
-/** The files of `examples/service`, and one short play. The long tests with this name have the others. */
+/** The files of `examples/service`, and two short plays. The long tests in this folder have the others. */
+import { spawnSync } from "node:child_process";
 import { Deployment, StatefulSet } from "kubernetes-models/apps/v1";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
 import { Service as KubernetesService } from "kubernetes-models/v1";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { canPlay, Service } from "./plays.ts";
-import { COMPOSE, DEPLOYMENT, exampleText, objectsOf, rowsOf, STATEFUL_SET, votersOf } from "./setups.ts";
+import {
+  COMPOSE,
+  DEPLOYMENT,
+  exampleText,
+  found,
+  objectsOf,
+  programMs,
+  rowsOf,
+  STATEFUL_SET,
+  votersOf,
+} from "./setups.ts";
 
 const MODELS = { Deployment, StatefulSet, PodDisruptionBudget, Service: KubernetesService };
 const CLOSE_MS = 30_000;
 
 test.each(rowsOf(COMPOSE, STATEFUL_SET, DEPLOYMENT))("%s fits the program and its image", (_file, voters, setup) => {
-  const requestsMs = /LAST_REQUESTS_MS = ([\d_]+)/.exec(exampleText("server.ts"))?.[1]?.replaceAll("_", "");
-  expect(setup.graceMs).toBeGreaterThanOrEqual(Number(requestsMs) + CLOSE_MS);
+  const requestsMs = setup.preStopMs + programMs("DRAIN_MS") + programMs("LAST_REQUESTS_MS");
+  expect(setup.graceMs).toBeGreaterThanOrEqual(requestsMs + CLOSE_MS);
+  expect(setup.readiness.timeoutMs).toBeGreaterThan(programMs("READY_MS"));
   expect(setup.replicas).toBeGreaterThanOrEqual(voters);
   expect(setup.env["DATA"]?.startsWith(`${setup.volumePath}/`)).toBe(true);
   expect(Object.keys(setup.env)).toContain("ASPEN_SECRET");
@@ -23,6 +35,30 @@ test("in Compose, peers is the name of the service, and no volume is shared", ()
   const { services } = parse(exampleText(COMPOSE.file));
   expect(Object.keys(services).map((name) => name + COMPOSE.env["LISTEN"])).toEqual([COMPOSE.env["PEERS"]]);
   expect(services.app.volumes).toEqual([expect.not.stringContaining(":")]);
+});
+
+test.each([
+  [
+    "deletes the volumes of only those instances that have handed over",
+    0,
+    "stop a b c\nrm a\nvolume rm of-a\nkept b\nkept c\n",
+  ],
+  ["stops nothing if the new instances do not become healthy", 1, ""],
+])("the update in Compose %s", (_title, upExitCode, expected) => {
+  const docker = `docker() {
+    case "$1 $2" in
+      "compose ps") echo a b c ;;
+      "compose up") return ${upExitCode} ;;
+      "inspect --format") echo "of-$4" ;;
+      "wait a") echo 0 ;;
+      "wait b") echo 1 ;;
+      "wait c") echo 137 ;;
+      *) echo "$@" ;;
+    esac
+  }`;
+  const [update] = found(/^(old=[^`]+)/m, exampleText("README.md"));
+  const result = spawnSync("sh", ["-c", `${docker}\n${update}`], { encoding: "utf8" });
+  expect(result).toMatchObject({ stdout: expected, stderr: "" });
 });
 
 test.each(rowsOf(STATEFUL_SET, DEPLOYMENT))("%s is valid, and does what the plays assume", (file, _voters, setup) => {
@@ -42,6 +78,16 @@ test.each(rowsOf(STATEFUL_SET, DEPLOYMENT))("%s is valid, and does what the play
       : { strategy: { rollingUpdate: { maxUnavailable: 0 } } },
   );
 });
+
+test.runIf(canPlay)(
+  "a rolling update behind a late proxy loses no request, and a pod that is cut off is not ready",
+  { timeout: 600_000 },
+  async () => {
+    const service = await Service.start(DEPLOYMENT, { waitsForProxies: true });
+    await service.expectNoRequestLost(() => service.surge(DEPLOYMENT.replicas));
+    await service.expectUnreadyWhileCutOff();
+  },
+);
 
 test.runIf(canPlay)(
   "two of three pods are drained at once, and a surge replaces the third",

@@ -29,6 +29,8 @@ export interface Pod {
   /** Resolves with the exit code, or the signal. */
   readonly ended: Promise<number | string>;
   state: "starting" | "ready" | "stopping" | "ended";
+  /** When the platform began to stop the pod. */
+  deletedAtMs?: number;
   /** Whether the program got the warning that its hand-over has failed. */
   isWarned: boolean;
 }
@@ -57,6 +59,12 @@ export class Platform {
     return this.#pods.filter(({ state }) => state === "ready");
   }
 
+  /** Returns the pods in the list of a proxy that learns of each deletion `lagMs` late. */
+  endpoints(lagMs: number): Pod[] {
+    const knownMs = performance.now() - lagMs;
+    return this.#pods.filter(({ state, deletedAtMs = -Infinity }) => state === "ready" || deletedAtMs > knownMs);
+  }
+
   note(event: string): void {
     this.story.push(`${((performance.now() - this.#startMs) / 1_000).toFixed(1)} s ${event}`);
   }
@@ -65,7 +73,7 @@ export class Platform {
   async start(disk?: string): Promise<Pod> {
     const pod = this.#spawn(await this.#program, disk);
     const endMs = performance.now() + READY_MS_MAX;
-    while (!(await this.#probe(pod))) {
+    while ((await this.probe(pod)) !== 200) {
       if (pod.state === "ended") throw new Error(`pod ${pod.id} has ended with ${await pod.ended} before it was ready`);
       if (performance.now() > endMs) throw new Error(`pod ${pod.id} does not become ready`);
       await sleep(PROBE_MS);
@@ -75,18 +83,40 @@ export class Platform {
     return pod;
   }
 
-  /** Sends SIGTERM, and SIGKILL after the grace. @throws unless the program has ended well within the grace */
+  /**
+   * Sends SIGTERM after the preStop hook, and SIGKILL after the grace period.
+   * @throws unless the program has exited by itself, with 1 after a failed hand-over and otherwise with 0
+   */
   async stop(pod: Pod): Promise<void> {
-    this.#signal(pod, "SIGTERM");
+    if (pod.state !== "ended") pod.state = "stopping";
+    pod.deletedAtMs = performance.now();
     const grace = setTimeout(() => this.#signal(pod, "SIGKILL"), this.setup.graceMs);
+    await sleep(this.setup.preStopMs);
+    this.#signal(pod, "SIGTERM");
     const end = await pod.ended;
     clearTimeout(grace);
-    if (end !== 0) throw new Error(`pod ${pod.id} has ended with ${end}`);
+    if (end !== (pod.isWarned ? 1 : 0)) throw new Error(`pod ${pod.id} has ended with ${end}`);
   }
 
   async kill(pod: Pod): Promise<void> {
     this.#signal(pod, "SIGKILL");
     await pod.ended;
+  }
+
+  /** @returns the HTTP status of a readiness probe, or `undefined` if no answer came in time */
+  probe({ url }: Pod): Promise<number | undefined> {
+    const { path, timeoutMs } = this.setup.readiness;
+    return fetch(url + path, { signal: AbortSignal.timeout(timeoutMs) }).then(
+      ({ status }) => status,
+      () => undefined,
+    );
+  }
+
+  /** Cuts a pod off from the other pods while `during` runs. Probes and users still reach it. */
+  async isolate({ id }: Pod, during: () => Promise<unknown>): Promise<void> {
+    this.#network.isolate(id);
+    this.note(`pod ${id} is cut off`);
+    await during().finally(() => this.#network.heal());
   }
 
   /** From now on no packet arrives for 10 s, also at pods that start in that time. */
@@ -170,12 +200,5 @@ export class Platform {
     pod.state = "stopping";
     this.note(`pod ${pod.id} gets ${signal}`);
     pod.child.kill(signal);
-  }
-
-  #probe({ url }: Pod): Promise<boolean> {
-    return fetch(url + this.setup.readiness.path, { signal: AbortSignal.timeout(2_000) }).then(
-      ({ ok }) => ok,
-      () => false,
-    );
   }
 }

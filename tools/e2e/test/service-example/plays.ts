@@ -1,4 +1,5 @@
 /** What platforms do to the pods of a service. The plays only start and stop processes, and give Aspen no command. */
+import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { onTestFailed, onTestFinished } from "vitest";
@@ -6,7 +7,8 @@ import { timeUntil } from "../../src/bounded-wait.ts";
 import { namespaceProblem } from "../../src/network-namespaces.ts";
 import { Load } from "./load.ts";
 import { Platform, type Pod } from "./platform.ts";
-import { votersOf, type Setup } from "./setups.ts";
+import { ProxiedUsers } from "./proxied-users.ts";
+import { votersOf, withoutWaits, type Setup } from "./setups.ts";
 
 const problem = namespaceProblem();
 if (problem !== undefined) console.log(`the plays of examples/service are skipped: ${problem}`);
@@ -25,9 +27,12 @@ export class Service {
   readonly #platform: Platform;
   readonly #load: Load;
 
-  /** Starts the replicas on empty disks, and the load. */
-  static async start(setup: Setup): Promise<Service> {
-    const service = new Service(new Platform(setup));
+  /**
+   * Starts the replicas on empty disks, and the load. By default, pods do not wait for proxies when they stop. That is
+   * the harder case for a hand-over, which then begins during an outage, or before a replacement runs.
+   */
+  static async start(setup: Setup, { waitsForProxies = false } = {}): Promise<Service> {
+    const service = new Service(new Platform(waitsForProxies ? setup : withoutWaits(setup)));
     await service.scaleUp(setup.replicas);
     return service;
   }
@@ -90,6 +95,37 @@ export class Service {
     return eveningMs;
   }
 
+  /** Runs `deploy` while users send requests through a proxy, and expects the right answer to each. */
+  async expectNoRequestLost(deploy: () => Promise<void>): Promise<void> {
+    const users = await ProxiedUsers.start(this.#platform);
+    try {
+      await deploy();
+    } finally {
+      await users.stop();
+    }
+    assert.deepEqual(users.failures, []);
+    assert.ok(users.lateConnections > 0, "the proxy has sent nothing to a deleted pod");
+  }
+
+  /** Cuts the oldest pod off, and expects that it alone is not ready until its network returns. */
+  async expectUnreadyWhileCutOff(): Promise<void> {
+    const platform = this.#platform;
+    const [pod, ...others] = platform.ready as [Pod, ...Pod[]];
+    await platform.isolate(pod, async () => {
+      assert.notEqual(await platform.probe(pod), 200);
+      await Promise.all([this.#untilStatus(pod, 503), ...others.map((other) => this.#untilStatus(other, 200))]);
+    });
+    await this.#untilStatus(pod, 200);
+  }
+
+  /** Stops the oldest pod while it is cut off, and returns its exit code. */
+  async stopCutOff(): Promise<number | string> {
+    const [pod] = this.#platform.ready as [Pod];
+    await this.#begin("the stop of a pod that is cut off");
+    await this.#platform.isolate(pod, () => this.#platform.stop(pod));
+    return pod.ended;
+  }
+
   /** Every pod has every acknowledged value, even after as many have crashed as the voters must survive. */
   async expectNothingLost(): Promise<void> {
     const [platform, load] = [this.#platform, this.#load];
@@ -112,6 +148,11 @@ export class Service {
   async #begin(step: string): Promise<void> {
     await this.#expectWrites("large");
     this.#platform.note(`== ${step}, after ${this.#load.acknowledged.length} writes`);
+  }
+
+  async #untilStatus(pod: Pod, status: number): Promise<void> {
+    const hasStatus = async () => (await this.#platform.probe(pod)) === status;
+    await timeUntil(ANSWER_MS_MAX, `the status ${status} at pod ${pod.id}`, hasStatus);
   }
 
   async #expectWrites(kind: "small" | "large"): Promise<void> {
