@@ -102,7 +102,7 @@ export { BACKGROUND_CLOCK, PLATFORM_CLOCK, PLATFORM_RANDOM, warn } from "./views
 export { frozenMap } from "./views/subscriptions/frozen-map.ts";
 export { Notifier } from "./views/subscriptions/notifier.ts";
 export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/dates.ts";
-export { assertNoSurplus, limitArguments, STORE_ARGUMENTS } from "./arguments/surplus.ts";
+export { assertNoSurplus, limitArguments, type Invoker, STORE_ARGUMENTS } from "./arguments/surplus.ts";
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { BORROWS_VALUES, isBorrowing } from "./views/codecs/borrowed-values.ts";

@@ -23,6 +23,11 @@ export function assertOptions(options: unknown, names: readonly string[]): void 
   if (options !== undefined) assertKnownOptions(options, names, `(…, { ${names.join(", ")} })`);
 }
 
+/** As `assertOptions`, for a call that takes the `WaitOptions` besides these. */
+export function assertWaitOptions(options: unknown, names: readonly string[] = []): void {
+  if (options !== undefined) assertOptions(options, [...names, "deadlineMs", "signal"]);
+}
+
 /**
  * Rounds a duration up to whole milliseconds and checks its range. A duration that a program has computed may have a
  * fraction, or be negative because the moment has passed, which counts as 0.

@@ -11,10 +11,12 @@ import {
   READ_ORDER,
   setEnvironment,
   withDurations,
+  type Invoker,
   type OrderedOptions,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
+import { deadlinesOn } from "./deadlines.ts";
 import { LazyState } from "./lazy-state.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { SharedLease } from "./shared-lease.ts";
@@ -51,6 +53,8 @@ export class Context {
   readonly clock: Clock;
   /** The clock for back-offs and deadlines. It runs even while a test has stopped `clock`. */
   readonly retryClock: Clock;
+  /** Passed to `limitArguments`, it lets the methods of a primitive take `deadlineMs`. */
+  readonly deadlines: Invoker;
   readonly random: Random;
   readonly prefix: string;
   readonly sharedLease: SharedLease;
@@ -82,6 +86,7 @@ export class Context {
     this.origin = store;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
+    this.deadlines = deadlinesOn(this.retryClock);
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;

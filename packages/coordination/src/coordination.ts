@@ -136,6 +136,7 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
 }
 
 function primitivesOf(context: Context): Primitives {
+  const { deadlines } = context;
   const primitives: Primitives = {
     lock: (name, options) => lock(context, name, options),
     tryLock: (name, options) => tryLock(context, name, options),
@@ -143,22 +144,28 @@ function primitivesOf(context: Context): Primitives {
       withLock(context, name, options, work),
     inspectLock: (name, options) => inspectLock(context, name, options),
     semaphore: (name, options) =>
-      limitArguments(semaphore(context, name, options), { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 }),
-    election: (name) => limitArguments(election(context, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }),
-    barrier: (name, options) => limitArguments(barrier(context, name, options), { arrive: 1 }),
-    service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }),
-    partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }),
+      limitArguments(
+        semaphore(context, name, options),
+        { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 },
+        {},
+        deadlines,
+      ),
+    election: (name) =>
+      limitArguments(election(context, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
+    barrier: (name, options) => limitArguments(barrier(context, name, options), { arrive: 1 }, {}, deadlines),
+    service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }, {}, deadlines),
+    partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }, {}, deadlines),
     counter(name: string, options?: CounterOptions | number) {
       // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
       if (typeof options === "number") {
         assertNoSurplus<(name: string) => unknown>("counter without options", 1, arguments, this);
       }
       const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
-      return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 });
+      return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 }, {}, deadlines);
     },
-    sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }),
+    sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }, {}, deadlines),
     rateLimit: (name, options) =>
-      limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }),
+      limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
     topic: (name, options) => createTopic(context, name, options),
     queue: (name, options) => createQueue(context, name, options),
     transact: (run, options) => beforeClose(context.origin, transact(context, run, options)),
@@ -178,5 +185,6 @@ function primitivesOf(context: Context): Primitives {
       rateLimit: 2,
       queue: 2,
     },
+    deadlines,
   );
 }

@@ -1,5 +1,7 @@
 /** The options of everything that works in the background, such as a registration or a member of partitions. */
 export interface BackgroundOptions {
+  /** The call fails with `timeout` if the work has not started within this time. Work that has started goes on. */
+  readonly deadlineMs?: number;
   /** Aborting this signal closes the background work, at any time. */
   readonly signal?: AbortSignal;
   /**

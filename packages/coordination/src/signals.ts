@@ -1,8 +1,13 @@
 import { AspenError, type Clock } from "@aspenjs/runtime";
 import { abandonedError, onAbort, waitAtMost } from "@aspenjs/runtime/internal";
 
-/** The option of every call that waits. */
+/** The options of every call that waits. */
 export interface WaitOptions {
+  /**
+   * The call fails with `timeout` when it has waited so long, at most an hour. In an outage it may fail sooner, because
+   * each of its requests has the client's default deadline.
+   */
+  readonly deadlineMs?: number;
   /** Ends the call. It then rejects with `timeout`, whose `cause` is the signal's reason. */
   readonly signal?: AbortSignal;
 }

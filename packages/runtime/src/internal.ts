@@ -28,7 +28,7 @@ export {
   type ContextVariable,
 } from "./context/async-context.ts";
 export { isError, isErrorOf, isPromise } from "./errors/any-realm.ts";
-export { abandonedError } from "./errors/aspen-error.ts";
+export { abandonedError, DeadlinePassed } from "./errors/aspen-error.ts";
 export { assert, unreachable } from "./errors/assert.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";

@@ -39,6 +39,9 @@ type MethodName<Target> = {
 type Counts<Target, Names extends keyof Target> = { readonly [Name in Names]: ParameterCount<Target[Name]> };
 type Method = (this: unknown, ...given: unknown[]) => unknown;
 
+/** Calls a method for its caller, perhaps with other arguments. The method gets no `this`. */
+export type Invoker = (method: Method, given: unknown[], name: string, parameterCount: number) => unknown;
+
 /**
  * Refuses more arguments than the function `Callable` has parameters. The type argument is required.
  * @throws AspenError `invalid_request`
@@ -72,6 +75,7 @@ function isCallback(given: ArrayLike<unknown>, receiver: unknown): boolean {
  * A wrong or missing count does not compile. To skip inherited or internal methods, `Omit` them from the target's type.
  * @param rejecting the parameter counts of the methods that return a promise
  * @param throwing the parameter counts of the other methods
+ * @param invoke makes the calls of the methods that return a promise, which saves a second wrapper around each
  */
 export function limitArguments<
   Target extends object,
@@ -81,11 +85,12 @@ export function limitArguments<
   target: Target,
   rejecting: Counts<Target, Rejecting> & NoInfer<Counts<Target, Exclude<MethodName<Target>, Rejecting | Throwing>>>,
   throwing?: Counts<Target, Throwing>,
+  invoke?: Invoker,
 ): Target;
-export function limitArguments(target: object, rejecting: object, throwing: object = {}): object {
+export function limitArguments(target: object, rejecting: object, throwing: object = {}, invoke?: Invoker): object {
   const methods = target as Record<string, Method>;
   for (const [name, count] of Object.entries<ParameterCount<Method>>({ ...rejecting, ...throwing })) {
-    const method = methods[name];
+    const method = methods[name] as Method;
     const value: Method = function (...given) {
       try {
         assertNoSurplus<Method>(name, count, given, this);
@@ -95,7 +100,7 @@ export function limitArguments(target: object, rejecting: object, throwing: obje
         // The refusal is iterable too, because the results of `scan` and `watch` are also used in `for await`.
         return Object.assign(refusal, { [Symbol.asyncIterator]: () => ({ next: () => refusal }) });
       }
-      return method?.apply(this, given);
+      return invoke === undefined || name in throwing ? method.apply(this, given) : invoke(method, given, name, count);
     };
     Object.defineProperty(target, name, { value, writable: true, configurable: true });
   }

@@ -1,6 +1,6 @@
 import { limits, type TransactionCommand } from "@aspenjs/api";
 import { onAbort } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions } from "../arguments.ts";
+import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
 import { retryInOutage } from "../retry.ts";
@@ -74,7 +74,7 @@ export function barrier(context: Context, name: string, options: BarrierOptions)
   };
   return {
     async arrive(how) {
-      assertOptions(how, ["signal"]);
+      assertWaitOptions(how);
       const stop = new AnySignal(how?.signal, context.closing);
       const request = { demand: {}, prefix, command, keysOf, signal: stop.signal };
       return withClaim(context, request, (joined) => pass(joined, stop)).finally(() => stop.detach());

@@ -3,9 +3,10 @@ import { isOutage } from "@aspenjs/api/internal";
 import { json } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
-import { assertFunction, assertOptions } from "../arguments.ts";
+import { assertFunction, assertOptions, assertWaitOptions } from "../arguments.ts";
 import { untilChanged } from "../changes.ts";
 import type { Context } from "../context.ts";
+import { startDeadline } from "../deadlines.ts";
 import { backOff, retryInOutage } from "../retry.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { claimantOf } from "./claimants.ts";
@@ -35,7 +36,7 @@ export interface Election<Value> {
    * aborts, and after the callback has ended the candidate joins the election again. It outlasts any outage.
    *
    * The signal, or closing the client, aborts `hold.signal` of a leader, and rejects the call of a candidate that
-   * waits.
+   * waits. `deadlineMs` limits only the wait for the first leadership.
    */
   lead(value: Value, work: (hold: Hold) => unknown, options?: WaitOptions): Promise<void>;
   /** Waits until this candidate is the leader, as `lock` waits for a lock. To resign, release the hold. */
@@ -45,7 +46,7 @@ export interface Election<Value> {
   /**
    * Yields the current leader, and then each change. A slow reader skips to the latest. It ends when the client closes.
    */
-  observe(options?: WaitOptions): AsyncIterableIterator<Leader<Value> | undefined> & AsyncDisposable;
+  observe(options?: Pick<WaitOptions, "signal">): AsyncIterableIterator<Leader<Value> | undefined> & AsyncDisposable;
 }
 
 interface Contest {
@@ -69,11 +70,11 @@ export function election<Value>(context: Context, name: string): Election<Value>
       return leading;
     },
     async campaign(value, options) {
-      assertOptions(options, ["signal"]);
+      assertWaitOptions(options);
       return campaign(contest, checked(value), options?.signal);
     },
     async leader(options) {
-      assertOptions(options, ["signal"]);
+      assertWaitOptions(options);
       return leaderOf((await readFirst(contest, options)).entry);
     },
     observe: (options) => observe(contest, options),
@@ -108,19 +109,25 @@ async function lead(
 ): Promise<void> {
   const { context } = contest;
   assertFunction("the callback of lead", work);
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const value = checked(given);
-  const stop = new AnySignal(options?.signal, context.closing);
+  const deadline =
+    options?.deadlineMs === undefined ? undefined : startDeadline(context.retryClock, options.deadlineMs);
+  const stop = new AnySignal(options?.signal, deadline?.signal, context.closing);
   const { signal } = stop;
   try {
     await context.delayClose(async () => {
       for (;;) {
         const hold = await campaignUntilElected(contest, value, signal);
+        deadline?.cancel();
         const isFinished = await serve(hold, work, signal);
+        // The deadline may have passed just as the candidate was elected. `serve` has then resigned without a callback.
+        throwIfAborted(deadline?.signal);
         if (isFinished || signal.aborted) return;
       }
     });
   } finally {
+    deadline?.cancel();
     stop.detach();
   }
 }

@@ -1,6 +1,6 @@
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { assertFunction, assertOptions } from "../arguments.ts";
+import { assertFunction, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { currentHandler, heldByHandler } from "../handler-scope.ts";
 import type { WaitOptions } from "../signals.ts";
@@ -9,7 +9,7 @@ import { runHolding, type Hold, type KeyHold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
 import { entriesUnder } from "./claims.ts";
 
-/** How to take a lock. The signal ends the wait only; it does not release a lock that is held. */
+/** How to take a lock. The deadline and the signal end the wait only; they do not release a lock that is held. */
 export interface LockOptions extends WaitOptions {
   /** Any number of `shared` holders, or one `exclusive` holder. Default: `exclusive`. */
   readonly mode?: "exclusive" | "shared";
@@ -51,7 +51,7 @@ export async function withLock<Value>(
 }
 
 export async function inspectLock(context: Context, name: string, options?: WaitOptions): Promise<Claimants> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   return claimantsOf(await entriesUnder(context.store, context.prefixOf("lock", name), options), WHOLE);
 }
 
@@ -62,7 +62,7 @@ async function enter(
   mayWait: boolean,
 ): Promise<KeyHold | undefined> {
   const prefix = context.prefixOf("lock", name);
-  assertOptions(options, ["mode", "signal"]);
+  assertWaitOptions(options, ["mode"]);
   const { mode = "exclusive", signal } = options ?? {};
   if (mode !== "exclusive" && mode !== "shared") {
     throw new AspenError("invalid_request", 'the mode of a lock must be "exclusive" or "shared"');

@@ -2,7 +2,7 @@ import type { KeyValueEntry, OperationResult, TransactionCommand } from "@aspenj
 import { json } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions } from "../arguments.ts";
+import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { heldByHandler } from "../handler-scope.ts";
 import type { WaitOptions } from "../signals.ts";
@@ -66,7 +66,7 @@ export function semaphore(context: Context, name: string, options: SemaphoreOpti
     tryAcquire: (how) => heldByHandler(state.enter(how, false)),
     setLimit: (limit, how) => state.setLimit(limit, how),
     async claimants(how) {
-      assertOptions(how, ["signal"]);
+      assertWaitOptions(how);
       return semaphoreOf(prefix, await entriesUnder(context.store, prefix, how), options.limit);
     },
   };
@@ -119,7 +119,7 @@ class SemaphoreState {
   }
 
   async enter(options: AcquireOptions | undefined, mayWait: boolean): Promise<KeyHold | undefined> {
-    assertOptions(options, ["permits", "signal"]);
+    assertWaitOptions(options, ["permits"]);
     const { permits = 1, signal } = options ?? {};
     assertInteger("the number of permits", permits, 1, LIMIT_MAX);
     const key = this.#key;
@@ -144,7 +144,7 @@ class SemaphoreState {
 
   async setLimit(limit: number, options: WaitOptions | undefined): Promise<void> {
     assertInteger("the limit of a semaphore", limit, 1, LIMIT_MAX);
-    assertOptions(options, ["signal"]);
+    assertWaitOptions(options);
     for (;;) {
       throwIfAborted(this.#context.closing);
       const seen = this.#seen;

@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { bindToContext } from "@aspenjs/runtime/internal";
-import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
+import { assertFunction, assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { Hold } from "../holds/hold.ts";
 import { report, type BackgroundOptions } from "../report.ts";
@@ -33,7 +33,7 @@ export function partitions(context: Context, name: string, options: PartitionsOp
   return {
     async run(handler, how) {
       assertFunction("the handler of partitions", handler);
-      assertOptions(how, ["signal", "onError"]);
+      assertWaitOptions(how, ["onError"]);
       const onError = bindToContext((error: unknown) => report(`the partitions "${name}"`, how?.onError, error));
       const { joinPartitions } = await loadOnDemand(how?.signal, context.closing);
       return joinPartitions({ context, name, variants, prefix, count, handler, onError }, how?.signal);

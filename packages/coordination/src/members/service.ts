@@ -2,7 +2,7 @@ import { limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
-import { assertOptions, refusalOfOptions } from "../arguments.ts";
+import { assertWaitOptions, refusalOfOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import { report, type BackgroundOptions } from "../report.ts";
@@ -42,7 +42,7 @@ export function service<Value>(context: Context, name: string): Service<Value> {
       if (id.startsWith("\u0000")) {
         throw new AspenError("invalid_request", "the id of an instance must not start with U+0000");
       }
-      assertOptions(options, ["signal", "onError"]);
+      assertWaitOptions(options, ["onError"]);
       const presence = await Presence.open(context, {
         key: prefix + id,
         value: codec.encode(value),
@@ -53,10 +53,10 @@ export function service<Value>(context: Context, name: string): Service<Value> {
       });
       const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? presence.close();
       const update = async (next: Value, how?: WaitOptions): Promise<void> => {
-        assertOptions(how, ["signal"]);
+        assertWaitOptions(how);
         return presence.update(codec.encode(next), how?.signal);
       };
-      return limitArguments({ id, update, close, [Symbol.asyncDispose]: close }, { update: 2 });
+      return limitArguments({ id, update, close, [Symbol.asyncDispose]: close }, { update: 2 }, {}, context.deadlines);
     },
     instances: async (options) => openMirror(createNamespace(context.store, prefix.slice(0, -1)), codec, "", options),
   };

@@ -3,7 +3,7 @@ import { beforeClose, computedLifetime, integerOf } from "@aspenjs/api/internal"
 import { bytes, withCodec } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions } from "../arguments.ts";
+import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName, PREFIX_DEFAULT } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
@@ -91,7 +91,7 @@ export async function addTo(
 }
 
 export async function resetNumber(context: Context, key: string, options: WaitOptions | undefined): Promise<void> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const range = { kind: "range", start: key, end: `${key}\u0000` } as const;
   await writeInOrder(context, key, [{ kind: "deleteRange", range }], options?.signal);
 }
@@ -121,14 +121,14 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   const { ttlMs } = computedLifetime(counterOptions?.ttlMs ?? Infinity);
   const add = async (amount = 1, options: CounterBounds = {}): Promise<number | undefined> => {
     assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
-    assertOptions(options, ["min", "max", "signal"]);
+    assertWaitOptions(options, ["min", "max"]);
     const { signal, ...bounds } = { ...options, ttlMs };
     const { isAdded, number } = await addTo(context, { key, amount, ...bounds }, signal);
     return isAdded ? number : undefined;
   };
   const addWithTtl: Counter["addWithTtl"] = async (amount = 1, options) => {
     assertInteger("the amount", amount, MIN_SAFE_INTEGER, MAX_SAFE_INTEGER);
-    assertOptions(options, ["signal"]);
+    assertWaitOptions(options);
     const before = ttlMs === undefined ? [] : [beginIfAbsent(key, ttlMs)];
     const steps = [...before, { kind: "add", key, amount }, { kind: "get", key }] as const;
     const [read, added, begun] = (await writeInOrder(context, key, steps, options?.signal)).toReversed();
@@ -145,7 +145,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
     add: add as Counter["add"],
     addWithTtl: (amount, options) => beforeClose(context.origin, addWithTtl(amount, options)),
     get: async (options) => {
-      assertOptions(options, ["signal"]);
+      assertWaitOptions(options);
       const entry = await readInOrder(context, key, options);
       const number = entry === undefined ? 0 : integerOf(entry.value);
       if (number !== undefined) return number;
@@ -178,7 +178,7 @@ export function createSequence(context: Context, name: string, sequenceOptions: 
   };
   return {
     next: async (options) => {
-      assertOptions(options, ["signal"]);
+      assertWaitOptions(options);
       throwIfAborted(options?.signal);
       if (blockMin === 1) return (await addTo(context, { key, amount: 1 }, options?.signal)).number;
       callCount += 1;

@@ -1,6 +1,6 @@
 import { limits } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
-import { assertInteger, assertOptions } from "../arguments.ts";
+import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { escapeName } from "../names.ts";
 import type { WaitOptions } from "../signals.ts";
@@ -91,7 +91,7 @@ export function createRateLimit(context: Context, name: string, rate: RateLimitO
     (isTaken: boolean): RateLimit["take"] =>
     async (key, given = {}) => {
       const options = typeof given === "number" ? { cost: given } : given;
-      assertOptions(options, ["cost", "signal"]);
+      assertWaitOptions(options, ["cost"]);
       const { cost = 1, signal } = options;
       assertInteger("the cost", cost, 1, burst);
       const amount = timeUsOf(cost);

@@ -1,8 +1,9 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { beforeClose, limitArguments } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOptions } from "../arguments.ts";
+import { assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
+import { checkedDeadline, startDeadline, withDeadline } from "../deadlines.ts";
 import { currentHandler, type ResultRequest } from "../handler-scope.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { countFitting, writeBatched } from "../transactions/write-batcher.ts";
@@ -56,7 +57,10 @@ export function createQueue<Job, Result>(
         ? beforeClose(context.origin, work())
         : inOrder(parts, kind, given as string[], signal, work);
     };
-  const result = onDemand((code) => code.awaitResult<AsJson<Result>>, "wait");
+  const awaitResult = onDemand((code) => code.awaitResult<AsJson<Result>>, "wait");
+  // The deadline begins with the wait and not with the call, because a suspended job handler puts the wait off.
+  const result = (id: string, options?: WaitOptions) =>
+    withDeadline(context.retryClock, options, (timed) => awaitResult(id, timed));
   const get = onDemand((code) => code.getJob<Job, Result>);
   const members: Queue<Job, Result> = {
     name,
@@ -97,8 +101,8 @@ export function createQueue<Job, Result>(
     schedules: onDemand((code) => code.listSchedules),
   };
   const queue = Object.assign(new QueueHandle(parts), members);
-  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 });
-  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 });
+  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 }, {}, context.deadlines);
+  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 }, context.deadlines);
 }
 
 function resultRequest<Job>(
@@ -110,9 +114,9 @@ function resultRequest<Job>(
   return {
     name: keys.prefix + id,
     wait: async (signal) => {
-      assertOptions(options, ["signal"]);
+      assertWaitOptions(options);
       const any = new AnySignal(options?.signal, signal);
-      return calls.result(id, { signal: any.signal }).finally(() => any.detach());
+      return calls.result(id, { ...options, signal: any.signal }).finally(() => any.detach());
     },
     endedAtMs: async () => (await calls.get(id))?.endedAtMs,
   };
@@ -138,15 +142,19 @@ async function addMany<Job>(
 ): Promise<AddedJob[]> {
   if (!Array.isArray(jobs)) throw new AspenError("invalid_request", "addMany takes an array of jobs");
   const isShared = typeof options !== "function";
-  if (isShared) assertOptions(options, ["delayMs", "runAt", "priority", "group", "attempts", "backoff", "signal"]);
+  if (isShared) assertWaitOptions(options, ["delayMs", "runAt", "priority", "group", "attempts", "backoff"]);
   // All jobs are validated before the first is written.
   const signals = new Set<AbortSignal | undefined>();
+  let deadlineMs = Infinity;
   const waiting: NewJob[] = Array.from(jobs as readonly Job[], (job, position) => {
     const own = isShared ? options : options(job, position);
     signals.add(own?.signal);
+    if (own?.deadlineMs !== undefined) deadlineMs = Math.min(deadlineMs, checkedDeadline(own.deadlineMs));
     return parts.newJob(job, own);
   });
-  const any = new AnySignal(...signals);
+  // If the jobs have options of their own, the first of their signals and deadlines ends the whole call.
+  const deadline = deadlineMs === Infinity ? undefined : startDeadline(parts.context.retryClock, deadlineMs);
+  const any = new AnySignal(deadline?.signal, ...signals);
   const added: AddedJob[] = [];
   const stepsOf = ({ steps }: NewJob) => steps;
   const isPlanned = waiting.some(needsPlan);
@@ -171,6 +179,7 @@ async function addMany<Job>(
     const details = { ...error.details, outcome: "unknown", addedCount: added.length };
     throw new AspenError(error.code, error.message, { details, retryable: false, cause: error });
   } finally {
+    deadline?.cancel();
     any.detach();
   }
   return added;

@@ -2,7 +2,7 @@ import type { KeyRange, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
 import { BEHIND_STAMPS, formatStamp, prefixEnd, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { assertOptions } from "../arguments.ts";
+import { assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { WaitOptions } from "../signals.ts";
 import { transaction } from "../transactions/write-batcher.ts";
@@ -45,7 +45,7 @@ export async function firstEntries(
  * estimate.
  */
 export async function countJobs(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const { context, keys } = subject;
   const counts = stateRanges(keys).map((range) => ({ kind: "scan", range, limit: 0 }) as const);
   try {

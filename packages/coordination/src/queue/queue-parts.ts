@@ -30,6 +30,7 @@ const JOB_OPTIONS: readonly string[] = [
   "attempts",
   "backoff",
   "replace",
+  "deadlineMs",
   "signal",
 ];
 export const JSON_CODEC: Codec<unknown> = withoutSorting(json<unknown>());

@@ -74,7 +74,7 @@ export interface JobFailure {
 }
 
 /** The options of a worker. Its signal closes it, as `close()` does. */
-export interface WorkOptions<Job = unknown, Result = unknown> extends WaitOptions {
+export interface WorkOptions<Job = unknown, Result = unknown> extends Pick<WaitOptions, "signal"> {
   /** How many jobs the worker runs at once, up to 10,000. Default: 1. */
   readonly concurrency?: number;
   /** An attempt fails after this time. Its handler counts against `concurrency` until it returns. Default: no limit. */

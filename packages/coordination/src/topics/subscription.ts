@@ -3,7 +3,7 @@ import { isBorrowing, originOf } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { isPromise, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { assertOptions } from "../arguments.ts";
+import { assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { AnySignal, type WaitOptions } from "../signals.ts";
 import { decodeWith } from "../transactions/codecs.ts";
@@ -32,7 +32,7 @@ export function subscribe<Message>(
     stop?.abort();
   };
   const start = async (): Promise<TopicSubscription<Message>> => {
-    assertOptions(options, ["signal"]);
+    assertWaitOptions(options);
     stop = new AnySignal(options?.signal, context.closing);
     try {
       const messages = await messagesOf(context, key, codec, stop);

@@ -5,7 +5,8 @@
  */
 import { limitArguments } from "@aspenjs/api/internal";
 import { json, type Codec, type IterablePromise } from "@aspenjs/api/views";
-import { assertOptions } from "../arguments.ts";
+import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
+import { assertOptions, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import type { WaitOptions } from "../signals.ts";
 import { assertCodec, encodeWith } from "../transactions/codecs.ts";
@@ -24,8 +25,11 @@ export interface TopicOptions<Message> {
 export interface Topic<Message> {
   /**
    * Resolves when the cluster has the message. The messages of a client keep the order of its calls, awaited or not.
+   * The deadline and the signal end only the wait, so the message may still be published.
    * @throws AspenError `resource_exhausted` while 100,000 messages or 64 MiB wait
    */
+  publish(message: Message, options?: WaitOptions): Promise<void>;
+  // This overload lets `messages.map(topic.publish)` pass the type check, although `map` also passes an index.
   publish(message: Message): Promise<void>;
   /** Resolves when the subscription has started. It gets every later message, including those of this client. */
   subscribe(options?: WaitOptions): IterablePromise<TopicSubscription<Message>, Message>;
@@ -41,8 +45,20 @@ export function createTopic<Message>(
   const { codec = json<Message>() } = topicOptions ?? {};
   assertCodec(codec);
   const topic: Topic<Message> = {
-    publish: async (message) => post(context, key, encodeWith(codec, message)),
+    publish: async (message: Message, given?: WaitOptions | number) => {
+      // A number in place of the options is the index that `Array.map` passes.
+      const options = typeof given === "number" ? undefined : (given ?? undefined);
+      assertWaitOptions(options);
+      const signal = options?.signal;
+      if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
+      const posted = post(context, key, encodeWith(codec, message));
+      if (signal === undefined) return posted;
+      return new Promise<void>((resolve, reject) => {
+        const detach = onAbort(signal, () => reject(abandonedError(signal, { outcome: "unknown" })));
+        posted.finally(detach).then(resolve, reject);
+      });
+    },
     subscribe: (options) => subscribe(context, key, codec, options),
   };
-  return limitArguments(topic, { publish: 1, subscribe: 1 });
+  return limitArguments(topic, { publish: 2, subscribe: 1 }, {}, context.deadlines);
 }

@@ -11,7 +11,7 @@ import { loadOnDemand } from "#platform/on-demand";
 import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { assertFunction, assertInteger, assertOptions } from "../arguments.ts";
+import { assertFunction, assertInteger, assertWaitOptions } from "../arguments.ts";
 import type { Context } from "../context.ts";
 import { addsOf, orderOf } from "../queue/call-order.ts";
 import { nameOf } from "../queue/queue-parts.ts";
@@ -41,7 +41,7 @@ export async function transact<Value>(
   options: TransactOptions = {},
 ): Promise<Value> {
   assertFunction("the first argument of transact", run);
-  assertOptions(options, ["guard", "deadlineMs", "signal"]);
+  assertWaitOptions(options, ["guard"]);
   const { guard, deadlineMs = DEADLINE_MS_DEFAULT } = options;
   assertInteger("deadlineMs", deadlineMs, 1, Number.MAX_SAFE_INTEGER);
   if (guard !== undefined && typeof guard?.key !== "string") {

@@ -28,7 +28,7 @@ export interface Transaction<Value = string> {
   /** Adds to the integer in a key without reading it, so it causes no conflict. A missing key counts as 0. */
   add(key: string, amount: number): void;
   /** Adds a job to a queue of the same client if the transaction commits. */
-  enqueue<Job>(queue: JobTarget<Job>, job: NoInfer<Job>, options?: Omit<AddOptions, "signal">): void;
+  enqueue<Job>(queue: JobTarget<Job>, job: NoInfer<Job>, options?: Omit<AddOptions, "deadlineMs" | "signal">): void;
   /** The same transaction, for the keys that start with `name/`. */
   namespace(name: string): Transaction<Value>;
   /** The same transaction, with values as JSON. */

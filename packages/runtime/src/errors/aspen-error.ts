@@ -68,5 +68,23 @@ function withoutTickets(details: ErrorDetails): ErrorDetails {
 /** The error of a call whose signal was aborted: the signal's own reason if that is an `AspenError`. */
 export function abandonedError(signal: AbortSignal, details: ErrorDetails = {}): AspenError {
   if (signal.reason instanceof AspenError) return signal.reason;
+  if (signal.reason instanceof DeadlinePassed) {
+    const { deadlineMs } = signal.reason;
+    return new AspenError("timeout", `the deadline of ${deadlineMs} ms passed`, {
+      details: { outcome: "unknown", ...details, deadlineMs },
+    });
+  }
   return new AspenError("timeout", "the caller aborted the call", { details, retryable: false, cause: signal.reason });
+}
+
+/**
+ * The reason of a signal that stands for a deadline. It is not the error itself, because only the code that is
+ * interrupted knows whether its write was sent.
+ */
+export class DeadlinePassed {
+  readonly deadlineMs: number;
+
+  constructor(deadlineMs: number) {
+    this.deadlineMs = deadlineMs;
+  }
 }

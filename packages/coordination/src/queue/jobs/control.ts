@@ -8,7 +8,7 @@
 import type { TransactionCommand, TransactionOperation } from "@aspenjs/api";
 import { isOutage, stampOf } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
+import { assertInteger, assertOneOf, assertWaitOptions } from "../../arguments.ts";
 import { isFull } from "../full-store.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
@@ -77,7 +77,7 @@ export async function change(
   options: WaitOptions | undefined,
   stepsOf: (found: Found) => Steps | boolean | Promise<Steps | boolean>,
 ): Promise<boolean | undefined> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   for (;;) {
     const found = await findLive(queue, id, options);
     if (found === undefined) return void (await deadLetterIfLost(queue, id, options));
@@ -131,7 +131,7 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
 
 export async function cancelJob(queue: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
   const { context } = queue;
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const settings = new QueueSettings(queue, {});
   const [logTimeMs] = await Promise.all([readLogTime(queue, options), settings.read(options)]);
   let retention: Retention | undefined;
@@ -161,7 +161,7 @@ export async function clearJobs(
   queue: AnyQueue,
   options: Parameters<Queue<unknown>["clear"]>[0] = {},
 ): Promise<number> {
-  assertOptions(options, ["states", "olderThanMs", "signal"]);
+  assertWaitOptions(options, ["states", "olderThanMs"]);
   const { states = ["waiting", "delayed"], olderThanMs = 0, ...call } = options;
   assertInteger("olderThanMs", olderThanMs, 0, Number.MAX_SAFE_INTEGER);
   if (!Array.isArray(states)) throw new AspenError("invalid_request", 'states is an array, such as ["dead"]');
@@ -203,7 +203,7 @@ function hasDelayLeft({ keys }: AnyQueue, { entry: { key }, header }: Found, log
 }
 
 export async function pauseQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   await context.store.write(
     transaction([{ kind: "set", key: keys.paused, value: NO_BYTES }, emptyMove(keys)]),
     options,
@@ -211,6 +211,6 @@ export async function pauseQueue({ context, keys }: AnyQueue, options?: WaitOpti
 }
 
 export async function resumeQueue({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   await context.store.write({ kind: "delete", key: keys.paused }, options);
 }

@@ -2,7 +2,7 @@ import { limits, type KeyValueEntry, type TransactionCommand } from "@aspenjs/ap
 import { epochMsOf } from "@aspenjs/api/internal";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertInteger, assertOptions } from "../../arguments.ts";
+import { assertInteger, assertWaitOptions } from "../../arguments.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
 import { spanOf } from "../queue-counts.ts";
 import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
@@ -22,7 +22,7 @@ export async function listDead<Job>(
   queue: QueueParts<Job>,
   options: Parameters<DeadLetters<Job>["list"]>[0] = {},
 ): Promise<DeadJob<Job>[]> {
-  assertOptions(options, ["limit", "after", "signal"]);
+  assertWaitOptions(options, ["limit", "after"]);
   const { context, keys } = queue;
   const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
   assertInteger("the limit", limit, 1, limits.scanLimitMax);
@@ -53,7 +53,7 @@ export function deadRemoval({ keys }: AnyQueue, { entry, header }: Found): Trans
 type OneOptions = Parameters<DeadLetters<unknown>["retry"]>[1];
 
 export async function removeDead(queue: AnyQueue, id: string, options: OneOptions = {}): Promise<boolean> {
-  assertOptions(options, ["failedAtMs", "signal"]);
+  assertWaitOptions(options, ["failedAtMs"]);
   const { failedAtMs, ...call } = options ?? {};
   const removal = (found: Found) =>
     (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
@@ -83,7 +83,7 @@ function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): T
 }
 
 export async function retryDead(queue: AnyQueue, id: string, given: OneOptions = {}): Promise<boolean> {
-  assertOptions(given, ["failedAtMs", "signal"]);
+  assertWaitOptions(given, ["failedAtMs"]);
   const { context, keys } = queue;
   const { failedAtMs, ...options } = given ?? {};
   const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
@@ -107,7 +107,7 @@ export async function retryAllDead(
   queue: AnyQueue,
   options: Parameters<DeadLetters<unknown>["retryAll"]>[0] = {},
 ): Promise<number> {
-  assertOptions(options, ["error", "since", "until", "signal"]);
+  assertWaitOptions(options, ["error", "since", "until"]);
   const { error = "", since, until, ...call } = options ?? {};
   if (typeof error !== "string") throw new AspenError("invalid_request", "error is a text that the message contains");
   const sinceMs = since === undefined ? -Infinity : epochMsOf("since", since);

@@ -2,7 +2,7 @@
 import { compareKeys, limits, type KeyValueEntry } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
-import { assertInteger, assertOneOf, assertOptions } from "../../arguments.ts";
+import { assertInteger, assertOneOf, assertWaitOptions } from "../../arguments.ts";
 import { entriesUnder } from "../../holds/claims.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { jsonOrNothing } from "../../transactions/codecs.ts";
@@ -37,7 +37,7 @@ export async function getJob<Job, Result>(
   id: string,
   options?: WaitOptions,
 ): Promise<JobInfo<Job, Result> | undefined> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const live = await findLive(queue, id, options);
   const found = live === undefined ? await findEnded(queue, id, options) : { ...live, state: stateOf(queue, live) };
   if (found === undefined) return (await isBack(queue, id, options)) ? getJob(queue, id, options) : undefined;
@@ -99,7 +99,7 @@ export async function listState<Job, Result>(
   options: Parameters<Queue<Job>["list"]>[1] = {},
 ): Promise<JobPage<Job, Result>> {
   assertOneOf("the state", state, JOB_STATES);
-  assertOptions(options, ["limit", "after", "signal"]);
+  assertWaitOptions(options, ["limit", "after"]);
   const { context, keys } = queue;
   const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
   assertInteger("the limit", limit, 1, limits.scanLimitMax);
@@ -126,17 +126,17 @@ export async function listState<Job, Result>(
 
 export function countOne(queue: Subject, state: JobState, options?: WaitOptions): Promise<number> {
   assertOneOf("the state", state, JOB_STATES);
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   return countState(queue, state, options);
 }
 
 export async function isPaused(queue: Subject, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   return (await lastUnder(queue, queue.keys.paused, options)) !== undefined;
 }
 
 export async function listWorkers({ context, keys }: Subject, options?: WaitOptions): Promise<WorkerInfo[]> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const read = async (prefix: string): Promise<Map<string, Partial<WorkerInfo>>> => {
     const entries = await entriesUnder(context.store, prefix, options);
     return new Map(
@@ -162,7 +162,7 @@ export async function listWorkers({ context, keys }: Subject, options?: WaitOpti
  * queue.
  */
 export function untilEmpty({ context, keys }: AnyQueue, options?: WaitOptions): Promise<void> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   return follow(context, options?.signal, {
     read: async () => {
       const request = { range: prefixRange(keys.jobs), limit: 1, reverse: true, keysOnly: true };

@@ -1,7 +1,7 @@
 /** Waits for the result of a job. Nothing here writes. */
 import type { Revision } from "@aspenjs/api";
 import { AspenError } from "@aspenjs/runtime";
-import { assertOptions } from "../../arguments.ts";
+import { assertWaitOptions } from "../../arguments.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { follow, type Follower } from "../follow.ts";
 import type { AnyQueue } from "../queue-parts.ts";
@@ -13,7 +13,7 @@ type Watched = Awaited<ReturnType<Follower["read"]>>;
 
 /** Waits for the result of the newest job with this id, which is the successor if there is one (QJ1). */
 export async function awaitResult<Result>(queue: AnyQueue, id: string, options?: WaitOptions): Promise<Result> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const job = new AwaitedJob(queue, id, options);
   await follow(queue.context, options?.signal, job);
   if (job.ended === undefined) {

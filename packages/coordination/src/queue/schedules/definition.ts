@@ -15,6 +15,7 @@ const OPTIONS = [
   "group",
   "attempts",
   "backoff",
+  "deadlineMs",
   "signal",
 ];
 /** The largest job of a schedule. It is small because every worker reads all schedules of its queue. */

@@ -1,7 +1,7 @@
 /** Describes the schedules of a queue: their times, their last runs, and why they are held up. Nothing here writes. */
 import type { KeyValueEntry } from "@aspenjs/api";
 import { scanPages } from "@aspenjs/api/views";
-import { assertOptions } from "../../arguments.ts";
+import { assertWaitOptions } from "../../arguments.ts";
 import { unescapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { wholeEntry } from "../../whole-entry.ts";
@@ -26,7 +26,7 @@ interface QueueState {
 }
 
 export async function listSchedules(queue: Subject, options?: WaitOptions): Promise<Schedule[]> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const schedules: Schedule[] = [];
   // The time is read before the schedules, so that a slow listing does not make them seem overdue.
   const state = await readQueueState(queue, options);

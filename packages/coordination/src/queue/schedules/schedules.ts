@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/runtime";
-import { assertOptions } from "../../arguments.ts";
+import { assertWaitOptions } from "../../arguments.ts";
 import { escapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -26,7 +26,7 @@ export async function addSchedule<Job>(
 }
 
 export async function removeSchedule(parts: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
-  assertOptions(options, ["signal"]);
+  assertWaitOptions(options);
   const { deletedCount } = await parts.context.store.write({ kind: "delete", key: keyOf(parts, id) }, options);
   await releaseScheduler(parts, keyOf(parts, id));
   return deletedCount > 0;
