@@ -39,7 +39,7 @@ export function reachOfRange(range: KeyRange): Reach {
   return isOneKey ? reachOfKeys([range.start]) : { keys: [], ranges: [range] };
 }
 
-function startOf(range: KeyRange): string {
+export function startOf(range: KeyRange): string {
   return range.kind === "prefix" ? range.prefix : range.start;
 }
 

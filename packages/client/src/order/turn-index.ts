@@ -1,6 +1,6 @@
 import type { KeyRange } from "@aspenjs/api";
-import { isKeyInRange } from "@aspenjs/api/internal";
-import { isSameRange, overlap, type Reach } from "./reach.ts";
+import { matcherOf } from "./reach-matcher.ts";
+import { isSameRange, type Reach } from "./reach.ts";
 import type { Turn } from "./turn.ts";
 
 /**
@@ -40,12 +40,12 @@ export class TurnIndex {
   }
 
   /** Whether any turn has a key in common with the reach. */
-  has({ keys, ranges }: Reach): boolean {
-    if (this.#keys.size > 0) {
-      for (const key of keys) if (this.#keys.has(key)) return true;
-      for (const range of ranges) for (const key of this.#keys.keys()) if (isKeyInRange(key, range)) return true;
-    }
-    if (this.#ranges.size > 0) for (const held of this.#ranges.keys()) if (meets(held, keys, ranges)) return true;
+  has(reach: Reach): boolean {
+    if (this.#keys.size > 0) for (const key of reach.keys) if (this.#keys.has(key)) return true;
+    if (!this.#needsRanges(reach)) return false;
+    const matcher = matcherOf(reach);
+    if (reach.ranges.length > 0) for (const key of this.#keys.keys()) if (matcher.holds(key)) return true;
+    for (const held of this.#ranges.keys()) if (matcher.meets(held)) return true;
     return false;
   }
 
@@ -53,7 +53,8 @@ export class TurnIndex {
    * Adds the turns that have a key in common with the reach to `found`.
    * @param isReplacing whether to remove the entries that the reach covers
    */
-  collect({ keys, ranges }: Reach, found: Set<Turn>, isReplacing: boolean): void {
+  collect(reach: Reach, found: Set<Turn>, isReplacing: boolean): void {
+    const { keys, ranges } = reach;
     const take = (key: string): void => {
       const known = this.#keys.get(key);
       if (known instanceof Set) for (const turn of known) found.add(turn);
@@ -61,15 +62,18 @@ export class TurnIndex {
       if (isReplacing) this.#keys.delete(key);
     };
     for (const key of keys) take(key);
+    if (!this.#needsRanges(reach)) return;
+    const matcher = matcherOf(reach);
     for (const [held, turn] of this.#ranges) {
-      if (!meets(held, keys, ranges)) continue;
+      if (!matcher.meets(held)) continue;
       found.add(turn);
       if (isReplacing && ranges.some((range) => isSameRange(range, held))) this.#ranges.delete(held);
     }
-    for (const range of ranges) for (const key of this.#keys.keys()) if (isKeyInRange(key, range)) take(key);
+    if (ranges.length > 0) for (const key of this.#keys.keys()) if (matcher.holds(key)) take(key);
   }
-}
 
-function meets(held: KeyRange, keys: Reach["keys"], ranges: Reach["ranges"]): boolean {
-  return keys.some((key) => isKeyInRange(key, held)) || ranges.some((range) => overlap(range, held));
+  /** Whether any range has to be compared. That is not the case for most calls. */
+  #needsRanges({ ranges }: Reach): boolean {
+    return this.#ranges.size > 0 || (ranges.length > 0 && this.#keys.size > 0);
+  }
 }

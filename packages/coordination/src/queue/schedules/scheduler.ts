@@ -36,8 +36,8 @@ const TIMER_MS_MAX = 600_000;
 const POLL_MS = 60_000;
 const REST_MS = 10;
 /**
- * How many schedules are read and advanced together. Many are due at the same moment, such as midnight. They share a
- * write, because a client compares the key ranges of all its concurrent writes, which is slow for many.
+ * How many schedules are read and advanced together. Many are due at the same moment, such as midnight, and
+ * only this many of their jobs are in memory at a time.
  */
 const BATCH_SCHEDULES = 200;
 
