@@ -9,6 +9,14 @@ class Declined extends Error {
   request = { error: this };
 }
 
+/** Renames the class in the stored failure, as if another process had thrown it. */
+async function forgetClass(world) {
+  await world.advance(1);
+  const key = (await world.keys()).find((each) => each.includes("/notes/"));
+  const note = Buffer.from((await world.store.get({ key })).entry.value).toString();
+  await world.store.write({ kind: "set", key, value: Buffer.from(note.replaceAll("Declined", "Unknown")) });
+}
+
 describe("a step with its own attempts", () => {
   test("lets ten parts fail once each, and uses no attempt of the job", async () => {
     const { world, queue, work, result, errors } = await withJob(EACH_MINUTE);
@@ -109,11 +117,43 @@ describe("a caught failure (QW6)", () => {
         error instanceof Declined ? sleep("s", MINUTE_MS) : Promise.reject(error),
       ),
     );
-    await world.advance(1);
-    const key = (await world.keys()).find((each) => each.includes("/notes/"));
-    const note = Buffer.from((await world.store.get({ key })).entry.value).toString();
-    await world.store.write({ kind: "set", key, value: Buffer.from(note.replaceAll("Declined", "Unknown")) });
+    await forgetClass(world);
     await result();
     expect([calls, errors, world.clock.nowMs()]).toEqual([2, [], MINUTE_MS]);
+  });
+
+  test.for(["it", "its cause"])(
+    "of an unknown class is final if the handler undoes its work and throws %s",
+    async (what) => {
+      const { world, queue, work, pass } = await withJob();
+      let calls = 0;
+      const charge = () => (calls++, Promise.reject(new Declined("no", { cause: new Declined("inner") })));
+      work(({ step, sleep }) =>
+        step("charge", charge, { attempts: 1 }).catch(async (error) => {
+          await sleep("grace", MINUTE_MS);
+          await step("undo", () => 1);
+          throw what === "it" ? error : error.cause;
+        }),
+      );
+      await forgetClass(world);
+      await pass(2);
+      expect([calls, (await queue.get("a")).state]).toEqual([1, "dead"]);
+    },
+  );
+
+  test("keeps the values of getters, and the members of an AggregateError", async () => {
+    class Refused extends Error {
+      #status = 402;
+      get status() {
+        return this.#status;
+      }
+    }
+    const { work, result, errors } = await withJob();
+    work(async ({ step, sleep }) => {
+      const error = await step("t", () => Promise.any([Promise.reject(new Refused("no"))])).catch((thrown) => thrown);
+      await sleep("s", MINUTE_MS);
+      return error.errors.map(({ message, status }) => [message, status]);
+    });
+    expect([await result(), errors]).toEqual([[["no", 402]], []]);
   });
 });

@@ -17,7 +17,7 @@ import { LateCalls } from "./late-calls.ts";
 import { never, OpenCalls, WatchedPromise, type Call } from "./open-calls.ts";
 import type { Ending, Note, Wait } from "./records.ts";
 import { endMsOf, Sequencer } from "./sequencer.ts";
-import { causesOf } from "./stored-error.ts";
+import { causesOf, lacksItsClass } from "./stored-error.ts";
 
 /** What a suspended handler waits for. */
 export interface Suspension {
@@ -62,11 +62,12 @@ export class DurableRun implements CallHost {
   readonly #usedNames = new Set<string>();
   readonly #holds = new Set<Promise<HandlerHold | undefined>>();
   readonly #failures = new Map<unknown, { readonly note: Note; readonly isFinal: boolean }>();
-  readonly #unawaitedErrors = new Map<Call, unknown>();
+  readonly #unawaitedErrors = new Map<object, unknown>();
   readonly #dropped = new AnySignal();
   #unneeded: AnySignal | undefined;
   #state: State = { kind: "running" };
   #journal: Journal | undefined;
+  #hasStoppedBranch = false;
 
   constructor(context: Context, host: DurableHost) {
     this.context = context;
@@ -154,11 +155,14 @@ export class DurableRun implements CallHost {
     this.sequencer.pause();
     this.lateCalls.close();
     this.#unneeded?.abort();
-    this.#dropped.abort();
-    const release = (hold: HandlerHold | undefined) =>
-      hold?.release().catch((error: unknown) => this.#host.report(error));
-    // The handler gets the error of a lock that it could not take.
-    for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
+    this.#releaseHolds();
+  }
+
+  /** Stops a branch of the handler's code that calls `sleep` or `step` after the handler has ended. */
+  stopBranch(): Promise<never> {
+    this.#hasStoppedBranch = true;
+    this.sequencer.check();
+    return never();
   }
 
   /**
@@ -180,6 +184,7 @@ export class DurableRun implements CallHost {
       await promise;
     }
     this.#state = { kind: "closed" };
+    if (this.#holds.size > 0) sequencer.check();
     for (const error of this.#unawaitedErrors.values()) this.#host.report(error);
     const hasLosers = open.some((call) => call.kind !== "sleep" && open.isOvertaken(call, "sleeps"));
     if (hasLosers) this.#unneeded?.abort();
@@ -197,6 +202,17 @@ export class DurableRun implements CallHost {
     this.#journal?.forgetRecentNotes(cause?.note, isDead);
     await this.#journal?.flush();
     return cause?.isFinal === true;
+  }
+
+  /**
+   * Whether the handler may have thrown a replayed failure only because `instanceof` does not know its class. The sign of
+   * that is a step or a sleep that an earlier run has reached, and this run has not.
+   */
+  hasMisjudged(error: unknown): boolean {
+    return (
+      causesOf(error).some((each) => this.#failures.has(each) && causesOf(each).some(lacksItsClass)) &&
+      this.journal.storedNames.some((name) => !this.open.hasBegun(name))
+    );
   }
 
   nowMs(): number {
@@ -243,12 +259,25 @@ export class DurableRun implements CallHost {
     if (state.kind === "finishing" && !open.some((call) => state.needed.has(call) && open.isWorking(call))) {
       state.resolve();
     }
+    if (state.kind === "closed" && this.#holds.size > 0 && !open.some((call) => open.isWorking(call))) {
+      if (this.#hasStoppedBranch || open.awaitedWaits().length > 0) this.#releaseHolds();
+    }
     if (state.kind !== "running") return;
     if (this.#journal?.hasStaged === true) return void this.sequencer.pausedDuring(this.journal.flush());
     const waiting = open.awaitedWaits();
     if (waiting.length === 0) return;
     if (this.isEnding) this.#host.onStranded();
     else if (this.#holds.size === 0) this.#suspendUnlessDue(waiting);
+  }
+
+  /** Releases the locks and permits of code that waits for ever, and so cannot release them itself. */
+  #releaseHolds(): void {
+    this.#dropped.abort();
+    const release = (hold: HandlerHold | undefined) =>
+      hold?.release().catch((error: unknown) => this.#host.report(error));
+    // The handler gets the error of a lock that it could not take.
+    for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
+    this.#holds.clear();
   }
 
   #suspendUnlessDue(waiting: readonly Call[]): void {
@@ -274,7 +303,9 @@ export class DurableRun implements CallHost {
   #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
     const isLate = this.lateCalls.noteCall(name);
     const call = this.open.begin(kind, name, HANDLER_SCOPE.getStore()?.step);
-    return new WatchedPromise(this.#carryOut(call, isLate, prepare), () => {
+    // The sequencer must notice if the handler now turns to other work, because the call after that work is late (QW4).
+    if (kind === "sleep") this.sequencer.check();
+    const onAwaited = (): void => {
       this.#unawaitedErrors.delete(call);
       if (call.isAwaited) return;
       call.isAwaited = true;
@@ -282,7 +313,31 @@ export class DurableRun implements CallHost {
       // This wait may end before those for which the run is suspended.
       void this.untilRunning();
       this.sequencer.check();
+    };
+    const ending = this.#carryOut(call, isLate, prepare);
+    return new WatchedPromise(ending, onAwaited, kind === "sleep" ? this.#watchChain : undefined);
+  }
+
+  /** Reports the failure of a chain such as `sleep().then(…)` that nobody awaits, which would otherwise end the process. */
+  readonly #watchChain = <Value>(chained: Promise<Value>): Promise<Value> => {
+    let isAwaited = false;
+    chained.catch((error: unknown) => {
+      if (isAwaited) return;
+      if (this.isClosed) this.#host.report(error);
+      else this.#unawaitedErrors.set(chained, error);
     });
+    const onAwaited = (): void => {
+      isAwaited = true;
+      this.#unawaitedErrors.delete(chained);
+    };
+    return new WatchedPromise(chained, onAwaited, this.#watchChain);
+  };
+
+  /** Keeps a sleep from settling, because its handler or its attempt has ended (QW2). */
+  #leaveWaiting(call: Call): Promise<never> {
+    call.state = "waiting";
+    this.sequencer.check();
+    return never();
   }
 
   async #carryOut(call: Call, isLate: boolean, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
@@ -298,22 +353,19 @@ export class DurableRun implements CallHost {
         this.journal.stageNote({ ...late, order: this.nextOrder() });
       }
       const ending = await work(call);
+      if (kind === "sleep" && this.isEnding) return await this.#leaveWaiting(call);
       this.#host.onStepEnded(name, ending);
       return copyOf(ending.result);
     } catch (error) {
-      if (kind === "sleep" && this.#host.signal.aborted) {
-        // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
-        call.state = "waiting";
-        this.sequencer.check();
-        return await never();
-      }
+      // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
+      if (kind === "sleep" && this.#host.signal.aborted) return await this.#leaveWaiting(call);
       // The handler may call a failed step again under the same name.
       if (isNameTaken) this.#usedNames.delete(name);
       if (!call.isAwaited) this.#unawaitedErrors.set(call, error);
       throw error;
     } finally {
       this.open.end(call);
-      if (this.open.size > 0 || this.#state.kind === "finishing") this.sequencer.check();
+      if (this.open.size > 0 || this.#state.kind !== "running") this.sequencer.check();
     }
   }
 

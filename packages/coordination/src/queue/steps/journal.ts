@@ -44,7 +44,7 @@ export class Journal {
       else if (path.startsWith(NOTES)) this.#notes.set(keyOf(record), record);
       if (record.order > this.#lastOrder) this.#lastOrder = record.order;
     }
-    for (const name of [...this.#steps.keys(), ...this.#waits.keys()]) this.#names.add(name);
+    for (const name of this.storedNames) this.#names.add(name);
     // A worker of release 0.5.0 leaves the wait behind when it finishes a sleep or a step.
     for (const name of this.#waits.keys()) if (this.#steps.has(name)) this.stageWait(name, undefined);
   }
@@ -56,6 +56,11 @@ export class Journal {
 
   get hasStaged(): boolean {
     return this.#staged.size > 0;
+  }
+
+  /** The names of the stored steps and sleeps, whether or not they have ended. */
+  get storedNames(): string[] {
+    return [...this.#steps.keys(), ...this.#waits.keys()];
   }
 
   get lateCalls(): Note[] {

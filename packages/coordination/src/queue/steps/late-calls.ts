@@ -39,11 +39,7 @@ export class LateCalls {
     sequencer.isQuiet = false;
     this.#expected?.get(name)?.();
     this.#expected?.delete(name);
-    return (
-      isQuiet &&
-      !open.some(({ state }) => state === "running") &&
-      open.some(({ kind, isAwaited }) => kind === "sleep" && isAwaited)
-    );
+    return isQuiet && !open.some(({ state }) => state === "running") && open.some(({ kind }) => kind === "sleep");
   }
 
   /** Makes the replay wait for the late calls of earlier runs. */

@@ -33,6 +33,11 @@ export class OpenCalls {
     return this.#calls.size;
   }
 
+  /** Whether a sleep has ended in this run. */
+  get hasSlept(): boolean {
+    return this.#ended.sleeps > 0;
+  }
+
   get all(): Call[] {
     return [...this.#calls];
   }
@@ -98,20 +103,25 @@ export class OpenCalls {
   }
 }
 
+/** Replaces the promise that `then`, `catch` or `finally` returns. */
+type WrapChained = <Value>(chained: Promise<Value>) => Promise<Value>;
+
 /**
  * A promise that tells when it is awaited. It is a subclass, because `await` does not call `then` of a plain promise.
  * Its rejection counts as handled, so that a call that nobody awaits cannot end the process.
  */
 export class WatchedPromise<Value> extends Promise<Value> {
   readonly #onAwaited: () => void;
+  readonly #wrapChained: WrapChained | undefined;
 
   static override get [Symbol.species](): PromiseConstructor {
     return Promise;
   }
 
-  constructor(source: Promise<Value>, onAwaited: () => void) {
+  constructor(source: Promise<Value>, onAwaited: () => void, wrapChained?: WrapChained) {
     super((resolve, reject) => void source.then(resolve, reject));
     this.#onAwaited = onAwaited;
+    this.#wrapChained = wrapChained;
     void super.then(undefined, () => undefined);
   }
 
@@ -120,7 +130,8 @@ export class WatchedPromise<Value> extends Promise<Value> {
     onFailed?: ((reason: unknown) => Failed | PromiseLike<Failed>) | null,
   ): Promise<Done | Failed> {
     this.#onAwaited();
-    return super.then(onDone, onFailed);
+    const chained = super.then(onDone, onFailed);
+    return this.#wrapChained?.(chained) ?? chained;
   }
 }
 

@@ -10,6 +10,7 @@ const VALUE_LENGTH_MAX = 16_384;
 const FIELDS_MAX = 32;
 const CAUSES_MAX = 4;
 const CLASSES_MAX = 1_000;
+const STORED_APART = new Set(["message", "stack", "cause"]);
 
 export type StoredError =
   | { readonly kind: "value"; readonly value: unknown }
@@ -19,9 +20,11 @@ export type StoredError =
       readonly name: string;
       readonly message: string;
       readonly stack: string;
-      /** The error's own properties that have a JSON form, such as `code` and `status`. */
+      /** The error's properties and getters that have a JSON form, such as `code` and `status`. */
       readonly fields: Readonly<Record<string, unknown>>;
       readonly cause?: StoredError | undefined;
+      /** The first members of an `AggregateError`. */
+      readonly errors?: readonly StoredError[] | undefined;
     };
 
 const BUILT_IN = [Error, TypeError, RangeError, SyntaxError, ReferenceError, URIError, AggregateError, AspenError];
@@ -35,7 +38,10 @@ export function storedErrorOf(thrown: unknown, depth = 0): StoredError {
   const className = messageOf(thrown.constructor?.name);
   const name = messageOf(field("name"));
   if (prototypes.size < CLASSES_MAX) prototypes.set(`${className} ${name}`, Object.getPrototypeOf(thrown) as object);
-  const keys = ["code", ...Object.keys(thrown)].filter((key) => key !== "cause").slice(0, FIELDS_MAX);
+  const keys = ["code", ...Object.getOwnPropertyNames(thrown), ...gettersOf(thrown)]
+    .filter((key) => !STORED_APART.has(key))
+    .slice(0, FIELDS_MAX);
+  const members: unknown = thrown instanceof AggregateError && depth < CAUSES_MAX && thrown.errors;
   return {
     kind: "error",
     className,
@@ -44,14 +50,29 @@ export function storedErrorOf(thrown: unknown, depth = 0): StoredError {
     stack: messageOf(field("stack") ?? ""),
     fields: Object.fromEntries(keys.map((key) => [key, field(key)])),
     cause: thrown.cause === undefined || depth === CAUSES_MAX ? undefined : storedErrorOf(thrown.cause, depth + 1),
+    errors: Array.isArray(members)
+      ? members.slice(0, FIELDS_MAX).map((each) => storedErrorOf(each, CAUSES_MAX))
+      : undefined,
   };
+}
+
+/** Returns the names of the getters in an object's classes. They may read private fields, which a rebuilt error lacks. */
+function gettersOf(object: object): string[] {
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  if (prototype === null) return [];
+  const properties = Object.entries(Object.getOwnPropertyDescriptors(prototype));
+  return [
+    ...properties.flatMap(([key, property]) => ("get" in property && key !== "__proto__" ? key : [])),
+    ...gettersOf(prototype),
+  ];
 }
 
 export function rebuiltError(stored: StoredError): unknown {
   if (stored.kind === "value") return stored.value;
-  const { className, name, message, stack, fields, cause } = stored;
+  const { className, name, message, stack, fields, cause, errors } = stored;
+  const members = errors && { errors: errors.map(rebuiltError) };
   const error = new Error(message, cause && { cause: rebuiltError(cause) });
-  for (const [key, value] of Object.entries({ name, stack, ...fields })) {
+  for (const [key, value] of Object.entries({ name, stack, ...fields, ...members })) {
     Object.defineProperty(error, key, { value, writable: true, configurable: true, enumerable: key in fields });
   }
   const prototype =

@@ -16,7 +16,6 @@ import { DurableRun, type DurableHost, type Suspension } from "../steps/durable-
 import type { Journal } from "../steps/journal.ts";
 import type { Call } from "../steps/open-calls.ts";
 import type { Ending } from "../steps/records.ts";
-import { causesOf, lacksItsClass } from "../steps/stored-error.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import { HandlerDraft, StepGuard } from "./handler-draft.ts";
 import type { JobData } from "./job-data.ts";
@@ -80,8 +79,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   start(): Promise<void> {
-    // A handler that takes only the job cannot sleep. It gets no scope, which slows all promises down in Node.js 22.
-    if (this.#parts.handler.length === 1) return this.#runJobHandler();
+    // A handler that takes only the job cannot sleep. It gets no scope, because one slows down all promises in Node.js 22.
+    if (this.#parts.takesOnlyJob) return this.#runJobHandler();
     return HANDLER_SCOPE.run({ link: this.#link }, () => this.#runJobHandler());
   }
 
@@ -106,7 +105,7 @@ export class HandlerRun<Job> implements DurableHost {
     this.#durable?.sequencer.noteDeadlinesChanged();
   }
 
-  /** Returns the steps and sleeps of this run. It has the name that it has in a `WeakRef`, which can take its place. */
+  /** Returns the steps and sleeps of this run. The method is named as in `WeakRef`, because `#link` holds either. */
   deref(): DurableRun {
     return (this.#durable ??= new DurableRun(this.#parts.queue.context, this));
   }
@@ -178,8 +177,8 @@ export class HandlerRun<Job> implements DurableHost {
     const error = "error" in end ? end.error : undefined;
     const isDead = end.kind === "fail" || (end.kind === "thrown" && this.#host.claimed.isLast);
     const isFinal = await this.deref().prepareNextRun(error, isDead);
-    // The handler may have rethrown a replayed failure only because `instanceof` has failed. So the step runs again.
-    if (causesOf(error).some(lacksItsClass)) return { kind: "repeat" };
+    // The step runs again, so that the handler gets an error of the right class.
+    if (this.deref().hasMisjudged(error)) return { kind: "repeat" };
     return isFinal ? { kind: "fail", error } : end;
   }
 
@@ -215,13 +214,13 @@ export class HandlerRun<Job> implements DurableHost {
       addedAtMs: job.header.addedAt ?? job.header.at,
       group: job.header.group,
       scheduledAtMs: job.header.scheduledAt,
-      step: (...given) => this.deref().step(given[0], () => this.#workOf(given)) as never,
+      step: (...given) => this.#step(given[0], () => this.#workOf(given)) as never,
       progress: (...given) => {
         assertNoSurplus<JobContext["progress"]>("progress", 1, given);
         return this.#state === "ended" ? Promise.resolve() : this.#host.data.report(given[0]);
       },
       sleep: (...given) => {
-        if (this.#state === "ended") return new Promise(() => undefined);
+        if (this.#state === "ended") return this.deref().stopBranch();
         return this.deref().sleep(given[0], () => {
           assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
           return delayOf(context, "sleep", given[1]);
@@ -243,6 +242,16 @@ export class HandlerRun<Job> implements DurableHost {
         return tx();
       },
     };
+  }
+
+  #step(name: string, prepare: () => StepWork): Promise<unknown> {
+    const durable = this.deref();
+    if (this.#state !== "ended" || !durable.open.hasSlept) return durable.step(name, prepare);
+    // The call may come from a branch that began with a sleep and that nobody awaits. A rejection would end the process.
+    this.report(
+      new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
+    );
+    return durable.stopBranch();
   }
 
   #decide(decision: Decision, error: Error): never {

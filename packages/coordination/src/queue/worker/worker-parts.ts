@@ -8,6 +8,8 @@ export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onComplete" | "onFa
 export interface WorkerParts<Job> {
   readonly queue: QueueParts<Job>;
   readonly handler: (job: Job, context: JobContext) => unknown;
+  /** Whether the handler has no way to reach its second argument. */
+  readonly takesOnlyJob: boolean;
   /**
    * Runs a function in the asynchronous context in which `work` was called. That is needed because the workers of a
    * client share one queue of handler starts, so one worker's code may start another's handler.

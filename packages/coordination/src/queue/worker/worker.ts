@@ -52,9 +52,22 @@ export function startWorker<Job>(
       burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
     });
   const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
+  // `length` counts neither a rest parameter nor one with a default value, so the source text must show none.
+  const takesOnlyJob = handler.length === 1 && !/^[^)>]*(?:\.{3}|=[^>])|\barguments\b/u.test(String(handler));
   const inContext = bindToContext(<Result>(run: () => Result) => run());
   return new QueueWorker(
-    { queue, handler, inContext, concurrency, timeoutMs, ttlMs, rate, hooks, report: reporter(queue.name, hooks) },
+    {
+      queue,
+      handler,
+      takesOnlyJob,
+      inContext,
+      concurrency,
+      timeoutMs,
+      ttlMs,
+      rate,
+      hooks,
+      report: reporter(queue.name, hooks),
+    },
     signal,
   );
 }
