@@ -16,7 +16,7 @@ type Sleeps = NonNullable<JobInfo["sleeps"]>;
  * `undefined` if it is there for another reason.
  */
 export async function sleepsInLine(
-  { context, keys }: Subject,
+  queue: Subject,
   { header }: Found,
   options?: WaitOptions,
 ): Promise<Sleeps | undefined> {
@@ -24,10 +24,18 @@ export async function sleepsInLine(
   if (suspension?.at === at) return suspension.sleeps;
   if (name === undefined || !isSnoozed || origin === undefined) return undefined;
   // Release 0.5.0 stores only the name, and leaves it in place when the sleep is over.
+  return (await hasEnded(queue, origin, name, options)) ? undefined : [{ name, untilMs: at + delayMs }];
+}
+
+/** Whether the end of this step or sleep is stored. */
+export async function hasEnded(
+  { context, keys }: Subject,
+  origin: string,
+  name: string,
+  options?: WaitOptions,
+): Promise<boolean> {
   const key = dataPrefix(keys, origin) + STEPS + escapeName("the name of a sleep", name);
-  return (await context.store.get({ key }, options)).entry === undefined
-    ? [{ name, untilMs: at + delayMs }]
-    : undefined;
+  return (await context.store.get({ key }, options)).entry !== undefined;
 }
 
 /** Returns the sleeps that are under way in a job that a worker has. */

@@ -20,7 +20,7 @@ import { storedValue } from "../stored-job.ts";
 import { change } from "./control.ts";
 import type { Found } from "./find.ts";
 import { emptyMove, takeOut, wokenKey } from "./job-steps.ts";
-import { sleepsInLine } from "./sleeps.ts";
+import { hasEnded, sleepsInLine } from "./sleeps.ts";
 
 /**
  * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
@@ -92,7 +92,9 @@ async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise
 
 async function chosenWaits({ queue, sleep, call }: Wake, { entry, header }: Found): Promise<StoredWait[]> {
   const origin = originOf(entry, header);
-  const waits = origin === undefined ? [] : await readWaits(queue, origin, call);
+  // A worker of release 0.5.0 leaves the stored wait behind when it finishes a sleep.
+  if (origin === undefined || (typeof sleep === "string" && (await hasEnded(queue, origin, sleep, call)))) return [];
+  const waits = await readWaits(queue, origin, call);
   return waits.filter(({ name, wait }) => sleep === undefined || sleep === (isSleep(wait) && name));
 }
 
