@@ -82,6 +82,15 @@ describe("a suspension (QW2)", () => {
 });
 
 describe("deadlines (QW1)", () => {
+  test("a sleep is not shorter because the worker has read the answer to its first claim late", async () => {
+    const { world, client, work, result } = await withJob();
+    let reachedMs;
+    client.intercept = (_, apply) => apply().finally(() => reachedMs ?? wait(world, 300));
+    work(({ sleep }) => ((reachedMs ??= world.clock.nowMs()), sleep("s", 1_000)));
+    await result();
+    expect(world.clock.nowMs() - reachedMs).toBe(1_000);
+  });
+
   test("a deploy that adds a sleep, or changes its time, does not restart another", async () => {
     const { world, work, pass, result } = await withJob();
     const old = work(({ sleep }) => sleep("long", 5 * MINUTE_MS));

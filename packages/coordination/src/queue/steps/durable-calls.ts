@@ -31,7 +31,10 @@ export interface CallHost {
   readonly isClosed: boolean;
   /** The waits that have begun since the run was started or resumed. */
   readonly newWaits: Set<Call>;
+  /** An estimate of the cluster's time, which may lag behind it. */
   nowMs(): number;
+  /** The latest that the cluster's time can be. Deadlines count from it, so that a slow answer shortens no sleep. */
+  nowMsMax(): number;
   /** Resolves when the run has a slot of the worker, and asks for one if the run is suspended. */
   untilRunning(): Promise<void> | undefined;
   /** Resolves when a step may have its effect. @throws if the worker has lost the job */
@@ -181,7 +184,7 @@ async function deliver(host: CallHost, call: Call, order: number): Promise<void>
 /** Stores the deadline of a sleep or a backoff, which no later run changes (QW1). */
 async function beginWait(host: CallHost, call: Call, delayMs: number, facts?: Partial<Wait>): Promise<Wait> {
   const untilMs = Math.floor(host.context.clock.wallMs()) + delayMs;
-  const wait = { ...facts, dueMs: Math.floor(host.nowMs()) + delayMs, untilMs };
+  const wait = { ...facts, dueMs: Math.floor(host.nowMsMax()) + delayMs, untilMs };
   host.newWaits.add(call);
   host.journal.stageWait(call.name, wait);
   await host.journal.flush();

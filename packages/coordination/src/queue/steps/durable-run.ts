@@ -35,6 +35,7 @@ export interface DurableHost {
   /** Whether the handler has called `snooze` or `fail`. */
   readonly hasDecided: boolean;
   nowMs(): number;
+  nowMsMax(): number;
   readJournal(): Promise<Journal>;
   untilOwnershipConfirmed(): Promise<void>;
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void;
@@ -217,6 +218,10 @@ export class DurableRun implements CallHost {
 
   nowMs(): number {
     return this.#host.nowMs();
+  }
+
+  nowMsMax(): number {
+    return this.#host.nowMsMax();
   }
 
   nextOrder(): number {

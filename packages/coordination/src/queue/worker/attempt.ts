@@ -43,7 +43,12 @@ export interface AttemptHost<Job> {
   readonly signals: WorkerSignals;
   readonly pool: WorkerPool;
   readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
-  readonly turns: { readonly prefix: string; readonly logTimeMs: number; readonly settings: QueueSettings };
+  readonly turns: {
+    readonly prefix: string;
+    readonly logTimeMs: number;
+    readonly logTimeMsMax: number;
+    readonly settings: QueueSettings;
+  };
   /** The ids of the jobs whose handlers are running. A handler may outlast its attempt, for example after a timeout. */
   readonly runningIds: Set<string>;
   /**
@@ -103,6 +108,10 @@ export class Attempt<Job> implements RunHost {
 
   get logTimeMs(): number {
     return this.#host.turns.logTimeMs;
+  }
+
+  get logTimeMsMax(): number {
+    return this.#host.turns.logTimeMsMax;
   }
 
   prepare(): void {

@@ -27,6 +27,7 @@ export interface RunHost {
   readonly data: JobData;
   readonly claimed: ClaimedJob;
   readonly logTimeMs: number;
+  readonly logTimeMsMax: number;
   untilOwnershipConfirmed(): Promise<void>;
   onHandlerEnded(end: RunEnd): void;
   onSuspended(suspension: Suspension): void;
@@ -112,6 +113,10 @@ export class HandlerRun<Job> implements DurableHost {
 
   nowMs(): number {
     return this.#host.logTimeMs;
+  }
+
+  nowMsMax(): number {
+    return this.#host.logTimeMsMax;
   }
 
   readJournal(): Promise<Journal> {

@@ -52,6 +52,7 @@ export class Turns<Job> {
   readonly #throttle: Throttle | undefined;
   #isPaused = false;
   #logOffsetMs = -Infinity;
+  #logOffsetMsMax = Infinity;
 
   constructor(host: TurnsHost<Job>) {
     const { parts, wake, fail } = host;
@@ -67,6 +68,11 @@ export class Turns<Job> {
   /** An estimate of the cluster's current log time. */
   get logTimeMs(): number {
     return this.#host.parts.queue.context.clock.nowMs() + this.#logOffsetMs;
+  }
+
+  /** The latest that the cluster's log time can be now. It differs from the estimate by about one round trip. */
+  get logTimeMsMax(): number {
+    return this.#host.parts.queue.context.clock.nowMs() + this.#logOffsetMsMax;
   }
 
   get queueStatus(): QueueStatus<Attempt<Job>> {
@@ -135,7 +141,8 @@ export class Turns<Job> {
     const wanted = [...host.attempts.values()].flatMap((attempt) => (sent.has(attempt) ? [] : attempt.claimed));
     const { active, woken, isPaused } = await withRetries(() => readWorkerJobs(queue, own, wanted, signal));
     if (active.size > 0 && this.#logOffsetMs === -Infinity) {
-      this.#noteLogTime(await withRetries(() => readLogTime(queue, { signal })), 0);
+      const sentMs = queue.context.clock.nowMs();
+      this.#noteLogTime(await withRetries(() => readLogTime(queue, { signal })), sentMs);
     }
     const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
     const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
@@ -192,6 +199,8 @@ export class Turns<Job> {
   #noteLogTime(logTimeMs: number, sentMs: number): void {
     const leastMs = logTimeMs - this.#host.parts.queue.context.clock.nowMs();
     this.#logOffsetMs = Math.max(leastMs, Math.min(this.#logOffsetMs, logTimeMs + 1 - sentMs));
+    const mostMs = logTimeMs - sentMs;
+    this.#logOffsetMsMax = leastMs > this.#logOffsetMsMax ? mostMs : Math.min(this.#logOffsetMsMax, mostMs);
   }
 
   async #waitForResume(): Promise<void> {
