@@ -97,6 +97,13 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     replace: "false",
   },
   {
+    name: "queue-ends-the-wrong-sleep",
+    why: "the longest of a job's parallel sleeps ends with the shortest",
+    file: `${SOURCES}/worker/outcomes.ts`,
+    find: "asleep: first.name,",
+    replace: "asleep: waits.at(-1).name,",
+  },
+  {
     name: "queue-keeps-too-few",
     why: "trimming leaves one completed job less than it should",
     file: `${SOURCES}/worker/sweeper.ts`,

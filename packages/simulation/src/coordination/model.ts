@@ -32,6 +32,8 @@ export type ProgramFault = (typeof PROGRAM_FAULTS)[number];
 
 export interface ModelTools {
   readonly ledger: Ledger;
+  /** The simulation's own time, which no fault changes. */
+  readonly nowMs: () => number;
   /** The random generator for choices that apply to all programs. */
   readonly random: SeededRandom;
   /** Reports a violation under the model's name unless the guarantee holds. */

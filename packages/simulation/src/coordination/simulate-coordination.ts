@@ -129,7 +129,8 @@ class CoordinationRun {
       const count: ModelTools["count"] = (event, detail) => this.#count(`${name}: ${event}`, detail);
       const riskFault: ModelTools["riskFault"] = (program, faults) => this.#fleet.riskFault(name, program, faults);
       const linger: ModelTools["linger"] = (program) => this.#fleet.think(name, program, CHAOS_MS);
-      const model = create({ ledger, random: this.world.random.child(name), expect, count, riskFault, linger });
+      const nowMs = (): number => this.world.time.nowUs / 1_000;
+      const model = create({ ledger, nowMs, random: this.world.random.child(name), expect, count, riskFault, linger });
       this.#models.set(name, model);
       for (const situation of model.situations) this.counts[`${name}: ${situation}`] = 0;
     }

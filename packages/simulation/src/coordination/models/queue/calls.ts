@@ -23,6 +23,7 @@ export function drawJob(random: SeededRandom, number: number): Job {
     number,
     failures: random.pick([0, 0, 0, 0, 1, 1, ATTEMPTS, "fatal"] as const),
     steps: random.pick([[], [], ["a"], ["a", "b"]]),
+    sleepsMs: random.below(5) === 0 ? random.pick([[100], [400, 100]]) : [],
     snoozes: random.pick(["never", "never", "never", "never", "briefly", "until woken"] as const),
     tx: random.below(20) === 0 ? "reads in a step" : random.pick(["unused", "writes", "reads", "debounces"] as const),
     hasHugeStep: random.below(12) === 0,

@@ -7,7 +7,19 @@ import { STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { textOf, type Change } from "../../ledger.ts";
 import type { ModelTools } from "../../model.ts";
-import { ATTEMPTS, isLive, jobOf, Life, RATE, SNOOZE_MS, type Claim, type Job, type Run, type State } from "./life.ts";
+import {
+  ATTEMPTS,
+  isLive,
+  jobOf,
+  Life,
+  RATE,
+  SLEEP_PREFIX,
+  SNOOZE_MS,
+  type Claim,
+  type Job,
+  type Run,
+  type State,
+} from "./life.ts";
 import type { RetentionCheck } from "./retention.ts";
 
 /** A call that changes jobs. Without an answer, it may take effect at any later time. */
@@ -38,7 +50,7 @@ export class JobHistory {
     ...["claimed", "completed", "dead", "dead without a retry", "dead of a crash", "retried by hand", "timed out"],
     ...["snoozed", "woken early", "step stored", "removed while it waits", "removed while it is active"],
     ...["removed with stored steps", "taken back by its worker", "completed after its lease had ended"],
-    ...["isolated trial", "permit taken"],
+    ...["isolated trial", "permit taken", "suspended"],
   ];
   readonly prefix: string;
   readonly effects: string;
@@ -66,10 +78,14 @@ export class JobHistory {
     return [...this.lives.values()].filter(matches);
   }
 
+  wasWokenSince(life: Life, revision: Revision): boolean {
+    return this.#isCalled(life, "wake", revision);
+  }
+
   onCommit(changes: readonly Change[]): void {
     const { expect, ledger } = this.#tools;
     const writer = changes.map(({ after }) => this.#nameIn("turns/", after)).find(Boolean);
-    const steps = changes.filter(({ key }) => key.includes("/steps/"));
+    const steps = changes.filter(({ key }) => key.includes("/steps/") && !key.includes(SLEEP_PREFIX));
     const moves = this.#movesIn(changes);
     for (const change of changes) if (change.key.startsWith(`${this.prefix}rate/`)) this.#takePermits(change, writer);
     for (const { after } of steps) if (after !== undefined) this.#storeStep(after);
@@ -220,8 +236,10 @@ export class JobHistory {
       expect(end === "returned" && state === this.#retention.stateAfter("completed"), problem);
       this.#complete(life, claim);
     } else if (run !== undefined && !hasKeptPlace) {
-      expect(end === "snoozed" || (end === "threw" && run.attempt < ATTEMPTS), problem);
-      [life.usedAttempts, life.crashCount] = [run.attempt - Number(end === "snoozed"), 0];
+      const isPause = end === "snoozed" || end === "asleep";
+      if (end === "asleep") count("suspended", name);
+      expect(isPause || (end === "threw" && run.attempt < ATTEMPTS), problem);
+      [life.usedAttempts, life.crashCount] = [run.attempt - Number(isPause), 0];
       life.due.atMs = 0;
       if (end !== "snoozed" || job.snoozes === "never") return;
       life.hasSnoozed = true;

@@ -7,6 +7,7 @@ import { textOf } from "../../ledger.ts";
 
 export const ATTEMPTS = 2;
 export const HUGE_STEP = "huge";
+export const SLEEP_PREFIX = "sleep-";
 export const RATE = { limit: 40, perMs: 1_000, burst: 2 };
 export const SNOOZE_MS = { briefly: 150, "until woken": 3_600_000 };
 
@@ -16,6 +17,8 @@ export interface Job {
   /** The number of attempts in which the handler throws. With `"fatal"`, it calls `fail` instead. */
   readonly failures: number | "fatal";
   readonly steps: readonly string[];
+  /** The lengths of the sleeps that the handler awaits together, after its steps. */
+  readonly sleepsMs: readonly number[];
   readonly snoozes: keyof typeof SNOOZE_MS | "never";
   /**
    * How the handler uses `context.tx`. Reads may cause a conflict, after which the handler runs again. A read inside a
@@ -38,7 +41,7 @@ export interface Run {
   readonly life: Life;
   readonly claim: Claim;
   readonly attempt: number;
-  end?: "returned" | "threw" | "gave up" | "snoozed";
+  end?: "returned" | "threw" | "gave up" | "snoozed" | "asleep";
 }
 
 /** One worker's right to a job. It outlasts the worker's lease, until another worker claims the job. */
@@ -60,6 +63,8 @@ export class Life {
   readonly claims: Claim[] = [];
   claim: Claim | undefined;
   readonly steps = new Map<string, Run>();
+  /** When a handler has first reached the job's sleeps, in the simulation's time. */
+  asleepSince: { readonly atMs: number; readonly revision: Revision } | undefined;
   usedAttempts = 0;
   /** How often the job was taken back from a worker that had lost its lease, since `usedAttempts` was last set. */
   crashCount = 0;

@@ -7,11 +7,13 @@ import type { Coordination, JobContext, JobInfo, Queue, Worker } from "@aspenjs/
 import type { ModelTools } from "../../model.ts";
 import { FULL, type Program } from "../../program.ts";
 import type { JobHistory } from "./history.ts";
-import { ATTEMPTS, HUGE_STEP, isLive, RATE, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
+import { ATTEMPTS, HUGE_STEP, isLive, RATE, SLEEP_PREFIX, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
 
 const CONCURRENCY = 2;
 const WORK_MS_MAX = 60;
 const TIMEOUT_MS = 250;
+/** The cluster's time and a deadline are each rounded to whole milliseconds. */
+const ROUNDING_MS = 2;
 const TOTAL = "effects/total";
 /**
  * The error of failing handlers. Its stack is empty, because it is stored with the job, and a real stack would make the
@@ -30,7 +32,7 @@ export class Workers {
   static readonly situations = [
     ...["runs while an earlier handler of it still runs", "runs again after a conflict", "told of its cancellation"],
     ...["step skipped", "step skipped after a lost lease", "step refused"],
-    ...["read in a step refused", "step kept in memory"],
+    ...["read in a step refused", "step kept in memory", "slept", "sleep ended by a wake"],
   ];
   readonly #tools: ModelTools;
   readonly #history: JobHistory;
@@ -135,7 +137,8 @@ export class Workers {
     }
   }
 
-  async #act({ program, co }: Seat, run: Run, context: JobContext): Promise<void> {
+  async #act(seat: Seat, run: Run, context: JobContext): Promise<void> {
+    const { program, co } = seat;
     const { count, riskFault } = this.#tools;
     const { effects } = this.#history;
     const { life, attempt } = run;
@@ -151,6 +154,7 @@ export class Workers {
     if (tx === "debounces") context.tx.enqueue(co.queue("debounced"), number, { id: "all", replace: "next" });
     if (life.steps.size > 0) await program.idle(WORK_MS_MAX);
     await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
+    if (life.job.sleepsMs.length > 0) await this.#sleep(seat, run, context);
     if (program.random.below(6) === 0) riskFault(program, ["pause", "kill"]);
     await program.idle(WORK_MS_MAX);
     await co
@@ -180,6 +184,28 @@ export class Workers {
     if (hasHugeStep) await context.step(HUGE_STEP, () => run.number);
     // A fault here delays the worker's acknowledgement, which is sent next, possibly until its lease has ended.
     riskFault(program, ["cut"]);
+  }
+
+  /** Awaits the job's sleeps. The run counts as ended meanwhile, because a suspended handler never learns of its end. */
+  async #sleep({ running }: Seat, run: Run, { sleep }: JobContext): Promise<void> {
+    const { expect, count, ledger, nowMs } = this.#tools;
+    const { life } = run;
+    const since = (life.asleepSince ??= { atMs: nowMs(), revision: ledger.revision });
+    const sleepFor = async (delayMs: number): Promise<void> => {
+      const name = `the sleep of ${delayMs} ms of ${life.name}`;
+      await sleep(SLEEP_PREFIX + delayMs, delayMs).catch((error: unknown) =>
+        expect(false, `${name} throws ${String(error)}`),
+      );
+      const earlyMs = since.atMs + delayMs - nowMs();
+      if (earlyMs <= ROUNDING_MS) return count("slept", name);
+      expect(this.#history.wasWokenSince(life, since.revision), `${name} ends ${earlyMs} ms early`);
+      count("sleep ended by a wake", name);
+    };
+    run.end = "asleep";
+    running.delete(run);
+    await Promise.all(life.job.sleepsMs.map(sleepFor));
+    delete run.end;
+    running.add(run);
   }
 
   async #readInStep(run: Run, { step, tx, signal }: JobContext): Promise<void> {
