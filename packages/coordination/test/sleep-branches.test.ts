@@ -69,6 +69,23 @@ test.for([0, 50])("a race keeps its winner if other work precedes it, and writes
   expect([...winners]).toEqual(["step"]);
 });
 
+test("a replay still waits for other work after the clock has jumped (QW4)", async () => {
+  const { world, client, work, pass, result, errors } = await withJob();
+  let otherWork = wait(world, 10);
+  work(async ({ sleep }) => {
+    const winner = await Promise.race([otherWork.then(() => "work"), sleep("limit", MINUTE_MS)]);
+    await sleep("later", MINUTE_MS);
+    return winner;
+  });
+  await world.advance(100);
+  otherWork = wait(world, 2 * MINUTE_MS + 500);
+  await pass(1);
+  client.pause();
+  await pass(1);
+  client.resume();
+  expect([await result(), errors]).toEqual(["work", []]);
+});
+
 const WRAPPERS = {
   "a rest parameter":
     (handle) =>

@@ -132,7 +132,8 @@ describe("a caught failure (QW6)", () => {
         step("charge", charge, { attempts: 1 }).catch(async (error) => {
           await sleep("grace", MINUTE_MS);
           await step("undo", () => 1);
-          throw what === "it" ? error : error.cause;
+          const thrown: Error = what === "it" ? error : error.cause;
+          throw thrown;
         }),
       );
       await forgetClass(world);
@@ -150,7 +151,9 @@ describe("a caught failure (QW6)", () => {
     }
     const { work, result, errors } = await withJob();
     work(async ({ step, sleep }) => {
-      const error = await step("t", () => Promise.any([Promise.reject(new Refused("no"))])).catch((thrown) => thrown);
+      const error = await step("t", () => Promise.reject(new AggregateError([new Refused("no")]))).catch(
+        (thrown) => thrown,
+      );
       await sleep("s", MINUTE_MS);
       return error.errors.map(({ message, status }) => [message, status]);
     });

@@ -3,12 +3,14 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { JobContext, Queue } from "@aspenjs/coordination";
 import * as current from "@aspenjs/embedded";
 import { amount } from "@aspenjs/workspace/amount";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { freePorts } from "../../workspace/free-ports.ts";
 import { hasRelease, installRelease, LAST_RELEASE } from "../src/earlier-release.ts";
+
+type Queue = ReturnType<typeof queueOf>;
+type JobContext = Parameters<Parameters<Queue["work"]>[0]>[1];
 
 const DAY_MS = 86_400_000;
 const SHORT_MS = 1_000;
@@ -19,6 +21,10 @@ const DEPLOYS = [
   ["old", "new"],
   ["new", "old"],
 ] as const;
+
+function queueOf(client: Pick<Awaited<ReturnType<typeof current.connect>>, "queue">, name: string) {
+  return client.queue<number>(name, OPTIONS);
+}
 
 /** Returns a handler as it was written for 0.5.0, which lets the error of its sleep through. */
 function orderHandler(effects: string[]) {
@@ -36,7 +42,7 @@ function orderHandler(effects: string[]) {
 }
 
 /** Lets a worker take one job, and closes it as soon as that has started. */
-async function runOnce(queue: Queue<number>, handler: (job: number, context: JobContext) => unknown): Promise<void> {
+async function runOnce(queue: Queue, handler: (job: number, context: JobContext) => unknown): Promise<void> {
   const started = Promise.withResolvers<unknown>();
   const worker = queue.work(handler, { onStart: started.resolve });
   await started.promise;
@@ -45,7 +51,7 @@ async function runOnce(queue: Queue<number>, handler: (job: number, context: Job
 
 describe.skipIf(!(await hasRelease(LAST_RELEASE)))(`sleeps beside release ${LAST_RELEASE.version}`, () => {
   const resources = new AsyncDisposableStack();
-  let queuesOf: (name: string) => Record<"old" | "new", Queue<number>>;
+  let queuesOf: (name: string) => Record<"old" | "new", Queue>;
 
   beforeAll(async () => {
     const earlier = createRequire(import.meta.url)((await installRelease(LAST_RELEASE)).embedded) as typeof current;
@@ -53,7 +59,7 @@ describe.skipIf(!(await hasRelease(LAST_RELEASE)))(`sleeps beside release ${LAST
     resources.defer(() => rm(directory, { recursive: true }));
     const node = resources.use(await earlier.open({ directory, listen: `127.0.0.1:${(await freePorts(1))[0]}` }));
     const aspen = resources.use(await current.connect(await node.issueTicket({ access: "write" })));
-    queuesOf = (name) => ({ old: node.queue(name, OPTIONS), new: aspen.queue(name, OPTIONS) });
+    queuesOf = (name) => ({ old: queueOf(node, name), new: queueOf(aspen, name) });
   }, 900_000);
   afterAll(() => resources.disposeAsync());
 

@@ -15,6 +15,8 @@ import type { Sequencer } from "./sequencer.ts";
 
 /** How long a replay waits for a late call. The wait is limited, because a deploy may have removed the call. */
 const WAIT_MS_MAX = 10_000;
+/** The wait is counted in slices, so that a jump of the clock, as by `advance` of `openMemory`, uses up only one. */
+const SLICE_MS = 100;
 
 interface Parts {
   readonly context: Context;
@@ -61,8 +63,10 @@ export class LateCalls {
   }
 
   async #await(journal: Journal, note: Note, made: Promise<void>): Promise<void> {
-    await settledWithin(this.#parts.context.retryClock, WAIT_MS_MAX, made);
-    if (this.#expected?.has(note.name) !== true) return;
+    for (let waitedMs = 0; waitedMs < WAIT_MS_MAX; waitedMs += SLICE_MS) {
+      await settledWithin(this.#parts.context.retryClock, SLICE_MS, made);
+      if (this.#expected?.has(note.name) !== true) return;
+    }
     journal.dropNote(note);
     const problem = `the handler has not reached "${note.name}" again within ${WAIT_MS_MAX} ms, so a race may get another winner`;
     this.#parts.report(new AspenError("timeout", `${problem}; put the work that runs beside a sleep into a step`));
