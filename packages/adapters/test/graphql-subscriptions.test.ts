@@ -134,3 +134,15 @@ test("patterns match as their regular expressions do", () => {
     expect(triggers.filter((each) => matches(pattern, each))).toEqual(triggers.filter((each) => expression.test(each)));
   }
 });
+
+test("asyncIterator, reviver and buffers work as in graphql-redis-subscriptions", async () => {
+  await using aspen = await openMemory();
+  const reviver = (key, value) => (key === "at" ? new Date(value) : value);
+  const pubsub = new AspenPubSub(aspen, { reviver });
+  const iterator = pubsub.asyncIterator("a.*", { pattern: true });
+  for (const payload of [{ at: new Date(5) }, Buffer.from([0, 255]), Buffer.alloc(0), { type: "Buffer", data: [1] }]) {
+    const [{ value }] = await Promise.all([iterator.next(), pubsub.publish("a. ", payload)]);
+    expect(value).toStrictEqual(payload);
+  }
+  expect(() => new AspenPubSub(aspen, { reviver, deserializer: String })).toThrow("not both");
+});

@@ -68,3 +68,9 @@ test("arguments for Redis are refused", async () => {
   expect(() => new KeyvAspen({ client: aspen })).toThrow("the client itself");
   expect(() => new KeyvAspen(aspen, { prefix: "a:" })).toThrow("the fields are namespace");
 });
+
+test("once and disconnect of @keyv/redis can be called, and leave the client open", async () => {
+  await using aspen = await openMemory();
+  await new KeyvAspen(aspen).once("disconnect", () => expect.unreachable()).disconnect(true);
+  expect(await aspen.count()).toBe(0);
+});

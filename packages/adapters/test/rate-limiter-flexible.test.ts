@@ -92,3 +92,14 @@ test("it works in a union, and blocks in memory", async () => {
   for (const _ of [1, 2]) await expect(union.consume("a")).rejects.toEqual({ strict: expect.any(RateLimiterRes) });
   expect((await strict.get("a")).consumedPoints).toBe(2);
 });
+
+test("a key from a limiter with a duration of 0 gets an end from a limiter with a duration", async () => {
+  await using aspen = await openMemory();
+  await limiterOf(aspen, { duration: 0 }).consume("a", 2);
+  const limiter = limiterOf(aspen);
+  const [first] = await Promise.all([1, 2, 3].map(() => refusalOf(limiter.consume("a"))));
+  expect(first).toMatchObject({ consumedPoints: 3, msBeforeNext: 60_000 });
+  expect((await limiter.get("a")).consumedPoints).toBe(5);
+  await aspen.clock.advance(60_000);
+  expect((await limiter.consume("a")).isFirstInDuration).toBe(true);
+});

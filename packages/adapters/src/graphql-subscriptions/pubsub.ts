@@ -24,6 +24,8 @@ export interface PubSubOptions extends AdapterOptions {
   serializer?(this: void, payload: unknown): string;
   /** Turns text back into a payload. Default: `JSON.parse`. */
   deserializer?(this: void, text: string): unknown;
+  /** The second argument of `JSON.parse`, for example to restore dates. It excludes `deserializer`. */
+  reviver?(this: void, key: string, value: unknown): unknown;
   /** Called when messages were missed or could not be read, and when a listener throws. Default: prints a warning. */
   readonly onError?: (error: unknown) => void;
 }
@@ -50,6 +52,8 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   readonly #topic: Lazy<Topic<string>>;
   readonly #serialize: (payload: unknown) => string;
   readonly #deserialize: (text: string) => unknown;
+  /** Whether a `Buffer` arrives as one. A program with a serializer or deserializer decides that by itself. */
+  readonly #keepsBuffers: boolean;
   readonly #onError: (error: unknown) => void;
   readonly #listeners = new Listeners();
   /**
@@ -61,17 +65,24 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   #lastId = 0;
 
   constructor(client: ClientSource, options: PubSubOptions = {}) {
-    const keys = lazyNamespaceOf(client, options, "graphql", ["serializer", "deserializer", "onError"]);
+    const keys = lazyNamespaceOf(client, options, "graphql", ["serializer", "deserializer", "reviver", "onError"]);
+    const { serializer, deserializer, reviver } = options;
+    if (reviver && deserializer) throw new AspenError("invalid_request", "give reviver or deserializer, not both");
+    this.#keepsBuffers = !serializer && !deserializer;
     this.#topic = keys.map((namespace) => namespace.topic(TOPIC, { codec: text() }));
     // JSON has no text for `undefined`, which is the payload of an event that only signals.
-    this.#serialize = options.serializer ?? ((payload) => JSON.stringify(payload) ?? "");
-    this.#deserialize = options.deserializer ?? ((json) => (json === "" ? undefined : (JSON.parse(json) as unknown)));
+    this.#serialize = serializer ?? ((payload) => JSON.stringify(payload) ?? "");
+    this.#deserialize = deserializer ?? ((json) => (json === "" ? undefined : (JSON.parse(json, reviver) as unknown)));
     this.#onError = bindToContext(options.onError ?? warn);
   }
 
   /** Resolves when the cluster has the event. */
   async publish<Trigger extends keyof Events & string>(trigger: Trigger, payload: Events[Trigger]): Promise<void> {
-    const message = messageOf(triggerOf(trigger), this.#serialize(payload));
+    const message = messageOf(
+      triggerOf(trigger),
+      this.#serialize(payload),
+      this.#keepsBuffers && Buffer.isBuffer(payload),
+    );
     await this.#order.run(TOPIC, "publish", () => this.#topic.use((topic) => topic.publish(message)));
   }
 
@@ -113,6 +124,14 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     });
     // The cast is needed because `PubSubEngine` demands the library's own class, which has private members.
     return iterator as PubSubAsyncIterableIterator<Payload>;
+  }
+
+  /** The name of `asyncIterableIterator` in graphql-redis-subscriptions, and in version 2 of graphql-subscriptions. */
+  asyncIterator<Payload>(
+    triggers: string | readonly string[],
+    options?: SubscribeOptions,
+  ): AsyncIterableIterator<Payload> {
+    return this.asyncIterableIterator<Payload>(triggers, options);
   }
 
   /** Ends all subscriptions. The client stays open. */
@@ -158,10 +177,13 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
   }
 
   #deliver(message: string): void {
-    const { trigger, payload } = partsOf(message);
+    const { trigger, payload, isBuffer } = partsOf(message);
     const listeners = this.#listeners.of(trigger);
     if (listeners.size === 0) return;
-    const value = this.#deserialize(payload);
+    const value =
+      isBuffer && this.#keepsBuffers
+        ? Buffer.from((JSON.parse(payload) as { data: number[] }).data)
+        : this.#deserialize(payload);
     for (const { onPayload } of listeners) onPayload(value);
   }
 }

@@ -1,13 +1,25 @@
 import { AspenError } from "@aspenjs/runtime";
 
-/** Builds a message for the topic: the trigger as JSON (which has no line feed), a line feed, and the payload. */
-export function messageOf(trigger: string, payload: string): string {
-  return `${JSON.stringify(trigger)}\n${payload}`;
+/**
+ * Builds a message for the topic: the trigger as JSON (which has no line feed), a line feed, and the payload. A space
+ * after the trigger says that the payload is the JSON of a `Buffer`. No payload can imitate that mark, and engines of
+ * release 0.5.0 ignore it.
+ */
+export function messageOf(trigger: string, payload: string, isBuffer: boolean): string {
+  return `${JSON.stringify(trigger)}${isBuffer ? " " : ""}\n${payload}`;
 }
 
-export function partsOf(message: string): { readonly trigger: string; readonly payload: string } {
+export function partsOf(message: string): {
+  readonly trigger: string;
+  readonly payload: string;
+  readonly isBuffer: boolean;
+} {
   const end = message.indexOf("\n");
-  return { trigger: JSON.parse(message.slice(0, end)) as string, payload: message.slice(end + 1) };
+  return {
+    trigger: JSON.parse(message.slice(0, end)) as string,
+    payload: message.slice(end + 1),
+    isBuffer: message[end - 1] === " ",
+  };
 }
 
 /**

@@ -64,6 +64,14 @@ export class KeyvAspen {
     return this;
   }
 
+  /** Does nothing, because the store emits no events. */
+  once(_event: string, _listener: (error: never) => void): this {
+    return this;
+  }
+
+  /** Does nothing, because the store has no connection of its own. The client stays open. */
+  async disconnect(_force?: boolean): Promise<void> {}
+
   async get<Value = string>(key: string): Promise<Value | undefined> {
     return (await this.#items.use((items) => items.get(key)))?.toString() as Value | undefined;
   }

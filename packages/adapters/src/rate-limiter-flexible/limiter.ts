@@ -55,7 +55,7 @@ export class RateLimiterAspen extends StoreLimiter {
     const points = Number(given);
     if (!Number.isSafeInteger(points)) throw new AspenError("invalid_request", "points must be an integer");
     const ttlMs = durationMs > 0 ? lifetimeOf(durationMs) : Infinity;
-    if (!isReplaced) return this.#call(name, "add", (keys) => addPoints(windowOf(keys, name, ttlMs), points));
+    if (!isReplaced) return this.#call(name, "add", (keys) => this.#add(keys, name, points, ttlMs));
     await this.#call(name, "write", (keys) => keys.put(windowKeyOf(name), String(points), { ttlMs }));
     return { value: points, ttlMs };
   }
@@ -73,6 +73,17 @@ export class RateLimiterAspen extends StoreLimiter {
   protected _getRateLimiterRes(_key: unknown, changedPoints: number, { value, ttlMs }: CounterState): RateLimiterRes {
     const msBeforeNext = ttlMs === Infinity ? -1 : ttlMs;
     return new RateLimiterRes(Math.max(0, this.points - value), msBeforeNext, value, value === changedPoints);
+  }
+
+  /**
+   * Adds the points. A window without an end gets one, as in Redis, because it stems from a limiter with `duration: 0`.
+   * A window that was already over the limit keeps having none, because that is how `block(key, 0)` is stored.
+   */
+  async #add(keys: ClientNamespace, name: string, points: number, ttlMs: number): Promise<CounterState> {
+    const state = await addPoints(windowOf(keys, name, ttlMs), points);
+    if (state.ttlMs !== Infinity || ttlMs === Infinity || state.value - points > this.points) return state;
+    await keys.touch(windowKeyOf(name), { ttlMs });
+    return { ...state, ttlMs };
   }
 
   #call<Result>(
