@@ -234,6 +234,11 @@ describe("queue", () => {
     expect(await json("queue", "show", "q", "dead")).toMatchObject({ error: hostile, reason: { name: "TypeError" } });
     expect((await aspen("queue", "show", "q", "active")).output).toContain(`${hostname()}:${process.pid}`);
     expect((await aspen("queue", "workers", "q")).output).toContain(`${hostname()}:${process.pid}`);
+    await queue.add(`next ${hostile}`, { id: "active", replace: "next" });
+    expect((await aspen("queue", "show", "q", "active")).output).toMatch(
+      /^successor.* runs after[^]*^next job.*"next [ -~]+$/m,
+    );
+    expect(await json("queue", "show", "q", "active")).toMatchObject({ successor: { job: `next ${hostile}` } });
     expect((await aspen("queue", "show", "q", "unknown")).exitCode).toBe(3);
     expect((await aspen("queue", "cancel", "q", "active", "dead")).exitCode).toBe(3);
   });

@@ -26,6 +26,7 @@ interface ShownJob extends JobTimes {
     | undefined;
   readonly sleeps?: readonly Sleep[] | undefined;
   readonly steps?: readonly { readonly name: string }[] | undefined;
+  readonly successor?: JobTimes | undefined;
 }
 
 /** Why a schedule does not run, as in `Schedule.heldUp`. */
@@ -151,6 +152,7 @@ export function jobFacts(
     process: worker && processText(worker),
     steps: job.steps?.map(({ name }) => name).join(", "),
     progress: JSON.stringify(job.progress),
+    successor: job.successor && `runs after this job; added ${time(job.successor.addedAtMs) ?? "earlier"}`,
   };
   return Object.entries(facts).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
 }

@@ -140,6 +140,17 @@ test("a sleep is named in the list and in the question, and a wake ends no sleep
   expect(memory.text).toContain('in the sleep "\\u001b[2Jlast"');
 });
 
+test("a job shows its successor", async () => {
+  const { memory, as, go } = await start();
+  const queue = as("indexer").queue("q");
+  await memory.clock.settle(queue.add("first", { id: "a" }));
+  queue.work((_job, { signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve)));
+  await go("queues");
+  await memory.clock.settle(queue.add("second", { id: "a", replace: "next" }));
+  await memory.press("enter", "tab", "tab", "enter");
+  expect(memory.text).toMatch(/^successor runs after this job[^]*NEXT JOB\s+"second"/m);
+});
+
 test("many jobs come in pages, and a job that goes away says so", async () => {
   const { memory, as, go } = await start();
   const queue = as("producer").queue("q");

@@ -56,7 +56,7 @@ function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
     );
     isFollowed ||= latest?.endedAtMs === listed.endedAtMs;
     if (isFollowed) info = latest ?? info;
-    const { job = "(lost)", error, result } = info;
+    const { job = "(lost)", error, result, successor } = info;
     const wallMs = request.host.clock.wallMs();
     const facts = jobFacts(info, workers, wallMs, (atMs) => new Date(atMs).toJSON());
     const sections = [
@@ -65,6 +65,7 @@ function jobPage(address: QueueAddress, listed: JobInfo<string>): Page {
       // view.
       ...[
         ...section("JOB", job),
+        ...section("NEXT JOB", successor && (successor.job ?? "(lost)")),
         ...section("RESULT", JSON.stringify(result)),
         ...section("ERROR", error && errorText(error)),
       ].toSorted((left, right) => left.length - right.length),

@@ -176,7 +176,12 @@ function machineReport(jobs: readonly { readonly id: string }[], isTruncated: bo
  * Converts a job for JSON output. As in the other listings, `error` is the message, and `reason` has the whole error.
  */
 export function infoJson(info: JobInfo<Uint8Array>): { readonly id: string } {
-  const fields = { ...info, error: info.error?.message, reason: info.error };
+  const fields = {
+    ...info,
+    error: info.error?.message,
+    reason: info.error,
+    successor: info.successor && infoJson(info.successor),
+  };
   return jobJson(fields);
 }
 
@@ -202,6 +207,6 @@ function waitCell(job: ListedJob | JobInfo): string {
   return isDelayed(job) ? cutToWidth(printable(waitText(job)), WAIT_COLUMNS_MAX) : "-";
 }
 
-function jobCell(payload: Uint8Array | undefined, widthMax: number | undefined): string {
+export function jobCell(payload: Uint8Array | undefined, widthMax?: number): string {
   return payload === undefined ? "(lost)" : printableValue(payload, widthMax);
 }

@@ -1,17 +1,10 @@
 import { AspenError } from "@aspenjs/api";
 import { errorText } from "@aspenjs/coordination/internal";
-import {
-  formatCount,
-  jobFacts,
-  printable,
-  printableLines,
-  printableValue,
-  processText,
-} from "@aspenjs/operator/internal";
+import { formatCount, jobFacts, printable, printableLines, processText } from "@aspenjs/operator/internal";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { formatFields, itemTable, right } from "../../../output/table.ts";
 import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
-import { infoJson } from "./list.ts";
+import { infoJson, jobCell } from "./list.ts";
 import { queueOf } from "./payload.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";
 
@@ -36,12 +29,13 @@ export function queueShowCommand(): AspenCommand {
         const advice = "completed and cancelled jobs are kept only with the queue option keep.completed";
         throw new AspenError("not_found", `the queue "${name}" has no job "${id}"; ${advice}`);
       }
-      const { job, result, error } = info;
+      const { job, result, error, successor } = info;
       await invocation.print({
         json: infoJson(info),
         table: ({ style }) => {
           const facts = [...jobFacts(info, workers, Date.now(), (atMs) => new Date(atMs).toJSON())];
-          facts.push(["job", job === undefined ? "(lost)" : printableValue(job)]);
+          facts.push(["job", jobCell(job)]);
+          if (successor !== undefined) facts.push(["next job", jobCell(successor.job)]);
           if (result !== undefined) facts.push(["result", JSON.stringify(result)]);
           const fields = formatFields(
             facts.map(([label, value]) => [label, printable(value)]),
