@@ -25,7 +25,7 @@ const REASONS: Readonly<Record<string, readonly string[]>> = {
     "The files of a directory are blobs",
     "the ready-file … exists",
     "there is no secret to replace this one",
-    "this copy has to join again$",
+    "this instance has to join again$",
     "values that replace an earlier one",
   ],
   "It labels an action whose dialog or help says what is lost.": [

@@ -42,7 +42,7 @@ test("every command has a help text with examples, which fits 80 columns", async
     ...["add", "ls", "filter", "priority", "enable", "disable", "rm", "status"].map((name) => `peer-cluster ${name}`),
     "sql",
     "lease",
-    ...["grant", "revoke", "keep-alive", "ttl", "list"].map((name) => `lease ${name}`),
+    ...["grant", "revoke", "keep-alive", "ttl", "ls"].map((name) => `lease ${name}`),
     "lock",
     "elect",
     "queue",

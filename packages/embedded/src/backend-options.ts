@@ -106,7 +106,7 @@ function problemOf(backends: Backends, source: string | undefined, network: Netw
     return "options.dnsServers needs dnsNames or dnsServices; the names in peers are looked up by the system";
   }
   if (foundingNodes !== undefined && (source === undefined || network.peers.length > 0)) {
-    return "options.foundingNodes is for copies that find each other by mdns, libp2pMdns, dht or DNS records; with peers, use voters";
+    return "options.foundingNodes is for instances that find each other by mdns, libp2pMdns, dht or DNS records; with peers, use voters";
   }
   if (source === undefined) return undefined;
   if (!network.hasSecret) return `options.secret is missing: ${source} needs it. ${SECRET_ADVICE}`;

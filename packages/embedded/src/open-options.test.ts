@@ -67,7 +67,7 @@ test.each([
   [{ dhtPeers: ["a:7601"] }, "options.dht is missing: dhtPeers needs it"],
   [{ dht: [], dhtGossip: true }, "options.dht is missing: dhtGossip needs it"],
   [{ mdns: true, documentGossip: true }, "options.dht is missing: documentGossip needs it"],
-  [{ foundingNodes: 3 }, "options.foundingNodes is for copies that find each other by mdns"],
+  [{ foundingNodes: 3 }, "options.foundingNodes is for instances that find each other by mdns"],
   [{ ...MEMBER, mdns: true, foundingNodes: 3 }, "with peers, use voters"],
   [{ mdns: true, foundingNodes: 0 }, "options.foundingNodes must be an integer"],
 ])("the backends %j are refused by the name of the option", (options, problem) => {

@@ -25,7 +25,9 @@ async function commandOf(method: "parse" | "parseAsync", run: () => unknown): Pr
 }
 
 function withSubcommands(command: Command, path = command.name()): [string, Command][] {
-  return [[path, command], ...command.commands.flatMap((child) => withSubcommands(child, `${path} ${child.name()}`))];
+  const underEachName = (child: Command) =>
+    [child.name(), ...child.aliases()].flatMap((name) => withSubcommands(child, `${path} ${name}`));
+  return [[path, command], ...command.commands.flatMap(underEachName)];
 }
 
 /** What a script that was written for these words would miss; parameters may have been renamed. */

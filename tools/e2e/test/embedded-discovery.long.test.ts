@@ -183,6 +183,6 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     const instance = start(1, { mdns: true, listen: "127.0.0.1:7600" });
     await expect
       .poll(() => instance.reason, { timeout: WAIT_MS_MAX })
-      .toMatch(/needs 3 copies.*only on loopback.*listen/);
+      .toMatch(/needs 3 instances.*only on loopback.*listen/);
   });
 });

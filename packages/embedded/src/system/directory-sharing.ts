@@ -130,7 +130,7 @@ export class DirectorySharing {
     const ended = takeover.then(() => true);
     if (await waitAtMost(this.#clock, PROMISED_TAKEOVER_MS, ended)) return;
     const problem = `the hand-over may be incomplete: ${this.#takeoverReason ?? "the previous node has not stopped"}`;
-    const message = `${this.#start.directory}: ${problem}. Keep this disk, and start the copy on it again`;
+    const message = `${this.#start.directory}: ${problem}. Keep this disk, and start the instance on it again`;
     process.emitWarning(message, { type: "AspenWarning", code: "ASPEN_HAND_OVER" });
   }
 

@@ -17,15 +17,15 @@ interface AllLeases {
 }
 
 export function leaseListCommand(): AspenCommand {
-  return new AspenCommand("list")
-    .alias("ls")
+  return new AspenCommand("ls")
+    .alias("list")
     .summary("list all leases")
     .description("Lists all leases, sorted by ID. This includes the leases of keys that were put with --ttl.")
     .addOption(consistencyOption())
     .notes(`
 Leases are read ${formatCount(limits.leasePageEntries)} at a time, so the list is not a snapshot if leases change in the meantime.
 `)
-    .examples("aspen lease list", ["aspen lease list -o raw", "one ID per line"])
+    .examples("aspen lease ls", ["aspen lease ls -o raw", "one ID per line"])
     .run(async (invocation, { consistency }: ListOptions) => {
       const all = await invocation.withClient(({ store }) => readLeases(store, consistency));
       await invocation.print(listReport(all));

@@ -103,7 +103,7 @@ function handOverState(view: DepartureView): Exclude<DepartureState, { kind: "al
   const { leader, content } = view;
   if (leader === undefined) {
     return view.elapsedMs < deferralMs(view)
-      ? { kind: "deferring", reason: "this copy waits to see whether all copies stop" }
+      ? { kind: "deferring", reason: "this instance waits to see whether all instances stop" }
       : { kind: "handingOverVote", reason: "the leader has not answered" };
   }
   const { answer, sinceMs } = leader;

@@ -162,7 +162,7 @@ export class Departure {
     const farewell = standings.exchange();
     if (ending.kind === "failed") await this.#reportFailure(ending.reason);
     else {
-      logger.log("info", "all copies stop, so their directories have the only data");
+      logger.log("info", "all instances stop, so their directories have the only data");
       // The next start may have fewer instances, so the latest changes of documents are sent to all that still run.
       if (this.#hasContent) await content.sendDocuments(stepMs(this.#view, timing.censusMs));
     }
@@ -181,7 +181,7 @@ export class Departure {
       return logger.log("info", "the hand-over is incomplete, but the members that stay have all data", { reason });
     }
     logger.log("warn", "this node stops without a complete hand-over; keep its directory", { reason, stays });
-    const message = `the hand-over has failed: ${reason}. Keep this disk, and start the copy on it again. It has ${stays}`;
+    const message = `the hand-over has failed: ${reason}. Keep this disk, and start the instance on it again. It has ${stays}`;
     warnings.emit({ code: "ASPEN_HAND_OVER", message });
   }
 }

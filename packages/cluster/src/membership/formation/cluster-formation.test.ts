@@ -113,7 +113,7 @@ test("MF1: two nodes that a balancer shows to each other found no cluster", asyn
 test("MF1: a name and a number make one cluster with that many voters", async () => {
   const config = { voters: 3 };
   for (const nodeId of [4, 5]) await start(nodeId, `copy-${nodeId}`, [APP], { config });
-  await reach(4, "needs 3 copies, and peers leads to 2");
+  await reach(4, "needs 3 instances, and peers leads to 2");
   await Promise.all([1, 2, 3].map((nodeId) => start(nodeId, `copy-${nodeId}`, [APP], { config })));
   for (const nodeId of [1, 2, 3, 4, 5]) await reach(nodeId, /^ready$/);
   expect(await membershipAt(5)).toMatchObject({ voters: [1, 2, 3], learners: [4, 5] });

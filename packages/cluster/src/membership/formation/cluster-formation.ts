@@ -32,7 +32,7 @@ export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "conf
 }
 
 const TWO_VOTERS =
-  "this cluster has two voters and survives no failure: it stops when either of them does. Run three copies";
+  "this cluster has two voters and survives no failure: it stops when either of them does. Run three instances";
 
 /** Takes this node through the states of `InstanceState`, and keeps it a member for as long as it runs. */
 export class ClusterFormation {
@@ -204,7 +204,7 @@ export class ClusterFormation {
       if (text === last.text && clock.nowMs() < last.untilMs) continue;
       const answer = await this.announce();
       if (answer.kind === "failed") {
-        logger.log("debug", "no leader has heard this copy", { reason: answer.error.message });
+        logger.log("debug", "no leader has heard this instance", { reason: answer.error.message });
       }
       const pauseMs =
         leader === undefined ? limits.surveyPeriodMs : answer.kind === "failed" ? 0 : limits.announcementPeriodMs;

@@ -66,7 +66,7 @@ test.each([
   ],
   ["a name for two of its own addresses", [SELF_AS_APP, { ...SELF_AS_APP, address: "/b" }, empty(2)], {}, found(1, 2)],
   ["a balancer", [empty(2, { hasSameName: true })], {}, refuse("invalid_request", /voters: 3/)],
-  ["a name for too few", [SELF_AS_APP, empty(2, APP)], { voters: 3 }, wait(/needs 3 copies, and peers leads to 2;/)],
+  ["a name for too few", [SELF_AS_APP, empty(2, APP)], { voters: 3 }, wait(/needs 3 instances, and peers leads to 2;/)],
   ["a name for enough", [SELF_AS_APP, empty(2, APP), empty(3, APP)], { voters: 3 }, found(1, 2, 3)],
   ["a name with a silent address", [SELF_AS_APP, down(2, APP)], {}, wait(/app:7600 at host-2:7600 cannot.*voters: 3/)],
   ["a name with a silent address, and a number", [SELF_AS_APP, down(2, APP)], { voters: 2 }, wait(/\(down\)$/)],
@@ -78,11 +78,11 @@ test.each([
     "a search that goes on",
     [SELF, empty(2), empty(3)],
     searching({ isSettled: false }),
-    wait(/^discovery may still.*copies$/),
+    wait(/^discovery may still.*instances$/),
   ],
   ["a search with too few", [SELF, empty(2)], searching({ uncounted: [down(3)] }), wait(/needs 3.*found 2,.*host-3/)],
   ["a search without a number", [SELF, empty(2)], searching({ foundingNodeCount: undefined }), wait(/no member/)],
-  ["a search with a lower id", [SELF, empty(0), empty(2)], searching(), wait(/must reach every copy$/)],
+  ["a search with a lower id", [SELF, empty(0), empty(2)], searching(), wait(/must reach every instance$/)],
   ["a search with a member", [SELF, withLog(2)], searching({ isSettled: false }), join(2)],
 ])("MF1: the next step of an empty node with %s", (_name, reports, fields, plan) => {
   expect(planFormation(viewOf(reports, fields))).toMatchObject(plan);

@@ -75,16 +75,16 @@ const ESTABLISHED_VOTERS = 3;
 
 const ODD_SECRET = "all other nodes of the list have another secret than this one; give every node the same secret";
 const NUMBER_ADVICE =
-  'a name in peers may stand for any number of copies. Say how many found the cluster, with "voters: 3" or "--voters 3"';
-const SEARCH_ADVICE = "all copies need the same secret, and the network must pass what discovery sends";
-const SEARCHING = "discovery may still find further copies";
+  'a name in peers may stand for any number of instances. Say how many found the cluster, with "voters: 3" or "--voters 3"';
+const SEARCH_ADVICE = "all instances need the same secret, and the network must pass what discovery sends";
+const SEARCHING = "discovery may still find further instances";
 const JOIN_ONLY =
-  'discovery has found no member of a cluster. To found one, say how many copies the first start waits for, with "voters: 3"';
+  'discovery has found no member of a cluster. To found one, say how many instances the first start waits for, with "voters: 3"';
 const RECOVERY_ADVICE =
   'only if their directories are lost for good, use "aspen-node recover", which loses the writes that only they have';
 const MOVED_VOTES_ADVICE =
-  "a copy that closes hands its vote to one that stays, so the votes may be with copies that stopped later: start the missing " +
-  "voters with their directories, or as many copies as ran before";
+  "an instance that closes hands its vote to one that stays, so the votes may be with instances that stopped later: start the missing " +
+  "voters with their directories, or as many instances as ran before";
 
 export function planFormation(view: FormationView): FormationPlan {
   const { self, membership, reports } = view;
@@ -196,18 +196,18 @@ function planEntry(view: FormationView): FormationPlan {
   if (foundingPeers(view) === undefined) {
     if (voters === undefined) return refuse("invalid_request", NUMBER_ADVICE);
     return wait(
-      `the first start needs ${voters} copies, and peers leads to ${others.length + 1}; a name must resolve to the address of each copy, also before it is ready${own}`,
+      `the first start needs ${voters} instances, and peers leads to ${others.length + 1}; a name must resolve to the address of each instance, also before it is ready${own}`,
     );
   }
   if (plan.kind === "found" || obstacle !== undefined) return plan;
   const need =
-    view.search === undefined ? "needs the same list, and must reach every node on it" : "must reach every copy";
+    view.search === undefined ? "needs the same list, and must reach every node on it" : "must reach every instance";
   return wait(`${plan.reason}; it ${need}${own}`);
 }
 
 function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, uncounted }: SearchView): FormationPlan {
   const count = answeringNodes(reports).length + 1;
-  const shortage = `the first start needs ${foundingNodeCount} copies, and discovery has found ${count}, this one included`;
+  const shortage = `the first start needs ${foundingNodeCount} instances, and discovery has found ${count}, this one included`;
   const state =
     foundingNodeCount === undefined ? [JOIN_ONLY] : count < foundingNodeCount ? [shortage, SEARCH_ADVICE] : [SEARCHING];
   return wait([...state, ...missingOf([...reports, ...uncounted]), ...explainOwnAddresses(own)].join("; "));

@@ -78,7 +78,7 @@ function cut(nodeId: NodeId, others: readonly NodeId[]): void {
 test("instances without a list wait for their number, and say how many they have found", async () => {
   await Promise.all([seek(3), seek(2)]);
   await cluster.pass(20_000);
-  for (const nodeId of [2, 3]) expect(states.get(nodeId)).toContain("needs 3 copies, and discovery has found 2");
+  for (const nodeId of [2, 3]) expect(states.get(nodeId)).toContain("needs 3 instances, and discovery has found 2");
   await seek(1);
   await expectVoters(1, 2, 3);
 });

@@ -3,7 +3,7 @@ import { AspenError } from "@aspenjs/api";
 import { shortAddress } from "@aspenjs/protocol/internal";
 
 export const NEVER_MERGED =
-  "Clusters are never merged, so keep all directories until you know which data you need. Then stop all copies of the other " +
+  "Clusters are never merged, so keep all directories until you know which data you need. Then stop all instances of the other " +
   "cluster; if you start them with empty directories, the service loses the data of that cluster";
 
 export function refusal(code: AspenError["code"], message: string, details = {}): AspenError {
@@ -22,8 +22,8 @@ export function removedError(): AspenError {
 export function unknownToClusterError(by: string): AspenError {
   return refusal(
     "forbidden",
-    `the cluster at ${by} does not know this node. Keep this directory: if that cluster was founded while the copies of this ` +
-      "one were stopped, it lacks their data. In that case stop its copies, and start those of this cluster first. If an operator " +
+    `the cluster at ${by} does not know this node. Keep this directory: if that cluster was founded while the instances of this ` +
+      "one were stopped, it lacks their data. In that case stop its instances, and start those of this cluster first. If an operator " +
       "has removed this node instead, it can join with an empty directory, which loses what only this one has",
   );
 }

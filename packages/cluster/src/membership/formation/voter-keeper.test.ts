@@ -78,7 +78,7 @@ test.each([
   roster.value.invited = [...invited];
   expect([await announce(4, phase), changes]).toEqual(["this node is catching up", ["invite 4", "add 4"]]);
   expect([await announce(4, "fetching"), await announce(4, "fetching")]).toEqual([
-    "the leader records this copy",
+    "the leader records this instance",
     "agreed",
   ]);
   expect(roster.value).toEqual({ members: [1, 2, 3, 4], invited: [] });
@@ -119,16 +119,16 @@ test("the roster has the members that have announced themselves, and the first a
   await clock.advance(limits.promotionPollMs);
   roster.value = { members: [2, 9], invited: [8] };
   expect(foundingId.ensure).not.toHaveBeenCalled();
-  expect(await announce(3)).toBe("the leader records this copy");
+  expect(await announce(3)).toBe("the leader records this instance");
   expect([roster.value, foundingId.ensure.mock.calls.length]).toEqual([{ members: [2, 3], invited: [8] }, 1]);
 });
 
 test("MF3: a voter that closes hands its vote over, and gets it back once", async () => {
   const { clock, changes, announce } = setUp([1, 2, 3], [4]);
   await announce(4);
-  expect(await announce(3, "leaving")).toBe("another copy takes over the vote");
+  expect(await announce(3, "leaving")).toBe("another instance takes over the vote");
   expect([await announce(3, "leaving"), changes]).toEqual(["agreed", ["voters 1 2 4"]]);
-  expect(await announce(3)).toBe("this copy is about to become a voter");
+  expect(await announce(3)).toBe("this instance is about to become a voter");
   await clock.advance(4 * limits.promotionPollMs);
   expect(changes).toEqual(["voters 1 2 4", "voters 1 2 3"]);
 });

@@ -95,7 +95,7 @@ export class VoterKeeper {
       (phase === "leaving" && instance.isVoter && this.#change !== undefined);
     if (isInvolved || !this.#isCommitted) return wait("the members are being changed");
     const isRecorded = instance.isInstance && !this.#deps.roster.isInvited(nodeId);
-    if (phase !== "leaving" && !isRecorded) return wait("the leader records this copy");
+    if (phase !== "leaving" && !isRecorded) return wait("the leader records this instance");
     const verdict = verdictOn(instance, members, askingMs);
     return verdict.kind === "wait" && this.#failure !== undefined
       ? wait(`${verdict.reason}: ${this.#failure.message}`)
@@ -113,7 +113,7 @@ export class VoterKeeper {
       if (phase !== "empty" && !roster.isInvited(node.nodeId)) throw notMemberError();
       await roster.invite(node.nodeId);
       await controller.addLearner(node);
-      logger.log("info", "a copy has joined", { member: node.nodeId });
+      logger.log("info", "an instance has joined", { member: node.nodeId });
     }
     return wait("this node is catching up");
   }
@@ -183,7 +183,7 @@ export class VoterKeeper {
       else await controller.changeMembership(voters, { retainRemovedAsLearners: forgotten === undefined });
     } else if (promoted[0] !== undefined) await controller.promoteLearner(promoted[0]);
     else if (forgotten !== undefined) await controller.removeNode(forgotten);
-    logger.log("info", "the members follow the copies", {
+    logger.log("info", "the members follow the instances", {
       promoted: promoted.join(),
       demoted: demoted.join(),
       forgotten,

@@ -135,7 +135,7 @@ export function verdictOn(instance: Member, members: readonly Member[], askingMs
   const isNeeded =
     voters.length < wantedVoters(members) ||
     voters.some((voter) => isLeaving(voter) || voter.nodeId === instance.substitute);
-  if (isNeeded) return wait("this copy is about to become a voter");
+  if (isNeeded) return wait("this instance is about to become a voter");
   // An instance without a vote is not ready while a voter is missing, because a deploy would then stop the next one
   // (MF5).
   return voters.some(({ silenceMs }) => silenceMs > askingMs)
@@ -150,7 +150,7 @@ export function verdictOn(instance: Member, members: readonly Member[], askingMs
 function verdictOnLeavingVoter(instance: Member, members: readonly Member[], askingMs: number): Verdict {
   // Wait even for a spare instance that is silent for a moment, because it may be all that is left after a scale-down.
   if (members.some((member) => isSpare(member) && member.presence !== "away")) {
-    return wait("another copy takes over the vote");
+    return wait("another instance takes over the vote");
   }
   const voters = members.filter(({ isVoter }) => isVoter);
   const serving = voters.filter(
@@ -162,7 +162,7 @@ function verdictOnLeavingVoter(instance: Member, members: readonly Member[], ask
       voter.silenceMs <= askingMs,
   );
   if (2 * serving.length > voters.length) return AGREED;
-  return wait("the other voters are no majority, and no new or restarted copy has come");
+  return wait("the other voters are no majority, and no new or restarted instance has come");
 }
 
 export function wait(reason: string): Verdict {

@@ -26,7 +26,7 @@ export function registryFeature(
         // the latest members.
         await node.state.freshen("linearizable");
         const isInvited = node.roster.isInvited(node.directory.nodeIdOf(peerId) ?? 0);
-        if (isInvited) throw new AspenError("unavailable", "this copy has to join again");
+        if (isInvited) throw new AspenError("unavailable", "this instance has to join again");
       }
       registry.receive(peerId, report);
     },
