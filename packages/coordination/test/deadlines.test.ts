@@ -145,7 +145,9 @@ test("what has started outlasts its deadline, and still ends with its signal", a
   const controller = new AbortController();
   const options = { ...DEADLINE, signal: controller.signal };
   const leading = track(
-    co.election("a").lead(1, ({ signal }) => new Promise((end) => signal.addEventListener("abort", end)), options),
+    co
+      .election("a")
+      .lead(1, ({ signal }) => new Promise((resolve) => signal.addEventListener("abort", resolve)), options),
   );
   const message = track(co.topic("a").subscribe(options)[Symbol.asyncIterator]().next());
   await world.settle(co.service("a").register("id", 1, options));
