@@ -121,8 +121,8 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-trims-the-newest-dead",
     why: "the newest dead letters are deleted in place of the oldest",
     file: `${SOURCES}/worker/sweeper.ts`,
-    find: "stampIn(right), stampIn(left)",
-    replace: "stampIn(left), stampIn(right)",
+    find: "stampIn(left), stampIn(right)",
+    replace: "stampIn(right), stampIn(left)",
   },
   {
     name: "queue-replaces-a-running-job",
