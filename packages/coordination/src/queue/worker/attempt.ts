@@ -78,7 +78,7 @@ export class Attempt<Job> implements RunHost {
   readonly #host: AttemptHost<Job>;
   readonly #claimedAtLogMs: number | undefined;
   #run: Run | undefined;
-  #pauses: Pauses<Job> | undefined;
+  #pauses: Pauses<Job, Attempt<Job>> | undefined;
   #crashedJob: CrashedJob | undefined;
   #data: JobData | undefined;
   #controller: AbortController | undefined;
@@ -102,8 +102,8 @@ export class Attempt<Job> implements RunHost {
     return (this.#data ??= new JobData(this.#host.parts, this));
   }
 
-  get pauses(): Pauses<Job> {
-    return (this.#pauses ??= new Pauses(this.#host, this));
+  get pauses(): Pauses<Job, Attempt<Job>> {
+    return (this.#pauses ??= new Pauses<Job, Attempt<Job>>(this.#host, this));
   }
 
   get logTimeMs(): number {

@@ -12,8 +12,10 @@ import { isPaused } from "../jobs/inspection.ts";
 import { stampIn, WOKEN_WAITS } from "../queue-keys.ts";
 import type { Suspension } from "../steps/durable-run.ts";
 import { TIMER_MS_MAX } from "../steps/sequencer.ts";
-import type { Attempt, AttemptHost } from "./attempt.ts";
-import { snoozed, suspended, type Outcome } from "./outcomes.ts";
+import type { WorkerEvent } from "./core/messages.ts";
+import type { RunHost } from "./handler-run.ts";
+import { snoozed, suspended, type Claim, type Outcome } from "./outcomes.ts";
+import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
 
 /** A job with a journal of this size rests in the worker during sleeps of up to `REST_MS_MAX`. */
 const LONG_JOURNAL_MIN = 50;
@@ -27,9 +29,25 @@ type State =
   | { readonly kind: "leaving"; readonly mark: string; readonly isStirred: boolean }
   | { readonly kind: "left"; readonly mark: string };
 
-export class Pauses<Job> {
-  readonly #host: AttemptHost<Job>;
-  readonly #attempt: Attempt<Job>;
+/** What a pause needs of its attempt. */
+interface PausedAttempt extends Pick<RunHost, "claimed" | "data" | "signal"> {
+  readonly claim: Claim;
+  readonly handler: { noteWoken(): void } | undefined;
+  continueAfter<Value>(work: Promise<Value>, goOn: (value: Value) => void): void;
+  giveBack(reason: unknown): void;
+}
+
+/** What a pause needs of its worker. */
+interface PausesHost<Job, Attempt> {
+  readonly parts: WorkerParts<Job>;
+  readonly signals: WorkerSignals;
+  tell(event: WorkerEvent<Attempt>): void;
+  takeBack(attempt: Attempt, mark: string): void;
+}
+
+export class Pauses<Job, Attempt extends PausedAttempt> {
+  readonly #host: PausesHost<Job, Attempt>;
+  readonly #attempt: Attempt;
   /**
    * The revision of the last `wake` for this job, and of the last one that has had its effect in this worker. One pair is
    * for snoozes, and one for the waits in the journal.
@@ -38,7 +56,7 @@ export class Pauses<Job> {
   readonly #waitWakes = { latest: 0, used: 0 };
   #state: State = { kind: "none" };
 
-  constructor(host: AttemptHost<Job>, attempt: Attempt<Job>) {
+  constructor(host: PausesHost<Job, Attempt>, attempt: Attempt) {
     this.#host = host;
     this.#attempt = attempt;
   }
