@@ -13,9 +13,9 @@ export type WriterMessage =
   | { readonly kind: "acknowledged"; readonly count: number }
   | { readonly kind: "failed"; readonly reason: string };
 
-/** Writes a message of the crash writer as the JSON that the crash suite reads from its output. */
+/** Formats a message of the crash writer for its standard output, as a line of JSON that ends with a newline. */
 export function formatMessage(message: WriterMessage): string {
-  return JSON.stringify(message);
+  return `${JSON.stringify(message)}\n`;
 }
 
 export function parseMessage(line: string): WriterMessage {

@@ -30,6 +30,7 @@ export class WriterProcess {
         resolve();
       });
     });
+    if (child.stdout === null) this.failure = 'startWriter must start the process with stdio "pipe", as spawn does';
     child.stdout?.setEncoding("utf8").on("data", (chunk: string) => this.#receive(chunk));
     child.stderr?.setEncoding("utf8").on("data", (chunk: string) => {
       this.#errors += chunk;
@@ -60,7 +61,8 @@ export class WriterProcess {
   #receive(chunk: string): void {
     const lines = (this.#rest + chunk).split("\n");
     this.#rest = lines.pop() ?? "";
-    for (const line of lines) this.#take(parseMessage(line));
+    // A writer that adds a newline of its own to `formatMessage` produces empty lines.
+    for (const line of lines) if (line !== "") this.#take(parseMessage(line));
     this.#wake();
   }
 
