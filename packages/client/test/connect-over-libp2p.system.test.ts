@@ -63,6 +63,7 @@ test.each([
   [[{ ticket, nearest: "/ip4/1.2.3/tcp/1" }], "is not an address"],
   [[{ ticket, endpoints: ["a:1"] }], "options.endpoints is not supported"],
   [["localhost:7600"], "not an address"],
+  [[{ ticket, transport: {} }], "options.transport must be a function"],
   [[7600], "Example: connect("],
 ])("refuses %j at once", async (parameters, message) => {
   const refusal = { code: "invalid_request", message: expect.stringContaining(message) as string };

@@ -1,5 +1,5 @@
 /** The arguments of `connect`, which are the same on Node.js and in a page. */
-import { AspenError, type Logger } from "@aspenjs/api";
+import { AspenError, type Clock, type Logger, type PeerGate, type Random, type Transport } from "@aspenjs/api";
 import { argumentChecks, assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/api/internal";
 import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
 import type { TicketSource } from "./renewed-ticket.ts";
@@ -18,6 +18,16 @@ export interface ConnectOptions {
   /** The address of a node that answers reads and serves watches as long as it can, even while another one leads. */
   readonly nearest?: string;
   readonly logger?: Logger;
+  /**
+   * Creates a transport of your own, for nodes that use `NodeBuilder.withTransport`. Return a new one with a new peer id
+   * at each call; the client starts and stops it. `endpoint` and `nearest` are then addresses of that transport.
+   */
+  readonly transport?: (context: {
+    readonly gate: PeerGate;
+    readonly clock: Clock;
+    readonly random: Random;
+    readonly logger: Logger;
+  }) => Transport | Promise<Transport>;
 }
 
 export type OptionsWithTicket = ConnectOptions & { readonly ticket?: string | TicketSource | undefined };
@@ -32,7 +42,8 @@ const { anything: any } = argumentChecks.is;
  * The known option names. Any value passes here, because values are checked where they are used, for both forms of the
  * call.
  */
-const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, signal: any, logger: any };
+const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, signal: any, logger: any, transport: any };
+const TRANSPORT_EXAMPLE = "connect(ticket, { transport: (context) => new Endpoint(backend, context) })";
 const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
 /**
@@ -41,6 +52,9 @@ const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "loca
 export function readOptions(parameters: readonly unknown[], name = "connect"): OptionsWithTicket {
   assertNoSurplus<(...given: ConnectParameters) => unknown>(name, 2, parameters);
   const options = optionsOf(parameters);
+  if (options.transport !== undefined && typeof options.transport !== "function") {
+    throw wrongCall("options.transport must be a function that creates a transport", TRANSPORT_EXAMPLE);
+  }
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }
 
@@ -88,5 +102,5 @@ function addressOf(name: "endpoint" | "nearest", options: ConnectOptions): Conne
   const text: unknown = options[name];
   if (text === undefined) return {};
   if (typeof text !== "string") throw wrongCall(`options.${name} must be a string`, EXAMPLE);
-  return { [name]: parseNodeAddress(text) };
+  return { [name]: options.transport === undefined ? parseNodeAddress(text) : text };
 }

@@ -1,4 +1,4 @@
-import type { Clock } from "@aspenjs/api";
+import { SILENT_LOGGER, type Clock } from "@aspenjs/api";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "@aspenjs/transport/client";
@@ -26,8 +26,8 @@ export async function connectWith(
 }
 
 /**
- * Fetches the ticket if it is a function, and starts the transport: over WebSockets under the export condition
- * `browser`.
+ * Fetches the ticket if it is a function, and starts the transport. The built-in one uses WebSockets under the export
+ * condition `browser`.
  */
 export async function startTransport(
   ticket: string | TicketSource,
@@ -38,7 +38,9 @@ export async function startTransport(
   const { logger } = options;
   const logging = logger === undefined ? {} : { logger };
   const given = typeof ticket === "string" ? ticket : await RenewedTicket.fetch(ticket, clock, options);
-  const transport = await createCallingTransport({ gate: GATE, clock, background, ...logging });
+  const transport = await (options.transport === undefined
+    ? createCallingTransport({ gate: GATE, clock, background, ...logging })
+    : options.transport({ gate: GATE, clock, random: createSystemRandom(), logger: logger ?? SILENT_LOGGER }));
   await transport.start();
   return typeof given === "string"
     ? { ticket: given, transport }

@@ -38,8 +38,10 @@ async function reach(directory: string, { deadlineMs = limits.deadlineMsDefault,
   const openStream = async (dialing: AbortSignal) => {
     const socket = await dialDirectory(directory, dialing, silence);
     if (socket !== undefined) return socket;
-    const remedy = "Start it, name the directory of a running copy, or use a ticket for aspen-node";
-    throw new AspenError("unavailable", `no program has opened ${directory}, or it has stopped. ${remedy}`);
+    const remedy =
+      "A node of aspen-node or NodeBuilder may be running there, but it can only be reached with a ticket. " +
+      "Use one, start the program, or name the directory of a running instance";
+    throw new AspenError("unavailable", `no program has opened ${directory} with open(), or it has stopped. ${remedy}`);
   };
   try {
     return await connectLocal(openStream, { deadlineMs, ...(signal && { signal }) }, silence);

@@ -1,3 +1,4 @@
+import { AspenError } from "@aspenjs/api";
 import { WithIroh } from "../links/with-iroh.ts";
 import { Endpoint } from "../endpoint.ts";
 import { DeferredBackend } from "./deferred-backend.ts";
@@ -6,6 +7,9 @@ import { DirectBackend } from "../tls/direct-backend.ts";
 import { TcpPreference } from "../tls/tcp-preference.ts";
 import { TlsConnections } from "../tls/tls-connections.ts";
 import type { ClientTransportOptions } from "../links/transport-options.ts";
+
+/** Every address that the built-in transport can dial begins with a host. */
+const STARTS_WITH_HOST = /^\/(ip[46]|ip6zone|dns[46]?|dnsaddr)\//;
 
 /**
  * Creates an endpoint that only dials and does not listen. It dials over TLS, and loads libp2p only when an address or
@@ -29,6 +33,15 @@ export async function createClientTransport(options: ClientTransportOptions): Pr
     random,
     logger,
     limits: options.limits,
+    refusalOf,
   });
   return endpoint;
+}
+
+function refusalOf(address: string): AspenError | undefined {
+  if (STARTS_WITH_HOST.test(address)) return undefined;
+  const problem = `the built-in transport cannot dial ${JSON.stringify(address)}`;
+  const remedy =
+    "if the node has a transport of your own, reach it from a program, with connect(ticket, { transport })";
+  return new AspenError("unavailable", `${problem}; ${remedy}`, { retryable: false });
 }
