@@ -35,7 +35,8 @@ function describe(progress: CompactionProgress): Readonly<Record<string, unknown
   return { part: "log", entries: `${progress.entriesDone} of ${progress.entriesTotal}` };
 }
 
-function resultLine(name: string, { bytesBefore, bytesAfter }: CompactedPart): string {
+function resultLine(name: string, { bytesBefore, bytesAfter, isForeign }: CompactedPart): string {
+  if (isForeign === true) return `${name}: not compacted, because it is in a backend of your own`;
   return `${name}: ${inMegabytes(bytesBefore)} before, ${inMegabytes(bytesAfter)} now`;
 }
 

@@ -162,7 +162,9 @@ describe("other parts", () => {
     expect((await readdir(dataDirectory)).filter((name) => !name.endsWith("-claim")).toSorted()).toEqual([
       "blobs",
       "identity.json",
+      "log.foreign",
       "node.lock",
+      "state.foreign",
     ]);
   });
 

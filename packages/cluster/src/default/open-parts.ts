@@ -18,11 +18,13 @@ import { openBlobStore } from "@aspenjs/blobs/fs";
 import { dataPaths, type LogStoreKind } from "@aspenjs/data-directory";
 import { faultError } from "@aspenjs/data-directory/internal";
 import {
+  assertBuiltInMayOpen,
   assertLogStore,
   availableBytes,
   IdentityFile,
   lockDataDirectory,
   openNodeLog,
+  recordPart,
   SecretStoreFile,
   upgradeDirectory,
 } from "@aspenjs/data-directory/internal/fs";
@@ -225,6 +227,7 @@ export class NodeBuilder {
     const lock = await lockDataDirectory(dataDirectory);
     closers.push(async () => lock.release());
     const logStore = this.#openLogStore === undefined ? this.#options.logStore : undefined;
+    if (this.#openLogStore === undefined) await assertBuiltInMayOpen(dataDirectory, "log");
     await assertLogStore(dataDirectory, logStore);
     await upgradeDirectory(dataDirectory, logger);
     const identityStore = await IdentityFile.open({ directory: dataDirectory, clusterId, random, nodeId, logStore });
@@ -272,6 +275,7 @@ export class NodeBuilder {
       config,
     );
     if (created.kind === "fault") throw faultError(created.fault);
+    await recordPart(dataDirectory, "state", this.#openStateMachine !== undefined);
     return created.node;
   }
 
@@ -296,7 +300,12 @@ export class NodeBuilder {
       ? openNodeLog({ ...log, logStore: kind, compactionBytes, directory: dataPaths(dataDirectory).log })
       : this.#openLogStore({ ...log, dataDirectory }));
     closers.push(() => logStore.close());
+    await recordPart(dataDirectory, "log", this.#openLogStore !== undefined);
     await identityStore.recordLogMade();
+    // A log that is complete from its first entry can rebuild the state in any backend.
+    if (this.#openStateMachine === undefined && logStore.state.purged.index > 0) {
+      await assertBuiltInMayOpen(dataDirectory, "state");
+    }
     const logger = this.#logger.child({ part: "state" });
     const storageGuard = new DirectoryGuard(dataDirectory);
     const stateMachine = await (this.#openStateMachine === undefined

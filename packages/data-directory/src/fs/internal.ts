@@ -8,3 +8,4 @@ export { SecretStoreFile } from "./secrets/secret-store-file.ts";
 export { assertLogStore, currentVersion, readLogStore, upgradeDirectory } from "./upgrade/directory-upgrade.ts";
 export { FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";
+export { assertBuiltInMayOpen, recordPart } from "./directory/foreign-parts.ts";

@@ -151,3 +151,10 @@ test("a change of the voters that is only in the log needs the old majority too"
   const text = doctorReport([changing, nodeWith([LOG_DAMAGED])]).table(VIEW);
   expect(text).toContain("1 of 2 voters have lost their data, and 2 with data are needed");
 });
+
+test.each([[[2]], [[1, 2, 3]]])("no recovery is advised for a node with a foreign part, among voters %j", (voters) => {
+  const foreign: Finding = { severity: "omission", kind: "foreignPart", part: "state" };
+  const text = doctorReport([nodeWith([LOG_DAMAGED, foreign], { voters })]).table(VIEW);
+  expect(text).toContain("keep /d and the data of your own backend");
+  expect(text).not.toContain("aspen-node recover");
+});

@@ -109,7 +109,8 @@ function contextOf(
   const membership = currentMembership({ examination });
   const voters = membership && [...membership.voters, ...membership.outgoingVoters];
   const isOnlyVoter = voters && voters.length > 0 && voters.every((voter) => voter === (nodeId ?? voters[0]));
-  return { directory, nodeId, isOnlyVoter, pid, isRunByUp, isMajorityLost: lostMajority !== undefined };
+  const hasForeignPart = examination.findings.some(({ kind }) => kind === "foreignPart");
+  return { directory, nodeId, isOnlyVoter, pid, isRunByUp, hasForeignPart, isMajorityLost: lostMajority !== undefined };
 }
 
 function nodeText(node: ExaminedNode, style: Style, lostMajority: LostMajority | undefined): string {

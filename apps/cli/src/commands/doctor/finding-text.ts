@@ -22,6 +22,8 @@ export interface FindingContext {
   readonly isRunByUp: boolean;
   /** Whether so many voters have lost their data that the cluster has no quorum, and so cannot replace a node. */
   readonly isMajorityLost: boolean;
+  /** Whether the log or the state is in the user's own backend, so that `aspen-node` can neither run nor recover it. */
+  readonly hasForeignPart: boolean;
 }
 
 type FindingOf<Kind extends DoctorFinding["kind"]> = Extract<DoctorFinding, { readonly kind: Kind }>;
@@ -40,6 +42,8 @@ const REFUSED_READS =
   "The node refuses reads of the damaged part, which clients then send to other nodes, and serves the rest. " +
   "If it needs the damaged part to start, it does not start.";
 const RESTORE_IDENTITY = "restore the file from a copy of this directory, which loses nothing; if there is none:";
+const IF_UNRECORDED =
+  "If this part is in a backend of your own, ignore the steps below, and start the node once with this release.";
 const NO_ACTION = ["nothing: the next start repairs it"];
 
 /**
@@ -178,6 +182,13 @@ const OMISSIONS: Pick<Texts, KindsOf<"omission">> = {
     meaning: "The next start upgrades the directory. Earlier releases cannot open it afterwards.",
     remedy: ["run the doctor of the release that has written it, or run this command again after the next start"],
   }),
+  foreignPart: ({ part }) => ({
+    problem: `the ${part} is in a backend of your own, which this command cannot read`,
+    meaning: `That is no sign of damage. Only the ${part}, and whether log and state belong together, were left out.`,
+    remedy: [
+      "check it with the tools of your backend; the node checks at its start that log and state belong together",
+    ],
+  }),
   upgradeInterrupted: () => ({
     problem: "an upgrade of the directory was interrupted",
     meaning: "The next start completes it.",
@@ -243,10 +254,17 @@ const NOTICES: Pick<Texts, KindsOf<"notice">> = {
 const TEXTS: Texts = { ...DAMAGE, ...OMISSIONS, ...NOTICES };
 
 export function findingText(finding: DoctorFinding, context: FindingContext): FindingText {
+  const text = textForNode(finding, context);
+  // Releases up to 0.5.0 did not record that a part is in the user's own backend, so such a part looks lost.
+  const isAbsent = finding.kind === "logMissing" || (finding.kind === "entriesMissing" && finding.applied === 0);
+  return isAbsent && !context.hasForeignPart ? { ...text, meaning: `${text.meaning} ${IF_UNRECORDED}` } : text;
+}
+
+function textForNode(finding: DoctorFinding, context: FindingContext): FindingText {
   // The compiler cannot relate the kind of the finding to the parameter of its function.
   const text = TEXTS[finding.kind] as (finding: DoctorFinding, context: FindingContext) => FindingText;
   const general = text(finding, context);
-  if (context.isOnlyVoter !== true || !RECOVERED.has(finding.kind)) return general;
+  if (context.isOnlyVoter !== true || context.hasForeignPart || !RECOVERED.has(finding.kind)) return general;
   const meaning = "This is the only voter. It refuses what needs the damaged part, and may not start.";
   return { ...general, meaning, remedy: recoverySteps(context) };
 }
@@ -261,6 +279,7 @@ function recoverySteps({ directory }: FindingContext): readonly string[] {
 /** How a node whose data is unsafe or incomplete rejoins the cluster with an empty directory. */
 function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean }): readonly string[] {
   const { directory, nodeId, isOnlyVoter, isRunByUp, isMissing = false } = context;
+  if (context.hasForeignPart) return foreignRejoinSteps(context);
   if (isOnlyVoter === true) {
     return [
       `keep ${directory}, and restore a backup into another directory with "aspen-node restore"`,
@@ -285,6 +304,16 @@ function rejoinSteps(context: FindingContext & { readonly isMissing?: boolean })
     `aspen cluster promote ${id}`,
     // The advice about a lost majority is not needed for "aspen up", because all of its nodes have been examined.
     ...(isRunByUp ? [] : [IF_MAJORITY_LOST]),
+  ];
+}
+
+/** The steps name both cases, because the newest membership may be in the part that could not be read. */
+function foreignRejoinSteps({ directory, nodeId }: FindingContext): readonly string[] {
+  return [
+    `keep ${directory} and the data of your own backend`,
+    `if the other voters have a majority, remove node ${nodeId ?? "ID"} from the cluster, and add a node with an empty directory and an empty backend`,
+    "large values and changes of documents that only this node had are then lost",
+    'otherwise restore a backup into another directory with "aspen-node restore": all writes since that backup are lost',
   ];
 }
 

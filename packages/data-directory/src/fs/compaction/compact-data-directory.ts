@@ -4,7 +4,7 @@
  * nothing.
  */
 import { join } from "node:path";
-import { SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
+import { LOG_ID_ZERO, SILENT_LOGGER, STORAGE_DONE, type LogId, type Logger, type LogStore } from "@aspenjs/api";
 import { readAtMost } from "@aspenjs/runtime/internal/fs";
 import { stateFileNames } from "@aspenjs/state-machine/internal/sqlite";
 import { compactSqliteState } from "@aspenjs/state-machine/sqlite";
@@ -17,6 +17,7 @@ import { assertRoom, bytesOfFiles } from "../directory/disk-room.ts";
 import { compactNodeLog, logCopyBytes } from "../directory/node-log.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { faultError } from "../../fault-error.ts";
+import { assertNoForeignParts, readForeignParts } from "../directory/foreign-parts.ts";
 
 /** Which stopped node to compact, and whether to upgrade its format too. */
 export interface CompactDataDirectoryOptions {
@@ -44,7 +45,11 @@ export type CompactionProgress =
 export interface CompactedPart {
   readonly bytesBefore: number;
   readonly bytesAfter: number;
+  /** Present if the part is in a backend of your own. It was left as it is, and both sizes are 0. */
+  readonly isForeign?: true;
 }
+
+const FOREIGN_PART: CompactedPart = { bytesBefore: 0, bytesAfter: 0, isForeign: true };
 
 /** How much space a compaction has freed in the state and in the log. */
 export interface DirectoryCompaction {
@@ -59,6 +64,9 @@ export interface DirectoryCompaction {
  * the copy would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function compactDataDirectory(options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
+  if (options.isUpgrading === true) {
+    await assertNoForeignParts(options.directory, "an upgrade", "compact it without the upgrade");
+  }
   // The log store is checked before the directory is opened, because opening upgrades it, and a refusal must change
   // nothing. The check waits only if an upgrade to segments may still change the store.
   if (options.isUpgrading !== true || options.logStore === "lmdb") {
@@ -73,7 +81,10 @@ export async function compactDataDirectory(options: CompactDataDirectoryOptions)
 async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryOptions): Promise<DirectoryCompaction> {
   const { directory, signal, logger = SILENT_LOGGER, onProgress = () => {} } = options;
   const paths = dataPaths(directory);
-  await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
+  const foreign = await readForeignParts(paths);
+  if (!foreign.includes("state")) {
+    await assertRoom(directory, "the compaction of the state", await usedStateBytes(paths.state));
+  }
   if (options.isUpgrading === true) await completeUpgrade(directory, logger, options.logStore);
   await assertLogStore(directory, options.logStore);
   const record = await stopped.readIdentity();
@@ -82,9 +93,13 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
   signal?.throwIfAborted();
   logger.log("info", "compacting the directory", { logStore });
   onProgress({ step: "state" });
-  const state = await compactSqliteState(paths.state);
-  if (state.kind === "fault") throw faultError(state.fault);
+  const compacted = foreign.includes("state") ? undefined : await compactSqliteState(paths.state);
+  if (compacted?.kind === "fault") throw faultError(compacted.fault);
+  const state = compacted ?? FOREIGN_PART;
+  // It is unknown which entries a foreign state still needs, so the log keeps them all.
+  const applied = compacted?.lastApplied ?? LOG_ID_ZERO;
   await stopped.restoreOwners();
+  if (foreign.includes("log")) return { state, log: FOREIGN_PART };
   if (!isLogExpected) return { state, log: { bytesBefore: 0, bytesAfter: 0 } };
   signal?.throwIfAborted();
   const log = await compactNodeLog({
@@ -93,7 +108,7 @@ async function compact(stopped: StoppedDirectory, options: CompactDataDirectoryO
     storeId,
     logger,
     prepare: async (store) => {
-      const through = purgeableEntry(store, state.lastApplied, { ...LOG_RETENTION_DEFAULTS, ...options.config });
+      const through = purgeableEntry(store, applied, { ...LOG_RETENTION_DEFAULTS, ...options.config });
       const outcome = through === undefined ? STORAGE_DONE : await store.purge(through);
       // Only LMDB needs room for a copy. A log in segments is compacted by deleting files.
       if (logStore === "lmdb") await assertRoom(directory, "the compaction of the log", logCopyBytes(store));

@@ -17,6 +17,7 @@ import {
   type IdentityRecord,
 } from "./identity-record.ts";
 import { readPrivateFile } from "./private-file.ts";
+import { markerOf } from "./foreign-parts.ts";
 
 export interface IdentityFileOptions {
   /** The node's data directory, which this process has locked. */
@@ -163,8 +164,9 @@ export class IdentityFile implements IdentityStore {
 
 /** A log without an identity holds the votes of a lost node: a new identity must not take them over. */
 async function assertUnused(directory: string): Promise<void> {
-  const { log, state, identity } = dataPaths(directory);
-  for (const path of [log, state]) {
+  const paths = dataPaths(directory);
+  const { log, state, identity } = paths;
+  for (const path of [log, state, markerOf(paths, "log")]) {
     if (!(await isPresent(path))) continue;
     const advice = "put it back from a copy, if there is one";
     throw new AspenError("corrupt", `${identity} is gone, but ${path} is there: ${advice}`);

@@ -6,19 +6,14 @@
  * KE1  Nothing in the directory is changed: no byte, no name, no time stamp.
  * KE2  Log and state are read under a lock that keeps nodes from starting. While a node runs, they are not examined.
  * KE3  Everything that a start would refuse is reported as damage, and so is damage that a start would not notice.
+ *      A part in the user's own backend cannot be read, and is reported as an omission.
  */
 import { access, constants } from "node:fs/promises";
 import type { LogId, LogIndex, Membership, NodeId, Revision, Term } from "@aspenjs/api";
 import { examineBlobStore, type BlobStoreExamination } from "@aspenjs/blobs/fs";
-import type { LogExamination } from "@aspenjs/log-store/segments";
 import { isPresent, systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { FileLock } from "@aspenjs/state-machine/internal/sqlite";
-import {
-  examineSnapshots,
-  examineSqliteState,
-  type StateExamination,
-  type StateExaminationStep,
-} from "@aspenjs/state-machine/sqlite";
+import { examineSnapshots, examineSqliteState, type StateExaminationStep } from "@aspenjs/state-machine/sqlite";
 import { isFileClaimed } from "@aspenjs/runtime/internal/locks";
 import { dataPaths, type DataPaths } from "../../data-paths.ts";
 import { limits } from "../../limits.ts";
@@ -29,9 +24,10 @@ import { readableMembership } from "../directory/sqlite-records.ts";
 import { blobFindings } from "./blob-findings.ts";
 import { examineDocuments, type ExaminedDocuments } from "./examine-documents.ts";
 import type { Finding } from "./finding.ts";
-import { fitFindings } from "./fit-findings.ts";
+import { fitFindings, FOREIGN, type ExaminedParts } from "./fit-findings.ts";
 import { examineIdentity, secretFindings, type IdentityExamination } from "./identity-examination.ts";
 import { permissionFindings } from "./permission-findings.ts";
+import { readForeignParts } from "../directory/foreign-parts.ts";
 
 export interface ExaminationTask {
   readonly directory: string;
@@ -97,6 +93,7 @@ const SEVERITIES: readonly Finding["severity"][] = ["damage", "omission", "notic
  */
 const INSTALLATION_COPIES = 2;
 const NO_STORES: Stores = { log: undefined, state: undefined, findings: [] };
+const NO_SNAPSHOTS = { latestEnd: undefined, interruptedPaths: [], damagedPaths: [] };
 const IN_USE: Stores = { ...NO_STORES, findings: [{ severity: "omission", kind: "inUse" }] };
 
 /**
@@ -175,17 +172,22 @@ async function examineParts(
   identity: IdentityExamination["record"],
   onProgress: (progress: ExaminationProgress) => void,
 ): Promise<Stores> {
-  const log = await examineNodeLog(identity && logStoreOf(identity), {
-    directory: paths.log,
-    onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
-  });
-  const state = await examineSqliteState({
-    directory: paths.state,
-    scratchDirectory,
-    onProgress: (step) => onProgress({ step }),
-  });
+  const foreign = await readForeignParts(paths);
+  const log = foreign.includes("log")
+    ? FOREIGN
+    : await examineNodeLog(identity && logStoreOf(identity), {
+        directory: paths.log,
+        onProgress: (entriesDone, entriesTotal) => onProgress({ step: "log", entriesDone, entriesTotal }),
+      });
+  const state = foreign.includes("state")
+    ? FOREIGN
+    : await examineSqliteState({
+        directory: paths.state,
+        scratchDirectory,
+        onProgress: (step) => onProgress({ step }),
+      });
   onProgress({ step: "snapshots" });
-  const snapshots = await examineSnapshots(paths.state);
+  const snapshots = foreign.includes("state") ? NO_SNAPSHOTS : await examineSnapshots(paths.state);
   const findings: Finding[] = [...fitFindings({ paths, identity, log, state, snapshots })];
   const { interruptedPaths, damagedPaths } = snapshots;
   if (interruptedPaths.length > 0) {
@@ -207,13 +209,13 @@ async function examineParts(
   return { log: examinedLog(log), state: examinedState(state), blobs: examinedBlobs(blobs), documents, findings };
 }
 
-function examinedLog(log: LogExamination): ExaminedLog | undefined {
+function examinedLog(log: ExaminedParts["log"]): ExaminedLog | undefined {
   if (log.kind !== "intact") return undefined;
   const { purged, last, committed, hardState } = log.state;
   return { purged, last, committed, term: hardState.term, membership: log.membership };
 }
 
-function examinedState(state: StateExamination): ExaminedState | undefined {
+function examinedState(state: ExaminedParts["state"]): ExaminedState | undefined {
   if (state.kind !== "intact") return undefined;
   const { lastApplied, membership, revision, entryCount, byteLength, checksum } = state;
   return { lastApplied, membership: membership.membership, revision, keyCount: entryCount, byteLength, checksum };

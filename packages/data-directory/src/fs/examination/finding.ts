@@ -70,6 +70,8 @@ export type Omission =
   /** The directory has an older format, which this release cannot examine. The next start upgrades it. */
   | { readonly kind: "earlierVersion"; readonly version: number; readonly versionMax: number }
   | { readonly kind: "upgradeInterrupted" }
+  /** The node keeps this part in a backend of your own, which only your program can read. */
+  | { readonly kind: "foreignPart"; readonly part: "log" | "state" }
   /** The user who runs the examination may not read this path, so nothing was examined. */
   | { readonly kind: "notPermitted"; readonly path: string }
   /** The state is examined on a copy, and the directory for temporary files has no room for it. */

@@ -6,12 +6,15 @@ import type { DataPaths } from "../../data-paths.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";
 import type { IdentityRecord } from "../directory/identity-record.ts";
 
+/** Stands for the examination of a part that the user's own backend stores, and that therefore was not read. */
+export const FOREIGN = { kind: "foreign" } as const;
+
 export interface ExaminedParts {
   readonly paths: Pick<DataPaths, "log" | "state">;
   /** The node's identity, or `undefined` if it is missing or damaged. */
   readonly identity: Pick<IdentityRecord, "storeId" | "isLogExpected"> | undefined;
-  readonly log: LogExamination;
-  readonly state: StateExamination;
+  readonly log: LogExamination | typeof FOREIGN;
+  readonly state: StateExamination | typeof FOREIGN;
   readonly snapshots: Pick<SnapshotExamination, "latestEnd">;
 }
 
@@ -29,6 +32,8 @@ export function fitFindings(parts: ExaminedParts): readonly Finding[] {
 function logFindings({ paths, identity, log, state }: ExaminedParts): readonly Finding[] {
   const path = paths.log;
   switch (log.kind) {
+    case "foreign":
+      return [{ severity: "omission", kind: "foreignPart", part: "log" }];
     case "missing": {
       const isExpected = identity?.isLogExpected ?? state.kind !== "missing";
       if (isExpected) return [{ severity: "damage", kind: "logMissing", path }];
@@ -48,6 +53,8 @@ function logFindings({ paths, identity, log, state }: ExaminedParts): readonly F
 function stateFindings({ paths, log, state }: ExaminedParts): readonly Finding[] {
   const path = paths.state;
   switch (state.kind) {
+    case "foreign":
+      return [{ severity: "omission", kind: "foreignPart", part: "state" }];
     case "missing":
     case "intact":
       return [];
@@ -70,7 +77,7 @@ function stateFindings({ paths, log, state }: ExaminedParts): readonly Finding[]
 function boundaryFindings(
   { paths, snapshots }: ExaminedParts,
   log: IntactLog,
-  state: StateExamination,
+  state: ExaminedParts["state"],
 ): readonly Finding[] {
   const { purged, last, committed } = log.state;
   if (state.kind === "missing") {

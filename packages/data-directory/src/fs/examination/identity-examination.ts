@@ -11,6 +11,7 @@ import { readPrivateFile } from "../directory/private-file.ts";
 import { parseSecretRecord } from "../secrets/secret-record.ts";
 import { currentVersion, isUpgradeNeeded } from "../upgrade/directory-upgrade.ts";
 import { unreadableFinding, type Finding } from "./finding.ts";
+import { markerOf } from "../directory/foreign-parts.ts";
 
 export interface IdentityExamination {
   /** The parsed identity, or `undefined` if this release cannot read it. */
@@ -32,7 +33,8 @@ export async function examineIdentity({ identity: path, log, state }: DataPaths)
       const problem = isError(error) ? error.message : String(error);
       return { ...unknown, findings: [unreadableFinding(path, problem)] };
     }
-    const hasData = (await isPresent(log)) || (await isPresent(state));
+    const hasData =
+      (await isPresent(log)) || (await isPresent(state)) || (await isPresent(markerOf({ log, state }, "log")));
     const finding: Finding = hasData
       ? { severity: "damage", kind: "identityMissing", path }
       : { severity: "notice", kind: "neverStarted" };

@@ -51,6 +51,7 @@ import {
   salvageIdentity,
   type SalvagedFiles,
 } from "./salvaged-files.ts";
+import { assertNoForeignParts } from "../directory/foreign-parts.ts";
 
 /** Which surviving node is to become the first node of a new cluster. */
 export interface PrepareRecoveryOptions {
@@ -112,6 +113,8 @@ const STATE_COPIES = 2;
  * the copies would not fit; `disk_full`, `corrupt`, `forbidden`, `unsupported`
  */
 export async function prepareRecovery(options: PrepareRecoveryOptions): Promise<PreparedRecovery> {
+  const remedy = "recover a member with the built-in stores, or restore a backup, which loses the writes after it";
+  await assertNoForeignParts(options.directory, "a recovery", remedy);
   const { stopped, record } = await StoppedDirectory.forRecovery(options.directory, options.logger ?? SILENT_LOGGER);
   return prepare(options, stopped, record).catch((error: unknown) => stopped.closeAfter(error));
 }

@@ -8,6 +8,7 @@ import { examineNodeLog } from "../directory/node-log.ts";
 import { readPrivateFile } from "../directory/private-file.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { folderName, keepCurrentFiles, lastFolderNumber, linkFiles, storeFiles } from "./kept-files.ts";
+import { assertNoForeignParts } from "../directory/foreign-parts.ts";
 
 /** Which recovered node is to return to its old cluster. */
 export interface UndoRecoveryOptions {
@@ -28,10 +29,11 @@ export interface UndoneRecovery {
 /**
  * Puts back the identity, log and state from before the last recovery, in one atomic step.
  * @throws AspenError `not_found`: there is nothing to undo; `conflict`: a node uses the directory; `corrupt`, `forbidden`,
- * `resource_exhausted`
+ * `resource_exhausted`, `unsupported`
  */
 export async function undoRecovery(options: UndoRecoveryOptions): Promise<UndoneRecovery> {
   const { directory, logger = SILENT_LOGGER } = options;
+  await assertNoForeignParts(directory, "the undoing of a recovery", "start the node with your program as before");
   const stopped = await StoppedDirectory.ofNode(directory, logger);
   try {
     const number = await lastFolderNumber(directory, "before-recovery");

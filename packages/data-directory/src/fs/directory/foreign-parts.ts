@@ -1,0 +1,67 @@
+/**
+ * A part of a node is foreign if the user's own code stores it (`withLogStore` and `withStateMachine` of `NodeBuilder`).
+ * The offline tools cannot read such a part, and must not take it for lost.
+ *
+ * An empty marker file records each foreign part. A field of `identity.json` would not do: release 0.5.0 drops unknown
+ * fields when it rewrites that file, and a recovery needs the answer even if the identity is lost.
+ */
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { AspenError } from "@aspenjs/api";
+import { isPresent, replaceFile, syncDirectory } from "@aspenjs/runtime/internal/fs";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { logFileNames } from "./node-log.ts";
+
+export type ForeignPart = "log" | "state";
+type PartPaths = Pick<DataPaths, ForeignPart>;
+
+const PARTS: readonly ForeignPart[] = ["log", "state"];
+const NAMES = { log: "a log store", state: "a state machine" } as const;
+
+export function markerOf(paths: PartPaths, part: ForeignPart): string {
+  return `${paths[part]}.foreign`;
+}
+
+export async function readForeignParts(paths: PartPaths): Promise<readonly ForeignPart[]> {
+  const marks = await Promise.all(PARTS.map((part) => isPresent(markerOf(paths, part))));
+  return PARTS.filter((_, position) => marks[position] === true);
+}
+
+/** Records who stores a part. Call it after the node has accepted the part, so that a refused start records nothing. */
+export async function recordPart(directory: string, part: ForeignPart, isForeign: boolean): Promise<void> {
+  const marker = markerOf(dataPaths(directory), part);
+  if ((await isPresent(marker)) === isForeign) return;
+  if (isForeign) return replaceFile(marker, "");
+  await rm(marker);
+  await syncDirectory(directory);
+}
+
+/**
+ * Refuses an offline command that has to read or replace both the log and the state.
+ * @throws AspenError `unsupported` if one of them is foreign
+ */
+export async function assertNoForeignParts(directory: string, command: string, remedy: string): Promise<void> {
+  const parts = await readForeignParts(dataPaths(directory));
+  if (parts.length === 0) return;
+  const problem = `${describe(directory, parts)}, which ${command} cannot read`;
+  throw new AspenError("unsupported", `${problem}. Nothing was changed; ${remedy}`);
+}
+
+/**
+ * Refuses to open the built-in store in place of a foreign one, because it would report the data as lost. It may take
+ * over if its files exist, as they do when the foreign store was only a wrapper around it.
+ * @throws AspenError `invalid_request`
+ */
+export async function assertBuiltInMayOpen(directory: string, part: ForeignPart): Promise<void> {
+  const paths = dataPaths(directory);
+  if (!(await isPresent(markerOf(paths, part)))) return;
+  const hasFiles =
+    part === "log" ? (await logFileNames(paths.log)).length > 0 : await isPresent(join(paths.state, "state.sqlite"));
+  if (hasFiles) return;
+  const remedy = "start it with the program that gives this part to NodeBuilder";
+  throw new AspenError("invalid_request", `${describe(directory, [part])}; ${remedy}`);
+}
+
+function describe(directory: string, parts: readonly ForeignPart[]): string {
+  return `the node in ${directory} has ${parts.map((part) => NAMES[part]).join(" and ")} of your own`;
+}
