@@ -24,8 +24,13 @@ beforeEach(async () => {
 });
 afterEach(() => rm(root, { recursive: true }));
 
+interface RunOptions {
+  readonly logFolder?: string;
+  readonly use?: (node: AspenNode) => Promise<void>;
+}
+
 /** Runs a node with these foreign parts, and checks that it has the key from its first run. */
-async function run(parts: readonly string[], { logFolder = "elsewhere", use = async (_: AspenNode) => {} } = {}) {
+async function run(parts: readonly string[], { logFolder = "elsewhere", use }: RunOptions = {}) {
   const builder = new NodeBuilder({ dataDirectory: directory, secret });
   builder.withTransport(async ({ privateKey, gate }) =>
     network.createTransport(readIdentity(privateKey).peerId, { gate }),
@@ -44,7 +49,7 @@ async function run(parts: readonly string[], { logFolder = "elsewhere", use = as
       await node.store.write({ kind: "set", key: "kept", value: new TextEncoder().encode("yes") });
     }
     expect((await node.store.get({ key: "kept" })).entry).toBeDefined();
-    await use(node);
+    await use?.(node);
   } finally {
     await node.stop();
   }
