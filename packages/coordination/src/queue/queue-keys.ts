@@ -13,6 +13,7 @@
  *     completed/ORDER/ID, cancelled/ORDER/ID   a job that is kept; `ended-ids/ID` names the last one with its id
  *     successors/ID/job/STAMP, successors/ID/id/STAMP   the job that takes the id when the one that has it ends
  *     dates/offset                   turns a `runAt` into a due time; it expires some time after the last such date
+ *     search/position, search/rest   how far the search of `jobs/repair-search.ts` has come, and its pause
  *     dead/ID/STAMP, schedules/ID, settings, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *

@@ -6,7 +6,7 @@
  */
 import type { TransactionOperation } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
-import { assertOptions } from "../../arguments.ts";
+import { assertWaitOptions } from "../../arguments.ts";
 import { escapeName } from "../../names.ts";
 import type { WaitOptions } from "../../signals.ts";
 import { transaction } from "../../transactions/write-batcher.ts";
@@ -44,7 +44,7 @@ export async function wakeJob(
   id: string,
   options?: Parameters<Queue<unknown>["wake"]>[1],
 ): Promise<boolean> {
-  assertOptions(options, ["sleep", "signal"]);
+  assertWaitOptions(options, ["sleep"]);
   const { sleep, ...call } = options ?? {};
   if (sleep !== undefined && sleep !== false) escapeName("sleep, unless it is false,", sleep);
   const wake = { queue, sleep, call, logTimeMs: await readLogTime(queue, call) };
