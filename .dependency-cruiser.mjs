@@ -13,7 +13,9 @@ const layers = {
   "kv-rules": ["api"],
   protocol: ["api", "codec"],
   prometheus: ["api"],
-  coordination: ["api"],
+  "coordination-core": ["api"],
+  queue: ["api", "coordination-core"],
+  coordination: ["api", "coordination-core", "queue"],
   operator: ["api", "protocol"],
   // Layer 2: siblings meet in `cluster`, or in a test, never in each other
   raft: ["api", "codec"],
@@ -25,7 +27,7 @@ const layers = {
   // blobs: see the rule documents-hash-values-in-pages-alone
   "docs-crdt": ["api", "blobs", "codec", "protocol"],
   // embedded: see the rule adapters-take-a-client
-  adapters: ["api", "coordination", "embedded"],
+  adapters: ["api", "coordination", "embedded", "queue"],
   // Layer 3
   client: ["api", "blobs", "codec", "coordination", "protocol", "transport"],
   connect: ["api", "client", "transport"],
@@ -94,6 +96,7 @@ const appLayers = {
     "operator",
     "prometheus",
     "protocol",
+    "queue",
     "transport",
     "apps/tui",
   ],
@@ -110,7 +113,7 @@ const appLayers = {
     "state-machine",
     "transport",
   ],
-  tui: ["api", "client", "coordination", "operator", "protocol"],
+  tui: ["api", "client", "coordination", "operator", "protocol", "queue"],
 };
 
 /**
@@ -168,7 +171,7 @@ const ADAPTER_FOLDERS = `(${Object.keys(adapters).join("|")}|dns|fs|http|segment
 const NATIVE_PACKAGE = "node_modules/(lmdb|better-sqlite3|libp2p|@libp2p/[^/]+|@chainsafe/libp2p-[^/]+)/";
 const NETWORK_MODULE = "^(node:)?(child_process|cluster|dgram|dns|http|http2|https|net|tls|worker_threads)(/|$)";
 const PORTABLE_PACKAGES =
-  "^packages/(runtime|api|kv-rules|codec|protocol|transport|client|coordination|blobs|docs-crdt)/src/";
+  "^packages/(runtime|api|kv-rules|codec|protocol|transport|client|coordination|coordination-core|queue|blobs|docs-crdt)/src/";
 /** The parts of those packages that only Node.js loads. `.oxlintrc.json` has the same list for the globals of Node.js. */
 const NODE_FOLDERS =
   "^packages/([^/]+/src/(fs|libp2p|sqlite)|client/src/system|runtime/src/platform/node|transport/src/(links|system|testing|tls))/";
@@ -428,14 +431,20 @@ export default {
       name: "contracts-are-pure",
       comment: "contracts and bytes do no I/O",
       severity: "error",
-      from: { path: "^packages/(api|codec|coordination|kv-rules|protocol|linearizability)/src/", pathNot: TEST_FILES },
+      from: {
+        path: "^packages/(api|codec|coordination|coordination-core|queue|kv-rules|protocol|linearizability)/src/",
+        pathNot: TEST_FILES,
+      },
       to: { dependencyTypes: ["core"] },
     },
     {
       name: "contracts-hash-nothing",
       comment: "of the contracts and bytes only protocol knows of keys and signatures",
       severity: "error",
-      from: { path: "^packages/(api|codec|coordination|kv-rules|linearizability)/src/", pathNot: TEST_FILES },
+      from: {
+        path: "^packages/(api|codec|coordination|coordination-core|queue|kv-rules|linearizability)/src/",
+        pathNot: TEST_FILES,
+      },
       to: { path: "^packages/runtime/src/crypto/" },
     },
     {

@@ -36,6 +36,9 @@ importers:
       '@aspenjs/search':
         specifier: workspace:^
         version: link:tools/search
+      '@aspenjs/test-world':
+        specifier: workspace:^
+        version: link:tools/test-world
       '@aspenjs/workspace':
         specifier: workspace:^
         version: link:tools/workspace
@@ -157,6 +160,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/queue':
+        specifier: workspace:^
+        version: link:../../packages/queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
@@ -273,6 +279,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/queue':
+        specifier: workspace:^
+        version: link:../../packages/queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime
@@ -341,6 +350,9 @@ importers:
       '@aspenjs/coordination':
         specifier: workspace:^
         version: link:../coordination
+      '@aspenjs/queue':
+        specifier: workspace:^
+        version: link:../queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
@@ -600,16 +612,28 @@ importers:
       '@aspenjs/api':
         specifier: workspace:^
         version: link:../api
+      '@aspenjs/coordination-core':
+        specifier: workspace:^
+        version: link:../coordination-core
+      '@aspenjs/queue':
+        specifier: workspace:^
+        version: link:../queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
-      croner:
-        specifier: 11.2.0
-        version: 11.2.0
     devDependencies:
       '@aspenjs/kv-rules':
         specifier: workspace:^
         version: link:../kv-rules
+
+  packages/coordination-core:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../api
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
 
   packages/data-directory:
     dependencies:
@@ -927,6 +951,25 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
+
+  packages/queue:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../api
+      '@aspenjs/coordination-core':
+        specifier: workspace:^
+        version: link:../coordination-core
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../runtime
+      croner:
+        specifier: 11.2.0
+        version: 11.2.0
+    devDependencies:
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../kv-rules
 
   packages/raft:
     dependencies:
@@ -1413,6 +1456,21 @@ importers:
       vue:
         specifier: 3.5.48
         version: 3.5.48(@typescript/typescript6@6.0.2)
+
+  tools/test-world:
+    dependencies:
+      '@aspenjs/api':
+        specifier: workspace:^
+        version: link:../../packages/api
+      '@aspenjs/coordination':
+        specifier: workspace:^
+        version: link:../../packages/coordination
+      '@aspenjs/kv-rules':
+        specifier: workspace:^
+        version: link:../../packages/kv-rules
+      '@aspenjs/runtime':
+        specifier: workspace:^
+        version: link:../../packages/runtime
 
   tools/walk:
     devDependencies:

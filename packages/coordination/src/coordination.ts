@@ -2,31 +2,28 @@ import { loadOnDemand } from "#platform/on-demand";
 import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, beforeClose, limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, type Namespace } from "@aspenjs/api/views";
-import { refusalOfOptions } from "./arguments.ts";
-import { Context, type CoordinationOptions } from "./context.ts";
-import { barrier, type Barrier, type BarrierOptions } from "./holds/barrier.ts";
+import type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import type { Queue, QueueOptions, Transaction, TransactOptions } from "@aspenjs/queue";
+import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/internal";
+import { type Barrier, barrier, type BarrierOptions } from "./holds/barrier.ts";
 import type { Claimants } from "./holds/claimants.ts";
 import { election, type Election } from "./holds/election.ts";
 import type { Hold } from "./holds/hold.ts";
-import { inspectLock, lock, tryLock, withLock, type LockOptions } from "./holds/lock.ts";
+import { inspectLock, lock, type LockOptions, tryLock, withLock } from "./holds/lock.ts";
 import { semaphore, type Semaphore, type SemaphoreOptions } from "./holds/semaphore.ts";
-import { partitions, type Partitions, type PartitionsOptions } from "./members/partitions.ts";
-import { service, type Service } from "./members/service.ts";
+import { type Partitions, partitions, type PartitionsOptions } from "./members/partitions.ts";
+import { type Service, service } from "./members/service.ts";
 import {
-  createCounter,
-  createSequence,
   type Counter,
   type CounterOptions,
+  createCounter,
+  createSequence,
   type Sequence,
   type SequenceOptions,
 } from "./numbers/counter.ts";
-import { createRateLimit, type RateLimit, type RateLimitOptions } from "./numbers/rate-limit.ts";
-import { createQueue } from "./queue/create-queue.ts";
-import type { Queue, QueueOptions } from "./queue/queue.ts";
-import type { WaitOptions } from "./signals.ts";
+import { createRateLimit, type RateLimit } from "./numbers/rate-limit.ts";
 import { createTopic, type Topic, type TopicOptions } from "./topics/topic.ts";
-import { transact } from "./transactions/transact.ts";
-import type { Transaction, TransactOptions } from "./transactions/transaction.ts";
 import { WeakValues } from "./weak-values.ts";
 
 /**
@@ -109,9 +106,9 @@ export function coordinate(store: KeyValueStore, options?: CoordinationOptions):
 
 /** Returns the primitives as methods for a client. They need no `close`, because they end when the client closes. */
 export function clientPrimitives(store: KeyValueStore): Primitives & Pick<ClientNamespace, "namespace"> {
-  // A page downloads the on-demand script now, because a deploy may remove it from the server while the page is open.
-  // If the download fails, the first call that needs the script tries again and reports the error.
-  loadOnDemand().catch(() => {});
+  // A page downloads the on-demand scripts now, because a deploy may remove them from the server while the page is open.
+  // If a download fails, the first call that needs the script tries again and reports the error.
+  for (const load of [loadOnDemand, loadQueueCode]) load().catch(() => {});
   const context = new Context(store);
   const primitives = primitivesOf(context);
   let contexts: WeakValues<Context> | undefined;

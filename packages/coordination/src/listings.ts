@@ -1,11 +1,15 @@
 /** Lists the locks, semaphores, elections and services in a store, for the tools of operators. Nothing here writes. */
 import type { CallOptions, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
-import { claimantsOf, type Claimants } from "./holds/claimants.ts";
+import {
+  entriesUnder,
+  escapeName,
+  jsonOrNothing,
+  PREFIX_DEFAULT,
+  unescapeName,
+} from "@aspenjs/coordination-core/internal";
+import { type Claimants, claimantsOf } from "./holds/claimants.ts";
 import { WHOLE } from "./holds/line.ts";
 import { semaphoreOf } from "./holds/semaphore.ts";
-import { entriesUnder } from "./holds/claims.ts";
-import { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
-import { jsonOrNothing } from "./transactions/codecs.ts";
 
 const LINE_KINDS = ["lock", "semaphore", "election"] as const;
 

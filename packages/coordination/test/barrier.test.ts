@@ -1,5 +1,5 @@
+import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
-import { track, World } from "./world.ts";
 
 test.each([1, 2, 50])("a barrier of %i lets parties pass in rounds, in the order of arrival", async (parties) => {
   const world = new World();

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/runtime";
+import { type TestClient, track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Hold } from "../src/index.ts";
-import { track, World, type TestClient } from "./world.ts";
 
 const namesOf = (count: number): string[] => Array.from({ length: count }, (_, position) => `name-${position}`);
 const writeCount = (client: TestClient): number =>

@@ -1,8 +1,8 @@
 import { getEventListeners } from "node:events";
+import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import { REMOVAL_WAIT_MS } from "../src/holds/claims.ts";
 import type { Coordination } from "../src/index.ts";
-import { track, World } from "./world.ts";
 
 const OPTIONS = Symbol("options");
 const DEADLINE = { deadlineMs: 100 };

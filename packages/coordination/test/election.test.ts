@@ -1,6 +1,6 @@
+import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Hold } from "../src/index.ts";
-import { track, World } from "./world.ts";
 
 /** Fails as the timers of Node.js do when their signal aborts. */
 function work({ signal }: Hold): Promise<never> {

@@ -1,6 +1,6 @@
+import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Hold } from "../src/index.ts";
-import { track, World } from "./world.ts";
 
 /** One client whose second call holds the lock, while its third and fourth wait. */
 async function lineOfOneClient() {

@@ -1,8 +1,8 @@
 /** A program's own store in front of a client has only the calls of the contract, and its scans only name large values. */
+import { listJobs } from "@aspenjs/queue/internal";
+import { World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import { coordinate } from "../src/index.ts";
-import { listJobs } from "../src/internal.ts";
-import { World } from "./world.ts";
 
 const LARGE = "x".repeat(1_000);
 

@@ -1,7 +1,7 @@
 import { createNamespace } from "@aspenjs/api/views";
+import { type TestClient, track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import { coordinate, type Hold } from "../src/index.ts";
-import { track, World, type TestClient } from "./world.ts";
 
 const VALUE = new Uint8Array(1);
 

@@ -1,8 +1,8 @@
 import { deepStrictEqual } from "node:assert/strict";
+import { type TestClient, track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Hold, PartitionMember } from "../src/index.ts";
 import { listServices } from "../src/internal.ts";
-import { track, World, type TestClient } from "./world.ts";
 
 test("instances are listed by id while they are registered", async () => {
   const world = new World();

@@ -1,7 +1,7 @@
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { track, type Tracked, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import { listLines } from "../src/internal.ts";
-import { track, World, type Tracked } from "./world.ts";
 
 const statesOf = (calls: readonly Tracked<unknown>[]): string[] => calls.map(({ state }) => state);
 

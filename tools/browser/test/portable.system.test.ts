@@ -23,6 +23,7 @@ const ENTRIES = {
   transport: ["", "/internal", "/memory"],
   client: [""],
   coordination: ["", "/internal"],
+  queue: ["", "/internal"],
   blobs: ["", "/internal", "/memory", "/testing"],
   "docs-crdt": ["", "/indexeddb", "/internal", "/memory", "/testing", "/yjs"],
 };

@@ -21,7 +21,7 @@ test("the thread of a node has a client, but none of the primitives, which every
     .flatMap((each) => Object.entries(each.inputs));
   const bundled = inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([path]) => path);
   expect(bundled).toContain("packages/client/src/remote-client.ts");
-  expect(bundled.filter((path) => path.startsWith("packages/coordination/"))).toEqual([]);
+  expect(bundled.filter((path) => /^packages\/(coordination|queue)/.test(path))).toEqual([]);
 });
 
 async function problemsOfDriver(external: string[], dependencies: readonly string[]): Promise<string[]> {

@@ -66,14 +66,14 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
   {
     name: "transact-ignores-its-scans",
     why: "a transaction commits although a range that it has scanned has changed",
-    file: `${SOURCES}/transactions/draft.ts`,
+    file: "packages/queue/src/transactions/draft.ts",
     find: "this.compares.push(...compares);",
     replace: 'this.compares.push(...compares.filter((compare) => !("range" in compare)));',
   },
   {
     name: "transact-misses-a-deletion",
     why: "a transaction commits although a key was deleted from a range that it has scanned",
-    file: `${SOURCES}/transactions/draft.ts`,
+    file: "packages/queue/src/transactions/draft.ts",
     find: '{ range, target: "count", operator: "=", number: entries.length },',
     replace: "",
   },
@@ -94,7 +94,7 @@ export const COORDINATION_CANARIES: readonly (Canary & { readonly why: string })
   {
     name: "schedule-adds-without-comparing",
     why: "two processes both add the job of an occurrence",
-    file: `${SOURCES}/queue/schedules/advance.ts`,
+    file: "packages/queue/src/schedules/advance.ts",
     find: "transaction(all, [isUnchanged(key, modRevision)])",
     replace: "transaction(all)",
   },

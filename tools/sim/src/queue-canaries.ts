@@ -1,7 +1,7 @@
 /** Bugs to plant into job queues. The checkers `queue` and `kept-queue` must find them. */
 import type { Canary } from "@aspenjs/canary";
 
-const SOURCES = "packages/coordination/src/queue";
+const SOURCES = "packages/queue/src";
 
 export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
@@ -141,7 +141,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-closes-before-its-workers",
     why: "closing refuses the calls of handlers that still run",
-    file: "packages/coordination/src/context.ts",
+    file: "packages/coordination-core/src/context.ts",
     find: "if (this.workers.size === 0) end();",
     replace: "if (true) end();",
   },

@@ -1,5 +1,5 @@
 import type { JobInfo, JobState, Queue } from "@aspenjs/coordination";
-import { errorText } from "@aspenjs/coordination/internal";
+import { errorText } from "@aspenjs/queue/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { JobStatus, QueueJob } from "@bull-board/api/typings/app";
 

@@ -1,12 +1,17 @@
 import { limits, type TransactionCommand } from "@aspenjs/api";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  AnySignal,
+  assertInteger,
+  assertOptions,
+  assertWaitOptions,
+  type Context,
+  retryInOutage,
+  untilChanged,
+} from "@aspenjs/coordination-core/internal";
 import { onAbort } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
-import { untilChanged } from "../changes.ts";
-import type { Context } from "../context.ts";
-import { retryInOutage } from "../retry.ts";
-import { AnySignal, type WaitOptions } from "../signals.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
-import { removeKeys, withClaim, type Joined } from "./claims.ts";
+import { type Joined, removeKeys, withClaim } from "./claims.ts";
 import { lossOfKey, lossOfLease } from "./hold.ts";
 
 /**

@@ -8,11 +8,9 @@
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { type BatchedCall, type Context, sendTogether, stateOfStore } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
-import type { Context } from "../context.ts";
-import { stateOfStore } from "../lazy-state.ts";
-import { sendTogether, type BatchedCall } from "../transactions/write-batcher.ts";
 
 /**
  * How many writes may be in flight before new claims have to wait. This is enough to fill a node's batches. A larger

@@ -1,22 +1,19 @@
 /** A claim is the key that stands for one call in a waiting line or at a barrier. It is bound to the caller's lease. */
-import type {
-  CallOptions,
-  Compare,
-  KeyValueEntry,
-  KeyValueStore,
-  TransactionCommand,
-  TransactionResult,
-} from "@aspenjs/api";
-import { blobReaderOf, isOutage, withWholeValues } from "@aspenjs/api/internal";
-import { json, scanAll, type JsonValue, type Lease } from "@aspenjs/api/views";
+import type { Compare, KeyValueEntry, KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
+import { isOutage } from "@aspenjs/api/internal";
+import { json, type JsonValue, type Lease } from "@aspenjs/api/views";
+import {
+  type Context,
+  entriesUnder,
+  folderOf,
+  mayHaveApplied,
+  retryInOutage,
+  settledWithin,
+  transaction,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { folderOf } from "../changes.ts";
-import type { Context } from "../context.ts";
-import { mayHaveApplied, retryInOutage } from "../retry.ts";
-import { settledWithin } from "../signals.ts";
-import { transaction } from "../transactions/write-batcher.ts";
-import { writeClaims, type ClaimWrite } from "./claim-writes.ts";
+import { type ClaimWrite, writeClaims } from "./claim-writes.ts";
 
 /** How long a call that has failed waits for the removal of its claim. The removal goes on after that. */
 export const REMOVAL_WAIT_MS = 250;
@@ -51,28 +48,6 @@ export function claimOf({ value }: KeyValueEntry): Claim {
   } catch {
     return {};
   }
-}
-
-/**
- * Returns the entries with their full values. A scan returns only a reference to a value that is stored as a blob, and
- * a node may be configured to store even small values that way.
- */
-export function whole<Entry extends KeyValueEntry | undefined>(
-  store: KeyValueStore,
-  entries: readonly Entry[],
-  options?: CallOptions,
-): Promise<readonly Entry[]> {
-  return withWholeValues(entries, blobReaderOf(store), options);
-}
-
-export async function entriesUnder(
-  store: KeyValueStore,
-  prefix: string,
-  options?: CallOptions,
-): Promise<readonly KeyValueEntry[]> {
-  const entries: KeyValueEntry[] = [];
-  for await (const entry of scanAll(store, { range: { kind: "prefix", prefix } }, options)) entries.push(entry);
-  return whole(store, entries, options);
 }
 
 export interface ClaimRequest extends Pick<ClaimWrite, "waitsForHolder"> {

@@ -1,17 +1,23 @@
 import type { KeyValueEntry, Revision } from "@aspenjs/api";
 import { isOutage } from "@aspenjs/api/internal";
 import { json } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  AnySignal,
+  assertFunction,
+  assertOptions,
+  assertWaitOptions,
+  backOff,
+  type Context,
+  retryInOutage,
+  startDeadline,
+  untilChanged,
+  whole,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, assert, onAbort, throwIfAborted } from "@aspenjs/runtime/internal";
-import { assertFunction, assertOptions, assertWaitOptions } from "../arguments.ts";
-import { untilChanged } from "../changes.ts";
-import type { Context } from "../context.ts";
-import { startDeadline } from "../deadlines.ts";
-import { backOff, retryInOutage } from "../retry.ts";
-import { AnySignal, type WaitOptions } from "../signals.ts";
 import { claimantOf } from "./claimants.ts";
-import { whole } from "./claims.ts";
-import { isCausedBy, runHolding, type Hold, type KeyHold } from "./hold.ts";
+import { type Hold, isCausedBy, type KeyHold, runHolding } from "./hold.ts";
 import { enterLine, LINE_END } from "./line.ts";
 
 /**

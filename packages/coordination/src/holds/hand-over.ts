@@ -4,9 +4,8 @@
  */
 import type { Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
+import { type Context, transaction } from "@aspenjs/coordination-core/internal";
 import { assert, unlessAborted } from "@aspenjs/runtime/internal";
-import type { Context } from "../context.ts";
-import { transaction } from "../transactions/write-batcher.ts";
 import { expectRelease, writeClaims } from "./claim-writes.ts";
 import { removeWith } from "./claims.ts";
 

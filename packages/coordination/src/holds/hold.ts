@@ -1,12 +1,14 @@
 import type { Compare, Revision } from "@aspenjs/api";
 import type { Lease } from "@aspenjs/api/views";
+import {
+  AnySignal,
+  type Context,
+  refusalOfOptions,
+  retryInOutage,
+  untilChanged,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import { abandonedError, bindToContext, isError, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
-import { refusalOfOptions } from "../arguments.ts";
-import { untilChanged } from "../changes.ts";
-import type { Context } from "../context.ts";
-import { retryInOutage } from "../retry.ts";
-import { AnySignal } from "../signals.ts";
 import { removeKeys } from "./claims.ts";
 import type { HandOver } from "./hand-over.ts";
 

@@ -13,10 +13,10 @@
  *       lasts.
  */
 import {
-  limits,
   type Compare,
   type KeyChange,
   type KeyValueEntry,
+  limits,
   type OperationResult,
   type RangeCompare,
   type Revision,
@@ -27,13 +27,10 @@ import {
 } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
+import { AnySignal, type Context, retryInOutage, untilChanged, whole } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { untilChanged } from "../changes.ts";
-import type { Context } from "../context.ts";
-import { retryInOutage } from "../retry.ts";
-import { AnySignal } from "../signals.ts";
-import { claimOf, removeKeys, whole, withClaim, type Demand, type Joined } from "./claims.ts";
+import { claimOf, type Demand, type Joined, removeKeys, withClaim } from "./claims.ts";
 import { HandOver } from "./hand-over.ts";
 import { KeyHold, lossOfKey, lossOfLease } from "./hold.ts";
 

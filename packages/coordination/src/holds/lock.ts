@@ -1,13 +1,17 @@
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  assertFunction,
+  assertWaitOptions,
+  type Context,
+  currentHandler,
+  entriesUnder,
+  heldByHandler,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
-import { assertFunction, assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { currentHandler, heldByHandler } from "../handler-scope.ts";
-import type { WaitOptions } from "../signals.ts";
-import { claimantsOf, type Claimants } from "./claimants.ts";
-import { runHolding, type Hold, type KeyHold } from "./hold.ts";
+import { type Claimants, claimantsOf } from "./claimants.ts";
+import { type Hold, type KeyHold, runHolding } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
-import { entriesUnder } from "./claims.ts";
 
 /** How to take a lock. The deadline and the signal end the wait only; they do not release a lock that is held. */
 export interface LockOptions extends WaitOptions {

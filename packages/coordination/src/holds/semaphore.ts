@@ -1,15 +1,20 @@
 import type { KeyValueEntry, OperationResult, TransactionCommand } from "@aspenjs/api";
 import { json } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  assertInteger,
+  assertOptions,
+  assertWaitOptions,
+  type Context,
+  entriesUnder,
+  heldByHandler,
+  jsonOrNothing,
+  whole,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { heldByHandler } from "../handler-scope.ts";
-import type { WaitOptions } from "../signals.ts";
-import { jsonOrNothing } from "../transactions/codecs.ts";
 import { findVariant, numberConflict, onlyVariant, variantConflict } from "../variants.ts";
-import { claimantsOf, type Claimants } from "./claimants.ts";
-import { entriesUnder, whole } from "./claims.ts";
+import { type Claimants, claimantsOf } from "./claimants.ts";
 import type { Hold, KeyHold } from "./hold.ts";
 import { enterLine, WHOLE } from "./line.ts";
 

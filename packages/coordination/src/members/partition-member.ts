@@ -9,15 +9,18 @@
  */
 import type { KeyValueEntry, OperationResult, TransactionCommand, TransactionResult } from "@aspenjs/api";
 import { isOutage } from "@aspenjs/api/internal";
-import { json, openMirror, type Lease, type Mirror } from "@aspenjs/api/views";
+import { json, type Lease, type Mirror, openMirror } from "@aspenjs/api/views";
+import {
+  AnySignal,
+  backOff,
+  type Context,
+  refusalOfOptions,
+  retryInOutage,
+  whole,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { abandonedError, keepUnproxied, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { refusalOfOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { whole } from "../holds/claims.ts";
-import { isCausedBy, KeyHold, lossOfKey, type Hold } from "../holds/hold.ts";
-import { backOff, retryInOutage } from "../retry.ts";
-import { AnySignal } from "../signals.ts";
+import { type Hold, isCausedBy, KeyHold, lossOfKey } from "../holds/hold.ts";
 import { findVariant, onlyVariant, variantConflict } from "../variants.ts";
 import { Presence } from "./presence.ts";
 import { shareOf } from "./shares.ts";

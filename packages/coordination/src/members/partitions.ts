@@ -1,9 +1,14 @@
 import { loadOnDemand } from "#platform/on-demand";
+import {
+  assertFunction,
+  assertInteger,
+  assertOptions,
+  assertWaitOptions,
+  type Context,
+} from "@aspenjs/coordination-core/internal";
 import { bindToContext } from "@aspenjs/runtime/internal";
-import { assertFunction, assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
 import type { Hold } from "../holds/hold.ts";
-import { report, type BackgroundOptions } from "../report.ts";
+import { type BackgroundOptions, report } from "../report.ts";
 import type { PartitionMember } from "./partition-member.ts";
 
 const COUNT_MAX = 4_096;

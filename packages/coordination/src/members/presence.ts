@@ -1,13 +1,17 @@
 import type { Revision, TransactionCommand, TransactionResult } from "@aspenjs/api";
 import { isOutage } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
+import {
+  AnySignal,
+  backOff,
+  type Context,
+  mayHaveApplied,
+  settledWithin,
+  untilChanged,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { onAbort, SerialQueue, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { untilChanged } from "../changes.ts";
-import type { Context } from "../context.ts";
 import { REMOVAL_WAIT_MS, removeKeys } from "../holds/claims.ts";
-import { backOff, mayHaveApplied } from "../retry.ts";
-import { AnySignal, settledWithin } from "../signals.ts";
 
 export interface PresenceRequest {
   readonly key: string;

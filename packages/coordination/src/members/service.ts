@@ -1,12 +1,10 @@
 import { limitArguments } from "@aspenjs/api/internal";
-import { createNamespace, json, openMirror, type Mirror, type MirrorOptions } from "@aspenjs/api/views";
+import { createNamespace, json, type Mirror, type MirrorOptions, openMirror } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { assertWaitOptions, type Context, escapeName, refusalOfOptions } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
-import { assertWaitOptions, refusalOfOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { escapeName } from "../names.ts";
-import { report, type BackgroundOptions } from "../report.ts";
-import type { WaitOptions } from "../signals.ts";
+import { type BackgroundOptions, report } from "../report.ts";
 import { Presence } from "./presence.ts";
 
 /** The live instances of one service, each with a value in JSON, such as its address. */

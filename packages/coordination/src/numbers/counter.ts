@@ -1,13 +1,20 @@
 import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { beforeClose, computedLifetime, integerOf } from "@aspenjs/api/internal";
 import { bytes, withCodec } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  assertInteger,
+  assertOptions,
+  assertWaitOptions,
+  type Context,
+  escapeName,
+  isChanging,
+  PREFIX_DEFAULT,
+  transaction,
+  writeInOrder,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert, textToBytes, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { assertInteger, assertOptions, assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { escapeName, PREFIX_DEFAULT } from "../names.ts";
-import type { WaitOptions } from "../signals.ts";
-import { isChanging, transaction, writeInOrder } from "../transactions/write-batcher.ts";
 import { remainingMsOf } from "./lease-ends.ts";
 
 const { MAX_SAFE_INTEGER, MIN_SAFE_INTEGER } = Number;

@@ -4,8 +4,8 @@
  * answer never belongs to an earlier period of the counter.
  */
 import type { LeaseId } from "@aspenjs/api";
+import type { Context } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import type { Context } from "../context.ts";
 
 const LEASES_MAX = 10_000;
 

@@ -6,11 +6,10 @@
  */
 import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/api";
 import { blobReaderOf, environmentOf, withWholeValues } from "@aspenjs/api/internal";
+import { AnySignal, stateOfStore } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
-import { stateOfStore } from "../lazy-state.ts";
-import { AnySignal } from "../signals.ts";
-import { Backlog, laggedError, type Budget } from "./backlog.ts";
+import { Backlog, type Budget, laggedError } from "./backlog.ts";
 import { decodeMessageBatch } from "./message-batch.ts";
 
 const WATCHES_MAX = { ofTopics: 256, withNamespaces: 512 };

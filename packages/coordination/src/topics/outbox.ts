@@ -5,10 +5,9 @@
  */
 import type { KeyValueStore } from "@aspenjs/api";
 import { isOutage, originOf } from "@aspenjs/api/internal";
+import { type Context, stateOfStore } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
-import type { Context } from "../context.ts";
-import { stateOfStore } from "../lazy-state.ts";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
 
 /** The most bytes in one write, so that it does not delay other clients' writes. A larger message is sent alone. */

@@ -1,12 +1,10 @@
 import { loadOnDemand } from "#platform/on-demand";
 import { isBorrowing, originOf } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { isPromise, onAbort, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import { AnySignal, type WaitOptions } from "../signals.ts";
-import { decodeWith } from "../transactions/codecs.ts";
 
 /**
  * The messages of a topic, in order and each once. Leaving a `for await` loop closes the subscription. The loop ends

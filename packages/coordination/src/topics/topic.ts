@@ -4,12 +4,16 @@
  * order.
  */
 import { limitArguments } from "@aspenjs/api/internal";
-import { json, type Codec, type IterablePromise } from "@aspenjs/api/views";
+import { type Codec, type IterablePromise, json } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import {
+  assertCodec,
+  assertOptions,
+  assertWaitOptions,
+  type Context,
+  encodeWith,
+} from "@aspenjs/coordination-core/internal";
 import { abandonedError, onAbort } from "@aspenjs/runtime/internal";
-import { assertOptions, assertWaitOptions } from "../arguments.ts";
-import type { Context } from "../context.ts";
-import type { WaitOptions } from "../signals.ts";
-import { assertCodec, encodeWith } from "../transactions/codecs.ts";
 import { post } from "./outbox.ts";
 import { subscribe, type TopicSubscription } from "./subscription.ts";
 

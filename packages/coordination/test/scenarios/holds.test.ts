@@ -1,8 +1,8 @@
 /** Bugs that were reported for the locks, elections and barriers of other systems. Each title names its report. */
 import { AspenError } from "@aspenjs/runtime";
+import { track, World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Coordination, Hold } from "../../src/index.ts";
-import { track, World } from "../world.ts";
 
 const NOTHING = (): void => undefined;
 

@@ -1,7 +1,7 @@
 /** Bugs that were reported for the registries and consumer groups of other systems. Each title names its report. */
+import { World } from "@aspenjs/test-world";
 import { expect, test } from "vitest";
 import type { Hold } from "../../src/index.ts";
-import { World } from "../world.ts";
 
 test("kubernetes/kubernetes#115658: an instance that comes and goes while the list is read again does not remain", async () => {
   const world = new World();

@@ -3,16 +3,10 @@
  * for several scrapes, and no scrape waits long for a new one.
  */
 import { AspenError, type KeyValueStore } from "@aspenjs/api";
-import {
-  coordinationPrefixOf,
-  describeQueue,
-  listLines,
-  listQueueNames,
-  workSince,
-  type QueueListing,
-} from "@aspenjs/coordination/internal";
+import { coordinationPrefixOf, listLines } from "@aspenjs/coordination/internal";
 import type { CoordinationReading, LockReading, QueueReading } from "@aspenjs/prometheus";
 import { decodeClientTicket } from "@aspenjs/protocol";
+import { describeQueue, listQueueNames, type QueueListing, workSince } from "@aspenjs/queue/internal";
 import { within } from "../../probe/cluster-probe.ts";
 import type { ConnectOptions, Host } from "../../terminal/host.ts";
 

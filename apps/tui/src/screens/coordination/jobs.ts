@@ -1,14 +1,14 @@
 /** The jobs of one state as a table, and one job as a page. */
 import type { JobInfo, JobState } from "@aspenjs/coordination";
-import { errorText } from "@aspenjs/coordination/internal";
 import { encodeText, jobFacts, jobTimeText, printable, waitText } from "@aspenjs/operator/internal";
+import { errorText } from "@aspenjs/queue/internal";
 import { toned } from "../../view/line.ts";
 import { shortAge } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
 import { indentedJson } from "../../view/value-lines.ts";
 import type { Page, Row, TableContent } from "../pages/page.ts";
 import { placedPage } from "./place.ts";
-import { jobActions, withQueue, type QueueAddress } from "./queue-actions.ts";
+import { jobActions, type QueueAddress, withQueue } from "./queue-actions.ts";
 
 const TIME_HEADINGS: Partial<Record<JobState, string>> = { waiting: "DUE", delayed: "DUE", active: "STARTED" };
 const DETAIL_HEADINGS: Partial<Record<JobState, string>> = { active: "PROGRESS", completed: "RESULT" };

@@ -1,13 +1,13 @@
 /** The dialogs that change a queue or one of its jobs. */
 import { AspenError } from "@aspenjs/api";
 import { coordinate, type JobInfo, type JobState, type Queue } from "@aspenjs/coordination";
-import type { QueueListing } from "@aspenjs/coordination/internal";
 import { decodeText, formatCount, nextSleep, parseDuration, sleepText } from "@aspenjs/operator/internal";
+import type { QueueListing } from "@aspenjs/queue/internal";
 import type { Resources } from "../../cluster/resources.ts";
 import { limits } from "../../limits.ts";
 import type { Dialog, FieldValues, Review } from "../../state/dialog.ts";
 import type { RowActions } from "../pages/page.ts";
-import { placeOf, quoted, type GivenPrefix } from "./place.ts";
+import { type GivenPrefix, placeOf, quoted } from "./place.ts";
 
 export interface QueueAddress {
   readonly name: string;

@@ -1,23 +1,17 @@
 /** Queues with their counts and rates, their workers and their jobs. */
 import type { JobState } from "@aspenjs/coordination";
-import {
-  describeQueue,
-  JOB_STATES,
-  listQueueNames,
-  workSince,
-  type QueueListing,
-} from "@aspenjs/coordination/internal";
+import { describeQueue, JOB_STATES, listQueueNames, type QueueListing, workSince } from "@aspenjs/queue/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import { limits } from "../../limits.ts";
-import { toned, type Line, type Part } from "../../view/line.ts";
+import { type Line, type Part, toned } from "../../view/line.ts";
 import { shortAge, shortCount } from "../../view/short-text.ts";
 import type { TableColumn } from "../../view/table.ts";
-import { valuePage, type Page, type PageRequest, type Row } from "../pages/page.ts";
+import { type Page, type PageRequest, type Row, valuePage } from "../pages/page.ts";
 import { pageBinding, pagesScreen, rowBinding } from "../pages/pages-screen.ts";
 import { DELETE_KEYS } from "../screen.ts";
 import { jobTable } from "./jobs.ts";
-import { namesOf, placedPage, processCells, startAt, type GivenPrefix, type Place } from "./place.ts";
-import { clearAction, queueActions, withQueue, type QueueAddress } from "./queue-actions.ts";
+import { type GivenPrefix, namesOf, type Place, placedPage, processCells, startAt } from "./place.ts";
+import { clearAction, queueActions, type QueueAddress, withQueue } from "./queue-actions.ts";
 import { schedulesPage } from "./schedules.ts";
 
 interface Sample {

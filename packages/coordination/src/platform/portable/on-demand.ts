@@ -1,7 +1,7 @@
 import type * as OnDemand from "../../on-demand.ts";
-import { loaderOf, type Loader } from "./loader.ts";
+import { type Loader, loaderOf } from "@aspenjs/coordination-core/internal";
 
 export const loadOnDemand: Loader<typeof OnDemand> = /* @__PURE__ */ loaderOf(
-  "queues, partitions and subscriptions",
+  "partitions and subscriptions",
   () => import("../../on-demand.ts"),
 );

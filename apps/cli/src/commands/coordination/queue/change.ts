@@ -1,14 +1,14 @@
 /** The commands that retry, cancel or remove jobs, which are named by their IDs or chosen with `--all`. */
 import { AspenError } from "@aspenjs/api";
-import { listJobs } from "@aspenjs/coordination/internal";
 import { formatCount, printable, UsageError } from "@aspenjs/operator/internal";
+import { listJobs } from "@aspenjs/queue/internal";
 import { durationParser } from "../../../arguments/arg-parser.ts";
 import { EXIT_CODES, type ExitCode } from "../../../exit-code.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Report } from "../../../output/report.ts";
 import { watchForInterruption } from "../../../terminal/interruption.ts";
-import { scopedCommand, withScope, type Scope, type ScopeOptions } from "../scope.ts";
+import { type Scope, scopedCommand, type ScopeOptions, withScope } from "../scope.ts";
 import { queueOf } from "./payload.ts";
 import { CALLS_AT_ONCE, deadJobs, jobsIn } from "./read-jobs.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";

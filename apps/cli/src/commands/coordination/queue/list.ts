@@ -1,5 +1,4 @@
 import type { DeadJob, JobInfo, JobState } from "@aspenjs/coordination";
-import { JOB_STATES, listJobs, listQueues, type JobListing, type QueueListing } from "@aspenjs/coordination/internal";
 import {
   cutToWidth,
   decodeText,
@@ -12,15 +11,16 @@ import {
   UsageError,
   waitText,
 } from "@aspenjs/operator/internal";
+import { JOB_STATES, type JobListing, listJobs, listQueues, type QueueListing } from "@aspenjs/queue/internal";
 import { Option } from "commander";
 import { countParser } from "../../../arguments/arg-parser.ts";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { limits } from "../../../limits.ts";
 import type { JsonValue, Report, TableView } from "../../../output/report.ts";
 import { itemTable, right } from "../../../output/table.ts";
-import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
+import { scopedCommand, type ScopeOptions, withScope } from "../scope.ts";
 import { queueOf } from "./payload.ts";
-import { deadJobs, jobsIn, withWaits, type ListedJob } from "./read-jobs.ts";
+import { deadJobs, jobsIn, type ListedJob, withWaits } from "./read-jobs.ts";
 import { sleepLines } from "./sleep-lines.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";
 

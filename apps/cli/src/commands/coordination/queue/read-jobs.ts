@@ -1,6 +1,6 @@
 /** Reads many jobs of a queue, a page at a time. */
 import type { DeadJob, JobInfo, JobState, Queue } from "@aspenjs/coordination";
-import type { JobListing } from "@aspenjs/coordination/internal";
+import type { JobListing } from "@aspenjs/queue/internal";
 
 export const CALLS_AT_ONCE = 64;
 

@@ -1,9 +1,9 @@
 import { AspenError } from "@aspenjs/api";
-import { errorText } from "@aspenjs/coordination/internal";
 import { formatCount, jobFacts, printable, printableLines, processText } from "@aspenjs/operator/internal";
+import { errorText } from "@aspenjs/queue/internal";
 import type { AspenCommand } from "../../../invocation/aspen-command.ts";
 import { formatFields, itemTable, right } from "../../../output/table.ts";
-import { scopedCommand, withScope, type ScopeOptions } from "../scope.ts";
+import { scopedCommand, type ScopeOptions, withScope } from "../scope.ts";
 import { infoJson, jobCell } from "./list.ts";
 import { queueOf } from "./payload.ts";
 import { hintIfUnknown } from "./unknown-queue.ts";

@@ -1,5 +1,5 @@
-import { listQueueNames } from "@aspenjs/coordination/internal";
 import { printable } from "@aspenjs/operator/internal";
+import { listQueueNames } from "@aspenjs/queue/internal";
 import type { Invocation } from "../../../invocation/invocation.ts";
 import type { Scope } from "../scope.ts";
 

@@ -1,0 +1,39 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export {
+  assertFunction,
+  assertInteger,
+  assertOneOf,
+  assertOptions,
+  assertWaitOptions,
+  refusalOfOptions,
+  wholeMs,
+} from "./arguments.ts";
+export { type Buckets, bucketsOf } from "./buckets.ts";
+export { folderOf, untilChanged } from "./changes.ts";
+export { assertCodec, decodeWith, encodeWith, jsonOrNothing } from "./codecs.ts";
+export { Context } from "./context.ts";
+export { checkedDeadline, startDeadline, withDeadline } from "./deadlines.ts";
+export {
+  currentHandler,
+  HANDLER_SCOPE,
+  type HandlerHold,
+  type HandlerScope,
+  heldByHandler,
+  type ResultRequest,
+} from "./handler-scope.ts";
+export { stateOfStore } from "./lazy-state.ts";
+export { type Loader, loaderOf } from "./loader.ts";
+export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
+export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
+export { AnySignal, settledWithin } from "./signals.ts";
+export { entriesUnder, whole } from "./whole-entries.ts";
+export { wholeEntry } from "./whole-entry.ts";
+export {
+  type BatchedCall,
+  countFitting,
+  isChanging,
+  sendTogether,
+  transaction,
+  writeBatched,
+  writeInOrder,
+} from "./write-batcher.ts";

@@ -1,0 +1,37 @@
+/** How a queue recognizes a full store and waits for space. A page that only adds jobs does not load this file. */
+import { retryInOutage, type Timing } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { sleep } from "@aspenjs/runtime/internal";
+
+const SPACE_WAIT_MS = 1_000;
+
+/** Whether the cluster has refused a write because it is full. It accepts the write again once data is deleted. */
+export function isFull(error: unknown): boolean {
+  return AspenError.isCode(error, "resource_exhausted") && !error.retryable && "limit" in error.details;
+}
+
+/** Waits before a write that a full cluster has refused is sent again, or until the signal aborts. */
+export function waitForSpace({ retryClock }: Timing, signal: AbortSignal): Promise<void> {
+  return sleep(retryClock, SPACE_WAIT_MS, signal);
+}
+
+/**
+ * Repeats the attempt during an outage and while the cluster is full, until the signal aborts. A full cluster is
+ * reported once.
+ */
+export async function retryUntilStored<Value>(
+  timing: Timing,
+  signal: AbortSignal,
+  report: (error: unknown) => void,
+  attempt: () => Promise<Value>,
+): Promise<Value> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await retryInOutage(timing, signal, attempt);
+    } catch (error) {
+      if (!isFull(error)) throw error;
+      if (isFirst) report(error);
+    }
+    await waitForSpace(timing, signal);
+  }
+}

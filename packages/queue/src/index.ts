@@ -1,0 +1,30 @@
+/** Job queues, and the transactions that add jobs, on any `KeyValueStore`. */
+export type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
+export { createQueues, type Queues } from "./queues.ts";
+export type { JobError, JobHindrance, JobInfo, JobPage, JobState, JobStep, WorkerInfo } from "./job-info.ts";
+export type {
+  AddedJob,
+  AddOptions,
+  Backoff,
+  JobOptions,
+  JobTarget,
+  KeepOptions,
+  Retention,
+  RetryOptions,
+} from "./job-options.ts";
+export type {
+  AsJson,
+  DeadJob,
+  DeadLetters,
+  IntervalOptions,
+  JobContext,
+  JobFailure,
+  Queue,
+  QueueCounts,
+  QueueOptions,
+  Schedule,
+  ScheduleOptions,
+  Worker,
+  WorkOptions,
+} from "./queue.ts";
+export type { Transaction, TransactionPutOptions, TransactOptions } from "./transactions/transaction.ts";

@@ -1,0 +1,12 @@
+// For the other packages of Aspen. Any release may change or remove these names.
+export {
+  describeQueue,
+  listQueueNames,
+  listQueues,
+  workSince,
+  type QueueListing,
+  type WorkerListing,
+} from "./queue-listing.ts";
+export { listJobs, type JobListing } from "./job-listing.ts";
+export { errorText } from "./problems.ts";
+export { JOB_STATES } from "./job-info.ts";

@@ -1,0 +1,56 @@
+/** Lists the jobs of one queue, for the tools of operators. Nothing here writes. */
+import type { KeyValueStore } from "@aspenjs/api";
+import { environmentOf } from "@aspenjs/api/internal";
+import { scanAll } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { escapeName, PREFIX_DEFAULT } from "@aspenjs/coordination-core/internal";
+import { attemptsOf, foundAt, stateOf } from "./jobs/find.ts";
+import { successorsPrefix } from "./jobs/job-steps.ts";
+import { isSuccessorId } from "./jobs/successors.ts";
+import { NO_BYTES, prefixRange, QueueKeys } from "./queue-keys.ts";
+
+export interface JobListing {
+  readonly id: string;
+  /** Whether a job counts as `delayed` is estimated from the wall clocks of its producer and of this process. */
+  readonly state: "active" | "waiting" | "delayed";
+  readonly priority: number;
+  readonly group: string | undefined;
+  /** The number of attempts that have started. */
+  readonly attempts: number;
+  /** The error message of the last failed attempt. */
+  readonly error: string | undefined;
+  /** The job's encoded data, or `undefined` if the job was stored as a large value whose content is gone. */
+  readonly job: Uint8Array | undefined;
+}
+
+/**
+ * The jobs that run, those that wait for their group, those in line by priority and due time, and then those that wait
+ * for their id. Pages are read when they are needed, so a job that changes its state meanwhile may be missed or listed
+ * twice.
+ */
+export async function* listJobs(
+  store: KeyValueStore,
+  name: string,
+  options: WaitOptions & { readonly prefix?: string } = {},
+): AsyncGenerator<JobListing, void> {
+  const { prefix = PREFIX_DEFAULT, ...call } = options;
+  const keys = new QueueKeys(`${prefix}queue/${escapeName("the queue name", name)}/`);
+  const queue = { context: { store, clock: environmentOf(store).clock }, keys };
+  for (const folder of [keys.jobs, successorsPrefix(keys)]) {
+    for await (const entry of scanAll(store, { range: prefixRange(folder) }, call)) {
+      if (isSuccessorId(keys, entry.key)) continue;
+      const found = await foundAt(queue, entry, call);
+      const { priority = 0, group, error } = found.header;
+      const job = found.payload === NO_BYTES ? undefined : found.payload;
+      yield {
+        id: found.id,
+        state: stateOf(queue, found),
+        priority,
+        group,
+        attempts: attemptsOf(keys, found),
+        error,
+        job,
+      };
+    }
+  }
+}

@@ -1,0 +1,129 @@
+import { type KeyValueEntry, limits, type TransactionCommand } from "@aspenjs/api";
+import { epochMsOf } from "@aspenjs/api/internal";
+import { scanAll } from "@aspenjs/api/views";
+import { assertInteger, assertWaitOptions, transaction } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { spanOf } from "../queue-counts.ts";
+import { exists, isEmpty, NO_BYTES, originOf, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue, QueueParts } from "../queue-parts.ts";
+import type { DeadJob, DeadLetters } from "../queue.ts";
+import { changeAll } from "./bulk.ts";
+import { type Found, foundAt, idIn, infoOf, readJob } from "./find.ts";
+import { LIST_LIMIT_DEFAULT } from "./inspection.ts";
+import { dropData } from "./job-steps.ts";
+
+/**
+ * The error shown for a dead job that has none stored. In a full cluster, a job is moved to the dead letters unchanged.
+ */
+const NO_REASON = { name: "Error", message: "the cluster was too full to store the error" };
+
+export async function listDead<Job>(
+  queue: QueueParts<Job>,
+  options: Parameters<DeadLetters<Job>["list"]>[0] = {},
+): Promise<DeadJob<Job>[]> {
+  assertWaitOptions(options, ["limit", "after"]);
+  const { context, keys } = queue;
+  const { limit = LIST_LIMIT_DEFAULT, after, ...call } = options;
+  assertInteger("the limit", limit, 1, limits.scanLimitMax);
+  const range = spanOf(after === undefined ? keys.dead : spanOf(keys.deadPrefix(after)).end, spanOf(keys.dead).end);
+  const jobs: DeadJob<Job>[] = [];
+  for await (const entry of scanAll(
+    context.store,
+    { range, pageEntries: Math.min(limit + 1, limits.scanLimitMax) },
+    call,
+  )) {
+    const id = idIn(keys.dead, entry.key);
+    // Several dead jobs may have the same id. They all go on one page, because the next page starts after that id.
+    if (jobs.length >= limit && id !== jobs.at(-1)?.id) break;
+    const found = await foundAt(queue, entry, call);
+    const { job, attempts, error: reason = NO_REASON } = infoOf(queue, id, "dead", found);
+    jobs.push({ id, job, attempts, error: found.header.error ?? reason.message, reason, failedAtMs: found.header.at });
+  }
+  return jobs;
+}
+
+export function deadRemoval({ keys }: AnyQueue, { entry, header }: Found): TransactionCommand {
+  return transaction(
+    [{ kind: "delete", key: entry.key }, ...dropData(keys, originOf(entry, header))],
+    [exists(entry.key)],
+  );
+}
+
+type OneOptions = Parameters<DeadLetters<unknown>["retry"]>[1];
+
+export async function removeDead(queue: AnyQueue, id: string, options: OneOptions = {}): Promise<boolean> {
+  assertWaitOptions(options, ["failedAtMs"]);
+  const { failedAtMs, ...call } = options ?? {};
+  const removal = (found: Found) =>
+    (failedAtMs ?? found.header.at) === found.header.at ? deadRemoval(queue, found) : undefined;
+  return (await changeAll(queue, prefixRange(queue.keys.deadPrefix(id)), call, removal)) > 0;
+}
+
+/** Returns the transaction that puts a dead job back in the queue, with fresh attempts and its stored step results. */
+function retryCommand(queue: AnyQueue, { id, entry, header, payload }: Found): TransactionCommand {
+  const {
+    at: _at,
+    used: _used,
+    error: _error,
+    reason: _reason,
+    delayMs: _delayMs,
+    runAt: _runAt,
+    trial: _trial,
+    crashes: _crashes,
+    isSnoozed: _isSnoozed,
+    suspension: _suspension,
+    ...settings
+  } = header;
+  const { steps } = queue.storeJob({ ...settings, id, origin: originOf(entry, header) }, payload);
+  return transaction(
+    [{ kind: "delete", key: entry.key }, ...steps],
+    [exists(entry.key), isEmpty(queue.keys.idPrefix(id))],
+  );
+}
+
+export async function retryDead(queue: AnyQueue, id: string, given: OneOptions = {}): Promise<boolean> {
+  assertWaitOptions(given, ["failedAtMs"]);
+  const { context, keys } = queue;
+  const { failedAtMs, ...options } = given ?? {};
+  const newestFirst = { range: prefixRange(keys.deadPrefix(id)), reverse: true, pageEntries: 8 };
+  let entry: KeyValueEntry | undefined;
+  for await (const each of scanAll(context.store, newestFirst, options)) {
+    if (failedAtMs !== undefined && (await foundAt(queue, each, options)).header.at !== failedAtMs) continue;
+    entry = each;
+    break;
+  }
+  if (entry === undefined) return false;
+  const ifFree = retryCommand(queue, { ...(await readJob(queue, entry, options)), id, entry });
+  const [result] = (await context.store.write(transaction([ifFree], [exists(entry.key)]), options)).results;
+  if (result?.kind !== "transaction") return false;
+  if (result.succeeded) return true;
+  throw new AspenError("conflict", "another job with this id waits or runs; retry the dead one when that has ended", {
+    details: { id, outcome: "not_applied" },
+  });
+}
+
+export async function retryAllDead(
+  queue: AnyQueue,
+  options: Parameters<DeadLetters<unknown>["retryAll"]>[0] = {},
+): Promise<number> {
+  assertWaitOptions(options, ["error", "since", "until"]);
+  const { error = "", since, until, ...call } = options ?? {};
+  if (typeof error !== "string") throw new AspenError("invalid_request", "error is a text that the message contains");
+  const sinceMs = since === undefined ? -Infinity : epochMsOf("since", since);
+  const untilMs = until === undefined ? Infinity : epochMsOf("until", until);
+  const isChosen = ({ header: { at, error: message = "" } }: Found): boolean =>
+    at >= sinceMs && at <= untilMs && message.includes(error);
+  const isLastChosen = async (found: Found): Promise<boolean> => {
+    const range = spanOf(`${found.entry.key}\u0000`, spanOf(queue.keys.deadPrefix(found.id)).end);
+    for await (const later of scanAll(queue.context.store, { range }, call)) {
+      if (isChosen(await foundAt(queue, later, call))) return false;
+    }
+    return true;
+  };
+  return changeAll(queue, prefixRange(queue.keys.dead), call, async (found, next) => {
+    // A job whose content is gone stays dead.
+    if (found.payload === NO_BYTES || !isChosen(found)) return undefined;
+    const mayHaveLater = next?.key.startsWith(queue.keys.deadPrefix(found.id)) ?? true;
+    return mayHaveLater && !(await isLastChosen(found)) ? undefined : retryCommand(queue, found);
+  });
+}

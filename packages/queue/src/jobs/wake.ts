@@ -1,0 +1,109 @@
+/**
+ * Ends the waits of a job early.
+ *
+ * A wake marks the stored sleeps that it ends, so it cannot end one that begins later (QW5). Only a snooze has no record.
+ * For that, a key below `wakes/` tells the worker that a snooze of the current run ends at once.
+ */
+import type { TransactionOperation } from "@aspenjs/api";
+import { stampOf } from "@aspenjs/api/internal";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { assertWaitOptions, escapeName, transaction } from "@aspenjs/coordination-core/internal";
+import { readLogTime } from "../queue-counts.ts";
+import { isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
+import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
+import type { Queue } from "../queue.ts";
+import { changedJob } from "../read-job.ts";
+import { isSleep, readWaits, type StoredWait } from "../steps/records.ts";
+import { storedValue } from "../stored-job.ts";
+import { change } from "./control.ts";
+import type { Found } from "./find.ts";
+import { emptyMove, takeOut, wokenKey } from "./job-steps.ts";
+import { hasEnded, sleepsInLine } from "./sleeps.ts";
+
+/**
+ * The lifetime of the key that marks a running job as woken. It needs one, because a worker of release 0.3.0 does not
+ * delete that key when it ends the job.
+ */
+const WAKE_TTL_MS = 7 * 86_400_000;
+/** How many waits one transaction marks. */
+const MARKS_MAX = 300;
+
+interface Wake {
+  readonly queue: AnyQueue;
+  readonly sleep: string | false | undefined;
+  readonly logTimeMs: number;
+  readonly call: WaitOptions;
+}
+
+type Steps = TransactionOperation[];
+
+export async function wakeJob(
+  queue: AnyQueue,
+  id: string,
+  options?: Parameters<Queue<unknown>["wake"]>[1],
+): Promise<boolean> {
+  assertWaitOptions(options, ["sleep"]);
+  const { sleep, ...call } = options ?? {};
+  if (sleep !== undefined && sleep !== false) escapeName("sleep, unless it is false,", sleep);
+  const wake = { queue, sleep, call, logTimeMs: await readLogTime(queue, call) };
+  const { keys } = queue;
+  const isWoken = await change(queue, id, call, (found) => {
+    const { key, version } = found.entry;
+    const isInGroup = key.startsWith(keys.blocked) || key.startsWith(keys.waiting + UNSORTED_LANE);
+    // A key that was moved belongs to a job that runs, or that a slow worker may take back.
+    return version > 1 && !isInGroup ? wakeInWorker(wake, found) : wakeInLine(wake, found, isInGroup);
+  });
+  return isWoken ?? false;
+}
+
+async function wakeInWorker(wake: Wake, found: Found): Promise<Steps | boolean> {
+  const { keys } = wake.queue;
+  const waits = await chosenWaits(wake, found);
+  const [ofSnooze, ofWaits] = keys.wakesOf(found.entry.key);
+  const notices = [...(typeof wake.sleep === "string" ? [] : [ofSnooze]), ...(waits.length === 0 ? [] : [ofWaits])];
+  const sets = notices.map((key) => ({ kind: "set", key, value: NO_BYTES, ttlMs: WAKE_TTL_MS }) as const);
+  return notices.length > 0 && [...sets, ...(await markingSteps(wake, waits))];
+}
+
+async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise<Steps | boolean> {
+  const { queue, sleep, logTimeMs } = wake;
+  const { context, keys } = queue;
+  const { id, entry, header } = found;
+  const isNamed = typeof sleep === "string";
+  const isDelayed = (header.delayMs ?? 0) > 0 && (isInGroup || (stampOf(entry.key)?.dueMs ?? 0) > logTimeMs);
+  const makeDue = (asleep: string | undefined): Steps => {
+    const job = changedJob(found, context.clock.wallMs(), { id, delayMs: 0, runAt: undefined, asleep });
+    return isInGroup
+      ? [{ kind: "set", key: entry.key, value: storedValue(job) }]
+      : [...takeOut(keys, entry.key, header), ...keys.putInLine(job)];
+  };
+  const sleeps = isDelayed ? await sleepsInLine(queue, found, wake.call) : undefined;
+  // The job waits for a delay, a backoff or a snooze. Sleeps that it has begun beside that go on.
+  if (isDelayed && sleeps === undefined && !isNamed) return makeDue(header.asleep);
+  const waits = await chosenWaits(wake, found);
+  if (sleeps === undefined) return waits.length > 0 ? markingSteps(wake, waits) : !isNamed;
+  const ended = sleeps.find(({ name }) => (sleep ?? name) === name);
+  if (ended !== undefined || waits.length > 0) return [...(await markingSteps(wake, waits)), ...makeDue(ended?.name)];
+  // The suspended handler may still be at work, and about to snooze. `takeBack` looks for this key.
+  return !isNamed && [{ kind: "set", key: wokenKey(keys, header.origin ?? ""), value: NO_BYTES }, emptyMove(keys)];
+}
+
+async function chosenWaits({ queue, sleep, call }: Wake, { entry, header }: Found): Promise<StoredWait[]> {
+  const origin = originOf(entry, header);
+  // A worker of release 0.5.0 leaves the stored wait behind when it finishes a sleep.
+  if (origin === undefined || (typeof sleep === "string" && (await hasEnded(queue, origin, sleep, call)))) return [];
+  const waits = await readWaits(queue, origin, call);
+  return waits.filter(({ name, wait }) => sleep === undefined || sleep === (isSleep(wait) && name));
+}
+
+/** Returns the steps that mark the waits as woken. Those that would not fit into one transaction are marked at once. */
+async function markingSteps({ queue, logTimeMs, call }: Wake, waits: readonly StoredWait[]): Promise<Steps> {
+  const marks = waits.map(({ entry: { key, modRevision }, wait }) =>
+    transaction(
+      [{ kind: "set", key, value: JSON_CODEC.encode({ wokenMs: logTimeMs, ...wait }) }],
+      [isUnchanged(key, modRevision)],
+    ),
+  );
+  while (marks.length > MARKS_MAX) await queue.context.store.write(transaction(marks.splice(0, MARKS_MAX)), call);
+  return [...marks, emptyMove(queue.keys)];
+}

@@ -1,0 +1,163 @@
+import type { KeyRange, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
+import { BEHIND_STAMPS, formatStamp, prefixEnd, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { assertWaitOptions, type Context, transaction } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
+import type { JobState } from "./job-info.ts";
+import { successorsPrefix } from "./jobs/job-steps.ts";
+import { prefixRange, type QueueKeys } from "./queue-keys.ts";
+import type { QueueCounts } from "./queue.ts";
+import { jobOf } from "./read-job.ts";
+
+/** A successor has one key for the job and one for its id, and the same range holds both. */
+const KEYS_PER_SUCCESSOR = 2;
+
+export interface Subject {
+  readonly context: Pick<Context, "store" | "clock">;
+  readonly keys: QueueKeys;
+}
+
+/**
+ * Lists each NAME that occurs in keys of the form `prefix + NAME/…`, with its first entry. It takes one read for each
+ * name.
+ */
+export async function firstEntries(
+  store: KeyValueStore,
+  prefix: string,
+  options?: WaitOptions,
+): Promise<{ name: string; entry: KeyValueEntry }[]> {
+  const found = [];
+  const end = prefixEnd(prefix) ?? prefix;
+  for (let start = prefix; ;) {
+    const [entry] = (await store.scan({ range: { kind: "range", start, end }, limit: 1 }, options)).entries;
+    if (entry === undefined) return found;
+    const slash = entry.key.indexOf("/", prefix.length);
+    if (slash >= 0) found.push({ name: entry.key.slice(prefix.length, slash), entry });
+    start = slash < 0 ? `${entry.key}\u0000` : `${entry.key.slice(0, slash)}0`;
+  }
+}
+
+/**
+ * Counts the jobs in all states at one moment. That takes a transaction, so a client with read-only access gets an
+ * estimate.
+ */
+export async function countJobs(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
+  assertWaitOptions(options);
+  const { context, keys } = subject;
+  const counts = stateRanges(keys).map((range) => ({ kind: "scan", range, limit: 0 }) as const);
+  try {
+    const { results } = await context.store.write(
+      transaction([...counts, { kind: "move", from: keys.waiting, limit: 0 }]),
+      options,
+    );
+    const time = results.at(-1);
+    assert(time?.kind === "move", "a step has a result of its kind");
+    const totals = results.map((result) => (result.kind === "scan" ? result.count : 0));
+    return withDelayed(totals, await countState(subject, "delayed", options, time.logTimeMs));
+  } catch (error) {
+    if (!AspenError.isCode(error, "forbidden")) throw error;
+    return estimateCounts(subject, options);
+  }
+}
+
+/** Counts the jobs without a write. The states are counted separately, and wall clocks tell which jobs are delayed. */
+export async function estimateCounts(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
+  const { store } = subject.context;
+  const totals = await Promise.all(stateRanges(subject.keys).map((range) => countKeys(store, range, options)));
+  return withDelayed(totals, await countState(subject, "delayed", options));
+}
+
+function estimateLogTime({ key, value }: KeyValueEntry, wallMs: number): number {
+  const { at, delayMs = 0 } = jobOf(value).header;
+  return delayMs === 0 ? Infinity : (stampOf(key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(wallMs - at));
+}
+
+function stateRanges(keys: QueueKeys): KeyRange[] {
+  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys)].map(prefixRange);
+}
+
+function withDelayed(totals: readonly number[], counted: number): QueueCounts {
+  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0] = totals;
+  const delayed = Math.min(inLine, counted);
+  return {
+    waiting: inLine - delayed + blocked + Math.floor(successorKeys / KEYS_PER_SUCCESSOR),
+    delayed,
+    active,
+    dead,
+  };
+}
+
+export type Span = Extract<KeyRange, { readonly kind: "range" }>;
+
+export function spanOf(start: string, end: string = prefixEnd(start) ?? start): Span {
+  return { kind: "range", start, end };
+}
+
+/** Returns the key ranges under the prefix that lie outside the given ranges, which must be sorted. */
+export function spansBetween(prefix: string, spans: readonly Span[]): Span[] {
+  const starts = [prefix, ...spans.map(({ end }) => end)];
+  return starts.map((start, position) => spanOf(start, spans[position]?.start ?? prefixEnd(prefix)));
+}
+
+/**
+ * Returns the key ranges that hold the jobs of a state, in key order. Without `logTimeMs`, the cluster's current time,
+ * wall clocks tell which jobs are delayed.
+ */
+export async function spansOf(
+  subject: Subject,
+  state: JobState,
+  options?: WaitOptions,
+  logTimeMs?: number,
+): Promise<Span[]> {
+  const { context, keys } = subject;
+  if (state !== "waiting" && state !== "delayed") {
+    return [spanOf(state === "active" ? keys.active : `${keys.prefix}${state}/`)];
+  }
+  const delayed: Span[] = [];
+  for (let end = keys.waiting + BEHIND_STAMPS; ;) {
+    const [last] = (await context.store.scan({ range: spanOf(keys.waiting, end), limit: 1, reverse: true }, options))
+      .entries;
+    if (last === undefined) break;
+    const dueMs = stampOf(last.key)?.dueMs;
+    end = dueMs === undefined ? last.key : last.key.slice(0, -STAMP_LENGTH);
+    const nowMs = Math.max(logTimeMs ?? estimateLogTime(last, context.clock.wallMs()), 0);
+    if (dueMs === undefined || dueMs <= nowMs) continue;
+    delayed.unshift(spanOf(end + formatStamp({ dueMs: nowMs + 1, revision: 0, position: 0 }), end + BEHIND_STAMPS));
+  }
+  if (state === "delayed") return delayed;
+  return [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed), spanOf(successorsPrefix(keys))];
+}
+
+export async function countState(
+  subject: Subject,
+  state: JobState,
+  options?: WaitOptions,
+  logTimeMs?: number,
+): Promise<number> {
+  let sum = 0;
+  for (const span of await spansOf(subject, state, options, logTimeMs)) {
+    const count = await countKeys(subject.context.store, span, options);
+    sum += span.start === successorsPrefix(subject.keys) ? Math.floor(count / KEYS_PER_SUCCESSOR) : count;
+  }
+  return sum;
+}
+
+/**
+ * Returns the log time, which is the cluster's clock for delays. Only a write reports it, so this sends an empty
+ * `move`.
+ */
+export async function readLogTime({ context, keys }: Subject, options?: WaitOptions): Promise<number> {
+  const [time] = (await context.store.write(transaction([{ kind: "move", from: keys.waiting, limit: 0 }]), options))
+    .results;
+  assert(time?.kind === "move", "a step has a result of its kind");
+  return time.logTimeMs;
+}
+
+export async function countKeys(
+  store: KeyValueStore,
+  range: KeyRange,
+  options: WaitOptions | undefined,
+): Promise<number> {
+  return (await store.scan({ range, limit: 0 }, options)).count;
+}

@@ -1,0 +1,33 @@
+import type { KeyValueStore } from "@aspenjs/api";
+import { assertNoSurplus, beforeClose, limitArguments } from "@aspenjs/api/internal";
+import type { CoordinationOptions } from "@aspenjs/coordination-core";
+import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import { createQueue } from "./create-queue.ts";
+import type { Queue, QueueOptions } from "./queue.ts";
+import { transact } from "./transactions/transact.ts";
+import type { Transaction, TransactOptions } from "./transactions/transaction.ts";
+
+/** The queues of one store. A client of Aspen has the same methods. */
+export interface Queues extends AsyncDisposable {
+  /** A queue of jobs, which are stored as JSON unless the options have a codec. */
+  queue<Job = unknown, Result = unknown>(name: string, options?: QueueOptions<Job>): Queue<Job, Result>;
+  /**
+   * Changes keys and adds jobs in one transaction, and returns the function's result. If another client changes what the
+   * function has read, it runs again, so it should have no other effects.
+   */
+  transact<Value>(run: (tx: Transaction) => Value | Promise<Value>, options?: TransactOptions): Promise<Value>;
+  /** Stops the workers, and returns their jobs to the queues. The store stays open. */
+  close(): Promise<void>;
+}
+
+/** Puts job queues on any store. They share their jobs with the queues of a client that has the same store. */
+export function createQueues(store: KeyValueStore, options?: CoordinationOptions): Queues {
+  assertNoSurplus<typeof createQueues>("createQueues", 2, arguments);
+  const context = new Context(store, options);
+  const calls: Pick<Queues, "queue" | "transact"> = {
+    queue: (name, how) => createQueue(context, name, how),
+    transact: (run, how) => beforeClose(context.origin, transact(context, run, how)),
+  };
+  const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
+  return { ...limitArguments(calls, { transact: 2 }, { queue: 2 }), close, [Symbol.asyncDispose]: close };
+}

@@ -1,0 +1,194 @@
+/**
+ * What the runs of one job have done so far, in memory. `records.ts` has the stored form.
+ *
+ * A change is either saved at once or staged. Staged changes are written before the next step starts, and when the
+ * handler waits. If the handler returns first, they are never written, because no run will follow.
+ */
+import { escapeName, unescapeName } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { JSON_CODEC } from "../queue-parts.ts";
+import { type Ending, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
+
+/** These limits exist because the transaction that ends a job must delete all its records, and can delete 10,000 keys. */
+const STEPS_MAX = 5_000;
+const NOTES_MAX = 4_000;
+
+export interface JournalStore {
+  /** Writes a record, or deletes it if there is no value. Writes take effect in the order of their calls. */
+  store(path: string, value: Uint8Array | undefined): Promise<void>;
+  /** Receives the error of a staged change that could not be written. */
+  onError(error: unknown): void;
+}
+
+type NoteId = Pick<Note, "kind" | "name" | "repeat">;
+
+export class Journal {
+  readonly #store: JournalStore;
+  readonly #steps = new Map<string, Ending>();
+  readonly #waits = new Map<string, Wait>();
+  readonly #notes = new Map<string, Note>();
+  /** The names of all steps and sleeps that have begun. */
+  readonly #names = new Set<string>();
+  readonly #staged = new Map<string, Ending | Wait | undefined>();
+  #flushed: Promise<void> = Promise.resolve();
+  #lastOrder = 0;
+
+  constructor(store: JournalStore, records: Iterable<readonly [path: string, value: Uint8Array]>) {
+    this.#store = store;
+    for (const [path, value] of records) {
+      // The job's status lies beside the folders of the journal.
+      if (!path.includes("/")) continue;
+      const record = JSON_CODEC.decode(value) as Note & Wait;
+      if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
+      else if (path.startsWith(WAITS)) this.#waits.set(unescapeName(path.slice(WAITS.length)), record);
+      else if (path.startsWith(NOTES)) this.#notes.set(keyOf(record), record);
+      if (record.order > this.#lastOrder) this.#lastOrder = record.order;
+    }
+    for (const name of this.storedNames) this.#names.add(name);
+    // A worker of release 0.5.0 leaves the wait behind when it finishes a sleep or a step.
+    for (const name of this.#waits.keys()) if (this.#steps.has(name)) this.stageWait(name, undefined);
+  }
+
+  /** The number of endings that a new run would replay. */
+  get size(): number {
+    return this.#steps.size + this.#notes.size;
+  }
+
+  get hasStaged(): boolean {
+    return this.#staged.size > 0;
+  }
+
+  /** The names of the stored steps and sleeps, whether or not they have ended. */
+  get storedNames(): string[] {
+    return [...this.#steps.keys(), ...this.#waits.keys()];
+  }
+
+  get lateCalls(): Note[] {
+    return [...this.#notes.values()].filter(({ kind }) => kind === "late");
+  }
+
+  nextOrder(): number {
+    return ++this.#lastOrder;
+  }
+
+  stepOf(name: string): Ending | undefined {
+    return this.#steps.get(name);
+  }
+
+  waitOf(name: string): Wait | undefined {
+    return this.#waits.get(name);
+  }
+
+  noteOf(id: NoteId): Note | undefined {
+    return this.#notes.size === 0 ? undefined : this.#notes.get(keyOf(id));
+  }
+
+  hasWaitOverAt(nowMs: number): boolean {
+    return [...this.#waits.values()].some(({ dueMs, wokenMs }) => dueMs <= nowMs || wokenMs !== undefined);
+  }
+
+  /** @throws AspenError `batch_too_large` if the job has no room for this step or sleep */
+  admit(name: string, kind: "step" | "sleep"): void {
+    if (this.#names.has(name)) return;
+    if (this.#names.size >= STEPS_MAX) {
+      throw new AspenError("batch_too_large", `a job has at most ${STEPS_MAX} steps; add further jobs instead`);
+    }
+    // Further notes are not stored. That is harmless unless the job sleeps, and so runs again.
+    if (kind === "sleep" && this.#notes.size >= NOTES_MAX) {
+      const message = `a job cannot sleep after ${NOTES_MAX} failed steps and awaited results; add further jobs instead`;
+      throw new AspenError("batch_too_large", message);
+    }
+    this.#names.add(name);
+  }
+
+  /** Stores the result of a step. @throws AspenError if the store refuses it */
+  async saveStep(name: string, ending: Ending): Promise<void> {
+    void this.flush();
+    await this.#store.store(pathOf(STEPS, name), JSON_CODEC.encode(ending));
+    this.#steps.set(name, ending);
+    this.stageWait(name, undefined);
+  }
+
+  stageSleepOver(name: string, ending: Ending): void {
+    this.#steps.set(name, ending);
+    this.#staged.set(pathOf(STEPS, name), ending);
+    this.stageWait(name, undefined);
+  }
+
+  stageWait(name: string, wait: Wait | undefined): void {
+    if (wait !== undefined) this.#waits.set(name, wait);
+    else if (!this.#waits.delete(name)) return;
+    this.#staged.set(pathOf(WAITS, name), wait);
+  }
+
+  stageNote(note: Note): void {
+    if (note.kind === "failure") this.#names.delete(note.name);
+    if (this.#notes.size >= NOTES_MAX && !this.#notes.has(keyOf(note))) return;
+    this.#notes.set(keyOf(note), note);
+    this.#staged.set(NOTES + note.order, note);
+  }
+
+  dropNote(note: Note): void {
+    const path = NOTES + note.order;
+    this.#notes.delete(keyOf(note));
+    if (!this.#staged.delete(path)) this.#staged.set(path, undefined);
+  }
+
+  /**
+   * Ends the sleep for which the job was in the line. Its record may not show that, because release 0.5.0 stores no
+   * deadline when it begins a sleep, and marks nothing when it wakes one.
+   */
+  noteSleptOut(name: string, nowMs: number): void {
+    const wait = this.#waits.get(name);
+    if (this.#steps.has(name) || (wait !== undefined && wait.dueMs <= nowMs)) return;
+    this.stageWait(name, { dueMs: nowMs, untilMs: 0, wokenMs: nowMs, ...wait });
+  }
+
+  /** Adopts a wake from the store, unless the step has meanwhile begun another backoff. */
+  noteWoken(name: string, stored: Wait): void {
+    if (stored.wokenMs !== undefined && this.#waits.get(name)?.dueMs === stored.dueMs) this.#waits.set(name, stored);
+  }
+
+  /** Writes the staged changes, and resolves when all changes that were staged so far are written. It never rejects. */
+  flush(): Promise<void> {
+    if (this.#staged.size === 0) return this.#flushed;
+    const writes = Array.from(this.#staged, ([path, record]) =>
+      this.#store.store(path, record && JSON_CODEC.encode(record)),
+    );
+    this.#staged.clear();
+    this.#flushed = Promise.all([this.#flushed, ...writes]).then(
+      () => undefined,
+      (error: unknown) => this.#store.onError(error),
+    );
+    return this.#flushed;
+  }
+
+  /**
+   * Forgets the failures and results that may be the reason why a run has thrown or snoozed, so that the next run makes
+   * those calls again (QW6). A note stays if the handler has got past it, which means that both a sleep and a step have
+   * ended after it.
+   * @param cause the note of the error that the handler has thrown, if that came from one of its calls
+   * @param isDead whether the job is given up. Without a cause, `dead.retry` then repeats every failed call.
+   */
+  forgetRecentNotes(cause: Note | undefined, isDead: boolean): void {
+    const last = { sleep: 0, step: cause?.order ?? 0 };
+    for (const { order = 0, isSleep } of this.#steps.values()) {
+      const kind = isSleep ? "sleep" : "step";
+      last[kind] = Math.max(last[kind], order);
+    }
+    const firstOrder = isDead && cause === undefined ? 0 : Math.min(last.sleep, last.step);
+    for (const note of this.#notes.values()) {
+      if (note.kind === "late" || (note.order < firstOrder && note.name !== cause?.name)) continue;
+      if (note.error === undefined && note.isParallel) this.stageNote({ ...note, result: undefined, isStale: true });
+      else this.dropNote(note);
+    }
+  }
+}
+
+function keyOf({ kind, name, repeat }: NoteId): string {
+  return `${kind} ${repeat} ${name}`;
+}
+
+function pathOf(folder: string, name: string): string {
+  return folder + escapeName("the name of a step", name);
+}

@@ -1,0 +1,73 @@
+/**
+ * Keeps the order of a replay when a handler does other asynchronous work beside a sleep (QW4).
+ *
+ * After `Promise.race([work, sleep])`, the sleep goes on, and its end is stored at some time. A later run repeats the
+ * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay hands
+ * over nothing that came after it until the handler has made that call again.
+ */
+import { type Context, settledWithin } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import type { Journal } from "./journal.ts";
+import type { OpenCalls } from "./open-calls.ts";
+import type { Note } from "./records.ts";
+import type { Sequencer } from "./sequencer.ts";
+
+/** How long a replay waits for a late call. The wait is limited, because a deploy may have removed the call. */
+const WAIT_MS_MAX = 10_000;
+/** The wait is counted in slices, so that a jump of the clock, as by `advance` of `openMemory`, uses up only one. */
+const SLICE_MS = 100;
+
+interface Parts {
+  readonly context: Context;
+  readonly open: OpenCalls;
+  readonly sequencer: Sequencer;
+  readonly report: (error: unknown) => void;
+}
+
+export class LateCalls {
+  readonly #parts: Parts;
+  /** The late calls of earlier runs that this run has not made yet, each with the function that ends the wait for it. */
+  #expected: Map<string, () => void> | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Call it before the call is opened. @returns whether the call is late */
+  noteCall(name: string): boolean {
+    const { open, sequencer } = this.#parts;
+    const { isQuiet } = sequencer;
+    sequencer.isQuiet = false;
+    this.#expected?.get(name)?.();
+    this.#expected?.delete(name);
+    return isQuiet && !open.some(({ state }) => state === "running") && open.some(({ kind }) => kind === "sleep");
+  }
+
+  /** Makes the replay wait for the late calls of earlier runs. */
+  expect(journal: Journal): void {
+    if (this.#expected !== undefined) return;
+    this.#expected = new Map();
+    for (const note of journal.lateCalls) {
+      if (this.#parts.open.hasBegun(note.name)) continue;
+      const { promise, resolve } = Promise.withResolvers<void>();
+      this.#expected.set(note.name, resolve);
+      void this.#parts.sequencer.inOrder(note.order, true, () => this.#await(journal, note, promise));
+    }
+  }
+
+  /** Waits for no more calls. */
+  close(): void {
+    for (const resolve of this.#expected?.values() ?? []) resolve();
+    this.#expected = new Map();
+  }
+
+  async #await(journal: Journal, note: Note, made: Promise<void>): Promise<void> {
+    for (let waitedMs = 0; waitedMs < WAIT_MS_MAX; waitedMs += SLICE_MS) {
+      await settledWithin(this.#parts.context.retryClock, SLICE_MS, made);
+      if (this.#expected?.has(note.name) !== true) return;
+    }
+    journal.dropNote(note);
+    const problem = `the handler has not reached "${note.name}" again within ${WAIT_MS_MAX} ms, so a race may get another winner`;
+    this.#parts.report(new AspenError("timeout", `${problem}; put the work that runs beside a sleep into a step`));
+  }
+}

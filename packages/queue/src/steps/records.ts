@@ -1,0 +1,82 @@
+/**
+ * The records of a job's journal, which are JSON values below `job-data/ORIGIN/`. They are stored, so a field never
+ * changes its meaning. Release 0.5.0 knows only `steps/`, and deletes the others with the job.
+ *
+ *     steps/NAME    a step that has succeeded, or a sleep that is over
+ *     waits/NAME    a sleep that has begun, or the backoff of a step that will be tried again
+ *     notes/ORDER   a step that has failed, the end of a `queue.result`, or a late call
+ */
+import type { KeyValueEntry } from "@aspenjs/api";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { entriesUnder, unescapeName } from "@aspenjs/coordination-core/internal";
+import { dataPrefix } from "../jobs/job-steps.ts";
+import type { Subject } from "../queue-counts.ts";
+import { JSON_CODEC } from "../queue-parts.ts";
+import type { StoredError } from "./stored-error.ts";
+
+export const STEPS = "steps/";
+export const WAITS = "waits/";
+export const NOTES = "notes/";
+
+/** How a call of `step`, `sleep` or `queue.result` has ended. */
+export interface Ending {
+  /** The position among the endings of the job, from 1. Release 0.5.0 stores none. */
+  readonly order?: number;
+  /** Whether other calls were under way at the same time. Only then does the order matter to a later run. */
+  readonly isParallel?: true | undefined;
+  readonly result?: unknown;
+  readonly error?: StoredError;
+  /** What the handler has read through `tx` while this and other steps ran. */
+  readonly reads?: readonly string[] | undefined;
+  readonly isSleep?: true;
+}
+
+export interface Note extends Ending {
+  /** A `late` call was made after other asynchronous work, while a sleep was under way (QW4). */
+  readonly kind: "failure" | "result" | "late";
+  readonly name: string;
+  /** How many calls with this name the run had made before. */
+  readonly repeat: number;
+  readonly order: number;
+  /** Marks a result of an earlier attempt. It keeps its place in the order, but its value is read again. */
+  readonly isStale?: true;
+}
+
+export interface Wait {
+  /** The deadline, in the cluster's time. */
+  readonly dueMs: number;
+  /** The deadline in milliseconds since 1970, for listings. */
+  readonly untilMs: number;
+  /** How often the step has failed. A sleep has no such count. */
+  readonly failedCount?: number;
+  readonly error?: string;
+  /** When `wake` has ended the wait, in the cluster's time. */
+  readonly wokenMs?: number;
+}
+
+export interface StoredWait {
+  readonly name: string;
+  readonly wait: Wait;
+  readonly entry: KeyValueEntry;
+}
+
+export function isSleep({ failedCount }: Wait): boolean {
+  return failedCount === undefined;
+}
+
+/** Reads the sleeps and the backoffs of steps that a job has begun and not finished, the earliest deadline first. */
+export async function readWaits(
+  { context, keys }: Subject,
+  origin: string,
+  options?: WaitOptions,
+): Promise<StoredWait[]> {
+  const prefix = dataPrefix(keys, origin) + WAITS;
+  const entries = await entriesUnder(context.store, prefix, options);
+  return entries
+    .map((entry) => ({
+      name: unescapeName(entry.key.slice(prefix.length)),
+      wait: JSON_CODEC.decode(entry.value) as Wait,
+      entry,
+    }))
+    .sort((left, right) => left.wait.dueMs - right.wait.dueMs);
+}

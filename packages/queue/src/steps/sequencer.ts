@@ -1,0 +1,161 @@
+/**
+ * Decides in which order a handler learns that its calls have ended, so that a race has the same winner in every run (QW3).
+ *
+ * Each ending has a number, which is stored with it. The sequencer hands over one ending in each turn of the event loop,
+ * the lowest number first. By the next turn the handler has reacted in full, however long its chains of promises are,
+ * and has made the calls that follow from that ending. So the lowest number among the calls that are open is also the
+ * next one of the earlier run, and a step that a deploy has removed is never waited for.
+ *
+ * An alarm is an ending that lies in the future. Alarms get their numbers in the order of their deadlines, and only after
+ * the stored endings have been handed over.
+ */
+import type { Context } from "@aspenjs/coordination-core/internal";
+import type { CancelTimer } from "@aspenjs/runtime";
+
+export const TIMER_MS_MAX = 86_400_000;
+
+export interface SequencerHost {
+  /** An estimate of the cluster's time. */
+  nowMs(): number;
+  nextOrder(): number;
+  /** Is called when the handler has reacted to every ending so far. It may pause the sequencer. */
+  onQuiet(): void;
+}
+
+interface Delivery {
+  readonly order: number;
+  readonly isReplayed: boolean;
+  /** What has to happen before the ending is handed over: a function until it is the next one, and then `awaited`. */
+  condition: (() => Promise<unknown>) | "awaited" | undefined;
+  readonly resolve: () => void;
+}
+
+/** The cluster's time at which something ends, and the earlier time at which it was woken. */
+export interface Deadline {
+  readonly dueMs: number;
+  readonly wokenMs?: number;
+}
+
+interface Alarm {
+  readonly deadline: () => Deadline;
+  readonly resolve: (order: number) => void;
+}
+
+export class Sequencer {
+  /** Whether the handler has had nothing to react to for a whole turn. A call that it makes now follows other work. */
+  isQuiet = false;
+  readonly #context: Context;
+  readonly #host: SequencerHost;
+  readonly #deliveries: Delivery[] = [];
+  #alarms: Alarm[] = [];
+  /** When the alarms must be looked at next. No alarm is due earlier. */
+  #nextAlarmMs = Infinity;
+  #pauseCount = 0;
+  #isPlanned = false;
+  #isClosed = false;
+  #cancelTimer: CancelTimer | undefined;
+
+  constructor(context: Context, host: SequencerHost) {
+    this.#context = context;
+    this.#host = host;
+  }
+
+  /** Resolves when this ending is the next one, and the promise of `condition` has settled. */
+  inOrder(order: number, isReplayed: boolean, condition?: () => Promise<unknown>): Promise<void> {
+    return new Promise((resolve) => {
+      const position = this.#deliveries.findLastIndex((other) => other.order < order) + 1;
+      this.#deliveries.splice(position, 0, { order, isReplayed, condition, resolve });
+      this.check();
+    });
+  }
+
+  /** Resolves at the deadline, with the number of this ending. */
+  alarm(deadline: () => Deadline): Promise<number> {
+    return new Promise((resolve) => {
+      this.#alarms.push({ deadline, resolve });
+      this.noteDeadlinesChanged();
+    });
+  }
+
+  noteDeadlinesChanged(): void {
+    this.#nextAlarmMs = -Infinity;
+    this.check();
+  }
+
+  /** Hands nothing over until `resume`. A paused sequencer has no timer, so nothing keeps it in memory. */
+  pause(): void {
+    this.#pauseCount += 1;
+    this.#cancelTimer?.();
+  }
+
+  resume(): void {
+    this.#pauseCount -= 1;
+    this.isQuiet = false;
+    this.check();
+  }
+
+  /** Hands nothing over during a short read, so that the order does not depend on how long the read takes. */
+  pausedDuring<Value>(read: Promise<Value>): Promise<Value> {
+    this.pause();
+    return read.finally(() => this.resume());
+  }
+
+  /** Sets no more timers, because the handler has ended. */
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelTimer?.();
+  }
+
+  /** Looks for something to hand over in the next turn of the event loop. */
+  check(): void {
+    if (this.#isPlanned) return;
+    this.#isPlanned = true;
+    this.#context.retryClock.defer(() => this.#turn());
+  }
+
+  #turn(): void {
+    this.#isPlanned = false;
+    if (this.#pauseCount > 0) return;
+    const [next] = this.#deliveries;
+    this.isQuiet = next === undefined || next.condition !== undefined;
+    if (next === undefined) this.#host.onQuiet();
+    else this.#advance(next);
+    if (this.#pauseCount === 0 && next?.isReplayed !== true) this.#ringAlarms();
+  }
+
+  #advance(next: Delivery): void {
+    const { condition } = next;
+    if (condition === undefined) {
+      this.#deliveries.shift()?.resolve();
+      this.check();
+    } else if (condition !== "awaited") {
+      next.condition = "awaited";
+      void Promise.allSettled([condition()]).then(() => {
+        next.condition = undefined;
+        this.check();
+      });
+    }
+  }
+
+  #ringAlarms(): void {
+    const nowMs = this.#host.nowMs();
+    if (this.#nextAlarmMs <= nowMs) {
+      const sorted = this.#alarms
+        .map((alarm) => ({ alarm, dueMs: alarm.deadline().dueMs, endMs: endMsOf(alarm.deadline(), nowMs) }))
+        .sort((left, right) => left.endMs - right.endMs || left.dueMs - right.dueMs);
+      const due = sorted.splice(0, sorted.findLastIndex(({ endMs }) => endMs <= nowMs) + 1);
+      this.#alarms = sorted.map(({ alarm }) => alarm);
+      this.#nextAlarmMs = sorted[0]?.endMs ?? Infinity;
+      for (const { alarm } of due) alarm.resolve(this.#host.nextOrder());
+    }
+    this.#cancelTimer?.();
+    if (this.#isClosed || this.#nextAlarmMs === Infinity) return;
+    const delayMs = Math.min(TIMER_MS_MAX, Math.ceil(this.#nextAlarmMs - nowMs));
+    this.#cancelTimer = this.#context.clock.setTimer(delayMs, () => this.check());
+  }
+}
+
+/** When a wait ends. A wake counts as past even if this worker's estimate of the cluster's time is behind it. */
+export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
+  return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
+}

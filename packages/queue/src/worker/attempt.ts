@@ -1,0 +1,443 @@
+/**
+ * Runs one job that a worker has claimed: it reads the job, calls the handler, and turns the result into an outcome,
+ * such as done or retried. `WorkerCore` decides when each of these happens, and holds the job's state. A timeout or a
+ * cancellation may end the attempt during any wait, so the code here asks the core again after each one.
+ *
+ * SPEC.md has the invariants QA1 to QA3.
+ */
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import { stampOf } from "@aspenjs/api/internal";
+import { backOff, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import { isFull } from "../full-store.ts";
+import type { Draft } from "../transactions/draft.ts";
+import { hasStaleReads } from "../transactions/stale-reads.ts";
+import { infoOf, workerOf } from "../jobs/find.ts";
+import { retentionOf } from "../jobs/retention.ts";
+import type { QueueSettings } from "../jobs/settings.ts";
+import { moveOne, NO_BYTES } from "../queue-keys.ts";
+import type { Suspension } from "../steps/durable-run.ts";
+import { ClaimedJob } from "./claimed-job.ts";
+import type { WorkerEvent } from "./core/messages.ts";
+import type { WorkerCore } from "./core/worker-core.ts";
+import { HandlerRun, type RunEnd, type RunHost } from "./handler-run.ts";
+import { JobData } from "./job-data.ts";
+import { readLargeJob } from "./large-job.ts";
+import { type Claim, committed, completed, failed, movedBack, type Outcome, returned, snoozed } from "./outcomes.ts";
+import { Pauses } from "./pauses.ts";
+import { plannedOutcome } from "./planned-outcome.ts";
+import type { CrashedJob } from "./trials.ts";
+import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
+import type { WorkerPool } from "./worker-pool.ts";
+
+/**
+ * If completed jobs are kept, a job's start time is stored once it has run for this long. Shorter jobs save that write.
+ */
+const STATUS_DELAY_MS = 100;
+/** If this worker still runs a handler for the same id, the job goes back to the queue with this delay. */
+const OVERLAP_DELAY_MS = 1_000;
+
+export interface AttemptHost<Job> {
+  readonly parts: WorkerParts<Job>;
+  readonly signals: WorkerSignals;
+  readonly pool: WorkerPool;
+  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
+  readonly turns: {
+    readonly prefix: string;
+    readonly logTimeMs: number;
+    readonly logTimeMsMax: number;
+    readonly settings: QueueSettings;
+  };
+  /** The ids of the jobs whose handlers are running. A handler may outlast its attempt, for example after a timeout. */
+  readonly runningIds: Set<string>;
+  /**
+   * Returns a promise if the worker may have lost its jobs, for example because its lease is overdue. It resolves when
+   * the worker knows again which jobs it has. Returns `undefined` if there is no need to wait.
+   */
+  untilOwnershipConfirmed(): Promise<void> | undefined;
+  tell(event: WorkerEvent<Attempt<Job>>): void;
+  /** Gets a suspended job back from the line, because its handler has gone on. */
+  takeBack(attempt: Attempt<Job>, mark: string): void;
+  /** The attempts whose jobs are being taken back, by the mark in the job's header. */
+  readonly stirred: Map<string | undefined, Attempt<Job>>;
+  readonly fail: (error: unknown) => void;
+}
+
+/** The state of an attempt that lasts while the handler is called again after conflicts of its transaction. */
+interface Run {
+  readonly startedAt: number;
+  readonly deadlineMs: number;
+  conflictCount: number;
+}
+
+export class Attempt<Job> implements RunHost {
+  readonly claimed: ClaimedJob;
+  /** The latest call of the handler. */
+  handler: HandlerRun<Job> | undefined;
+  readonly #host: AttemptHost<Job>;
+  readonly #claimedAtLogMs: number | undefined;
+  #run: Run | undefined;
+  #pauses: Pauses<Job, Attempt<Job>> | undefined;
+  #crashedJob: CrashedJob | undefined;
+  #data: JobData | undefined;
+  #controller: AbortController | undefined;
+  #timers: CancelTimer[] = [];
+
+  constructor(host: AttemptHost<Job>, entry: KeyValueEntry, logTimeMs: number | undefined) {
+    this.#host = host;
+    this.claimed = new ClaimedJob(host.parts.queue, host.turns.prefix, entry);
+    this.#claimedAtLogMs = logTimeMs;
+  }
+
+  get signal(): AbortSignal {
+    return (this.#controller ??= new AbortController()).signal;
+  }
+
+  get startedAt(): number | undefined {
+    return this.#run?.startedAt;
+  }
+
+  get data(): JobData {
+    return (this.#data ??= new JobData(this.#host.parts, this));
+  }
+
+  get pauses(): Pauses<Job, Attempt<Job>> {
+    return (this.#pauses ??= new Pauses<Job, Attempt<Job>>(this.#host, this));
+  }
+
+  get logTimeMs(): number {
+    return this.#host.turns.logTimeMs;
+  }
+
+  get logTimeMsMax(): number {
+    return this.#host.turns.logTimeMsMax;
+  }
+
+  prepare(): void {
+    if (this.claimed.job.payload === NO_BYTES) this.continueAfter(this.#readLarge(), () => this.#examine());
+    else this.#examine();
+  }
+
+  awaitTrial(): void {
+    this.#host.pool.trials.lineUp(this.#asCrashedJob());
+  }
+
+  start(): void {
+    if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
+    else this.continueAfter(this.#recordCrash(), () => this.#startInTurn());
+  }
+
+  /**
+   * Waits before the handler is called again after a conflict of its transaction. A conflict is not a failure of the
+   * job, so the attempt and its time limit go on.
+   */
+  pause(): void {
+    const count = this.#run === undefined ? 0 : this.#run.conflictCount++;
+    const resume = (): void => this.#host.tell({ kind: "paused", job: this });
+    this.#limitTime();
+    if (count === 0) resume();
+    else this.continueAfter(backOff(this.#host.parts.queue.context, count - 1, this.signal), resume);
+  }
+
+  park(outcome: Outcome): void {
+    if (outcome.kind === "retried") this.claimed.noteUnrecordedFailure();
+    if (this.handler?.isSuspended !== true) this.#controller = undefined;
+    this.#leaveRun();
+    this.pauses.park(outcome);
+  }
+
+  /** Ends the attempt without counting it, and aborts the handler's signal. The job keeps its place in the queue. */
+  giveBack(reason: unknown): void {
+    if (this.#isOver) return;
+    this.#return();
+    this.#abort(reason);
+  }
+
+  /** Fails the attempt because the cluster has refused the handler's transaction or result. */
+  refuse(error: unknown): void {
+    this.#fail(this.handler?.draft?.explain(error) ?? error);
+  }
+
+  release(isCutShort: boolean): void {
+    this.#leaveTrials();
+    this.#pauses?.noteReleased();
+    if (!isCutShort) return;
+    this.#clearTimers();
+    this.#abort(attemptOver());
+  }
+
+  stepsOf(outcome: Outcome): readonly TransactionOperation[] {
+    return this.#pauses === undefined && !this.claimed.wasMovedBack ? outcome.steps : this.pauses.stepsOf(outcome);
+  }
+
+  onHandlerEnded(end: RunEnd): void {
+    const host = this.#host;
+    const draft = this.handler?.draft;
+    this.#noteHandlerEnded();
+    if (this.#isOver) host.pool.noteHandlerEnded();
+    else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
+    else if (draft?.needsPlan === true) this.#completePlanned(end.result, draft, end.changes).catch(host.fail);
+    else {
+      const outcome = completed(host.parts, this.claim, end.result, host.turns);
+      const changes = { removals: [], steps: end.changes, compares: [] };
+      this.#end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
+      host.pool.noteHandlerEnded();
+    }
+  }
+
+  onSuspended(suspension: Suspension): void {
+    this.#noteHandlerEnded();
+    const outcome = this.pauses.suspend(suspension);
+    if (outcome !== undefined) return this.#end(outcome);
+    this.#leaveRun();
+    this.#host.tell({ kind: "suspended", job: this });
+  }
+
+  onStirred(): void {
+    this.pauses.noteStirred();
+  }
+
+  abortLosers(): void {
+    if (this.#isOver) return;
+    this.#abort(new AspenError("conflict", "the handler has ended, and no longer waits for this step"));
+    this.#controller = undefined;
+  }
+
+  /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
+  write(steps: readonly TransactionOperation[]): Promise<void> {
+    return new Promise((resolve, reject) => {
+      // The steps are nested in a transaction of their own, because the job's outcome may change the same keys in the
+      // same write.
+      this.#host.tell({ kind: "write", job: this, write: { steps: [transaction(steps)], resolve, reject } });
+    });
+  }
+
+  async untilOwnershipConfirmed(): Promise<void> {
+    await this.#host.untilOwnershipConfirmed();
+  }
+
+  #examine(): void {
+    const { claimed } = this;
+    const earlier = this.#host.stirred.get(claimed.job.header.mark);
+    if (earlier !== undefined && this.#claimedAtLogMs === undefined) {
+      // The worker has taken this job back, and its handler goes on with the signal that it has.
+      this.#host.stirred.delete(claimed.job.header.mark);
+      this.handler = earlier.handler;
+      this.#controller = earlier.#controller;
+    }
+    if (claimed.isUnsorted) this.#sortIn();
+    else if (claimed.hasCrashedAlone) {
+      this.#fail(timeoutOf("its worker crashed or lost its lease during the last attempt"));
+    } else this.#host.tell({ kind: "prepared", job: this, past: claimed.past });
+  }
+
+  /**
+   * Files a job that was released into the lane for unsorted jobs under its own priority and due time. Its delay counts
+   * from when it was added. If the cluster's time of the claim is unknown, the whole delay applies.
+   */
+  #sortIn(): void {
+    const { delayMs = 0, runAt } = this.claimed.job.header;
+    const nowMs = this.#claimedAtLogMs;
+    const waitedMs = nowMs === undefined ? 0 : nowMs - (stampOf(this.claimed.key)?.dueMs ?? nowMs);
+    this.#end(
+      snoozed(this.#host.parts.queue, this.claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }),
+    );
+  }
+
+  async #readLarge(): Promise<void> {
+    const { claimed, signal } = this;
+    const { queue } = this.#host.parts;
+    const large = await retryInOutage(queue.context, signal, () => readLargeJob(queue, claimed.entry, signal));
+    const forget = { kind: "delete", key: queue.keys.returns(claimed.key) } as const;
+    if (large.kind === "lost") {
+      claimed.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
+      const { fallbacks = [], ...outcome } = failed(queue, this.claim, large.error, true);
+      return this.#end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
+    }
+    claimed.job = large.job;
+    if (large.returnCount === 0) return;
+    claimed.noteCleanReturns(large.returnCount);
+    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.claim).steps] });
+  }
+
+  /**
+   * Stores that the job was in a crash, before its handler can cause the next one. The write also records whether this
+   * run is isolated from other such jobs, because only a crash in an isolated run can make a job dead (QA1).
+   */
+  async #recordCrash(): Promise<void> {
+    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), this.claimed.past === "suspect");
+    await Promise.all([ready, this.#rewrite(isIsolated)]);
+  }
+
+  async #rewrite(isIsolated: boolean): Promise<void> {
+    const { claimed } = this;
+    const { queue } = this.#host.parts;
+    const claim = this.claim;
+    const header = { ...claim.header, startedAt: this.startedAt ?? Math.floor(queue.context.clock.wallMs()) };
+    const { steps, job } = returned(queue, { ...claim, header, unstored: [] }, isIsolated ? claimed.number : undefined);
+    try {
+      await this.write([...steps, moveOne(claimed.place, claimed.key)]);
+      claimed.noteRewritten(job);
+    } catch (error) {
+      // In a full store the job runs without this record, because running it may be what frees space.
+      if (!isFull(error) && !this.#isOver) throw error;
+    }
+  }
+
+  #asCrashedJob(): CrashedJob {
+    return (this.#crashedJob ??= {
+      crashCount: this.claimed.crashCount,
+      lastStartedAt: this.claimed.job.header.startedAt ?? 0,
+      ttlMs: this.#host.parts.ttlMs,
+      onTurn: () => this.#host.tell({ kind: "rested", job: this }),
+      endIsolation: () => this.#rewrite(false).catch(this.#host.fail),
+    });
+  }
+
+  #leaveTrials(): void {
+    if (this.#crashedJob !== undefined) this.#host.pool.trials.leave(this.#crashedJob);
+    this.#crashedJob = undefined;
+  }
+
+  #startInTurn(): void {
+    const host = this.#host;
+    host.pool.inTurn(() => {
+      if (this.#isOver) return;
+      const wait = host.untilOwnershipConfirmed();
+      if (wait !== undefined) void wait.then(() => this.#startInTurn());
+      // A worker never runs two handlers for one id (QA2), so the job is postponed while an earlier one still runs.
+      else if (host.runningIds.has(this.claimed.id)) {
+        this.#end(snoozed(host.parts.queue, this.claim, { delayMs: OVERLAP_DELAY_MS }));
+      } else host.parts.inContext(() => this.#runHandler()).catch(host.fail);
+    });
+  }
+
+  #runHandler(): Promise<void> {
+    const host = this.#host;
+    host.tell({ kind: "handlerStarted", job: this });
+    if (this.#run === undefined) this.#noteStart();
+    host.runningIds.add(this.claimed.id);
+    if (this.handler?.isSuspended === true) return this.handler.resume(this);
+    this.handler = new HandlerRun(host.parts, this);
+    return this.handler.start();
+  }
+
+  #noteHandlerEnded(): void {
+    this.#host.runningIds.delete(this.claimed.id);
+    this.#host.tell({ kind: "handlerEnded", job: this });
+  }
+
+  /** Ends the time limit and the trial of a job that will rest in the worker. Both begin anew when it goes on. */
+  #leaveRun(): void {
+    this.#clearTimers();
+    this.#leaveTrials();
+    this.#run = undefined;
+  }
+
+  async #endUnfinished(end: Exclude<RunEnd, { kind: "done" }>, draft: Draft | undefined): Promise<void> {
+    const { parts, signals } = this.#host;
+    if (end.kind === "repeat" || (draft !== undefined && (await hasStaleReads(draft, this.signal)))) {
+      return this.#host.tell({ kind: "conflicted", job: this });
+    }
+    if (end.kind === "snooze") {
+      return this.#end(snoozed(parts.queue, this.claim, { delayMs: end.delayMs, isSnoozed: true }));
+    }
+    // A handler that fails because the worker or its client is closing uses no attempt, and its job is returned (QA3).
+    const isCutShort = signals.stopping.aborted && AspenError.isCode(end.error, "shutting_down");
+    if (isCutShort || (signals.closing.aborted && end.kind === "thrown")) this.#return();
+    else this.#fail(end.error, end.kind === "fail");
+  }
+
+  async #completePlanned(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
+    const { parts, turns } = this.#host;
+    // The handler has returned in time, so its time limit does not apply to the plan.
+    this.#clearTimers();
+    const done = completed(parts, this.claim, result, turns);
+    const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
+    this.#end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
+  }
+
+  #noteStart(): void {
+    const { parts, turns } = this.#host;
+    const { queue, hooks, timeoutMs = Infinity } = parts;
+    const { clock } = queue.context;
+    const { id, key, number, job } = this.claimed;
+    this.#run = { startedAt: Math.floor(clock.wallMs()), deadlineMs: clock.nowMs() + timeoutMs, conflictCount: 0 };
+    this.#limitTime();
+    if (retentionOf(turns.settings, job.header, "completed") !== undefined) {
+      this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
+    }
+    hooks.onStart?.({
+      ...infoOf(queue, id, "active", this.claim),
+      attempts: number,
+      worker: workerOf(queue.keys, key),
+    });
+  }
+
+  #limitTime(): void {
+    const { timeoutMs, queue } = this.#host.parts;
+    if (timeoutMs === undefined || this.#run === undefined) return;
+    const { clock } = queue.context;
+    const expire = (): void => {
+      const error = timeoutOf(`the job took longer than ${timeoutMs} ms`);
+      this.#fail(error);
+      this.#abort(error);
+    };
+    const leftMs = this.#run.deadlineMs - clock.nowMs();
+    if (leftMs <= 0) expire();
+    else this.#timers.push(clock.setTimer(leftMs, expire));
+  }
+
+  /**
+   * Calls `goOn` when the work is done. If the attempt has ended meanwhile, it is not called, and an error is ignored.
+   */
+  continueAfter<Value>(work: Promise<Value>, goOn: (value: Value) => void): void {
+    work.then((value) => this.#isOver || goOn(value)).catch((error: unknown) => this.#isOver || this.#host.fail(error));
+  }
+
+  #fail(error: unknown, isFinal = false): void {
+    if (!this.#isOver) this.#end(failed(this.#host.parts.queue, this.claim, error, isFinal || this.claimed.isLast));
+  }
+
+  #return(): void {
+    const isRead = this.claimed.job.payload !== NO_BYTES;
+    this.#end((isRead ? returned : movedBack)(this.#host.parts.queue, this.claim));
+  }
+
+  #end(outcome: Outcome): void {
+    this.#clearTimers();
+    this.#pauses?.cancelRest();
+    this.#host.tell({ kind: "ended", job: this, outcome });
+  }
+
+  #clearTimers(): void {
+    for (const cancel of this.#timers) cancel();
+    this.#timers = [];
+  }
+
+  #abort(reason: unknown): void {
+    this.#host.parts.inContext(() => (this.#controller ??= new AbortController()).abort(reason));
+    this.handler?.noteOver();
+  }
+
+  get #isOver(): boolean {
+    return (this.#host.core.stateOf(this)?.kind ?? "ended") === "ended";
+  }
+
+  get claim(): Claim {
+    const { header } = this.claimed.job;
+    const startedAt = this.startedAt ?? header.startedAt;
+    if (this.#data === undefined) return this.claimed.claimWith({ startedAt });
+    const { origin, progress = header.progress, unstored } = this.#data;
+    return { ...this.claimed.claimWith({ startedAt, origin, progress }), unstored };
+  }
+}
+
+export function attemptOver(): AspenError {
+  return new AspenError("conflict", "the job was cancelled, or this worker has it no longer");
+}
+
+/** Returns a timeout error without stack frames, because those would show only the worker's timers. */
+function timeoutOf(message: string): AspenError {
+  return Object.assign(new AspenError("timeout", message), { stack: `AspenError: ${message}` });
+}

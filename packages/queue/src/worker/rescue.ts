@@ -1,0 +1,81 @@
+/**
+ * Moves the jobs of workers whose leases have ended back to their places in the queue. Every worker does this for the
+ * others.
+ *
+ * Invariants
+ * QR1  A job is rescued only while the key of its worker is gone, and that worker can change nothing until it has read
+ *      which jobs it still has (QS2).
+ */
+import { limits } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
+import { backOff, type Context, transaction } from "@aspenjs/coordination-core/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
+import { follow } from "../follow.ts";
+import { firstEntries } from "../queue-counts.ts";
+import { isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
+import type { WorkerKeys } from "./worker-keys.ts";
+import { poolOf } from "./worker-pool.ts";
+
+interface Subject {
+  readonly context: Context;
+  readonly keys: QueueKeys;
+}
+
+/**
+ * Watches the keys of all workers, and moves the jobs of those that disappear back to the queue. It also tells this
+ * worker of changes to its own key. It runs until the signal aborts, and then rejects.
+ */
+export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSignal): Promise<void> {
+  const { context, keys } = subject;
+  const { store } = context;
+  const filter = prefixRange(keys.workers);
+  return follow(context, signal, {
+    read: async () => {
+      // One page of workers is enough. A live worker beyond it is taken for dead, but the transaction that would move
+      // its jobs checks its key, and changes nothing.
+      const { entries, revision } = await store.scan(
+        { range: filter, limit: limits.scanLimitMax, keysOnly: true },
+        { signal },
+      );
+      own.noteChange(entries.find(({ key }) => key === own.key)?.modRevision ?? revision);
+      const live = new Set(entries.map(({ key }) => key));
+      for (const { name } of await firstEntries(store, keys.active, { signal })) {
+        if (!live.has(keys.workers + name)) await rescue(subject, name, revision, signal);
+      }
+      return { key: keys.workers, revision };
+    },
+    onChanges: async (changes, revision) => {
+      for (const change of changes) {
+        if (changedKey(change) === own.key) own.noteChange(revision);
+        if (change.kind !== "delete") continue;
+        const worker = change.key.slice(keys.workers.length);
+        const range = prefixRange(`${keys.active}${worker}/`);
+        // The jobs are counted first, because most workers leave without any and a read costs less than a write.
+        const { count } = await store.scan({ range, limit: 1, keysOnly: true }, { signal });
+        if (count > 0) await rescue(subject, worker, revision, signal);
+      }
+    },
+  });
+}
+
+async function rescue(
+  { context, keys }: Subject,
+  worker: string,
+  revision: number,
+  signal: AbortSignal,
+): Promise<void> {
+  poolOf(context).workers.get(worker)?.noteChange(revision);
+  // If the worker belongs to this client, it is not dead: the whole process was paused, and the worker is about to
+  // register again. So this waits for that.
+  for (let count = 0; poolOf(context).workers.get(worker)?.isStale === true; count += 1) {
+    throwIfAborted(signal);
+    await backOff(context, count, signal);
+  }
+  const from = `${keys.active}${worker}/`;
+  const move = { kind: "move", from, to: keys.waiting, limit: 1_000, keysOnly: true } as const;
+  for (;;) {
+    const [result] = (await context.store.write(transaction([move], [isAbsent(keys.workers + worker)]), { signal }))
+      .results;
+    if (result?.kind !== "move" || !result.isTruncated) return;
+  }
+}

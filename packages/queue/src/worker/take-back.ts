@@ -1,0 +1,56 @@
+/**
+ * Takes a suspended job back from the line, because its handler has gone on (QW4).
+ *
+ * A worker cannot see what a handler awaits besides its steps, sleeps and results. After `Promise.race([step, sleep])`,
+ * for example, the sleep still counts as awaited while the handler is busy with a `fetch`. So the job is suspended, and
+ * the mistake shows only at the handler's next call or at its end.
+ */
+import { transaction } from "@aspenjs/coordination-core/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { findLive } from "../jobs/find.ts";
+import { emptyMove, takeOut, wokenKey } from "../jobs/job-steps.ts";
+import { exists, isUnchanged, laneOf, moveOne } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { changedJob } from "../read-job.ts";
+import type { WorkerKeys } from "./worker-keys.ts";
+
+/**
+ * Moves the job to the worker if it is still suspended under this mark. If there is no worker to take it, or the job has
+ * been woken, it only becomes due, and the next run starts from the handler's first line.
+ */
+export async function takeBack(
+  queue: AnyQueue,
+  id: string,
+  mark: string,
+  worker: WorkerKeys | undefined,
+): Promise<void> {
+  const { context, keys } = queue;
+  for (;;) {
+    const found = await findLive(queue, id);
+    if (found?.header.suspension === undefined || found.header.mark !== mark || found.entry.version > 1) return;
+    const { entry, header } = found;
+    const woken = wokenKey(keys, header.origin ?? "");
+    const [wake, alive] = (await context.store.getMulti({ keys: worker ? [woken, worker.key] : [woken] })).entries;
+    const [append, ...reserveId] = keys.putInLine(
+      changedJob(found, context.clock.wallMs(), { delayMs: 0, asleep: undefined }),
+    );
+    assert(append?.kind === "append", "a job without a date is appended");
+    const compares = [isUnchanged(entry.key, entry.modRevision), isUnchanged(woken, wake?.modRevision)];
+    const steps = takeOut(keys, entry.key, header);
+    const isClaimed = worker !== undefined && alive !== undefined && (wake?.modRevision ?? 0) < entry.modRevision;
+    if (isClaimed) {
+      // The job is written and then moved, so that its key has the version of any claimed job. The change of the worker's
+      // key makes the worker read its jobs (QS2).
+      const prefix = `${keys.prefix}taken-back/`;
+      steps.push(
+        { ...append, prefix },
+        ...reserveId,
+        moveOne(prefix, `${keys.active}${worker.id}/${laneOf(header.priority)}`),
+      );
+      steps.push({ kind: "set", key: worker.key, value: alive.value, keepLifetime: true });
+      compares.push(exists(worker.key));
+    } else steps.push(append, ...reserveId, emptyMove(keys));
+    const { succeeded, revision } = await context.store.write(transaction(steps, compares));
+    if (succeeded) return isClaimed ? worker.noteChange(revision) : undefined;
+  }
+}

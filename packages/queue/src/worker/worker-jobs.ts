@@ -1,0 +1,69 @@
+import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import { scanAll } from "@aspenjs/api/views";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { countFitting, entriesUnder, transaction } from "@aspenjs/coordination-core/internal";
+import { foundAt, lastUnder } from "../jobs/find.ts";
+import { isPaused } from "../jobs/inspection.ts";
+import { isUnchanged, moveOne, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import type { ClaimedJob } from "./claimed-job.ts";
+import type { WorkerKeys } from "./worker-keys.ts";
+
+interface WorkerJobs {
+  /** The jobs that the worker has, by key. */
+  readonly active: ReadonlyMap<string, KeyValueEntry>;
+  /** The revisions of the keys below `wakes/`, which tell of the jobs that were woken while they ran. */
+  readonly woken: ReadonlyMap<string, number>;
+  readonly isPaused: boolean;
+}
+
+/**
+ * Reads which jobs the store lists for a worker. First it takes back those of `jobs` that were moved to the queue while
+ * the worker seemed dead, unless another worker has claimed them since (QS2).
+ */
+export async function readWorkerJobs(
+  queue: AnyQueue,
+  own: WorkerKeys,
+  jobs: readonly ClaimedJob[],
+  signal: AbortSignal,
+): Promise<WorkerJobs> {
+  const { context, keys } = queue;
+  const options = { signal };
+  for (;;) {
+    const active = new Map<string, KeyValueEntry>();
+    for await (const entry of scanAll(context.store, { range: prefixRange(`${keys.active}${own.id}/`) }, options)) {
+      active.set(entry.key, entry);
+    }
+    const missing = jobs.filter(({ key }) => !active.has(key));
+    const steps = (await Promise.all(missing.map((claimed) => takingBack(queue, claimed, options)))).flat();
+    if (steps.length === 0) {
+      const [wakes, paused] = await Promise.all([
+        entriesUnder(context.store, keys.wakes, options),
+        isPaused(queue, options),
+      ]);
+      return {
+        active,
+        woken: new Map(wakes.map(({ key, modRevision }) => [key.slice(keys.wakes.length), modRevision])),
+        isPaused: paused,
+      };
+    }
+    const fitting = steps.slice(
+      0,
+      countFitting(steps, (step) => [step], 3),
+    );
+    await context.store.write(transaction([...fitting, own.turnStep], own.guard), options);
+    await own.refresh(signal);
+  }
+}
+
+async function takingBack(queue: AnyQueue, claimed: ClaimedJob, options: WaitOptions): Promise<TransactionOperation[]> {
+  const { key, place, version, job } = claimed;
+  const entry = await lastUnder(queue, place, options);
+  if (entry === undefined || entry.version === 1 || entry.version > version + 1) return [];
+  const { mark, used } = (await foundAt(queue, entry, options)).header;
+  if (mark !== job.header.mark || used !== job.header.used) return [];
+  // The version is raised before the move is confirmed, because the lease may end again before the next scan shows its
+  // effect.
+  claimed.version = entry.version + 1;
+  return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
+}

@@ -1,0 +1,106 @@
+import type { LeaseId } from "@aspenjs/api";
+import { elapsedMs, isOutage, type Moment, now } from "@aspenjs/api/internal";
+import { AnySignal, type Context, retryInOutage } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { outsideContext, sleep, unlessAborted } from "@aspenjs/runtime/internal";
+import { isFull } from "../full-store.ts";
+
+const RENEWALS_PER_TTL = 6;
+const RENEWAL_INTERVAL_MS_MAX = 10_000;
+
+/**
+ * The lease that the workers of a client share. Unlike the lease of a lock, it is never given up because of the local
+ * clock. That is safe because the store refuses the outcomes of a worker that has lost its jobs.
+ */
+export class WorkerLease {
+  /**
+   * One callback for each worker. It is called when the lease has ended, or with the error if the cluster refuses a
+   * renewal.
+   */
+  readonly users: Set<(refusal?: unknown) => void> = new Set();
+  id: LeaseId | undefined;
+  readonly #context: Context;
+  readonly #ttlMs: number;
+  readonly #closing = new AnySignal();
+  #granting: Promise<LeaseId> | undefined;
+  #confirmed: { readonly calledAt: Moment; readonly tookMs: number } | undefined;
+  #sleep: AnySignal | undefined;
+
+  constructor(context: Context, ttlMs: number) {
+    this.#context = context;
+    this.#ttlMs = ttlMs;
+  }
+
+  /** Whether the lease was renewed recently enough to start a job. If not, a renewal starts now. */
+  checkFresh(): boolean {
+    if (this.#confirmed === undefined) return false;
+    const { calledAt, tookMs } = this.#confirmed;
+    const thirdMs = this.#ttlMs / 3;
+    const isFresh = elapsedMs(this.#context.clock, calledAt) < thirdMs + Math.min(thirdMs, tookMs);
+    if (!isFresh) this.#sleep?.abort();
+    return isFresh;
+  }
+
+  async current(): Promise<LeaseId> {
+    return (
+      this.id ?? (this.#granting ??= outsideContext(() => this.#grant()).finally(() => (this.#granting = undefined)))
+    );
+  }
+
+  noteEnded(id: LeaseId): void {
+    if (this.id !== id) return;
+    this.id = undefined;
+    this.#sleep?.abort();
+    for (const user of this.users) user();
+  }
+
+  async close(signal: AbortSignal): Promise<void> {
+    this.#closing.abort();
+    await unlessAborted(Promise.allSettled([this.#granting]), signal);
+    const { id: leaseId } = this;
+    if (leaseId === undefined) return;
+    await retryInOutage(this.#context, signal, () =>
+      this.#context.store.write({ kind: "leaseRevoke", leaseId }, { signal }),
+    );
+  }
+
+  async #grant(): Promise<LeaseId> {
+    const { leaseId } = await this.#confirm(() =>
+      this.#context.store.write({ kind: "leaseGrant", ttlMs: this.#ttlMs }),
+    );
+    this.id = leaseId;
+    this.#renew(leaseId).catch((error: unknown) => {
+      if (AspenError.isCode(error, "not_found")) this.noteEnded(leaseId);
+      else for (const user of this.users) user(error);
+    });
+    return leaseId;
+  }
+
+  async #renew(id: LeaseId): Promise<void> {
+    const { clock, store } = this.#context;
+    const { signal } = this.#closing;
+    const intervalMs = Math.min(this.#ttlMs / RENEWALS_PER_TTL, RENEWAL_INTERVAL_MS_MAX);
+    const options = { deadlineMs: Math.ceil(2 * intervalMs), signal };
+    for (let waitMs = intervalMs; this.id === id;) {
+      const sleeping = (this.#sleep = new AnySignal(signal));
+      await sleep(clock, waitMs, sleeping.signal);
+      sleeping.detach();
+      if (signal.aborted) return;
+      try {
+        await this.#confirm(() => store.keepLeaseAlive(id, options));
+        waitMs = Math.max(0, intervalMs - (this.#confirmed?.tookMs ?? 0));
+      } catch (error) {
+        if (!isOutage(error) && !isFull(error)) throw error;
+        waitMs = intervalMs / 8;
+      }
+    }
+  }
+
+  async #confirm<Value>(call: () => Promise<Value>): Promise<Value> {
+    const { clock } = this.#context;
+    const calledAt = now(clock);
+    const value = await call();
+    this.#confirmed = { calledAt, tookMs: elapsedMs(clock, calledAt) };
+    return value;
+  }
+}

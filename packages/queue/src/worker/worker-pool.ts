@@ -1,0 +1,60 @@
+import type { Context } from "@aspenjs/coordination-core/internal";
+import { outsideContext } from "@aspenjs/runtime/internal";
+import { Trials } from "./trials.ts";
+import type { WorkerLease } from "./worker-lease.ts";
+
+/**
+ * For this long, handlers that end at once are started in the same turn of the event loop, because a new turn costs
+ * more than such a handler.
+ */
+const SHARED_TURN_MS = 1;
+/** Returns the pool of the client, which all its namespaces share. */
+export function poolOf(context: Context): WorkerPool {
+  return context.root.state.get(WorkerPool);
+}
+
+/** What the workers of one client share, because they run on one event loop and crash together. */
+export class WorkerPool {
+  readonly workers: Map<string, { readonly isStale: boolean; noteChange(revision: number): void }> = new Map();
+  /** The leases of the workers, by their time to live. Workers with the same `ttlMs` share one. */
+  readonly leases: Map<number, WorkerLease> = new Map();
+  readonly trials: Trials;
+  readonly #context: Context;
+  readonly #starts: (() => void)[] = [];
+  /**
+   * When the current turn of the event loop started its first handler, or `undefined` if no further turn is scheduled.
+   */
+  #turnStartMs: number | undefined;
+
+  constructor(context: Context) {
+    this.#context = context;
+    this.trials = new Trials(context.retryClock);
+  }
+
+  get isStarting(): boolean {
+    return this.#starts.length > 0;
+  }
+
+  /**
+   * Queues the start of a handler. Handlers start in separate turns of the event loop, so that leases can be renewed
+   * between handlers that compute for long.
+   */
+  inTurn(start: () => void): void {
+    this.#starts.push(start);
+    if (this.#turnStartMs === undefined) outsideContext(this.#nextTurn);
+  }
+
+  noteHandlerEnded(): void {
+    const startMs = this.#turnStartMs;
+    if (startMs !== undefined && this.#context.retryClock.nowMs() < startMs + SHARED_TURN_MS) this.#starts.shift()?.();
+  }
+
+  readonly #nextTurn = (): void => {
+    const { retryClock } = this.#context;
+    const start = this.#starts.shift();
+    this.#turnStartMs = start && retryClock.nowMs();
+    if (start === undefined) return;
+    retryClock.defer(this.#nextTurn);
+    start();
+  };
+}

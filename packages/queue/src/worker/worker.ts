@@ -1,0 +1,203 @@
+import { loadOnDemand } from "#platform/on-demand";
+import { limits } from "@aspenjs/api";
+import { assertNoSurplus } from "@aspenjs/api/internal";
+import {
+  AnySignal,
+  assertFunction,
+  assertInteger,
+  assertOptions,
+  bucketsOf,
+  retryFailedStarts,
+  retryLoading,
+  settledWithin,
+  wholeMs,
+} from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+import { bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import { asError, warnOf } from "../problems.ts";
+import type { QueueParts } from "../queue-parts.ts";
+import type { JobContext, Worker, WorkOptions } from "../queue.ts";
+import type { Hooks, WorkerParts } from "./worker-parts.ts";
+
+const CONCURRENCY_MAX = 10_000;
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+/**
+ * How long a closing client lets handlers run. The client waits four times as long in all, which leaves time to return
+ * the jobs.
+ */
+const CLIENT_CLOSE_GRACE_MS = 1_000;
+/**
+ * How long `close` waits until aborted jobs are back in the queue. In an outage the worker keeps trying until its lease
+ * ends.
+ */
+const RETURN_WAIT_MS = 2_000;
+
+const HOOKS = ["onStart", "onComplete", "onFail", "onError"] as const;
+/**
+ * The default `burst` of a rate limit is the number of starts in this time, so that a high rate needs no write for each
+ * start.
+ */
+const BURST_MS = 50;
+
+export function startWorker<Job>(
+  queue: QueueParts<Job>,
+  handler: (job: Job, context: JobContext) => unknown,
+  options: WorkOptions<Job> = {},
+): Worker {
+  assertFunction("the handler of work(handler, options)", handler);
+  assertOptions(options, ["concurrency", "timeoutMs", "ttlMs", "rateLimit", ...HOOKS, "signal"]);
+  const { concurrency = 1, rateLimit, signal } = options;
+  assertInteger("the concurrency", concurrency, 1, CONCURRENCY_MAX);
+  const timeoutMs =
+    options.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 1, TIMEOUT_MS_MAX);
+  const ttlMs = wholeMs("ttlMs", options.ttlMs ?? queue.context.sharedLease.ttlMs, limits.leaseTtlMsMin);
+  assertOptions(rateLimit, ["limit", "perMs", "burst"]);
+  const rate =
+    rateLimit &&
+    bucketsOf(`${queue.keys.prefix}rate/`, {
+      ...rateLimit,
+      burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
+    });
+  const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
+  // `length` counts neither a rest parameter nor one with a default value, so the source text must show none.
+  const takesOnlyJob = handler.length === 1 && !/^[^)>]*(?:\.{3}|=[^>])|\barguments\b/u.test(String(handler));
+  const inContext = bindToContext(<Result>(run: () => Result) => run());
+  return new QueueWorker(
+    {
+      queue,
+      handler,
+      takesOnlyJob,
+      inContext,
+      concurrency,
+      timeoutMs,
+      ttlMs,
+      rate,
+      hooks,
+      report: reporter(queue.name, hooks),
+    },
+    signal,
+  );
+}
+
+/** Wraps a user's hook, so that what it throws or rejects with is printed as a warning and does not affect the job. */
+function guarded(queueName: string, name: string, hook: ((...given: never[]) => unknown) | undefined): typeof hook {
+  if (hook === undefined) return undefined;
+  assertFunction(name, hook);
+  const bound = bindToContext(hook);
+  return (...given) =>
+    void new Promise((resolve) => resolve(bound(...given))).catch((thrown: unknown) =>
+      warnOf(queueName, `${name} has thrown`, thrown),
+    );
+}
+
+function reporter<Job>(name: string, { onError, onFail }: Hooks<Job>): WorkerParts<Job>["report"] {
+  return (error, failure) => {
+    if (onError !== undefined) onError(asError(error), failure);
+    else if (failure === undefined) warnOf(name, "a worker or a schedule has a problem", error);
+    else if (onFail === undefined || failure.step !== undefined) {
+      const { id, attempt, isDead, step } = failure;
+      const what = step === undefined ? "job" : `the step ${JSON.stringify(step)} of job`;
+      warnOf(
+        name,
+        `${what} ${JSON.stringify(id)} has failed in attempt ${attempt}${isDead ? " and is dead" : ""}`,
+        error,
+      );
+    }
+  };
+}
+
+class QueueWorker<Job> implements Worker {
+  static {
+    keepUnproxied(this.prototype);
+  }
+
+  readonly closed: Promise<void>;
+  readonly #parts: WorkerParts<Job>;
+  readonly #stopping = new AnySignal();
+  readonly #closing = new AnySignal();
+  readonly #abandoning = new AnySignal();
+  /** Aborts all of the worker's calls to the store when the closing client's deadline has passed. */
+  readonly #ending = new AnySignal();
+  readonly #ended: Promise<void>;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(parts: WorkerParts<Job>, signal: AbortSignal | undefined) {
+    this.#parts = parts;
+    const { context } = parts.queue;
+    const unregister = context.onClose((deadline) => {
+      onAbort(deadline, () => this.#ending.abort());
+      return this.close({ timeoutMs: 0 });
+    });
+    const stopFirst = (): Promise<void> => {
+      this.#closing.abort();
+      return this.#stop(CLIENT_CLOSE_GRACE_MS);
+    };
+    context.workers.add(stopFirst);
+    const removeListener = onAbort(signal, () => this.#stopping.abort());
+    this.#ended = this.#run().finally(() => {
+      unregister();
+      context.workers.delete(stopFirst);
+      removeListener();
+    });
+    this.closed = this.#ended.then(() => {
+      if (this.#failure !== undefined) throw this.#failure.error;
+    });
+    // The rejection is marked as handled, because the failure has already been reported and a program need not await
+    // `closed`.
+    this.closed.catch(() => undefined);
+  }
+
+  async close(options?: { readonly timeoutMs?: number }): Promise<void> {
+    assertOptions(options, ["timeoutMs"]);
+    assertNoSurplus<typeof this.close>("close", 1, arguments);
+    const timeoutMs =
+      options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 0, TIMEOUT_MS_MAX);
+    this.#stopping.abort();
+    if (timeoutMs === undefined) return this.#ended;
+    await this.#stop(timeoutMs);
+    return settledWithin(this.#parts.queue.context.retryClock, RETURN_WAIT_MS, this.#ended);
+  }
+
+  /** Resolves when the handlers have ended, or have been aborted after this time. */
+  async #stop(timeoutMs: number): Promise<void> {
+    this.#stopping.abort();
+    await settledWithin(this.#parts.queue.context.retryClock, timeoutMs, this.#ended);
+    this.#abandoning.abort(new AspenError("shutting_down", "the worker was closed", { retryable: false }));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(): Promise<void> {
+    const { queue, report } = this.#parts;
+    const stopping = this.#stopping.signal;
+    const signals = {
+      stopping,
+      closing: this.#closing.signal,
+      abandoning: this.#abandoning.signal,
+      ending: this.#ending.signal,
+    };
+    try {
+      const { WorkerLoop, useScheduler, releaseScheduler } = await retryLoading(
+        queue.context,
+        stopping,
+        report,
+        loadOnDemand,
+      );
+      await retryFailedStarts(queue.context, stopping, report, async () => {
+        useScheduler(queue, this, report);
+        try {
+          await new WorkerLoop(this.#parts, signals).run();
+        } finally {
+          await releaseScheduler(queue, this);
+        }
+      });
+    } catch (error) {
+      if (!this.#closing.signal.aborted && !queue.context.closing.aborted && error !== stopping.reason) {
+        this.#failure = { error };
+        report(error);
+      }
+    }
+  }
+}
