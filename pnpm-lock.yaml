@@ -621,10 +621,6 @@ importers:
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../runtime
-    devDependencies:
-      '@aspenjs/kv-rules':
-        specifier: workspace:^
-        version: link:../kv-rules
 
   packages/coordination-core:
     dependencies:
@@ -966,10 +962,6 @@ importers:
       croner:
         specifier: 11.2.0
         version: 11.2.0
-    devDependencies:
-      '@aspenjs/kv-rules':
-        specifier: workspace:^
-        version: link:../kv-rules
 
   packages/raft:
     dependencies:

@@ -26,8 +26,7 @@ export { type Loader, loaderOf } from "./loader.ts";
 export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
 export { AnySignal, settledWithin } from "./signals.ts";
-export { entriesUnder, whole } from "./whole-entries.ts";
-export { wholeEntry } from "./whole-entry.ts";
+export { entriesUnder, whole, wholeEntry } from "./whole-entries.ts";
 export {
   type BatchedCall,
   countFitting,

@@ -45,6 +45,11 @@ const QUEUE_ARGUMENTS = {
   schedules: 1,
 } as const;
 
+/** Makes a page download the code that it would otherwise load at the first call that needs it. */
+export function loadQueueCode(): Promise<unknown> {
+  return loadOnDemand();
+}
+
 export function createQueue<Job, Result>(
   context: Context,
   name: string,

@@ -71,12 +71,12 @@ class TransactionView<Value> implements Transaction<Value> {
     this.#draft.add(this.#whole(key), amount);
   }
 
-  enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: Omit<AddOptions, "deadlineMs" | "signal">): void {
+  enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: AddOptions): void {
     const parts = QueueHandle.partsOf(queue);
     if (parts?.context.origin !== this.#draft.context.origin) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");
     }
-    if ((options as AddOptions | undefined)?.deadlineMs !== undefined) {
+    if (options?.deadlineMs !== undefined) {
       throw new AspenError("invalid_request", "enqueue does not wait, so it takes no deadlineMs");
     }
     this.#draft.addJob(parts.newJob(job, options));
