@@ -2,6 +2,7 @@
  * Lets a call of the client find the job handler that has made it. A job may leave its worker only while it waits for
  * nothing but sleeps, so the worker must know of the results that a handler awaits, and of the locks that it holds.
  */
+import type { AspenError } from "@aspenjs/runtime";
 import { createContextVariable, type ContextVariable } from "@aspenjs/runtime/internal";
 
 /** A call of `queue.result`. */
@@ -17,6 +18,8 @@ export interface ResultRequest {
 /** A lock, or permits of a semaphore. */
 export interface HandlerHold {
   onReleased: (() => void) | undefined;
+  /** Aborts the signal of the hold. */
+  lose(reason: AspenError): void;
   release(): Promise<void>;
 }
 

@@ -175,6 +175,21 @@ describe("other work beside a sleep (QW4)", () => {
     await world.expectClean(/settings|completed|ended-ids/);
   });
 
+  test("under a lock is told when the end of its attempt releases that lock", async () => {
+    const { world, client, queue, work, pass } = await withJob();
+    let signal;
+    work(async ({ sleep, step }) => {
+      await Promise.race([step("quick", () => 1), sleep("limit", 60 * MINUTE_MS)]);
+      ({ signal } = await client.co.lock("l"));
+      await never();
+    });
+    await pass(1);
+    expect(signal.aborted).toBe(false);
+    await world.settle(queue.cancel("a"));
+    await pass(1);
+    expect([signal.reason?.details, await world.keys("coordination/lock")]).toEqual([{ isLost: true }, []]);
+  });
+
   test("wins a race in every run", async () => {
     const { world, work, result } = await withJob();
     const winners = new Set();

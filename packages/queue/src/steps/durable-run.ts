@@ -282,8 +282,12 @@ export class DurableRun implements CallHost {
   /** Releases the locks and permits of code that waits for ever, and so cannot release them itself. */
   #releaseHolds(): void {
     this.#dropped.abort();
-    const release = (hold: HandlerHold | undefined) =>
+    const release = (hold: HandlerHold | undefined): void => {
+      // Other work may still run under the lock, and learns of the loss as it would of any other.
+      const message = "the lock or permit was lost: the run of the job that held it has ended during a sleep";
+      hold?.lose(new AspenError("conflict", message, { details: { isLost: true } }));
       hold?.release().catch((error: unknown) => this.#host.report(error));
+    };
     // The handler gets the error of a lock that it could not take.
     for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
     this.#holds.clear();

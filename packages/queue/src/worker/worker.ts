@@ -39,6 +39,12 @@ const HOOKS = ["onStart", "onComplete", "onFail", "onError"] as const;
  */
 const BURST_MS = 50;
 
+/**
+ * Matches the source text of a function that may read more arguments than its `length` says: one with a rest parameter, a
+ * default value or `arguments`, or a bound function, whose text is hidden.
+ */
+const UNCOUNTED_PARAMETERS = /^[^)>]*(?:\.{3}|=[^>])|\barguments\b|\[native code\]/u;
+
 export function startWorker<Job>(
   queue: QueueParts<Job>,
   handler: (job: Job, context: JobContext) => unknown,
@@ -59,8 +65,7 @@ export function startWorker<Job>(
       burst: rateLimit.burst ?? Math.ceil((rateLimit.limit * BURST_MS) / Math.max(BURST_MS, rateLimit.perMs)),
     });
   const hooks: Hooks<Job> = Object.fromEntries(HOOKS.map((name) => [name, guarded(queue.name, name, options[name])]));
-  // `length` counts neither a rest parameter nor one with a default value, so the source text must show none.
-  const takesOnlyJob = handler.length === 1 && !/^[^)>]*(?:\.{3}|=[^>])|\barguments\b/u.test(String(handler));
+  const takesOnlyJob = handler.length <= 1 && !UNCOUNTED_PARAMETERS.test(String(handler));
   const inContext = bindToContext(<Result>(run: () => Result) => run());
   return new QueueWorker(
     {
