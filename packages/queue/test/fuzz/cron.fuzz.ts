@@ -25,7 +25,7 @@ export const target = defineTarget<string>({
   canaries: [
     {
       name: "an error of the library reaches the caller",
-      file: "packages/coordination/src/queue/schedules/cron-times.ts",
+      file: "packages/queue/src/schedules/cron-times.ts",
       find: "  assertExpression(cron);",
       replace: "",
     },
