@@ -25,8 +25,8 @@ export type JobHindrance =
    */
   | { readonly kind: "paused" | "noWorker" | "busy" | "trial" }
   /**
-   * The job waits until `untilMs`. `snooze` includes `sleep`, and `backoff` that of a step. With `rateLimit`, the time is that of the next start of
-   * any job of the queue.
+   * The job waits until `untilMs`. `snooze` includes `sleep`, and `backoff` that of a step. With `rateLimit`, the time is
+   * that of the next start of any job of the queue.
    */
   | { readonly kind: "delay" | "backoff" | "snooze" | "rateLimit"; readonly untilMs: number }
   /**

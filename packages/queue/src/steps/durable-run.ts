@@ -1,6 +1,6 @@
 /**
  * The steps, sleeps and awaited results of one call of a handler. It notices when the handler waits for nothing but
- * deadlines, and then suspends the run.
+ * deadlines, and then suspends the run. "Steps and sleeps" in SPEC.md defines run, ending, wait and journal.
  *
  * A suspension settles no promise and aborts no signal, so `catch` and `finally` see nothing of it (QW2). The worker just
  * lets go of the run, and the garbage collector frees it.
@@ -45,7 +45,10 @@ export interface DurableHost {
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void;
   onStepEnded(name: string, ending: Ending): void;
   onSuspended(suspension: Suspension): void;
-  /** Is called when a suspended handler has something to do after all. The answer is `resume` or `drop`. */
+  /**
+   * Is called when a suspended handler stirs, which means that it goes on because something other than a sleep has ended.
+   * The host must then call `resume` or `drop`.
+   */
   onStirred(): void;
   /** Is called when the handler waits for a sleep although its attempt is over or decided, and so will never end. */
   onStranded(): void;

@@ -1,7 +1,8 @@
 /**
  * Decides in which order a handler learns that its calls have ended, so that a race has the same winner in every run (QW3).
  *
- * Each ending has a number, which is stored with it. The sequencer hands over one ending in each turn of the event loop,
+ * An ending is the value or the error of one call. Each has a number, which is stored with it.
+ * The sequencer hands over one ending in each turn of the event loop,
  * the lowest number first. By the next turn the handler has reacted in full, however long its chains of promises are,
  * and has made the calls that follow from that ending. So the lowest number among the calls that are open is also the
  * next one of the earlier run, and a step that a deploy has removed is never waited for.
@@ -25,7 +26,10 @@ export interface SequencerHost {
 interface Delivery {
   readonly order: number;
   readonly isReplayed: boolean;
-  /** What has to happen before the ending is handed over: a function until it is the next one, and then `awaited`. */
+  /**
+   * The work to wait for before the ending is handed over, such as storing it. The function is called when this ending is
+   * the next one, and `awaited` stands in its place until its promise has settled.
+   */
   condition: (() => Promise<unknown>) | "awaited" | undefined;
   readonly resolve: () => void;
 }
