@@ -15,7 +15,7 @@ import type * as ErrorsPage from "./built-errors.page.ts";
 import type * as LockPage from "./built-lock.page.ts";
 
 const PACKAGES = readWorkspace().filter(({ folder }) =>
-  /^packages\/(api|blobs|client|codec|connect|coordination|protocol|runtime|transport)$/.test(folder),
+  /^packages\/(api|blobs|client|codec|connect|coordination(-core)?|protocol|queue|runtime|transport)$/.test(folder),
 );
 /** Makes a page script use the light client. */
 const LIGHT = { "@aspenjs/client/libp2p": "@aspenjs/connect", "@aspenjs/client/core": "@aspenjs/connect/core" };
