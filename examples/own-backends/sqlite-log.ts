@@ -40,7 +40,7 @@ function openDisk(file: string): RowDisk {
     },
     hasDeadRows: false, // commit removes them at once
     adopt: () => undefined,
-    inspect: async () => undefined,
+    inspect: async () => undefined, // may check the file's structure when the log is verified
     pause: () => setImmediate(),
     close: async () => database.close(),
   };
