@@ -19,7 +19,8 @@ beforeAll(async () => {
   const { store } = await cluster.connect(DAMAGED);
   await cluster.eventually(async () => {
     const stale = await store.get({ key: "whole", consistency: "stale" });
-    assert(stale.revision === revision, "the node has both keys");
+    // A new cluster also writes records of its own, so the node may be past that revision.
+    assert(stale.revision >= revision, "the node has both keys");
   });
   await cluster.stop(DAMAGED);
   cluster.damage(DAMAGED, "damaged");
