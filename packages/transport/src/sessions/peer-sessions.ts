@@ -68,10 +68,10 @@ export class PeerSessions {
     const session = new Session(link, this.#environment, this);
     this.#sessionsLike(link).add(session);
     this.#handshakes.add(session);
-    session.start();
-    if (!gate.mayConnect(link.peerId)) {
+    if (gate.mayConnect(link.peerId)) session.start();
+    else {
       refusals.refused(link.peerId, "connection", "forbidden");
-      session.end(forbidden());
+      session.refuse(forbidden());
     }
     return session;
   }

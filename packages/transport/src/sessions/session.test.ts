@@ -77,6 +77,11 @@ describe("the handshake", () => {
     expect([goodbyeOf(script), script.logged.includes("refused")]).toEqual(["forbidden", true]);
   });
 
+  test("a peer that the gate refuses gets no hello, after which it might take the session for open", () => {
+    const script = startScript({ gate: { mayConnect: () => false, mayUse: () => true } });
+    expect(script.link.takeFrames().map(({ kind }) => kind)).toEqual(["goodbye"]);
+  });
+
   test("the number of handshakes with one peer is limited (TG6)", () => {
     const script = startScript({ limits: { handshakesPerPeerMax: 2, dialsPerPeerMax: 1 } });
     const adopt = () => script.sessions.adopt(new ScriptedLink(REMOTE_ID, false)) !== undefined;

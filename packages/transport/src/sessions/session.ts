@@ -110,6 +110,16 @@ export class Session {
   /** Sends hello. This is not in the constructor, so that the observer can register the session before any callback. */
   start(): void {
     this.#queue.write(FRAME_KINDS.hello, PROTOCOL_VERSION, encodeHello(this.#environment.hello));
+    this.#attach();
+  }
+
+  /** Sends the error in place of hello. After a hello, a peer with the lower id would take the session for open. */
+  refuse(error: AspenError): void {
+    this.#attach();
+    this.end(error);
+  }
+
+  #attach(): void {
     this.#link.attach({
       onData: (bytes, isLasting = false, mayFree = false) => this.#onData(bytes, isLasting, mayFree),
       onWritable: () => this.#queue.onWritable(),
