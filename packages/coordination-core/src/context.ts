@@ -53,7 +53,7 @@ export class Context {
   readonly clock: Clock;
   /** The clock for back-offs and deadlines. It runs even while a test has stopped `clock`. */
   readonly retryClock: Clock;
-  /** Passed to `limitArguments`, it lets the methods of a primitive take `deadlineMs`. */
+  /** The wrapper that turns a call's `deadlineMs` into an abort signal. Primitives pass it to `limitArguments`. */
   readonly deadlines: Invoker;
   readonly random: Random;
   readonly prefix: string;

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
 import { MINUTE_MS, withJob } from "./sleep-world.ts";
 
-describe("a branch that nobody awaits (QW2)", () => {
+describe("an unawaited branch (QW2)", () => {
   test("does not go on if its sleep is over just after the handler has ended", async () => {
     const { work, result, pass, note, events, errors } = await withJob();
     work(async ({ sleep }) => {

@@ -48,7 +48,7 @@ describe("a suspension (QW2)", () => {
     expect(held.deref()).toBeUndefined();
   });
 
-  test("does not follow from a sleep that nobody awaits, and a wrong one is only reported", async () => {
+  test("does not follow from an unawaited sleep, and a wrong one is only reported", async () => {
     const { world, work, result, errors } = await withJob();
     let runs = 0;
     const worker = work(async ({ sleep }) => {

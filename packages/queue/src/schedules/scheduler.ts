@@ -94,7 +94,7 @@ class Scheduler {
   readonly #report: Report;
   readonly #stopping: AnySignal;
   readonly #stopped: Promise<unknown>;
-  /** A schedule that was due is removed from here until its new state is known. */
+  /** When each schedule is due next. A due one is removed until a watch or a poll reports its next time. */
   readonly #known = new Timetable();
   readonly #ahead = new Set<string>();
   /** The keys that a scheduler without a watch has to read again. */

@@ -98,7 +98,7 @@ export async function runSleep(host: CallHost, call: Call, delayMs: number): Pro
   return {};
 }
 
-/** @param unneeded aborts when nobody will take the result any more */
+/** @param unneeded aborts when the handler no longer waits for the result */
 export async function runResult(
   host: CallHost,
   call: Call,

@@ -334,7 +334,7 @@ export class DurableRun implements CallHost {
     return new WatchedPromise(ending, onAwaited, kind === "sleep" ? this.#watchChain : undefined);
   }
 
-  /** Reports the failure of a chain such as `sleep().then(…)` that nobody awaits, which would otherwise end the process. */
+  /** Reports the failure of an unawaited chain such as `sleep().then(…)`, which would otherwise end the process. */
   readonly #watchChain = <Value>(chained: Promise<Value>): Promise<Value> => {
     let isAwaited = false;
     chained.catch((error: unknown) => {
@@ -349,7 +349,7 @@ export class DurableRun implements CallHost {
     return new WatchedPromise(chained, onAwaited, this.#watchChain);
   };
 
-  /** Keeps a sleep from settling, because its handler or its attempt has ended (QW2). */
+  /** Leaves a sleep pending for ever once its attempt is over, so that no later code or `catch` block runs (QW2). */
   #leaveWaiting(call: Call): Promise<never> {
     call.state = "waiting";
     this.sequencer.check();

@@ -86,7 +86,7 @@ export class OpenCalls {
     return false;
   }
 
-  /** Whether the call needs the worker. A step that waits for a call of its own needs it only if that call does. */
+  /** Whether the call is executing, which prevents a suspension. A step that awaits a nested step or sleep is not. */
   isWorking({ state, children }: Call): boolean {
     return state === "busy" || (state === "running" && !children.some((child) => child.isAwaited && this.has(child)));
   }
@@ -108,7 +108,7 @@ type WrapChained = <Value>(chained: Promise<Value>) => Promise<Value>;
 
 /**
  * A promise that tells when it is awaited. It is a subclass, because `await` does not call `then` of a plain promise.
- * Its rejection counts as handled, so that a call that nobody awaits cannot end the process.
+ * Its rejection counts as handled, so that an unawaited call cannot end the process.
  */
 export class WatchedPromise<Value> extends Promise<Value> {
   readonly #onAwaited: () => void;

@@ -73,7 +73,7 @@ export class Sequencer {
     });
   }
 
-  /** Resolves at the deadline, with the number of this ending. */
+  /** Resolves at the deadline, with the sequence number that the caller passes to `inOrder`. */
   alarm(deadline: () => Deadline): Promise<number> {
     return new Promise((resolve) => {
       this.#alarms.push({ deadline, resolve });
@@ -104,7 +104,7 @@ export class Sequencer {
     return read.finally(() => this.resume());
   }
 
-  /** Sets no more timers, because the handler has ended. */
+  /** Cancels the timer for the next deadline, and starts no other. Call it when the job handler has ended. */
   close(): void {
     this.#isClosed = true;
     this.#cancelTimer?.();

@@ -57,7 +57,7 @@ export class Draft {
     return this.#revisions.size <= 1;
   }
 
-  /** Whether the jobs' steps depend on what the store holds, so that `planJobs` builds them instead of `end`. */
+  /** Whether adding the jobs needs a read first, as with `replace`. `planJobs` then builds their writes. */
   get needsPlan(): boolean {
     return this.jobs.some((job) => needsPlan(job) || (this.ending !== undefined && nameOf(job) === this.ending));
   }

@@ -220,7 +220,8 @@ export class Attempt<Job> implements RunHost {
     const { claimed } = this;
     const earlier = this.#host.stirred.get(claimed.job.header.mark);
     if (earlier !== undefined && this.#claimedAtLogMs === undefined) {
-      // The worker has taken this job back, and its handler goes on with the signal that it has.
+      // The job was suspended while its handler still ran (see `take-back.ts`). This attempt continues that handler, and
+      // reuses its abort controller, because the handler already holds the signal.
       this.#host.stirred.delete(claimed.job.header.mark);
       this.handler = earlier.handler;
       this.#controller = earlier.#controller;

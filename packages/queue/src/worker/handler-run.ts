@@ -85,7 +85,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   start(): Promise<void> {
-    // A handler that takes only the job cannot sleep. It gets no scope, because one slows down all promises in Node.js 22.
+    // A handler that takes only the job cannot sleep. It runs without the `AsyncLocalStorage`, because that
+    // slows down all promises in Node.js 22.
     if (this.#parts.takesOnlyJob) return this.#runJobHandler();
     return HANDLER_SCOPE.run({ link: this.#link }, () => this.#runJobHandler());
   }
@@ -257,7 +258,7 @@ export class HandlerRun<Job> implements DurableHost {
   #step(name: string, prepare: () => StepWork): Promise<unknown> {
     const durable = this.deref();
     if (this.#state !== "ended" || !durable.open.hasSlept) return durable.step(name, prepare);
-    // The call may come from a branch that began with a sleep and that nobody awaits. A rejection would end the process.
+    // The call may come from an unawaited chain such as `sleep().then(…)`. A rejection would end the process.
     this.report(
       new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
     );

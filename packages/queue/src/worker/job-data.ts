@@ -68,7 +68,7 @@ export class JobData implements JournalStore {
     for (const { name, wait } of waits) journal.noteWoken(name, wait);
   }
 
-  /** Reports the error of a write that nobody waits for, unless it is the `conflict` which says that the attempt is over. */
+  /** Reports the error of a background write, unless it is the `conflict` which says that the attempt is over. */
   onError(error: unknown): void {
     if (!AspenError.isCode(error, "conflict")) this.#parts.report(error);
   }

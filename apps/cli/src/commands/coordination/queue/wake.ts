@@ -77,7 +77,7 @@ async function planWake(queue: Queue<Uint8Array>, ids: readonly string[], option
   const spared = new Map<string, readonly Sleep[]>();
   for await (const job of all ? jobsIn(queue, ["delayed"]) : jobsWithIds(queue, ids)) {
     const { id, sleeps = [] } = job;
-    // A step can wait for its retry beside a sleep, such as its timeout. Whoever wakes that job wants the retry.
+    // A step can wait for its retry beside a sleep, such as its timeout. The command then ends only the backoff.
     const endsDelay = sleep === undefined && nextSleep(job) === undefined;
     const endsSleeps = all ? includeSleeps : !endsDelay;
     const ending = sleeps.filter(({ name }) => (sleep === undefined ? endsSleeps : name === sleep));
@@ -89,7 +89,7 @@ async function planWake(queue: Queue<Uint8Array>, ids: readonly string[], option
 
 async function isAgreed(invocation: Invocation, { chosen }: WakePlan, { all, yes }: WakeOptions): Promise<boolean> {
   const sleeping = [...chosen.values()].map(({ sleeps }) => sleeps).filter((sleeps) => sleeps.length > 0);
-  // Several IDs count like --all, because they may come from a listing that nobody has read.
+  // Several IDs count like --all, because a script may pass them on from a listing without review.
   const isOneJob = all !== true && chosen.size === 1;
   if (yes === true || isOneJob || sleeping.length === 0) return true;
   for (const line of sleepLines(sleeping.flat())) invocation.hint(line);

@@ -12,7 +12,7 @@ import { ATTEMPTS, HUGE_STEP, isLive, RATE, SLEEP_PREFIX, SNOOZE_MS, type Job, t
 const CONCURRENCY = 2;
 const WORK_MS_MAX = 60;
 const TIMEOUT_MS = 250;
-/** The cluster's time and a deadline are each rounded to whole milliseconds. */
+/** How early a sleep may seem to end, because the cluster's time and its deadline are each rounded. */
 const ROUNDING_MS = 2;
 const TOTAL = "effects/total";
 /**
