@@ -23,7 +23,7 @@ const NAMES: [preferred: string, retired: RegExp, places: string[]][] = [
   ["deadlineMs", /signal: AbortSignal\.timeout/, ["docs/guides/*.md"]],
   [
     "the main name of a command",
-    /\baspen (?:\w+ list|kv (?:ls|keys|rm|delete)|queue (?:del|remove))\b/,
+    /\baspen (?:\w+ list|kv (?:ls|keys|rm|delete|set)|queue (?:del|remove|get|promote)|lease timetolive)\b/,
     [...GUIDES, ...HELP],
   ],
   ["instance", /\bcop(?:y|ies) of (?:your|the|a) (?:service|program|app)/, GUIDES],
