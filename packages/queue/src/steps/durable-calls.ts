@@ -1,6 +1,7 @@
 /**
- * What one call of `step`, `sleep` or `queue.result` does. If the journal has its ending, that is replayed. Otherwise the
- * call does its work and records the ending. Either way, the sequencer says when the handler learns of it.
+ * Carries out one call of `step`, `sleep` or `queue.result`. If the job's journal has the call's ending (its value or
+ * error), the call replays it. Otherwise the call does its work and records the ending. Either way, the sequencer
+ * decides when the handler receives the ending.
  */
 import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -31,13 +32,15 @@ export interface CallHost {
   readonly newWaits: Set<Call>;
   /** An estimate of the cluster's time, which may lag behind it. */
   nowMs(): number;
-  /** The latest that the cluster's time can be. Deadlines count from it, so that a slow answer shortens no sleep. */
+  /** An upper bound of the cluster's time. Deadlines count from it, so that a slow response cannot shorten a sleep. */
   nowMsMax(): number;
   /** Resolves when the run has a slot of the worker, and asks for one if the run is suspended. */
   untilRunning(): Promise<void> | undefined;
-  /** Resolves when a step may have its effect. @throws if the worker has lost the job */
+  /** Resolves when the step's function may be called. @throws if the worker has lost the job */
   untilStepMayStart(): Promise<void>;
-  /** Is called for each error that a call hands to the handler. `isFinal` means that a step has used its own attempts. */
+  /**
+   * Receives each error that a call throws to the handler. `isFinal` means that a step has used up its own attempts.
+   */
   onFailure(error: unknown, note: Note, isFinal: boolean): void;
   onRetry(call: Call, error: unknown, attempt: number): void;
 }
@@ -45,7 +48,7 @@ export interface CallHost {
 export interface StepWork {
   /** Calls the step's function, and returns its result after a round trip through JSON. */
   readonly run: (call: Call) => Promise<Ending>;
-  /** The step's own attempts. Without them, it is called once in each attempt of the job. */
+  /** The step's own retry settings. Without them, its function is called once in each attempt of the job. */
   readonly retry: { readonly attempts: number; readonly backoff: Backoff | undefined } | undefined;
 }
 
@@ -54,7 +57,8 @@ type Settled = PromiseSettledResult<Ending>;
 export async function runStep(host: CallHost, call: Call, { run, retry }: StepWork): Promise<Ending> {
   const { name, repeat } = call;
   const done = host.journal.stepOf(name);
-  // A result without an order is from a worker of release 0.5.0, which has ignored the failure and gone on with the result.
+  // Only release 0.5.0 stores a result without `order`. That release ignores a stored failure of the step, so the job
+  // has continued with the result, and the replay must do the same.
   const isOverruled = done !== undefined && done.order === undefined;
   const known = (isOverruled ? undefined : host.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
   if (known !== undefined) return replay(host, call, known, retry !== undefined);
@@ -123,8 +127,9 @@ export async function runResult(
 }
 
 /**
- * Gives a result its place among the sleeps, by the time at which it has come. If a deadline has passed while no worker
- * had the job, the time at which the other job has ended decides which was first.
+ * Returns the sequence number of a `queue.result` call, which is ordered among the sleeps by the time at which the
+ * result arrived. If a sleep's deadline passed while no worker had this job, the time at which the awaited job ended is
+ * used instead.
  */
 async function orderOfResult(
   host: CallHost,
@@ -172,7 +177,7 @@ function stageNote(host: CallHost, { kind, name, repeat, isParallel }: Call, ord
   return note;
 }
 
-/** Waits until the handler may learn of a staged ending. If that could decide a race, it is stored first. */
+/** Waits until the handler may receive an ending. An ending that could decide a race is written to the store first. */
 async function deliver(host: CallHost, call: Call, order: number): Promise<void> {
   if (!call.isParallel) return;
   const flushed = host.journal.flush();
@@ -189,7 +194,7 @@ async function beginWait(host: CallHost, call: Call, delayMs: number, facts?: Pa
   return wait;
 }
 
-/** Waits for the deadline or a wake. @returns the number of this ending */
+/** Waits until the deadline passes or `wake` ends the wait. @returns the sequence number of this ending */
 async function waitOut(host: CallHost, call: Call, wait: Wait): Promise<number> {
   call.state = "waiting";
   const order = await host.sequencer.alarm(() => host.journal.waitOf(call.name) ?? wait);

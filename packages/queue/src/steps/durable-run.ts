@@ -2,8 +2,8 @@
  * The steps, sleeps and awaited results of one call of a handler. It notices when the handler waits for nothing but
  * deadlines, and then suspends the run. "Steps and sleeps" in SPEC.md defines run, ending, wait and journal.
  *
- * A suspension settles no promise and aborts no signal, so `catch` and `finally` see nothing of it (QW2). The worker just
- * lets go of the run, and the garbage collector frees it.
+ * A suspension settles no promise and aborts no signal, so `catch` and `finally` see nothing of it (QW2). The worker
+ * just lets go of the run, and the garbage collector frees it.
  */
 import {
   AnySignal,
@@ -46,11 +46,14 @@ export interface DurableHost {
   onStepEnded(name: string, ending: Ending): void;
   onSuspended(suspension: Suspension): void;
   /**
-   * Is called when a suspended handler stirs, which means that it goes on because something other than a sleep has ended.
-   * The host must then call `resume` or `drop`.
+   * Is called when a suspended handler continues because something other than a sleep has ended. The host must then
+   * call `resume` or `drop`.
    */
   onStirred(): void;
-  /** Is called when the handler waits for a sleep although its attempt is over or decided, and so will never end. */
+  /**
+   * Is called when the handler awaits a sleep that will never end, because the attempt is over or the handler has
+   * called `snooze` or `fail`.
+   */
   onStranded(): void;
 }
 
@@ -122,10 +125,11 @@ export class DurableRun implements CallHost {
   }
 
   result(request: ResultRequest): Promise<unknown> {
-    // Inside a step, the step's own record covers the result.
+    // A result that is awaited inside a step needs no record, because the step's own result is stored.
     if (this.isEnding || HANDLER_SCOPE.getStore()?.step !== undefined) return request.wait();
     const resumed = this.untilRunning();
-    // The call is answered even if the run is dropped, because it may come from a socket that the handler has only opened.
+    // The call must settle even if the run is dropped, because its caller may outlive the run. An example is a listener
+    // on a socket that the handler has opened.
     if (resumed !== undefined) {
       return Promise.allSettled([unlessAborted(resumed, this.dropped)]).then(() => this.result(request));
     }
@@ -174,8 +178,9 @@ export class DurableRun implements CallHost {
   }
 
   /**
-   * Waits, after the handler has ended, for the steps that are still under way, so that their results are stored. It does
-   * not wait for a step that may have lost a race against a sleep, or after a success, against any call.
+   * Waits, after the handler has ended, for the steps that are still under way, so that their results are stored. It
+   * skips a step that may have lost a race against a sleep. If the handler has succeeded (`isDone`), it skips a step
+   * that may have lost a race against any call.
    * @returns whether a step or a result has outlasted a sleep, and should be aborted
    */
   async finish(isDone: boolean): Promise<boolean> {
@@ -213,8 +218,8 @@ export class DurableRun implements CallHost {
   }
 
   /**
-   * Whether the handler may have thrown a replayed failure only because `instanceof` does not know its class. The sign of
-   * that is a step or a sleep that an earlier run has reached, and this run has not.
+   * Whether the handler may have thrown a replayed failure only because `instanceof` does not know its class. The sign
+   * of that is a step or a sleep that an earlier run has reached, and this run has not.
    */
   hasMisjudged(error: unknown): boolean {
     return (
@@ -255,12 +260,12 @@ export class DurableRun implements CallHost {
 
   onFailure(error: unknown, note: Note, isFinal: boolean): void {
     this.#failures.set(error, { note, isFinal });
-    // If the handler still runs in the next turn, it has caught the error, which is then stored.
+    // If the handler still runs in the next turn of the event loop, it has caught the error, which is then stored.
     this.sequencer.check();
   }
 
   onRetry(call: Call, error: unknown, attempt: number): void {
-    // The step's function will make its own calls again.
+    // The retry repeats the steps and sleeps that are nested in this step, so their names must be free again.
     for (const { name } of call.children.splice(0)) this.#usedNames.delete(name);
     this.#host.report(error, { step: call.name, attempt });
   }
@@ -286,12 +291,12 @@ export class DurableRun implements CallHost {
   #releaseHolds(): void {
     this.#dropped.abort();
     const release = (hold: HandlerHold | undefined): void => {
-      // Other work may still run under the lock, and learns of the loss as it would of any other.
+      // Other work may still run under the lock, so the release is reported to it as an ordinary loss of the lock.
       const message = "the lock or permit was lost: the run of the job that held it has ended during a sleep";
       hold?.lose(new AspenError("conflict", message, { details: { isLost: true } }));
       hold?.release().catch((error: unknown) => this.#host.report(error));
     };
-    // The handler gets the error of a lock that it could not take.
+    // A failure to acquire is ignored here, because the handler's own call rejects with it.
     for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
     this.#holds.clear();
   }
@@ -319,7 +324,7 @@ export class DurableRun implements CallHost {
   #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
     const isLate = this.lateCalls.noteCall(name);
     const call = this.open.begin(kind, name, HANDLER_SCOPE.getStore()?.step);
-    // The sequencer must notice if the handler now turns to other work, because the call after that work is late (QW4).
+    // The sequencer must notice if the handler now awaits work outside any step. See `late-calls.ts` (QW4).
     if (kind === "sleep") this.sequencer.check();
     const onAwaited = (): void => {
       this.#unawaitedErrors.delete(call);

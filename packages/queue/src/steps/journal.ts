@@ -9,7 +9,9 @@ import { AspenError } from "@aspenjs/runtime";
 import { JSON_CODEC } from "../queue-parts.ts";
 import { type Ending, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
 
-/** These limits exist because the transaction that ends a job must delete all its records, and can delete 10,000 keys. */
+/**
+ * These limits exist because the transaction that ends a job must delete all its records, and can delete 10,000 keys.
+ */
 const STEPS_MAX = 5_000;
 const NOTES_MAX = 4_000;
 
@@ -36,7 +38,7 @@ export class Journal {
   constructor(store: JournalStore, records: Iterable<readonly [path: string, value: Uint8Array]>) {
     this.#store = store;
     for (const [path, value] of records) {
-      // The job's status lies beside the folders of the journal.
+      // A path without a folder holds the job's status, which is not part of the journal.
       if (!path.includes("/")) continue;
       const record = JSON_CODEC.decode(value) as Note & Wait;
       if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
@@ -93,7 +95,7 @@ export class Journal {
     if (this.#names.size >= STEPS_MAX) {
       throw new AspenError("batch_too_large", `a job has at most ${STEPS_MAX} steps; add further jobs instead`);
     }
-    // Further notes are not stored. That is harmless unless the job sleeps, and so runs again.
+    // Notes beyond the limit are not stored. That is harmless unless the job sleeps, and so runs again.
     if (kind === "sleep" && this.#notes.size >= NOTES_MAX) {
       const message = `a job cannot sleep after ${NOTES_MAX} failed steps and awaited results; add further jobs instead`;
       throw new AspenError("batch_too_large", message);
@@ -135,8 +137,8 @@ export class Journal {
   }
 
   /**
-   * Ends the sleep for which the job was in the line. Its record may not show that, because release 0.5.0 stores no
-   * deadline when it begins a sleep, and marks nothing when it wakes one.
+   * Ends the sleep for which the job was put back into the queue. The sleep's record may not show that it is over,
+   * because release 0.5.0 stores no deadline when it begins a sleep, and marks nothing when it wakes one.
    */
   noteSleptOut(name: string, nowMs: number): void {
     const wait = this.#waits.get(name);
@@ -144,7 +146,7 @@ export class Journal {
     this.stageWait(name, { dueMs: nowMs, untilMs: 0, wokenMs: nowMs, ...wait });
   }
 
-  /** Adopts a wake from the store, unless the step has meanwhile begun another backoff. */
+  /** Takes over a stored wait that `wake` has ended, unless the step has meanwhile begun another backoff. */
   noteWoken(name: string, stored: Wait): void {
     if (stored.wokenMs !== undefined && this.#waits.get(name)?.dueMs === stored.dueMs) this.#waits.set(name, stored);
   }

@@ -2,8 +2,8 @@
  * Keeps the order of a replay when a handler does other asynchronous work beside a sleep (QW4).
  *
  * After `Promise.race([work, sleep])`, the sleep goes on, and its end is stored at some time. A later run repeats the
- * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay hands
- * over nothing that came after it until the handler has made that call again.
+ * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay
+ * hands over nothing that came after it until the handler has made that call again.
  */
 import { type Context, settledWithin } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
@@ -26,14 +26,16 @@ interface Parts {
 
 export class LateCalls {
   readonly #parts: Parts;
-  /** The late calls of earlier runs that this run has not made yet, each with the function that ends the wait for it. */
+  /**
+   * The late calls of earlier runs that this run has not made yet, each with the function that ends the wait for it.
+   */
   #expected: Map<string, () => void> | undefined;
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
-  /** Call it before the call is opened. @returns whether the call is late */
+  /** Registers a call of the handler, and must precede `OpenCalls.begin`. @returns whether the call is late */
   noteCall(name: string): boolean {
     const { open, sequencer } = this.#parts;
     const { isQuiet } = sequencer;
@@ -55,7 +57,7 @@ export class LateCalls {
     }
   }
 
-  /** Waits for no more calls. */
+  /** Stops waiting for the late calls that this run has not made. */
   close(): void {
     for (const resolve of this.#expected?.values() ?? []) resolve();
     this.#expected = new Map();

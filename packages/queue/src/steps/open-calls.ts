@@ -42,7 +42,7 @@ export class OpenCalls {
     return [...this.#calls];
   }
 
-  /** @param step the step in whose function the call is made. It counts only while it is open. */
+  /** @param step the step in whose function the call is made. It becomes the parent unless it has already ended. */
   begin(kind: Call["kind"], name: string, step: object | undefined): Call {
     const repeat = this.#repeats.get(name) ?? 0;
     const parent = this.has(step) ? step : undefined;
@@ -58,7 +58,7 @@ export class OpenCalls {
       isAwaited: false,
       isParallel: undefined,
     };
-    // If several calls are open, they are all marked already.
+    // Only the first open call can lack `isParallel`: if several calls are open, they all have it already.
     const [other] = this.#calls;
     if (other !== undefined) this.hasOverlapped = other.isParallel = call.isParallel = true;
     parent?.children.push(call);

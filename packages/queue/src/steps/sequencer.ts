@@ -1,5 +1,6 @@
 /**
- * Decides in which order a handler learns that its calls have ended, so that a race has the same winner in every run (QW3).
+ * Decides in which order a handler learns that its calls have ended, so that a race has the same winner in every run
+ * (QW3).
  *
  * An ending is the value or the error of one call. Each has a number, which is stored with it.
  * The sequencer hands over one ending in each turn of the event loop,
@@ -7,8 +8,8 @@
  * and has made the calls that follow from that ending. So the lowest number among the calls that are open is also the
  * next one of the earlier run, and a step that a deploy has removed is never waited for.
  *
- * An alarm is an ending that lies in the future. Alarms get their numbers in the order of their deadlines, and only after
- * the stored endings have been handed over.
+ * An alarm is an ending that lies in the future. Alarms get their numbers in the order of their deadlines, and only
+ * after the stored endings have been handed over.
  */
 import type { Context } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
@@ -27,14 +28,14 @@ interface Delivery {
   readonly order: number;
   readonly isReplayed: boolean;
   /**
-   * The work to wait for before the ending is handed over, such as storing it. The function is called when this ending is
-   * the next one, and `awaited` stands in its place until its promise has settled.
+   * The work to wait for before the ending is handed over, such as storing it. The function is called when this ending
+   * is the next one, and `awaited` stands in its place until its promise has settled.
    */
   condition: (() => Promise<unknown>) | "awaited" | undefined;
   readonly resolve: () => void;
 }
 
-/** The cluster's time at which something ends, and the earlier time at which it was woken. */
+/** The cluster's time at which a wait is due, and the time at which `wake` ended it early, if it did. */
 export interface Deadline {
   readonly dueMs: number;
   readonly wokenMs?: number;
@@ -46,7 +47,10 @@ interface Alarm {
 }
 
 export class Sequencer {
-  /** Whether the handler has had nothing to react to for a whole turn. A call that it makes now follows other work. */
+  /**
+   * Whether the handler has received no ending for a whole turn of the event loop. If it makes a call now, other
+   * asynchronous work must have led to that call.
+   */
   isQuiet = false;
   readonly #context: Context;
   readonly #host: SequencerHost;
@@ -110,7 +114,7 @@ export class Sequencer {
     this.#cancelTimer?.();
   }
 
-  /** Looks for something to hand over in the next turn of the event loop. */
+  /** Schedules a check for deliverable endings and due alarms in the next turn of the event loop. */
   check(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;
@@ -159,7 +163,10 @@ export class Sequencer {
   }
 }
 
-/** When a wait ends. A wake counts as past even if this worker's estimate of the cluster's time is behind it. */
+/**
+ * Returns the time at which a wait ends. A wait that `wake` has ended is over even if `nowMs`, this worker's estimate
+ * of the cluster's time, has not yet reached the time of the wake.
+ */
 export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
   return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
 }

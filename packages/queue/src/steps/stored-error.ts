@@ -56,7 +56,9 @@ export function storedErrorOf(thrown: unknown, depth = 0): StoredError {
   };
 }
 
-/** Returns the names of the getters in an object's classes. They may read private fields, which a rebuilt error lacks. */
+/**
+ * Returns the names of the getters in an object's classes. They may read private fields, which a rebuilt error lacks.
+ */
 function gettersOf(object: object): string[] {
   const prototype = Object.getPrototypeOf(object) as object | null;
   if (prototype === null) return [];
