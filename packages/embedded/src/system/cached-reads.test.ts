@@ -9,8 +9,8 @@ function createReads() {
   const [deferred, requests]: [(() => void)[], PromiseWithResolvers<object>[]] = [[], []];
   const cache = new CachedReads({ nowMs: () => time.nowMs, defer: (callback) => void deferred.push(callback) });
   const read = vi.spyOn(CacheReader.prototype, "read").mockReturnValue({ appliedIndex: 1, revision: 1, entries: [] });
-  const isReadable = vi.spyOn(CacheReader.prototype, "isReadable").mockReturnValue(true);
-  onTestFinished(() => [read, isReadable].forEach((spy) => spy.mockRestore()));
+  const wait = vi.spyOn(CacheReader.prototype, "waitUntilReadable").mockReturnValue(true);
+  onTestFinished(() => [read, wait].forEach((spy) => spy.mockRestore()));
   cache.add({ kind: "header", memory: new SharedArrayBuffer(64), pieceBytes: 1_024, secret: [0, 0] });
   const reads = cache.inFrontOf(
     { get: () => requests[requests.push(Promise.withResolvers()) - 1].promise },

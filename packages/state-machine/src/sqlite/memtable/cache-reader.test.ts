@@ -1,6 +1,6 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SEQUENCE, type CachePart } from "./cache-layout.ts";
 import { CacheReader } from "./cache-reader.ts";
 import { EntryCache } from "./entry-cache.ts";
@@ -142,4 +142,39 @@ test("a reader misses until it has the parts that a key needs", () => {
     return late.read(["a"], BYTES_MAX)?.entries;
   });
   expect(answers).toEqual([undefined, undefined, [entryOf("a")]]);
+});
+
+/** Counts the reader's checks of the lock, and lets the writer act before each of them. */
+function watchChecks(beforeCheck = (_count: number) => {}) {
+  const load = Atomics.load.bind(Atomics);
+  const checks = { count: 0 };
+  const spy = vi.spyOn(Atomics, "load").mockImplementation((words, index) => {
+    checks.count += 1;
+    beforeCheck(checks.count);
+    return load(words, index);
+  });
+  onTestFinished(() => spy.mockRestore());
+  return checks;
+}
+
+test("MSC7: a reader waits for a short change, and then sees its result", () => {
+  const { cache, shared, reader, read } = createPair(65_536, 8_192);
+  shared.beginChange();
+  cache.put(entryOf("a"));
+  const checks = watchChecks((count) => count === 100 && shared.endChange());
+  expect(reader.waitUntilReadable()).toBe(true);
+  expect(checks.count).toBeLessThan(105);
+  expect(read("a")).toEqual([entryOf("a")]);
+});
+
+test.each([
+  ["for a change that has outlasted one wait", ({ reader }) => expect(reader.waitUntilReadable()).toBe(false)],
+  ["for the latest state on a node with other members", ({ shared }) => shared.setAlone(false)],
+])("MSC7: a reader does not wait %s", (_, prepare) => {
+  const pair = createPair(65_536, 8_192);
+  pair.shared.beginChange();
+  prepare(pair);
+  const checks = watchChecks();
+  expect(pair.reader.waitUntilReadable()).toBe(false);
+  expect(checks.count).toBeLessThan(5);
 });

@@ -7,6 +7,7 @@
  * MSC5  A read ends after a bounded number of steps and never throws, whatever the memory holds. It is not repeated.
  * MSC6  A record that is about to be evicted counts as missing. The node then reads it, which keeps it in the cache
  *       (MY2).
+ * MSC7  The reader waits for each change at most once, for a bounded number of steps.
  */
 import type { KeyValueEntry, ReadLabel, Revision } from "@aspenjs/api";
 import { SlabAllocator } from "@aspenjs/codec/internal";
@@ -51,6 +52,8 @@ type Oldest = Revision | "latest";
 
 const UTF8_BYTES_MAX = 3;
 const SLAB_BYTES = 16_384;
+/** How often a reader checks whether a change has ended. The checks take about as long as applying a batch: 0.3 ms. */
+const CHANGE_CHECKS_MAX = 16_384;
 
 export class CacheReader {
   readonly #words: Int32Array;
@@ -65,6 +68,8 @@ export class CacheReader {
   /** How many more bytes the current read may copy before it gives up. */
   #bytesLeft = 0;
   #isPooled = false;
+  /** The lock's counter during the last change that the reader has waited for. */
+  #awaitedSequence = 0;
 
   constructor({ memory, pieceBytes, secret }: Extract<CachePart, { kind: "header" }>) {
     this.#words = new Int32Array(memory);
@@ -85,6 +90,21 @@ export class CacheReader {
   /** Whether a read could succeed at this moment. */
   isReadable(oldest: Oldest = "latest"): boolean {
     return (Atomics.load(this.#words, SEQUENCE) & 1) === 0 && this.#hasReached(oldest);
+  }
+
+  /**
+   * Spins briefly while the writer changes the cache, and returns whether a read could succeed afterwards (MSC7).
+   * Without the wait, every get during a change becomes a request, which costs both threads more than the change does.
+   */
+  waitUntilReadable(oldest: Oldest = "latest"): boolean {
+    const sequence = Atomics.load(this.#words, SEQUENCE);
+    if ((sequence & 1) === 1 && sequence !== this.#awaitedSequence && this.#hasReached(oldest)) {
+      this.#awaitedSequence = sequence;
+      for (let checks = 0; checks < CHANGE_CHECKS_MAX; checks += 1) {
+        if (Atomics.load(this.#words, SEQUENCE) !== sequence) break;
+      }
+    }
+    return this.isReadable(oldest);
   }
 
   /**
