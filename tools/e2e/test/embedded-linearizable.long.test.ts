@@ -63,7 +63,7 @@ test.for([3, 5])(
     await Promise.all(instances.map((instance) => instance.call("begin")));
     for (const [round, { victim, isCut, isPaused }] of FAULTS.entries()) {
       const rotated = [...instances.slice(round % voters), ...instances.slice(0, round % voters)];
-      // Of five voters, a deposed leader keeps one follower, which goes on asking it for reads.
+      // With five voters, a deposed leader keeps one follower, which goes on asking it for reads.
       const minority = rotated.slice(0, voters >> 1);
       const majority = rotated.slice(voters >> 1);
       const [leader] = victim === "leader" ? minority : majority;

@@ -265,7 +265,7 @@ test.each(DIALS)(
   },
 );
 
-test.each(DIALS)("an empty node that $way and cannot store the id admits nobody any more", async ({ dial }) => {
+test.each(DIALS)("an empty node that $way and cannot store the id admits no further peer", async ({ dial }) => {
   const [one, two] = createNodes({ isEmpty: true }, { clusterId: "restored" }, {});
   one.store.learnClusterId.mockRejectedValue(new Error("the disk has failed"));
   await expect(dial(one, two)).rejects.toMatchObject({ code: "internal" });

@@ -80,7 +80,7 @@ test("nodes with a log and a leader are asked first, and those of another cluste
   expect(asked()).toEqual([7, 2, 5, 4].map(peerOf));
 });
 
-test("an instance that reaches nobody has no consent", async () => {
+test("an instance that reaches no other has no consent", async () => {
   expect(await setUp().calls.announce(announcementOf(1))).toMatchObject(failed({ code: "unavailable" }));
 });
 

@@ -213,7 +213,7 @@ test("MF9: a vote that the majority needs moves without a wait for content", asy
 test.each([
   ["is not committed", (view) => (view.committed = 4)],
   ["is half done", (view) => (view.membership.membership.outgoingVoters = [1])],
-])("while a change %s, the leader begins no other, and lets nobody go", async (_name, change) => {
+])("while a change %s, the leader begins no other, and lets no node go", async (_name, change) => {
   const { view, changes, announce } = setUp([1, 2], [3]);
   change(view);
   const answers = [await announce(3), await announce(3, "leaving")];
