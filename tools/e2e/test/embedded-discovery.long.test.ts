@@ -1,5 +1,5 @@
 /** Tests that instances without `peers` find each other. Each has its own network namespace, on an isolated network. */
-import { spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
+import { execFileSync, spawn, type ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -112,6 +112,14 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     return texts.every((text) => text.includes(`/${network.host(host)}/`));
   }
 
+  /** Whether the instance has a connection to the current address of each other one, apart from those of the DHT. */
+  function reachesAll(host: NodeId): boolean {
+    const [command, ...words] = [...network.wrapper(host), "ss", "-Htn", "state", "established"];
+    const lines = execFileSync(command, words, { encoding: "utf8" }).split("\n");
+    const links = lines.filter((line) => !/:7601\b/.test(line)).map((line) => line.match(/\d+(\.\d+){3}/g));
+    return THREE.every((other) => links.some((ends) => ends?.includes(network.host(other))));
+  }
+
   /** All addresses change at once, so that no instance can tell another one where the third has gone. */
   async function expectToFollowMoves(
     optionsNow: () => Partial<OpenOptions>,
@@ -132,9 +140,12 @@ describe.skipIf(problem !== undefined)("copies on one network", { timeout: 900_0
     afterMove();
     await expectCountFrom(7, second);
     await eventually(WAIT_MS_MAX, "node.json and the ticket have the new address", () => THREE.every(hasCurrentFiles));
+    // Counting needs only the leader. An instance that has not found the third one yet would wait for it in `close`.
+    await eventually(WAIT_MS_MAX, "all instances have found each other", () => THREE.every(reachesAll));
     expect(await second[0]?.ask("members")).toMatchObject({ voters: { length: 3 }, learners: [] });
     await Promise.all(second.map((instance) => instance.close()));
-    expect(started.map(({ errors }) => errors).join("")).toBe("");
+    const warnings = started.map(({ errors }) => errors).join("");
+    expect(warnings, warnings).toBe("");
   }
 
   test("form a cluster by mDNS, and follow new addresses across a restart and while they run", async () => {
