@@ -93,7 +93,13 @@ test("ECR5 ECR6: stale reads keep their guarantee through failover, a snapshot, 
   await history.judge("failover and snapshot", all, async () => {
     await stallDuring(async () => {
       for (let count = 0; count < 100; count += 1) await history.write("second");
-      for (const aspen of [second, lazy]) await aspen.cluster.triggerSnapshot();
+      // A new leader keeps its log for a silent follower during one election timeout, so one attempt may purge nothing.
+      const purge = async (): Promise<number> => {
+        await second.cluster.triggerSnapshot();
+        const { role, purgedLogId } = await second.cluster.getMetrics();
+        return role === "leader" ? purgedLogId.index : 0;
+      };
+      await expect.poll(purge, PATIENCE).toBeGreaterThan(0);
     });
     await untilLogged("installed snapshot");
   });
