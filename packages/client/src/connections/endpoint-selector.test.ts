@@ -142,6 +142,18 @@ describe("EndpointSelector", () => {
     expect(round(some, 1_001 + limits.silenceCoolDownMs)).toEqual(["node 1"]);
   });
 
+  test("CE2: without a known leader, calls do not return first to the connected node that was silent last", () => {
+    const some = book();
+    some.learnNodes([1, 2, 3].map(record));
+    for (const nodeId of [1, 2, 3]) some.markConnected(endpoint(some, nodeId), nodeId);
+    some.markUnresponsive(endpoint(some, 2), 0);
+    some.markUnresponsive(endpoint(some, 1), 1_000);
+    const laterMs = 1_000 + limits.silenceCoolDownMs;
+    expect(round(some, laterMs)).toEqual(["node 3", "node 2", "node 1", "/s1", "/s2"]);
+    some.learnLeader(1);
+    expect(round(some, laterMs)[0]).toBe("node 1");
+  });
+
   test("CE5: the nearest node comes before the leader, until it was tried or does not respond", () => {
     const some = new EndpointSelector({
       addresses: ["/s1", "/s2"],

@@ -4,7 +4,7 @@
  *
  * CE1  A call is offered every endpoint once before it is offered one again.
  * CE2  The order is: the leader, nodes with an open connection, other nodes in random order, and last the endpoints
- *      that could not be reached a moment ago.
+ *      that could not be reached a moment ago. Among connected nodes, the one that was unresponsive last comes last.
  * CE3  An unresponsive node is skipped for a while, as long as there is another one. Reads that any node can answer
  *      alone may still be sent to it, because it may have been waiting for the leader when it did not respond.
  * CE4  With a pinned address there is one endpoint; members that nodes name are ignored.
@@ -295,8 +295,10 @@ export class EndpointSelector {
   #rank(endpoint: Endpoint, nowMs: number): number {
     if (this.isCoolingDown(endpoint, nowMs)) return 2 + (this.#coolDowns.get(endpoint.key)?.untilMs ?? 0);
     const nodeId = this.nodeIdOf(endpoint);
-    if (nodeId !== undefined && this.#connected.has(nodeId)) return 0;
-    return endpoint.node === undefined ? 2 : 1;
+    if (nodeId === undefined || !this.#connected.has(nodeId)) return endpoint.node === undefined ? 2 : 1;
+    // The connection to a frozen node stays open for seconds, and each return to it would cost a whole timeout. This
+    // rank is at most 0, because the time in which the node was skipped is over.
+    return (this.#unresponsiveUntilMs.get(keyOfNode(nodeId)) ?? -Infinity) - nowMs;
   }
 
   #knows(record: NodeRecord): boolean {
