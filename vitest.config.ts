@@ -27,6 +27,11 @@ const TAKES_AMOUNT = /from "@aspenjs\/workspace\/amount"/;
 /** These long tests compute on both cores, so they run apart from the tests of processes. */
 const USES_BOTH_CORES = /^tools\/(sim|fuzz)\//;
 /**
+ * These long tests run one file at a time. Each keeps many instances busy, which must finish their hand-overs within the
+ * real deadline of the product.
+ */
+const NEEDS_THE_MACHINE = /\/service-example\//;
+/**
  * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
  * loader compiles them again for each test file, and makes every use of an import a call.
  */
@@ -43,8 +48,12 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
   const quick = [...filesOf("unit"), ...filesOf("system")];
   const seeded = quick.filter((file) => TAKES_SEED.test(textOf(file)));
   const sized = quick.filter((file) => TAKES_AMOUNT.test(textOf(file)));
-  const { computing = [], waiting = [] } = Object.groupBy([...filesOf("long"), ...sized], (file) =>
-    USES_BOTH_CORES.test(file) ? "computing" : "waiting",
+  const {
+    computing = [],
+    alone = [],
+    waiting = [],
+  } = Object.groupBy([...filesOf("long"), ...sized], (file) =>
+    USES_BOTH_CORES.test(file) ? "computing" : NEEDS_THE_MACHINE.test(file) ? "alone" : "waiting",
   );
   const fixed = { env: FIXED_SEED_ENVIRONMENT };
   const large = { env: { [LARGE_AMOUNTS_VARIABLE]: "1" } };
@@ -57,6 +66,7 @@ function projectsOf(root: string): TestProjectInlineConfiguration[] {
     { name: "unit-isolated", include: isolated, testTimeout: 180_000, ...fixed },
     { name: "system", include: filesOf("system"), ...processes, ...fixed },
     { name: "long", include: waiting, ...slow, ...large },
+    { name: "long-alone", include: alone, ...slow, ...large, maxWorkers: 1 },
     { name: "long-computing", include: computing, ...slow, ...large, maxConcurrency: 2 },
     { name: "search", include: [...filesOf("search"), ...seeded], ...slow },
     {
