@@ -31,7 +31,7 @@ import { listFiles, readManifest, readWorkspace, ROOT_DIRECTORY } from "../works
 const PRELOAD = pathToFileURL(join(ROOT_DIRECTORY, "tools/test-runner/use-build.mjs")).href;
 const FOLDER = join(ROOT_DIRECTORY, "node_modules/.cache/programs");
 /** A build that no run has asked for in this time is removed. Even the longest run of tests takes less. */
-const UNUSED_MS_MAX = 2 * 3_600_000;
+const UNUSED_MS_MAX = 12 * 3_600_000;
 
 /** Vitest's global setup. Several Vitest projects call it, and only the first call of a run builds the programs. */
 export async function setup(): Promise<void> {
@@ -72,11 +72,14 @@ async function install(program: Program, directory: string): Promise<void> {
   await bundleProgram(program, join(directory, "dist"));
   writeFileSync(join(directory, "package.json"), JSON.stringify(manifest));
   for (const name of Object.keys(manifest.dependencies ?? {})) {
-    if (PROGRAMS.some((other) => name === `@aspenjs/${other}`)) continue;
-    const link = join(directory, "node_modules", name);
-    mkdirSync(dirname(link), { recursive: true });
-    symlinkSync(realpathSync(join(source, "node_modules", name)), link, "junction");
+    if (!PROGRAMS.some((other) => name === `@aspenjs/${other}`)) linkDependency(name, source, directory);
   }
+}
+
+function linkDependency(name: string, source: string, directory: string): void {
+  const link = join(directory, "node_modules", name);
+  mkdirSync(dirname(link), { recursive: true });
+  symlinkSync(realpathSync(join(source, "node_modules", name)), link, "junction");
 }
 
 /** Builds each module `NAME.script.ts` of the packages into `NAME.script.mjs`, which holds the script as text. */
@@ -91,6 +94,8 @@ async function buildScripts(directory: string): Promise<void> {
     plugins: [withScriptTexts],
   });
   linkInstalledPackages(directory);
+  // Users install this optional package themselves, and the script that runs iroh needs it.
+  linkDependency("@number0/iroh", join(ROOT_DIRECTORY, "packages/iroh"), directory);
 }
 
 function hashOfSources(): string {

@@ -33,7 +33,11 @@ function createHarness(): TransportHarness {
 }
 
 for (const each of transportCases) {
-  console.log(JSON.stringify([each.name, await each.run(createHarness()).then(() => "passed", String)]));
+  // The first failure ends the program, because a failed case may leave endpoints that keep it alive.
+  await each.run(createHarness()).catch((cause: unknown) => {
+    throw new Error(`this case has failed: ${each.name}`, { cause });
+  });
+  console.log(JSON.stringify([each.name, "passed"]));
 }
 if (relay !== undefined) {
   await once(new Worker(import.meta.filename), "exit");
