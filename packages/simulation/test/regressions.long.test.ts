@@ -41,6 +41,7 @@ test.each([
   [277, "voters that close together keep trying while their connections break"],
   [508, "the deletion of a blob succeeds although its request is repeated"],
   [1082, "a ticket that is made right after all copies have moved has their new addresses"],
+  [1_292_041_693, "no key expires early although the clocks were less than 50 ms apart before they were aligned"],
 ])("deploys, seed %i: %s", async (seed) => {
   expect((await simulateDeploys(seed)).violation).toBeUndefined();
 });

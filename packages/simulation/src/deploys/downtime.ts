@@ -9,6 +9,8 @@ const EARLY_MS_MAX = 5;
 const LONG_TTL_MS = 200 * HOUR_MS;
 /** The leader reads the wall clocks of all nodes within this time. */
 const RECORDED_MS = 3_000;
+/** The leader is sure to record a step of a wall clock that is this large. It ignores steps of up to 50 ms as drift. */
+const NOTICED_STEP_MS = 1_000;
 
 /** Controls the wall clocks of the instances, of which at most one is wrong at any moment. */
 class WallClocks {
@@ -19,12 +21,15 @@ class WallClocks {
   readonly #deployment: Deployment;
   #wrong: { readonly copy: Copy; readonly byMs: number } | undefined;
 
-  /** Sets all clocks to the same time, because simulated machines begin minutes apart. */
+  /**
+   * Sets all clocks to the same time, because simulated machines begin minutes apart. The leader must record each of
+   * these steps. Otherwise several clocks would differ from its record, and this check allows only one wrong clock.
+   */
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
     const { nowUs } = deployment.world.time;
     const clocks = deployment.copies.map(({ machine }) => machine.machineClock);
-    const rightMs = Math.max(...clocks.map((clock) => clock.wallMs(nowUs)));
+    const rightMs = Math.max(...clocks.map((clock) => clock.wallMs(nowUs))) + NOTICED_STEP_MS;
     for (const clock of clocks) clock.jumpWall(rightMs - clock.wallMs(nowUs));
   }
 
