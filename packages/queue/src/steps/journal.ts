@@ -1,6 +1,9 @@
 /**
  * What the runs of one job have done so far, in memory. `records.ts` has the stored form.
  *
+ * The journal has three kinds of records. A step's record holds its result. A wait holds the deadline of a sleep or of
+ * a step's backoff. A note holds anything else that a later run must replay, such as the error of a failed step.
+ *
  * A change is either saved at once or staged. Staged changes are written before the next step starts, and when the
  * handler waits. If the handler returns first, they are never written, because no run will follow.
  */
@@ -38,7 +41,7 @@ export class Journal {
   constructor(store: JournalStore, records: Iterable<readonly [path: string, value: Uint8Array]>) {
     this.#store = store;
     for (const [path, value] of records) {
-      // A path without a folder holds the job's status, which is not part of the journal.
+      // The journal's paths begin with `steps/`, `waits/` or `notes/`. The job's status is stored beside them.
       if (!path.includes("/")) continue;
       const record = JSON_CODEC.decode(value) as Note & Wait;
       if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
@@ -95,7 +98,8 @@ export class Journal {
     if (this.#names.size >= STEPS_MAX) {
       throw new AspenError("batch_too_large", `a job has at most ${STEPS_MAX} steps; add further jobs instead`);
     }
-    // Notes beyond the limit are not stored. That is harmless unless the job sleeps, and so runs again.
+    // Beyond `NOTES_MAX`, failed steps and awaited results are not stored. A job that sleeps runs again, and could not
+    // replay them.
     if (kind === "sleep" && this.#notes.size >= NOTES_MAX) {
       const message = `a job cannot sleep after ${NOTES_MAX} failed steps and awaited results; add further jobs instead`;
       throw new AspenError("batch_too_large", message);
@@ -146,7 +150,10 @@ export class Journal {
     this.stageWait(name, { dueMs: nowMs, untilMs: 0, wokenMs: nowMs, ...wait });
   }
 
-  /** Takes over a stored wait that `wake` has ended, unless the step has meanwhile begun another backoff. */
+  /**
+   * Learns from a record that was read from the store that `queue.wake` has ended a sleep or a step's backoff. A record
+   * with another deadline is ignored, because the step has failed again since.
+   */
   noteWoken(name: string, stored: Wait): void {
     if (stored.wokenMs !== undefined && this.#waits.get(name)?.dueMs === stored.dueMs) this.#waits.set(name, stored);
   }
