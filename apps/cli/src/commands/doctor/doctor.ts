@@ -33,10 +33,14 @@ export function doctorCommand(): AspenCommand {
       ["aspen doctor", "all nodes of the cluster in .aspen"],
       ["aspen doctor --data /var/lib/aspen -o json", "one node, for a program"],
     )
-    .run(examineAndPrint);
+    .run((invocation, { data }: DoctorOptions, command: AspenCommand) => {
+      // Other commands and `aspen-node` name a node's directory with `--data-dir`, so people use that flag here too.
+      const isDefault = command.getOptionValueSource("data") === "default";
+      return examineAndPrint(invocation, isDefault ? (invocation.options.dataDir ?? data) : data);
+    });
 }
 
-async function examineAndPrint(invocation: Invocation, { data }: DoctorOptions): Promise<ExitCode> {
+async function examineAndPrint(invocation: Invocation, data: string): Promise<ExitCode> {
   const { host } = invocation;
   const { examineNodes } = await import("./examine-nodes.ts");
   using interruption = watchForInterruption(host);

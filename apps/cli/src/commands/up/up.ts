@@ -58,7 +58,10 @@ export function upCommand(): AspenCommand {
 }
 
 /** Runs a local cluster in the foreground. The code for that is large, so it is imported only here. */
-async function run({ host }: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
+async function run(invocation: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
+  const { host, options } = invocation;
+  // Following the flag would give an empty cluster to those who have passed it so far.
+  if (options.dataDir !== undefined) invocation.hint('aspen: "up" ignores --data-dir; set its directory with --data');
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
     import("./local-cluster/cluster-directory.ts"),
