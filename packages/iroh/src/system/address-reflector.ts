@@ -29,13 +29,13 @@ export async function startAddressReflector(
   const endpoint = await builder.bind();
   const key = Buffer.from(endpoint.id().toBytes()).toString("hex");
   endpoint.setAlpns([protocolOf(key)]);
-  void acceptAll(endpoint, logger, async (connection, from) => {
+  const close = acceptAll(endpoint, logger, async (connection, from) => {
     const stream = await connection.openUni();
     await stream.writeAll([...Buffer.from(from)]);
     await stream.finish();
     await connection.closed();
   });
-  return { key, close: () => endpoint.close() };
+  return { key, close };
 }
 
 /** Asks the address reflector for the public address of one endpoint, and tells iroh whenever that address changes. */

@@ -31,11 +31,15 @@ function senderOf(isValidated: boolean) {
 /** Lets the senders arrive one after the other, and returns their outcomes. */
 async function outcomesOf(senders: ReturnType<typeof senderOf>[], greet: () => Promise<void>): Promise<string[]> {
   const arrivals = senders.values();
+  const allArrived = Promise.withResolvers<void>();
   async function acceptNext() {
     await vi.advanceTimersByTimeAsync(0);
-    return arrivals.next().value ?? null;
+    const { done, value = null } = arrivals.next();
+    if (done === true) allArrived.resolve();
+    return value;
   }
-  await acceptAll({ acceptNext } as never, SILENT_LOGGER, greet);
+  acceptAll({ acceptNext } as never, SILENT_LOGGER, greet);
+  await allArrived.promise;
   return senders.map(({ outcome }) => outcome);
 }
 
@@ -61,4 +65,21 @@ test("a connection is closed if its handshake does not end in time", async () =>
   await outcomesOf([quick], async () => {});
   await vi.advanceTimersByTimeAsync(limits.handshakeTimeoutMs);
   expect([slow.outcome, quick.outcome]).toEqual(["closed", "accepted"]);
+});
+
+test("the endpoint closes after the accept that is under way, and refuses later senders", async () => {
+  const [accepting, arrival] = [Promise.withResolvers(), Promise.withResolvers()];
+  const [early, late] = [senderOf(true), senderOf(true)];
+  const arrivals = [{ ...early, accept: () => accepting.promise }, arrival.promise, null];
+  const endpoint = { acceptNext: async () => arrivals.shift(), close: vi.fn<() => void>() };
+  const close = acceptAll(endpoint as never, SILENT_LOGGER, neverGreeted);
+  await vi.advanceTimersByTimeAsync(0);
+  const closed = close();
+  arrival.resolve(late);
+  await vi.advanceTimersByTimeAsync(0);
+  expect(late.outcome).toBe("refused");
+  expect(endpoint.close).not.toHaveBeenCalled();
+  accepting.resolve(early.accept());
+  await closed;
+  expect(endpoint.close).toHaveBeenCalledOnce();
 });

@@ -12,6 +12,11 @@ import { checkRelay, type CheckedRelay } from "./relay-check.ts";
 
 const SESSION_PROTOCOL = [...Buffer.from("aspen/session/1")];
 
+interface Bound {
+  readonly endpoint: Endpoint;
+  readonly close: () => Promise<void>;
+}
+
 /**
  * The backend that runs iroh in this thread. It creates one iroh endpoint for each relay, because an endpoint can
  * listen at only one.
@@ -22,7 +27,7 @@ export class IrohBackend extends BackendBase {
    * The iroh endpoints, keyed by the relay's URL as it was given to iroh. There must be only one per relay, because two
    * endpoints with the same key would push each other out of it.
    */
-  readonly #endpoints = new Map<string, { readonly bound: Promise<Endpoint>; readonly outside: OutsideAddress }>();
+  readonly #endpoints = new Map<string, { readonly bound: Promise<Bound>; readonly outside: OutsideAddress }>();
   /** For each relay address, the result of its last successful check. */
   readonly #relays = new Map<string, { readonly endpoint: Endpoint; readonly url: string; checkedMs: number }>();
   readonly #links = new Map<IrohLink, Promise<unknown>>();
@@ -151,7 +156,7 @@ export class IrohBackend extends BackendBase {
     const { url } = checked.config;
     const entry = this.#endpoints.get(url) ?? { bound: this.#bind(checked), outside: new OutsideAddress() };
     this.#endpoints.set(url, entry);
-    const endpoint = await entry.bound.catch((error: unknown) => {
+    const { endpoint } = await entry.bound.catch((error: unknown) => {
       this.#endpoints.delete(url);
       throw error;
     });
@@ -163,7 +168,7 @@ export class IrohBackend extends BackendBase {
     return known;
   }
 
-  async #bind({ config }: CheckedRelay): Promise<Endpoint> {
+  async #bind({ config }: CheckedRelay): Promise<Bound> {
     const { privateKey, listen, logger } = this.options;
     if (this.#endpoints.size >= limits.relaysMax) {
       throw new AspenError(
@@ -175,11 +180,11 @@ export class IrohBackend extends BackendBase {
     builder.secretKey([...privateKey.subarray(-64, -32)]);
     builder.alpns(listen.length > 0 ? [SESSION_PROTOCOL] : []);
     const endpoint = await builder.bind();
-    void acceptAll(endpoint, logger, async (connection) => {
+    const close = acceptAll(endpoint, logger, async (connection) => {
       const link = await this.#linkOver(connection, false);
       if (this.options.isRefused(link.peerId)) connection.close(0n, []);
       else this.#onLink(link);
     });
-    return endpoint;
+    return { endpoint, close };
   }
 }
