@@ -9,7 +9,10 @@ const EARLY_MS_MAX = 5;
 const LONG_TTL_MS = 200 * HOUR_MS;
 /** The leader reads the wall clocks of all nodes within this time. */
 const RECORDED_MS = 3_000;
-/** The leader is sure to record a step of a wall clock that is this large. It ignores steps of up to 50 ms as drift. */
+/**
+ * How far a wall clock must be set forward so that the leader is sure to notice. The leader records each member's
+ * clock, but ignores a change of up to 50 ms as drift.
+ */
 const NOTICED_STEP_MS = 1_000;
 
 /** Controls the wall clocks of the instances, of which at most one is wrong at any moment. */
@@ -23,7 +26,7 @@ class WallClocks {
 
   /**
    * Sets all clocks to the same time, because simulated machines begin minutes apart. The leader must record each of
-   * these steps. Otherwise several clocks would differ from its record, and this check allows only one wrong clock.
+   * these changes. Otherwise several clocks would differ from its record, and this check allows only one wrong clock.
    */
   constructor(deployment: Deployment) {
     this.#deployment = deployment;

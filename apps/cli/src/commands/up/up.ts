@@ -60,7 +60,8 @@ export function upCommand(): AspenCommand {
 /** Runs a local cluster in the foreground. The code for that is large, so it is imported only here. */
 async function run(invocation: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
   const { host, options } = invocation;
-  // Following the flag would give an empty cluster to those who have passed it so far.
+  // Released versions ignore `--data-dir` here, and keep the cluster in the directory of `--data`. If `up` used
+  // `--data-dir`, a script that passes it would start a new, empty cluster.
   if (options.dataDir !== undefined) invocation.hint('aspen: "up" ignores --data-dir; set its directory with --data');
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
