@@ -7,7 +7,7 @@ import { ProcessCluster } from "../src/process-cluster.ts";
 
 const KILLS_MIN = 4;
 const COUNTER = "counter";
-/** Written last, so that subscribers know where to stop. */
+/** The test writes this key after the last count, so that subscribers know where to stop. */
 const END = "count-end";
 const WRITES_BETWEEN_KILLS = 40;
 const RESTART_MS = 100;
@@ -40,7 +40,15 @@ async function follow(subscription: LogSubscription): Promise<readonly LogRecord
     throughIndex = batch.throughIndex;
     if (batch.records.some(isEnd)) break;
   }
-  return records;
+  // The log can grow after `END`, by an election or a resent write. A late subscriber gets that in the same batch.
+  return records.slice(0, records.findIndex(isEnd) + 1);
+}
+
+/** Compares one record at a time, because Vitest cuts off the diff of two lists of this length. */
+function expectSameRecords(actual: readonly LogRecord[], expected: readonly LogRecord[]): void {
+  for (let position = 0; position < Math.max(actual.length, expected.length); position += 1) {
+    expect(actual[position]).toEqual(expected[position]);
+  }
 }
 
 function isEnd(record: LogRecord): boolean {
@@ -90,12 +98,13 @@ test("log subscribers receive every entry once and in order while nodes are kill
   const untold = (whole.at(-1)?.index ?? 0) - whole.length;
   expect(untold).toBeLessThanOrEqual(kills * SYSTEM_ENTRIES_PER_KILL_MAX);
   expect(countsIn(whole)).toEqual(Array.from({ length: acknowledged }, (_, count) => count + 1));
-  expect(again).toEqual(whole);
+  expectSameRecords(again, whole);
   // A filtered subscription receives the same records of those keys, and nothing else.
   const commands = whole.filter((record) => record.kind === "command" && "key" in record.action);
-  expect(filtered).toEqual(commands);
+  expectSameRecords(filtered, commands);
+  await client.store.write({ kind: "set", key: "after-the-end", value: new Uint8Array() });
   // Every node can replay the log from its beginning, also those that were killed.
   for (const nodeId of [1, 2, 3]) {
-    expect(await follow(await subscribe(undefined, cluster.node(nodeId).address))).toEqual(whole);
+    expectSameRecords(await follow(await subscribe(undefined, cluster.node(nodeId).address)), whole);
   }
 }, 300_000);
