@@ -1,6 +1,9 @@
 /**
  * The state of a job. A job that waits for earlier jobs of its group, or for the job with its id, is `waiting`. A job
  * that waits for a retry or for the end of a snooze is `delayed`.
+ *
+ * `get`, `list` and `count` tell `delayed` from `waiting` by the caller's wall clock. Workers and `counts` use the
+ * cluster's clock, so they can disagree with those calls after a downtime that the cluster did not count.
  */
 export type JobState = "waiting" | "delayed" | "active" | "completed" | "cancelled" | "dead";
 

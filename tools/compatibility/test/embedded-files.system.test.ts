@@ -29,6 +29,13 @@ const DAY_MS = 86_400_000;
 /** From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes. */
 const WITHOUT_DOWNTIME = { config: { isClockUnreliable: true }, listen: "127.0.0.1:0" };
 const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin" };
+/** When the job in the sample of release 0.5.0 began its second sleep. */
+const ASLEEP_AT_MS = 1_798_665_641_350;
+
+/** Returns the client's queues with a wall clock that stands still, so that a result does not depend on today's date. */
+function atTime(aspen: AspenClient, wallMs: number): Pick<AspenClient, "queue"> {
+  return coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => wallMs } });
+}
 
 async function expectContent(aspen: AspenClient, { release }: Sample): Promise<void> {
   const { entries } = await aspen.store.scan({ range: { kind: "prefix", prefix: "" } });
@@ -83,7 +90,7 @@ async function expectQueues(aspen: AspenClient, { nightlyAtMs }: Sample): Promis
   expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, dead: 0 });
 
   expect(await aspen.queue("reports").schedules()).toMatchObject([{ ...NIGHTLY, nextAtMs: nightlyAtMs }]);
-  const atNight = coordinate(aspen.store, { clock: { ...createSystemClock(), wallMs: () => nightlyAtMs } });
+  const atNight = atTime(aspen, nightlyAtMs);
   expect(await workOn(atNight, "reports", 1)).toEqual([{ kind: "sales" }]);
   expect(await workOn(atNight, "ticks", 1)).toEqual([{ kind: "tick" }]);
 }
@@ -142,10 +149,11 @@ async function expectStoredKeep(aspen: AspenClient): Promise<void> {
 /** The job has slept once, and is in its second sleep. A job from `replace: "next"` waits for its id. */
 async function expectSleepingJob(aspen: AspenClient): Promise<void> {
   const trials = aspen.queue<string>("trials");
-  expect(await trials.get("trial")).toMatchObject({
+  expect(await trials.counts()).toMatchObject({ delayed: 1 });
+  expect(await atTime(aspen, ASLEEP_AT_MS).queue("trials").get("trial")).toMatchObject({
     state: "delayed",
     job: "ada",
-    waitsFor: { kind: "snooze" },
+    waitsFor: { kind: "snooze", untilMs: ASLEEP_AT_MS + DAY_MS },
     steps: [{ name: "welcome" }, { name: "first day" }, { name: "remind" }],
   });
   await trials.wake("trial");
