@@ -2,8 +2,9 @@
  * The state of a job. A job that waits for earlier jobs of its group, or for the job with its id, is `waiting`. A job
  * that waits for a retry or for the end of a snooze is `delayed`.
  *
- * `get`, `list` and `count` tell `delayed` from `waiting` by the caller's wall clock. Workers and `counts` use the
- * cluster's clock, so they can disagree with those calls after a downtime that the cluster did not count.
+ * `queue.get`, `queue.list` and `queue.count` use the caller's wall clock to decide whether a delay is over.
+ * Workers use the cluster's clock, which skips the cluster's downtime if `isClockUnreliable` is set.
+ * After such a downtime, these calls can report a job as `waiting` before a worker may start it.
  */
 export type JobState = "waiting" | "delayed" | "active" | "completed" | "cancelled" | "dead";
 

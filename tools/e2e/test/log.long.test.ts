@@ -40,7 +40,8 @@ async function follow(subscription: LogSubscription): Promise<readonly LogRecord
     throughIndex = batch.throughIndex;
     if (batch.records.some(isEnd)) break;
   }
-  // The log can grow after `END`, by an election or a resent write. A late subscriber gets that in the same batch.
+  // The last batch may also hold entries that follow the write of `END`, such as a new leader's first entry.
+  // Only some subscribers have received those entries by now, so the result leaves them out.
   return records.slice(0, records.findIndex(isEnd) + 1);
 }
 
@@ -102,6 +103,7 @@ test("log subscribers receive every entry once and in order while nodes are kill
   // A filtered subscription receives the same records of those keys, and nothing else.
   const commands = whole.filter((record) => record.kind === "command" && "key" in record.action);
   expectSameRecords(filtered, commands);
+  // This write makes the log continue after `END`, so every run checks that `follow` stops there.
   await client.store.write({ kind: "set", key: "after-the-end", value: new Uint8Array() });
   // Every node can replay the log from its beginning, also those that were killed.
   for (const nodeId of [1, 2, 3]) {

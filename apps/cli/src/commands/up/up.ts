@@ -60,8 +60,8 @@ export function upCommand(): AspenCommand {
 /** Runs a local cluster in the foreground. The code for that is large, so it is imported only here. */
 async function run(invocation: Invocation, { nodes, data, port, allowedOrigins }: UpOptions): Promise<ExitCode> {
   const { host, options } = invocation;
-  // Released versions ignore `--data-dir` here, and keep the cluster in the directory of `--data`. If `up` used
-  // `--data-dir`, a script that passes it would start a new, empty cluster.
+  // `--data-dir` is a global flag, but `aspen up` stores its cluster in the directory that `--data` names.
+  // Existing scripts may pass `--data-dir`, so `up` only warns: using that directory would hide their data from them.
   if (options.dataDir !== undefined) invocation.hint('aspen: "up" ignores --data-dir; set its directory with --data');
   const [{ runInForeground }, { ClusterDirectory }] = await Promise.all([
     import("./foreground.ts"),
