@@ -14,6 +14,7 @@
  *     successors/ID/job/STAMP, successors/ID/id/STAMP   the job that takes the id when the one that has it ends
  *     dates/offset                   turns a `runAt` into a due time; it expires some time after the last such date
  *     search/position, search/rest   how far the search of `jobs/repair-search.ts` has come, and its pause
+ *     taken-back/STAMP               a job on its way back to its worker; the key exists only within a transaction
  *     dead/ID/STAMP, schedules/ID, settings, paused, rate/…
  *     workers/WORKER, turns/WORKER/NUMBER/, totals/WORKER   bound to the worker's lease
  *
@@ -111,6 +112,7 @@ export class QueueKeys {
   readonly turns: string;
   readonly totals: string;
   readonly wakes: string;
+  readonly takenBack: string;
   readonly paused: string;
   readonly #defaultLane: string;
 
@@ -128,6 +130,7 @@ export class QueueKeys {
     this.turns = `${prefix}turns/`;
     this.totals = `${prefix}totals/`;
     this.wakes = `${prefix}wakes/`;
+    this.takenBack = `${prefix}taken-back/`;
     this.paused = `${prefix}paused`;
   }
 

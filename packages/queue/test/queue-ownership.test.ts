@@ -43,6 +43,57 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
     expect(runs).toEqual([5_000, 60_000]);
   });
 
+  describe.each(["arrives", "is lost"])("if the answer to taking it back %s", (answer) => {
+    test.each([
+      ["nobody else", [{ attempt: 1, isAborted: false }]],
+      [
+        "another worker",
+        [
+          { attempt: 1, isAborted: true },
+          { attempt: 2, isAborted: false },
+        ],
+      ],
+    ])("and the job is in line again after %s has claimed it", async (claimant, expected) => {
+      const { world, client, queue } = setUp();
+      const [waiting, active] = ["waiting", "active"].map((state) => `coordination/queue/q/jobs/${state}/`);
+      const move = (from, to) =>
+        world.store.write({
+          kind: "transaction",
+          compares: [],
+          success: [{ kind: "move", from, to, limit: 1 }],
+          failure: [],
+        });
+      const runs = [];
+      let own;
+      await world.settle(queue.add(1));
+      const worker = queue.work(
+        (_, { attempt, signal }) => sleep(world, 60_000).then(() => runs.push({ attempt, isAborted: signal.aborted })),
+        { onStart: (job) => void (own = `${active}${job.worker}/`) },
+      );
+      await world.advance();
+      client.pause();
+      await world.advance(30_000);
+      // The test makes the moves of the other workers, which rescue and claim the job, so that it controls their order.
+      await move(own, waiting);
+      client.intercept = async ({ command }, apply) => {
+        if (!command?.success?.[0]?.success?.[0]?.from?.startsWith(waiting)) return apply();
+        client.intercept = undefined;
+        const holder = claimant === "another worker" ? `${active}other/` : own;
+        if (holder !== own) await move(waiting, holder);
+        const result = await apply();
+        await move(holder, waiting);
+        if (answer === "is lost") throw new AspenError("timeout", "the answer is lost");
+        return result;
+      };
+      client.resume();
+      await world.settle(queue.untilEmpty());
+      await world.settle(worker.close());
+      expect(client.intercept).toBeUndefined();
+      expect(runs).toEqual(expected);
+      await world.expectClean();
+    });
+  });
+
   test("and then its signal aborts, and it starts no further step", async () => {
     const { world, queue, drain } = setUp();
     await world.settle(queue.add(1));

@@ -54,6 +54,7 @@ test.each([
   [84, "an aborted call made a client avoid the leader"],
   [206, "a registration's update under a lost lease arrived after a later one"],
   [374, "a registration's update under a lost lease arrived after a later one"],
+  [1_322_586_609, "a worker took back a job that another worker had claimed and lost"],
 ])("coordination, seed %i: %s", async (seed) => {
   expect((await simulateCoordination(seed)).violation).toBeUndefined();
 });

@@ -23,7 +23,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-gives-up-with-its-lease",
     why: "a worker drops a job whose lease has ended, although no other worker has taken it",
     file: `${SOURCES}/worker/worker-jobs.ts`,
-    find: "entry.version > version + 1",
+    find: "movesSinceRescue > 0 && movesSinceRescue !== OWN_ROUND_TRIP_MOVES",
     replace: "true",
   },
   {

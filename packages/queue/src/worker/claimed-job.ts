@@ -31,9 +31,8 @@ export class ClaimedJob {
   /** The job as it is stored. A large job has no content until it has been read. */
   job: StoredJob;
   /**
-   * The highest version of the job's key that this worker itself may have caused. Claiming a job moves its key from the
-   * waiting jobs to the worker's active jobs, and each move raises the version. So a higher version shows that another
-   * worker has claimed the job meanwhile.
+   * The version of the job's key when this worker was last known to have the job. Each move of the key raises the
+   * version, so the difference shows whether another worker has claimed the job meanwhile (see `worker-jobs.ts`).
    */
   version: number;
   readonly #queue: AnyQueue;

@@ -41,7 +41,7 @@ export async function takeBack(
     if (isClaimed) {
       // The job is written and then moved, so that its key has the version of any claimed job. The change of the worker's
       // key makes the worker read its jobs (QS2).
-      const prefix = `${keys.prefix}taken-back/`;
+      const prefix = keys.takenBack;
       steps.push(
         { ...append, prefix },
         ...reserveId,

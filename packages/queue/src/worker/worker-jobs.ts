@@ -4,10 +4,13 @@ import type { WaitOptions } from "@aspenjs/coordination-core";
 import { countFitting, entriesUnder, transaction } from "@aspenjs/coordination-core/internal";
 import { foundAt, lastUnder } from "../jobs/find.ts";
 import { isPaused } from "../jobs/inspection.ts";
-import { isUnchanged, moveOne, prefixRange } from "../queue-keys.ts";
+import { isUnchanged, moveOne, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
+
+/** How often a job's key moves when its worker takes it back and then loses it again (see `takingBack`). */
+const OWN_ROUND_TRIP_MOVES = 3;
 
 interface WorkerJobs {
   /** The jobs that the worker has, by key. */
@@ -56,14 +59,23 @@ export async function readWorkerJobs(
   }
 }
 
+/**
+ * Returns the step that moves a job from the queue back to this worker, or none if another worker has claimed it since.
+ *
+ * The version of the job's key tells the two cases apart, because each move raises it by one. A claim by another worker
+ * and the job's return to the queue are two moves. This step may also be followed by a return, if the lease ends again,
+ * and the worker may never learn whether the step took effect. So the step moves the job twice. With the return that
+ * makes three moves, a number that claims by other workers cannot add up to.
+ */
 async function takingBack(queue: AnyQueue, claimed: ClaimedJob, options: WaitOptions): Promise<TransactionOperation[]> {
   const { key, place, version, job } = claimed;
   const entry = await lastUnder(queue, place, options);
-  if (entry === undefined || entry.version === 1 || entry.version > version + 1) return [];
+  if (entry === undefined || entry.version === 1) return [];
+  const movesSinceRescue = entry.version - (version + 1);
+  if (movesSinceRescue > 0 && movesSinceRescue !== OWN_ROUND_TRIP_MOVES) return [];
   const { mark, used } = (await foundAt(queue, entry, options)).header;
   if (mark !== job.header.mark || used !== job.header.used) return [];
-  // The version is raised before the move is confirmed, because the lease may end again before the next scan shows its
-  // effect.
-  claimed.version = entry.version + 1;
-  return [transaction([moveOne(place, key)], [isUnchanged(place, entry.modRevision)])];
+  claimed.version = entry.version - 1;
+  const stopover = queue.keys.takenBack + stampIn(key);
+  return [transaction([moveOne(place, stopover), moveOne(stopover, key)], [isUnchanged(place, entry.modRevision)])];
 }
