@@ -45,7 +45,7 @@ describe("an outcome counts until another worker has taken the job (QS2)", () =>
 
   describe.each(["arrives", "is lost"])("if the answer to taking it back %s", (answer) => {
     test.each([
-      ["nobody else", [{ attempt: 1, isAborted: false }]],
+      ["the same worker", [{ attempt: 1, isAborted: false }]],
       [
         "another worker",
         [

@@ -9,7 +9,10 @@ import type { AnyQueue } from "../queue-parts.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 
-/** How often a job's key moves when its worker takes it back and then loses it again (see `takingBack`). */
+/**
+ * A waiting job's key is moved three times if its worker takes it back and then loses its lease again: twice by
+ * `takingBack`, and once by the worker that returns the job to the queue.
+ */
 const OWN_ROUND_TRIP_MOVES = 3;
 
 interface WorkerJobs {
