@@ -55,6 +55,7 @@ test.each([
   [206, "a registration's update under a lost lease arrived after a later one"],
   [374, "a registration's update under a lost lease arrived after a later one"],
   [1_322_586_609, "a worker took back a job that another worker had claimed and lost"],
+  [1_330_000_026, "a worker's estimate of the log time went back, so a newer kept job was deleted first"],
 ])("coordination, seed %i: %s", async (seed) => {
   expect((await simulateCoordination(seed)).violation).toBeUndefined();
 });

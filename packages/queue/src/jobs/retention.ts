@@ -23,11 +23,19 @@ const JOBS_PER_WRITE = 200;
 const DIGITS = 9;
 const encoder = new TextEncoder();
 /**
- * Counts the jobs that a context has kept. The count is part of their keys, and orders jobs that end in the same
- * millisecond.
+ * Makes the keys of the jobs that one client keeps sort in the order of their ends. A worker only estimates the cluster's
+ * time, and may correct its estimate downwards, for example after an election. So the time here never goes back, and a
+ * count orders the jobs that get the same time.
  */
-class KeptJobCounter {
-  count = 0;
+class KeptJobOrder {
+  #timeMs = 0;
+  #count = 0;
+
+  next(timeMs: number): string {
+    this.#timeMs = Math.max(this.#timeMs, Math.floor(timeMs));
+    this.#count += 1;
+    return [this.#timeMs, this.#count].map((number) => number.toString(36).padStart(DIGITS, "0")).join("");
+  }
 }
 
 /**
@@ -71,9 +79,7 @@ export function keepAfterEnd(
 ): TransactionOperation[] {
   const { context, keys } = queue;
   const { id = "" } = job.header;
-  const counter = context.state.get(KeptJobCounter);
-  counter.count += 1;
-  const folder = `${state}/${[timeMs, counter.count].map((number) => Math.floor(number).toString(36).padStart(DIGITS, "0")).join("")}/`;
+  const folder = `${state}/${context.state.get(KeptJobOrder).next(timeMs)}/`;
   const lifetime = retention.ageMs === undefined ? {} : { ttlMs: retention.ageMs };
   return [
     {
