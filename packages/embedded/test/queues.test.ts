@@ -67,6 +67,23 @@ test("the primitives work under a ticket for their prefix, and reach nothing els
   });
 });
 
+test.for([1, 3])("a large job with a delay of %i h counts as delayed beside a small one with 2 h", async (hours) => {
+  await using aspen = await openMemory();
+  const queue = aspen.queue("q");
+  await queue.add("due");
+  await queue.add("small", { delayMs: 2 * HOUR_MS });
+  await queue.add(LARGE, { delayMs: hours * HOUR_MS });
+  expect([await queue.count("waiting"), await queue.count("delayed")]).toEqual([1, 2]);
+});
+
+test("a large job whose content is lost is still counted", async () => {
+  await using aspen = await openMemory();
+  await aspen.queue("q").add(LARGE);
+  const get = () => Promise.reject(new AspenError("not_found", "no node has the blob"));
+  await using other = coordinate(withMethods(aspen.store, { get }));
+  expect(await other.queue("q").count("waiting")).toBe(1);
+});
+
 test("a large job keeps its content through a retry and the dead letters", async () => {
   await using aspen = await openMemory();
   const queue = aspen.queue("q", { attempts: 2, backoff: { delayMs: 0 } });

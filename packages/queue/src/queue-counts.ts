@@ -1,14 +1,14 @@
 import type { KeyRange, KeyValueEntry, KeyValueStore } from "@aspenjs/api";
 import { BEHIND_STAMPS, formatStamp, prefixEnd, STAMP_LENGTH, stampOf } from "@aspenjs/api/internal";
 import type { WaitOptions } from "@aspenjs/coordination-core";
-import { assertWaitOptions, type Context, transaction } from "@aspenjs/coordination-core/internal";
+import { assertWaitOptions, type Context, transaction, wholeEntry } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { JobState } from "./job-info.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
-import { jobOf } from "./read-job.ts";
+import { isLost, jobOf } from "./read-job.ts";
 
 /** A successor has one key for the job and one for its id, and the same range holds both. */
 const KEYS_PER_SUCCESSOR = 2;
@@ -68,9 +68,17 @@ export async function estimateCounts(subject: Subject, options?: WaitOptions): P
   return withDelayed(totals, await countState(subject, "delayed", options));
 }
 
-function estimateLogTime({ key, value }: KeyValueEntry, wallMs: number): number {
-  const { at, delayMs = 0 } = jobOf(value).header;
-  return delayMs === 0 ? Infinity : (stampOf(key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(wallMs - at));
+/**
+ * Estimates the cluster's time from the job of a priority that is due last. If that job has no delay, all the others are
+ * due too, and the result is `Infinity`. A large job whose content is gone has no header, and counts as having no delay.
+ */
+async function estimateLogTime({ context }: Subject, last: KeyValueEntry, options?: WaitOptions): Promise<number> {
+  const whole = await wholeEntry(context.store, last, options).catch((error: unknown) => {
+    if (!isLost(error)) throw error;
+  });
+  const { at, delayMs = 0 } = jobOf((whole ?? last).value).header;
+  if (delayMs === 0) return Infinity;
+  return (stampOf(last.key)?.dueMs ?? 0) - delayMs + Math.max(0, Math.floor(context.clock.wallMs() - at));
 }
 
 function stateRanges(keys: QueueKeys): KeyRange[] {
@@ -116,17 +124,55 @@ export async function spansOf(
   }
   const delayed: Span[] = [];
   for (let end = keys.waiting + BEHIND_STAMPS; ;) {
-    const [last] = (await context.store.scan({ range: spanOf(keys.waiting, end), limit: 1, reverse: true }, options))
-      .entries;
+    const range = spanOf(keys.waiting, end);
+    const { entries, revision } = await context.store.scan({ range, limit: 1, reverse: true }, options);
+    const [last] = entries;
     if (last === undefined) break;
     const dueMs = stampOf(last.key)?.dueMs;
     end = dueMs === undefined ? last.key : last.key.slice(0, -STAMP_LENGTH);
-    const nowMs = Math.max(logTimeMs ?? estimateLogTime(last, context.clock.wallMs()), 0);
+    const nowMs = Math.max(logTimeMs ?? (await estimateLogTime(subject, last, options)), 0);
     if (dueMs === undefined || dueMs <= nowMs) continue;
-    delayed.unshift(spanOf(end + formatStamp({ dueMs: nowMs + 1, revision: 0, position: 0 }), end + BEHIND_STAMPS));
+    const dueUntilMs = logTimeMs ?? (await correctEstimate(context.store, { lane: end, revision }, nowMs, options));
+    delayed.unshift(spanDueFrom(end, dueUntilMs + 1));
   }
   if (state === "delayed") return delayed;
   return [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed), spanOf(successorsPrefix(keys))];
+}
+
+/** @param lane the prefix of the waiting and delayed jobs of one priority, whose keys sort by their due time */
+function spanDueFrom(lane: string, dueMs: number): Span {
+  return spanOf(lane + formatStamp({ dueMs, revision: 0, position: 0 }), lane + BEHIND_STAMPS);
+}
+
+/**
+ * Raises an estimate of the cluster's time that is too low, so that jobs without a delay do not appear as delayed.
+ * Rounding alone can make the estimate 1 ms too low, and a slow wall clock much more.
+ *
+ * A job without a delay was due when it was written, so the cluster's time has reached its due time. The search looks for
+ * such jobs ahead of the estimate. It doubles its step after a hit and halves it after a miss, so it crosses a backlog in
+ * few reads. It ignores jobs that were written after `revision`, because a steady producer would otherwise keep it going.
+ */
+async function correctEstimate(
+  store: KeyValueStore,
+  { lane, revision }: { readonly lane: string; readonly revision: number },
+  estimateMs: number,
+  options: WaitOptions | undefined,
+): Promise<number> {
+  let nowMs = estimateMs;
+  for (let stepMs = 1; stepMs >= 1;) {
+    const [next] = (await store.scan({ range: spanDueFrom(lane, nowMs + stepMs), limit: 1 }, options)).entries;
+    const stamp =
+      next !== undefined && next.modRevision <= revision && hasNoDelay(next) ? stampOf(next.key) : undefined;
+    nowMs = stamp?.dueMs ?? nowMs;
+    stepMs = stamp === undefined ? stepMs / 2 : stepMs * 2;
+  }
+  return nowMs;
+}
+
+/** Returns false also for a large job, because a scan does not return its header. */
+function hasNoDelay({ value, blob }: KeyValueEntry): boolean {
+  const { delayMs = 0, runAt } = jobOf(value).header;
+  return blob === undefined && delayMs === 0 && runAt === undefined;
 }
 
 export async function countState(

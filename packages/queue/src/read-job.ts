@@ -1,5 +1,6 @@
 /** Reads what `stored-job.ts` writes. A page that only adds jobs does not load this file. */
 import { isErrorOf } from "@aspenjs/runtime/internal";
+import { AspenError } from "@aspenjs/runtime";
 import type { JobHeader, Stored, StoredJob } from "./stored-job.ts";
 
 const LINE_FEED = 10;
@@ -27,6 +28,11 @@ export function jobOf(value: Uint8Array): StoredJob {
   const stored = splitValue(value);
   if (typeof stored?.header["at"] !== "number") return { header: { at: 0 }, payload: value };
   return stored as unknown as StoredJob;
+}
+
+/** Whether the error means that the content of a large job is gone or damaged. */
+export function isLost(error: unknown): boolean {
+  return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt");
 }
 
 /** A copy of the job whose header has these changes, and `wallMs` as the time of its last change. */

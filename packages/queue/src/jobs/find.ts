@@ -23,7 +23,7 @@ import {
   UNSORTED_LANE,
 } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { jobOf } from "../read-job.ts";
+import { isLost, jobOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import { successorsPrefix } from "./job-steps.ts";
 
@@ -52,11 +52,6 @@ export async function readJob(
   const job = jobOf(whole.value);
   if (job.header.isLost === true) throw new AspenError("not_found", job.header.error ?? "");
   return job;
-}
-
-/** Whether the error means that the content of a large job is gone or damaged. */
-export function isLost(error: unknown): boolean {
-  return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt");
 }
 
 /**

@@ -1,7 +1,8 @@
 import type { KeyValueEntry } from "@aspenjs/api";
 import { integerOf } from "@aspenjs/api/internal";
-import { isLost, lostHeader, readJob } from "../jobs/find.ts";
+import { lostHeader, readJob } from "../jobs/find.ts";
 import type { QueueParts } from "../queue-parts.ts";
+import { isLost } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 
 type LargeJob =
