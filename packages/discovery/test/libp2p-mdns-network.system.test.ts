@@ -12,9 +12,10 @@ import { limits } from "../src/limits.ts";
 import { discoveryCases } from "../src/testing/discovery-cases.ts";
 import { FoundPeers } from "../src/testing/discovery-harness.ts";
 import { advertisingHarness } from "./advertising-harness.ts";
+import { reserveUdpPort } from "./reserve-udp-port.ts";
 import { until } from "./until.ts";
 
-const PORT = 20_000 + ((process.pid + 7) % 20_000);
+const PORT = await reserveUdpPort();
 const clock = createSystemClock();
 const { networkInterfaces } = os;
 const loopback = () => ({ lo: networkInterfaces()["lo"] ?? [] });

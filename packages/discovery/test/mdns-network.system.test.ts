@@ -14,10 +14,11 @@ import { discoveryCases } from "../src/testing/discovery-cases.ts";
 import { eventually, FoundPeers } from "../src/testing/discovery-harness.ts";
 import { advertisingHarness } from "./advertising-harness.ts";
 import { createFastClock } from "./fast-clock.ts";
+import { reserveUdpPort } from "./reserve-udp-port.ts";
 
 const clock = createSystemClock();
 const fastClock = createFastClock();
-const PORT = 20_000 + (process.pid % 20_000);
+const PORT = await reserveUdpPort();
 const ADDRESS = "/ip4/127.0.0.1/tcp/7600";
 const started: MdnsDiscovery[] = [];
 

@@ -11,9 +11,10 @@ import { GossipDiscovery } from "../src/announcements/gossip-discovery.ts";
 import { PeerBookFile } from "../src/fs/peer-book-file.ts";
 import { MdnsDiscovery } from "../src/mdns/mdns-discovery.ts";
 import { eventually } from "../src/testing/discovery-harness.ts";
+import { reserveUdpPort } from "./reserve-udp-port.ts";
 
 const CLUSTER = "c1";
-const MULTICAST_PORT = 40_000 + (process.pid % 20_000);
+const MULTICAST_PORT = await reserveUdpPort();
 const clock = createSystemClock();
 const random = createSystemRandom();
 const context = { clusterId: CLUSTER, clock, random, logger: SILENT_LOGGER };

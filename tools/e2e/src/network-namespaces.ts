@@ -3,7 +3,7 @@ import type { NodeId } from "@aspenjs/api";
 
 const CLIENT_HOST = 254;
 const MOVED_BY = 100;
-const SUBNETS = 200;
+const SECOND_BYTES = 200;
 
 /** Returns the reason why this machine cannot create network namespaces, or `undefined` if it can. */
 export function namespaceProblem(): string | undefined {
@@ -21,7 +21,8 @@ export function namespaceProblem(): string | undefined {
  */
 export class NetworkNamespaces {
   readonly #prefix = `aspen-${process.pid}`;
-  readonly #subnet = `10.${20 + (process.pid % SUBNETS)}.0`;
+  /** Two bytes come from the process id, so that test files that run at the same time get different networks. */
+  readonly #subnet = `10.${20 + (Math.floor(process.pid / 256) % SECOND_BYTES)}.${process.pid % 256}`;
   readonly #nodeIds: readonly NodeId[];
   /** The last number in each node's address. */
   readonly #hosts = new Map<NodeId, number>();
