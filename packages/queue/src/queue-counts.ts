@@ -69,8 +69,9 @@ export async function estimateCounts(subject: Subject, options?: WaitOptions): P
 }
 
 /**
- * Estimates the cluster's time from the job of a priority that is due last. If that job has no delay, all the others are
- * due too, and the result is `Infinity`. A large job whose content is gone has no header, and counts as having no delay.
+ * Estimates the cluster's time from `last`, the job with the latest due time among those of one priority. If that job has
+ * no delay, all the others are due too, and the result is `Infinity`. A job whose stored content is lost counts as having
+ * no delay, because its delay was part of that content.
  */
 async function estimateLogTime({ context }: Subject, last: KeyValueEntry, options?: WaitOptions): Promise<number> {
   const whole = await wholeEntry(context.store, last, options).catch((error: unknown) => {
@@ -139,7 +140,10 @@ export async function spansOf(
   return [spanOf(keys.blocked), ...spansBetween(keys.waiting, delayed), spanOf(successorsPrefix(keys))];
 }
 
-/** @param lane the prefix of the waiting and delayed jobs of one priority, whose keys sort by their due time */
+/**
+ * Returns the key range of the jobs in a lane that are due at `dueMs` or later. A lane is the key prefix that the waiting
+ * and delayed jobs of one priority share. Its keys sort by the time at which the jobs are due.
+ */
 function spanDueFrom(lane: string, dueMs: number): Span {
   return spanOf(lane + formatStamp({ dueMs, revision: 0, position: 0 }), lane + BEHIND_STAMPS);
 }
@@ -169,7 +173,10 @@ async function correctEstimate(
   return nowMs;
 }
 
-/** Returns false also for a large job, because a scan does not return its header. */
+/**
+ * Returns whether a job is known to have been stored without a delay or a start date. That is unknown for a job above
+ * 1 MiB, because it is stored as a blob, and a scan returns only a reference to the blob.
+ */
 function hasNoDelay({ value, blob }: KeyValueEntry): boolean {
   const { delayMs = 0, runAt } = jobOf(value).header;
   return blob === undefined && delayMs === 0 && runAt === undefined;

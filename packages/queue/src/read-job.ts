@@ -30,7 +30,10 @@ export function jobOf(value: Uint8Array): StoredJob {
   return stored as unknown as StoredJob;
 }
 
-/** Whether the error means that the content of a large job is gone or damaged. */
+/**
+ * Returns whether an error from reading a job means that its content is missing or damaged. That can happen to a job above
+ * 1 MiB, whose content is stored as a blob, apart from its key.
+ */
 export function isLost(error: unknown): boolean {
   return AspenError.isCode(error, "not_found") || AspenError.isCode(error, "corrupt");
 }
