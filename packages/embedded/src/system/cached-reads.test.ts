@@ -58,3 +58,19 @@ test("ECR3: when hits have had their time in a turn, further ones wait for its e
   expect(await waiting).toEqual({ consistency: "stale", appliedIndex: 1, revision: 1, entry: undefined });
   expect(await getAt(1.4, false)).toBe("hit");
 });
+
+test("ECR4: the ordinary client refuses a hit whose signal aborts while it waits for the end of the turn", async () => {
+  const { reads, requests, turn, getAt, answerLast } = createReads();
+  await getAt(0);
+  await answerLast();
+  expect([await getAt(1), await getAt(1.3, false)]).toEqual(["hit", "waits"]);
+  const ending = new AbortController();
+  const waiting = reads.get({ kind: "get", key: "a", consistency: "stale" }, { signal: ending.signal });
+  await setImmediate();
+  ending.abort();
+  turn();
+  await setImmediate();
+  const refusal = new Error("aborted");
+  requests[1]?.reject(refusal);
+  await expect(waiting).rejects.toBe(refusal);
+});
