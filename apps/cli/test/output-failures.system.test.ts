@@ -36,6 +36,7 @@ test.skipIf(!existsSync(FULL_DISK))("a full disk for the output is an error in o
 
 test("aspen up stops its nodes when its terminal is closed", async () => {
   const up = new AspenProcess(["up", "--nodes", "1"], { workingDirectory: directory, timeoutMs: END_MS_MAX });
+  await up.printed(/^starting 1 node with/m);
   await up.printed(/^ready;/m);
   // What it writes from now on fails, and it writes that it stops.
   up.child.stdout?.destroy();

@@ -4,6 +4,7 @@ import type { Host } from "../../terminal/host.ts";
 import { Interruption, watchForInterruption } from "../../terminal/interruption.ts";
 import { PlainDisplay, TerminalDisplay, type Display } from "./display.ts";
 import { LocalCluster, type LocalClusterOptions, type StartedCluster } from "./local-cluster/local-cluster.ts";
+import { nodeCountText } from "./local-cluster/node-count.ts";
 import { NodeMonitor } from "./node-monitor.ts";
 import { nodeTable, stateChangeText } from "./node-table.ts";
 import { commandWord } from "../../terminal/command-word.ts";
@@ -30,7 +31,7 @@ export async function runInForeground(options: ForegroundOptions): Promise<void>
   });
   const interruption = watchForInterruption(host, () => cluster.killNow());
   try {
-    display.line(`starting ${cluster.nodes.length} nodes with data in ${displayPath(host, directory.root)}`);
+    display.line(`starting ${nodeCountText(cluster.nodes.length)} with data in ${displayPath(host, directory.root)}`);
     const started = await interruption.guard(cluster.start());
     display.line(welcomeText(options, cluster, started));
     await monitorUntil(interruption.interrupted, host, cluster, started.ticket, display);

@@ -21,6 +21,7 @@ import { limits } from "../../../limits.ts";
 import type { Host } from "../../../terminal/host.ts";
 import type { ClusterDirectory, PlannedNode } from "./cluster-directory.ts";
 import { findFreePorts } from "./free-port.ts";
+import { nodeCountText } from "./node-count.ts";
 import { findNodeProgram, NodeProcess } from "./node-process.ts";
 import { withWebSocketPorts } from "./web-socket-ports.ts";
 
@@ -264,7 +265,7 @@ export class LocalCluster {
 }
 
 function startError(failures: readonly unknown[]): AspenError {
-  const nodes = failures.length === 1 ? "1 node" : `${failures.length} nodes`;
+  const nodes = nodeCountText(failures.length);
   return new AspenError("unavailable", `${nodes} could not be started`, { cause: failures[0] });
 }
 
@@ -308,7 +309,7 @@ async function readOrCreatePlan(options: LocalClusterOptions): Promise<readonly 
   }
   if (nodeCount !== undefined && nodeCount !== existing.length) {
     throw new UsageError(
-      `the cluster in ${directory.root} has ${existing.length} nodes; omit --nodes, or use another --data directory`,
+      `the cluster in ${directory.root} has ${nodeCountText(existing.length)}; omit --nodes, or use another --data directory`,
     );
   }
   if (portBase !== undefined && portBase !== existing[0]?.port) {
