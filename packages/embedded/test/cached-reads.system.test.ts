@@ -208,3 +208,13 @@ test("ECR4: wrong arguments, signals and a closed client are refused as without 
   expect(await codeOf(abortLater)).toBe("timeout");
   expect(await codeOf(() => (void aspen.close(), aspen.get("key")))).toBe("shutting_down");
 });
+
+test.each(["get", "getMany"])("CD3: close finishes a %s of a large value whose key is in the cache", async (method) => {
+  const aspen = await openWithHit();
+  const value = "ü".repeat(1_000_000);
+  await aspen.put("large", value);
+  await untilHit(() => aspen.get("key"));
+  const reading = method === "get" ? aspen.get("large") : aspen.getMany(["key", "large"]).then((all) => all[1]);
+  const [read] = await Promise.all([reading, aspen.close()]);
+  expect(read === value).toBe(true);
+});
