@@ -74,10 +74,11 @@ test("keys, values, tickets and the cluster secret never cross the wire in the c
   await eventually(PATIENCE_MS, "the fourth node has joined", () => joining.log.includes("joined the cluster"));
 
   const recorded = [...proxies.values()].flatMap((proxy) => proxy.recorded());
-  const tapped = new Set([...proxies.values()].flatMap((proxy) => [...proxy.ownPorts]));
   const connections = (await openTcpConnections()).filter(({ localPort }) => ports.includes(localPort));
   expect(connections.length).toBeGreaterThan(MEMBERS.length);
-  expect(connections.filter(({ remotePort }) => !tapped.has(remotePort))).toEqual([]);
+  // The new node may still be dialling, and the kernel lists a connection before its proxy learns the port.
+  const isTapped = (port: number) => [...proxies.values()].some(({ ownPorts }) => ownPorts.has(port));
+  await expect.poll(() => connections.filter(({ remotePort }) => !isTapped(remotePort))).toEqual([]);
   // Every value reached the other nodes through the recorder, and text that is sent in the clear is found there.
   const recordedBytes = recorded.reduce((sum, { byteLength }) => sum + byteLength, 0);
   expect(recordedBytes).toBeGreaterThan(WRITES * value.byteLength * MEMBERS.length);
