@@ -10,8 +10,12 @@ registerHooks({
 });
 
 const { createClientTransport } = await import("../../src/client/index.ts");
-const transport = await createClientTransport({ gate: { mayConnect: () => true, mayUse: () => true } });
+const gate = { mayConnect: () => true, mayUse: () => true };
+// The first dial also loads libp2p, which can take longer than the default `connectTimeoutMs` on a busy machine. A
+// client then dials again. This program dials only once, so that dial gets the whole deadline.
+const deadlineMs = 60_000;
+const transport = await createClientTransport({ gate, limits: { connectTimeoutMs: deadlineMs } });
 await transport.start();
-await transport.connect(process.argv[2] ?? "", { deadlineMs: 60_000 });
+await transport.connect(process.argv[2] ?? "", { deadlineMs });
 await transport.stop();
 console.log(count);
