@@ -1,5 +1,5 @@
 /** Builds `aspen` in the clone that npm makes of a git URL, which has only the root's `dependencies` and `devDependencies`. */
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { readWorkspace, ROOT_DIRECTORY } from "../workspace/workspace.ts";
 import { buildAspen } from "./build-aspen.ts";
@@ -16,5 +16,6 @@ for (const { directory, link } of links) symlinkSync(directory, link, "junction"
 try {
   await buildAspen(join(ROOT_DIRECTORY, "dist"));
 } finally {
-  for (const { link } of links) rmSync(link);
+  // In Node.js 24.0 to 24.13.0, `rmSync` takes a link to a directory for the directory, and refuses it.
+  for (const { link } of links) unlinkSync(link);
 }

@@ -2,7 +2,8 @@
  * A project in which Node.js finds `aspen` as after an installation from git, built from the working tree in seconds. It has
  * the same chunks, but neither types nor programs, and it links to the dependencies of the checkout.
  */
-import { copyFileSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
+import { copyFileSync, mkdirSync, realpathSync, symlinkSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { buildCode } from "../bundling/build-packages.ts";
 import { INSTALLED_PACKAGES } from "../bundling/bundle-options.ts";
@@ -13,7 +14,8 @@ import { buildChunks, LIBRARIES, offerEntryPoints } from "./entry-points.ts";
 export async function buildProject(project: string): Promise<void> {
   const installed = join(project, "node_modules/aspen");
   const dist = join(installed, "dist");
-  rmSync(installed, { recursive: true, force: true });
+  // This may be a link whose target is gone, which `rmSync` of Node.js 24.13.0 would leave in place.
+  await rm(installed, { recursive: true, force: true });
   await Promise.all(LIBRARIES.map((library) => buildCode(library)));
   await buildChunks(dist);
   offerEntryPoints(dist);
