@@ -17,6 +17,11 @@ const REPLICAS = [
     story: "All trees grow",
     fingerprint: "0ffdb3c253e434f605e147b8e1642710be798a88ad7883a56af103c44f7053ab",
   },
+  {
+    release: "0.6.0",
+    story: "All trees grow",
+    fingerprint: "f99c6aaea362b09e0a00e54c61d7dd712ed0756481c1a892d0dfa6cbec323433",
+  },
 ];
 const VALUES = {
   ...Object.fromEntries(Array.from({ length: 80 }, (_, page) => [`page/${page}`, String(page).padEnd(4_000, ".")])),

@@ -10,13 +10,23 @@ import { coordinate, open, replicate, syncDocument, type AspenClient } from "@as
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { describe, expect, test } from "vitest";
+import { expectJournals } from "./journals.ts";
 import { releasedFile, scratchDirectory, unpack } from "./releases.ts";
 import { expectCompactedText } from "./shared-text.ts";
 
+/** The job "trial" began its second sleep at `asleepAtMs`, and the jobs of `journals.ts` ran at `journalsAtMs`. */
 const SAMPLES = [
   { release: "0.3.0", version: 3, lockToken: 26, nightlyAtMs: 1_798_421_400_000 },
   { release: "0.4.0", version: 3, lockToken: 67, nightlyAtMs: 1_798_594_200_000 },
-  { release: "0.5.0", version: 4, lockToken: 88, nightlyAtMs: 1_798_680_600_000 },
+  { release: "0.5.0", version: 4, lockToken: 88, nightlyAtMs: 1_798_680_600_000, asleepAtMs: 1_798_665_641_350 },
+  {
+    release: "0.6.0",
+    version: 4,
+    lockToken: 138,
+    nightlyAtMs: 1_798_939_800_000,
+    asleepAtMs: 1_798_866_007_605,
+    journalsAtMs: 1_798_866_007_931,
+  },
 ];
 type Sample = (typeof SAMPLES)[number];
 
@@ -29,8 +39,6 @@ const DAY_MS = 86_400_000;
 /** From release 0.4.0 on, the age of the files would count as downtime, and end all lifetimes. */
 const WITHOUT_DOWNTIME = { config: { isClockUnreliable: true }, listen: "127.0.0.1:0" };
 const NIGHTLY = { id: "nightly", cron: "30 2 * * *", timeZone: "Europe/Berlin" };
-/** When the job in the sample of release 0.5.0 began its second sleep. */
-const ASLEEP_AT_MS = 1_798_665_641_350;
 
 /** Returns the client's queues with a wall clock that stands still, so that a result does not depend on today's date. */
 function atTime(aspen: AspenClient, wallMs: number): Pick<AspenClient, "queue"> {
@@ -147,13 +155,13 @@ async function expectStoredKeep(aspen: AspenClient): Promise<void> {
 }
 
 /** The job has slept once, and is in its second sleep. A job from `replace: "next"` waits for its id. */
-async function expectSleepingJob(aspen: AspenClient): Promise<void> {
+async function expectSleepingJob(aspen: AspenClient, asleepAtMs: number): Promise<void> {
   const trials = aspen.queue<string>("trials");
   expect(await trials.counts()).toMatchObject({ delayed: 1 });
-  expect(await atTime(aspen, ASLEEP_AT_MS).queue("trials").get("trial")).toMatchObject({
+  expect(await atTime(aspen, asleepAtMs).queue("trials").get("trial")).toMatchObject({
     state: "delayed",
     job: "ada",
-    waitsFor: { kind: "snooze", untilMs: ASLEEP_AT_MS + DAY_MS },
+    waitsFor: { kind: "snooze", untilMs: asleepAtMs + DAY_MS },
     steps: [{ name: "welcome" }, { name: "first day" }, { name: "remind" }],
   });
   await trials.wake("trial");
@@ -195,9 +203,11 @@ async function expectAllData(directory: string, sample: Sample): Promise<void> {
   await expectStoredSteps(aspen);
   await expectPausedQueue(aspen);
   await expectTextInCluster(aspen);
-  if (sample.release === "0.4.0") return;
+  if (sample.asleepAtMs === undefined) return;
   await expectStoredKeep(aspen);
-  await expectSleepingJob(aspen);
+  await expectSleepingJob(aspen, sample.asleepAtMs);
+  if (sample.journalsAtMs === undefined) return;
+  await expectJournals(atTime(aspen, sample.journalsAtMs), sample.journalsAtMs);
 }
 
 describe.each(SAMPLES)("release $release", (sample) => {
@@ -229,13 +239,13 @@ describe.each(SAMPLES)("release $release", (sample) => {
   });
 });
 
-test("release 0.5.0: a batch of writes that only its log has is applied, each with its own outcome", async () => {
+test.each(["0.5.0", "0.6.0"])("release %s: each write of a batch in its log has its own outcome", async (release) => {
   const range = { kind: "prefix", prefix: "batch/" } as const;
   const valuesOf = (entries: readonly KeyValueEntry[]) =>
     Object.fromEntries(
       entries.map(({ key, value }) => [key.slice(range.prefix.length), Buffer.from(value).toString()]),
     );
-  const unpackNode = () => join(unpack("0.5.0", "data-directory.tar.gz"), "node");
+  const unpackNode = () => join(unpack(release, "data-directory.tar.gz"), "node");
 
   const opened = await openSqliteStateMachine({ directory: join(unpackNode(), "state") });
   if (opened.kind === "fault") throw new Error(opened.fault.message);

@@ -45,9 +45,12 @@ async function run({ stored, until }: Sample): Promise<Pick<Sample, "runs" | "ne
   return { runs, next: atMs === Infinity ? null : textOf(atMs) };
 }
 
-describe.each(["0.4.0", "0.5.0"])("a schedule that release %s has stored runs at the same times", (release) => {
-  test.each(samplesOf(release))("%s", async (name, sample) => {
-    const dropped = release === "0.4.0" && name === SKIPPED_DAY.name ? [SKIPPED_DAY.run] : [];
-    expect(await run(sample)).toEqual({ runs: [...sample.runs, ...dropped].toSorted(), next: sample.next });
-  });
-});
+describe.each(["0.4.0", "0.5.0", "0.6.0"])(
+  "a schedule that release %s has stored runs at the same times",
+  (release) => {
+    test.each(samplesOf(release))("%s", async (name, sample) => {
+      const dropped = release === "0.4.0" && name === SKIPPED_DAY.name ? [SKIPPED_DAY.run] : [];
+      expect(await run(sample)).toEqual({ runs: [...sample.runs, ...dropped].toSorted(), next: sample.next });
+    });
+  },
+);
