@@ -49,9 +49,15 @@ export const RELEASE_0_4_0: EarlierRelease = {
   commit: "843f6da44ac7ac1b660263132db20048ecae120c",
 };
 
-export const LAST_RELEASE: EarlierRelease = {
+/** The last release in which the `sleep` of a job throws, and stores no deadline. */
+export const RELEASE_0_5_0: EarlierRelease = {
   version: "0.5.0",
   commit: "c3144fd964a124d5de058bc5b91295d8698853f4",
+};
+
+export const LAST_RELEASE: EarlierRelease = {
+  version: "0.6.0",
+  commit: "7a98ae46aacfa2bf1670d297efaa78477610a8ec",
 };
 
 export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
