@@ -1,24 +1,15 @@
-import { registerHooks } from "node:module";
-import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { AspenClient } from "@aspenjs/client";
 import type { Store } from "express-session";
+import { leadThreeVoters, openInstalled, PACKAGE } from "../installed-aspen.ts";
 import type { Backend } from "./backend.ts";
-
-interface Library {
-  readonly open: (options: object) => Promise<AspenClient & { readonly nodeId: number }>;
-}
 
 interface SessionAdapter {
   readonly AspenStore: new (aspen: AspenClient) => Store;
 }
 
-const PACKAGE = "aspen";
-
 /** Opens a node with the package that is installed in the project. */
 export async function openAspen(project: string, options: object): Promise<Backend> {
-  resolveFrom(project);
-  const aspen = await ((await import(PACKAGE)) as Library).open(options);
+  const aspen = await openInstalled(project, options);
   const topic = aspen.topic("topic");
   const queue = aspen.queue("jobs");
   const decoder = new TextDecoder();
@@ -47,24 +38,6 @@ export async function openAspen(project: string, options: object): Promise<Backe
       const { AspenStore } = (await import(`${PACKAGE}/adapters/express-session`)) as SessionAdapter;
       return new AspenStore(aspen);
     },
-    async lead() {
-      const { leader, membership } = await aspen.cluster.currentState();
-      if (membership.voters.length !== 3) throw new Error("the cluster does not have three voters");
-      if (leader !== aspen.nodeId) await aspen.cluster.transferLeadership(aspen.nodeId);
-    },
+    lead: () => leadThreeVoters(aspen),
   };
-}
-
-/** Takes Aspen from the project, and gives its adapter the `express-session` of this tool, which the project may lack. */
-function resolveFrom(project: string): void {
-  const parents = new Map([
-    [PACKAGE, pathToFileURL(resolve(project, "index.js")).href],
-    ["express-session", import.meta.url],
-  ]);
-  registerHooks({
-    resolve(specifier, context, next) {
-      const parentURL = parents.get(specifier.split("/")[0] ?? "") ?? context.parentURL;
-      return next(specifier, { ...context, parentURL });
-    },
-  });
 }
