@@ -12,6 +12,7 @@ import { growthCommand } from "./growth/growth.ts";
 import { instancesCommand } from "./instances/command.ts";
 import { jobsCommand } from "./jobs/command.ts";
 import { buildCommand, pairedCommand } from "./paired/command.ts";
+import { serviceCommand } from "./service/command.ts";
 import { sqlCommand } from "./sql-beside-writer.ts";
 import { unauthenticatedCommand } from "./strangers-beside-writer.ts";
 import { throughputCommand } from "./throughput.ts";
@@ -25,6 +26,7 @@ await program
   .addCommand(compareCommand)
   .addCommand(instancesCommand)
   .addCommand(pairedCommand)
+  .addCommand(serviceCommand)
   .addCommand(buildCommand)
   .addCommand(coordinationCommand)
   .addCommand(failoverCommand)
@@ -40,7 +42,7 @@ await program
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["browser", "build", "embedded", "instances", "jobs", "paired"].includes(command.name())
+    ["browser", "build", "embedded", "instances", "jobs", "paired", "service"].includes(command.name())
       ? undefined
       : bundlePrograms(),
   )

@@ -1,11 +1,16 @@
-/** The two installations that a command compares: the working tree and the last release. */
+/** The installations that a command compares: the working tree and earlier releases. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { Command, program } from "commander";
-import { hasRelease, LAST_RELEASE } from "../../e2e/src/earlier-release.ts";
+import { Command, InvalidArgumentError, program } from "commander";
+import { hasRelease, LAST_RELEASE, RELEASE_0_5_0, type EarlierRelease } from "../../e2e/src/earlier-release.ts";
 import { buildProject } from "../../packaging/built-project.ts";
 import { installCommit } from "../../packaging/git-installation.ts";
 import { TemporaryDirectory } from "./clean-up.ts";
+
+const RELEASES = [RELEASE_0_5_0, LAST_RELEASE];
+const VERSIONS = ["current", ...RELEASES.map(({ version }) => version)];
+
+export const VERSION_CHOICES = `some of ${VERSIONS.join(", ")}, or projects in which aspen is installed`;
 
 export interface ProjectFlags {
   readonly installed?: string;
@@ -21,11 +26,31 @@ export function commandWithProjects(name: string): Command {
 /** Returns the folders of both projects, and makes those that the flags do not name. */
 export async function prepareProjects(flags: ProjectFlags): Promise<{ current: string; release: string }> {
   for (const project of [flags.installed, flags.release]) {
-    if (project !== undefined && !existsSync(join(project, "node_modules/aspen"))) {
+    if (project !== undefined && !hasAspen(project)) {
       program.error(`aspen is not installed in ${project}`);
     }
   }
-  return { current: flags.installed ?? (await builtTree()), release: flags.release ?? (await installedRelease()) };
+  return {
+    current: flags.installed ?? (await builtTree()),
+    release: flags.release ?? (await installedRelease(LAST_RELEASE)),
+  };
+}
+
+export function versionList(text: string): readonly string[] {
+  const versions = text.split(",");
+  if (versions.every((version) => VERSIONS.includes(version) || hasAspen(version))) return versions;
+  throw new InvalidArgumentError(VERSION_CHOICES);
+}
+
+/** Returns the project for an item of `versionList`, which is built or installed first unless the item is a folder. */
+export async function prepareVersion(version: string): Promise<string> {
+  if (version === "current") return builtTree();
+  const release = RELEASES.find((known) => known.version === version);
+  return release === undefined ? version : installedRelease(release);
+}
+
+function hasAspen(project: string): boolean {
+  return existsSync(join(project, "node_modules/aspen"));
 }
 
 async function builtTree(): Promise<string> {
@@ -34,10 +59,10 @@ async function builtTree(): Promise<string> {
   return path;
 }
 
-async function installedRelease(): Promise<string> {
-  const { version, commit } = LAST_RELEASE;
-  if (!(await hasRelease(LAST_RELEASE))) {
-    program.error(`this clone lacks the commit of ${version}: fetch its history, or give --release`);
+async function installedRelease(release: EarlierRelease): Promise<string> {
+  const { version, commit } = release;
+  if (!(await hasRelease(release))) {
+    program.error(`this clone lacks the commit of ${version}: fetch its history, or name a project that has it`);
   }
   const project = await installCommit(commit, new TemporaryDirectory().path);
   return project ?? program.error(`${version} could not be installed`);

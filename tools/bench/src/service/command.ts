@@ -1,0 +1,46 @@
+import { Command } from "commander";
+import { someOf, wholeNumber } from "../flags.ts";
+import { prepareVersion, VERSION_CHOICES, versionList } from "../projects.ts";
+import { printTable } from "../table.ts";
+import { DISTURBANCE_NAMES } from "./disturbances.ts";
+import type { Outcome } from "./instance.ts";
+import { LAYOUTS, measureLayout, type Layout, type Plan } from "./layout.ts";
+import { COLUMNS, failureLinesOf, rowsOf } from "./report.ts";
+
+interface ServiceFlags extends Plan {
+  readonly versions: readonly string[];
+  readonly layouts: readonly Layout[];
+  readonly byKind?: true;
+}
+
+export const serviceCommand = new Command("service")
+  .description("requests at a fixed rate through one client, and how much one disturbance at a time delays them")
+  .option("--versions <list>", VERSION_CHOICES, versionList, ["current"])
+  .option("--layouts <list>", `some of ${LAYOUTS.join(", ")}`, someOf(LAYOUTS), LAYOUTS)
+  .option("--disturbances <list>", "those to run; none always runs", someOf(DISTURBANCE_NAMES), DISTURBANCE_NAMES)
+  .option("--rate <n>", "requests a second", wholeNumber, 300)
+  .option("--seconds <n>", "the least duration of a row", wholeNumber, 6)
+  .option("--by-kind", "also print a row for each kind of request")
+  .action(async (flags: ServiceFlags) => {
+    for (const version of flags.versions) {
+      const project = await prepareVersion(version);
+      for (const layout of flags.layouts) {
+        await report(`${version}, ${layout}, ${flags.rate}/s`, measureLayout(project, layout, flags), flags);
+      }
+    }
+  });
+
+async function report(title: string, measuring: AsyncIterable<Outcome>, { byKind }: ServiceFlags): Promise<void> {
+  const outcomes: Outcome[] = [];
+  try {
+    for await (const outcome of measuring) {
+      outcomes.push(outcome);
+      console.error(`${title}: measured "${outcome.disturbance}"`);
+    }
+  } finally {
+    // The earlier rows stay valid if a disturbance ends the process.
+    printTable([title, ...COLUMNS], rowsOf(outcomes, byKind));
+    const lines = outcomes.flatMap(failureLinesOf);
+    if (lines.length > 0) console.log(`${lines.join("\n")}\n`);
+  }
+}

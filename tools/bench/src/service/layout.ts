@@ -1,0 +1,93 @@
+/** Starts the processes of a layout, and takes them through the disturbances. */
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { freePorts } from "../../../workspace/free-ports.ts";
+import { ChildWorker } from "../child-worker.ts";
+import { cleanUpOnExit, TemporaryDirectory } from "../clean-up.ts";
+import { costOf } from "../process-usage.ts";
+import { HOST, untilReady } from "../servers.ts";
+import { DISTURBANCE_NAMES, type DisturbanceName } from "./disturbances.ts";
+import type { Order, Outcome } from "./instance.ts";
+
+export const LAYOUTS = ["one-node", "follower"] as const;
+export type Layout = (typeof LAYOUTS)[number];
+
+export interface Plan {
+  readonly disturbances: readonly DisturbanceName[];
+  readonly rate: number;
+  readonly seconds: number;
+}
+
+type Instance = ChildWorker<Order, Outcome | undefined>;
+
+/** This limit should catch only a process that hangs. */
+const ORDER_MS_MAX = 180_000;
+const WARM_UP_MS = 8_000;
+/** The processes are at rest when together they use less than a fifth of a core for this long. */
+const REST_MS = 300;
+const REST_CHECKS_MAX = 20;
+
+/** The undisturbed load always runs, because the ratios need it. One node has no quorum to lose. */
+export function disturbancesIn(layout: Layout, chosen: readonly DisturbanceName[]): DisturbanceName[] {
+  const possible = DISTURBANCE_NAMES.filter((name) => name !== "quorum" || layout === "follower");
+  return possible.filter((name) => name === "none" || chosen.includes(name));
+}
+
+export async function* measureLayout(project: string, layout: Layout, plan: Plan): AsyncGenerator<Outcome> {
+  const { path, remove } = new TemporaryDirectory();
+  const [own = {}, ...ofPeers] = layout === "follower" ? await optionsOfThree() : [];
+  const service = startInstance(project, path, { ...own, directory: join(path, "service") });
+  const peers = ofPeers.map((options, place) =>
+    startInstance(project, path, { ...options, directory: join(path, `peer-${place}`) }),
+  );
+  const instances = [service, ...peers];
+  const send = (disturbance: DisturbanceName, durationMs: number): Promise<Outcome> =>
+    service.ask({ disturbance, perSecond: plan.rate, durationMs }, durationMs + ORDER_MS_MAX) as Promise<Outcome>;
+  try {
+    await Promise.all(instances.map((instance) => instance.ask("open", ORDER_MS_MAX)));
+    await leadAt(peers[0]);
+    await service.ask("prepare", ORDER_MS_MAX);
+    await send("none", WARM_UP_MS);
+    for (const disturbance of disturbancesIn(layout, plan.disturbances)) {
+      if (disturbance === "backup" || disturbance === "clear") await service.ask("fill", ORDER_MS_MAX);
+      // An overload may have caused an election, which the measured instance may have won.
+      await leadAt(peers[0]);
+      await untilAtRest(instances);
+      if (disturbance === "quorum") await Promise.all(peers.map((peer) => peer.stop()));
+      yield await send(disturbance, 1_000 * plan.seconds);
+    }
+  } finally {
+    await Promise.all(instances.map((instance) => instance.stop()));
+    remove();
+  }
+}
+
+async function optionsOfThree(): Promise<object[]> {
+  const peers = (await freePorts(3)).map((port) => `${HOST}:${port}`);
+  const secret = randomBytes(32).toString("hex");
+  return peers.map((listen) => ({ listen, peers, secret }));
+}
+
+function startInstance(project: string, scratchDirectory: string, options: object): Instance {
+  const words = [project, scratchDirectory, JSON.stringify(options)];
+  // The child inherits no flags, because the source condition would make it look for TypeScript sources.
+  const instance: Instance = new ChildWorker(new URL("instance.ts", import.meta.url), words, { execArgv: [] });
+  cleanUpOnExit(() => instance.process.kill("SIGKILL"));
+  return instance;
+}
+
+async function leadAt(peer: Instance | undefined): Promise<void> {
+  if (peer === undefined) return;
+  await untilReady({ isRunning: peer.process.connected, log: "" }, () =>
+    peer.ask("lead", ORDER_MS_MAX).then(() => true),
+  );
+}
+
+/** Work that one load has left behind must not count against the next. */
+async function untilAtRest(instances: readonly Instance[]): Promise<void> {
+  const pids = instances.map((instance) => Number(instance.process.pid));
+  for (let check = 0; check < REST_CHECKS_MAX; check += 1) {
+    if ((await costOf(pids, () => sleep(REST_MS))).cpuUs < 200 * REST_MS) return;
+  }
+}

@@ -1,0 +1,47 @@
+import { expect, test } from "vitest";
+import type { Outcome } from "./instance.ts";
+import { failureLinesOf, rowsOf } from "./report.ts";
+import { STALE_GET } from "./requests.ts";
+
+const stale = { kind: STALE_GET, latencyMs: 6 };
+const failed = { kind: "post", latencyMs: 900, failure: "timeout" };
+const none: Outcome = {
+  disturbance: "none",
+  disturbedMs: 0,
+  requests: [
+    { kind: STALE_GET, latencyMs: 2 },
+    { kind: "post", latencyMs: 10 },
+  ],
+  ownCalls: [],
+  backgroundFailures: [],
+};
+const burst: Outcome = {
+  ...none,
+  disturbance: "burst",
+  disturbedMs: 1_500,
+  requests: [stale, stale, failed],
+  ownCalls: [failed, failed],
+};
+
+test("a row counts failed requests with their time, and leaves out the disturbance's own calls", () => {
+  expect(rowsOf([none, burst])[1]).toEqual(["burst", "1.5", 3, 1, "6.00", "900", "90.00"]);
+});
+
+test("without a quorum, only stale gets count, also on the undisturbed side", () => {
+  expect(rowsOf([none, { ...burst, disturbance: "quorum" }])[1]).toEqual([
+    "quorum",
+    "1.5",
+    2,
+    0,
+    "6.00",
+    "6.00",
+    "3.00",
+  ]);
+});
+
+test("failures are listed by kind and code", () => {
+  expect(failureLinesOf(burst)).toEqual([
+    "- burst, failures of other requests: 1 × post (timeout)",
+    "- burst, failures of its own calls: 2 × post (timeout)",
+  ]);
+});
