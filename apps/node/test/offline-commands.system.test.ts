@@ -161,7 +161,7 @@ test("a restore is complete or absent at every step, with its own secret", { tim
 
 test.for([
   { version: 1, afterStart: 1 },
-  { version: 2, afterStart: 4 },
+  { version: 2, afterStart: 5 },
 ])("a start leaves a directory of version $version at version $afterStart", async ({ version, afterStart }) => {
   const { data } = await createService(version);
   expect(JSON.parse(await readFile(join(data, "identity.json"), "utf8"))).toMatchObject({ version: afterStart });

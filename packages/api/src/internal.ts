@@ -86,6 +86,7 @@ export { transactionShape } from "./writes/transaction-shape.ts";
 export {
   atFirstLevel,
   COMMAND_LEVEL_MAX,
+  releaseOfCommandLevel,
   WRITE_LEVEL_KEY,
   WRITE_LEVEL_MAX,
   WRITE_LEVELS,

@@ -105,8 +105,8 @@ describe("a data directory", () => {
     await expect(open()).rejects.toMatchObject({ code: "corrupt" });
     await writeFile(path, text.replace('"storeId"', '"shopId"'));
     await expect(open()).rejects.toMatchObject({ code: "corrupt" });
-    await writeFile(path, text.replace('"version": 4', '"version": 5'));
-    const message = expect.stringMatching(/has format version 5; this release knows versions up to 4\. Run a release/);
+    await writeFile(path, text.replace('"version": 5', '"version": 6'));
+    const message = expect.stringMatching(/has format version 6; this release knows versions up to 5\. Run a release/);
     await expect(open()).rejects.toMatchObject({ code: "unsupported", message });
     await writeFile(path, text);
     await chmod(path, 0o644);

@@ -18,7 +18,7 @@ async function metricsAt(writeLevel: number, hasReached: (metrics: RunMetrics) =
 
 test("a run has batches, and subscribers of both releases get them", async () => {
   const { writeBatches, writesBatched } = await metricsAt(
-    WRITE_LEVELS.batches,
+    WRITE_LEVELS.ttlStep,
     (metrics) => metrics.writeBatches > 10 && metrics.batchesFollowed > 0 && metrics.batchesFolded > 0,
   );
   expect(writesBatched).toBeGreaterThan(2 * writeBatches);
@@ -28,8 +28,8 @@ test("below the write level of batches, each write has an entry of its own", asy
   expect((await metricsAt(WRITE_LEVELS.documentRows)).writeBatches).toBe(0);
 });
 
-test("most seeds draw the write level of batches, and some draw each lower one", () => {
+test("most seeds draw the highest write level, and some draw each one without batches", () => {
   const levels = Array.from({ length: 100 }, (_, seed) => drawRunOptions(seed).writeLevel);
-  expect(new Set(levels)).toEqual(new Set([WRITE_LEVELS.writeOrder, WRITE_LEVELS.documentRows, WRITE_LEVELS.batches]));
-  expect(levels.filter((level) => level === WRITE_LEVELS.batches).length).toBeGreaterThan(66);
+  expect(new Set(levels)).toEqual(new Set([WRITE_LEVELS.writeOrder, WRITE_LEVELS.documentRows, WRITE_LEVELS.ttlStep]));
+  expect(levels.filter((level) => level === WRITE_LEVELS.ttlStep).length).toBeGreaterThan(66);
 });

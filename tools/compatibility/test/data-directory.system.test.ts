@@ -38,8 +38,8 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 test.each([
   { release: "0.1.0", version: 1 },
-  { release: "0.1.0", isUpgrading: true, version: 4 },
-  { release: "0.1.0", isUpgrading: true, logStore: "lmdb" as const, version: 4 },
+  { release: "0.1.0", isUpgrading: true, version: 5 },
+  { release: "0.1.0", isUpgrading: true, logStore: "lmdb" as const, version: 5 },
   { release: "next", version: 2 },
 ])(
   "$release: a node starts on its data directory, has all of its data, and writes more (format $version)",

@@ -202,7 +202,7 @@ export function testRefusedReturn(release: EarlierRelease): void {
     const current = startInstance(CURRENT, "current", options);
     await current.advance();
     await current.kill();
-    const refusal = "has format version 4; this release knows versions up to 3";
+    const refusal = "has format version 5; this release knows versions up to 3";
     await expect(startInstance(embedded, "returned", options).advance()).rejects.toThrow(refusal);
     await using aspen = await open(options);
     const keys = [...earlier.acknowledged(), ...current.acknowledged()].map((item) => `keys/${item}`);

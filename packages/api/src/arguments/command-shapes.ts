@@ -102,7 +102,7 @@ const STEPS: Omit<FieldShapes<Steps>, "transaction"> = {
   set,
   delete: deletion,
   deleteRange,
-  get: request<Steps["get"]>({ kind, key }, SELECTION),
+  get: request<Omit<Steps["get"], "onlyTtl">>({ kind, key }, SELECTION),
   scan: request<Steps["scan"]>(
     { kind, range, limit: nullableAmount, reverse: nullableFlag, keysOnly: nullableFlag },
     SELECTION,

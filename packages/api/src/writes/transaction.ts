@@ -50,7 +50,12 @@ export interface RangeCompare {
 
 /** One step in a branch of a transaction. It sees the changes of the steps before it, and may be a transaction. */
 export type TransactionOperation =
-  | { readonly kind: "get"; readonly key: string }
+  | {
+      readonly kind: "get";
+      readonly key: string;
+      /** Asks for `ttlMs` in place of the entry. @internal */
+      readonly onlyTtl?: boolean;
+    }
   | ({
       readonly kind: "set";
       readonly key: string;
@@ -87,7 +92,16 @@ export interface TransactionCommand {
 
 /** What one operation of a transaction has read or changed. */
 export type OperationResult =
-  | { readonly kind: "get"; readonly entry: KeyValueEntry | undefined }
+  | {
+      readonly kind: "get";
+      readonly entry: KeyValueEntry | undefined;
+      /**
+       * The answer to `onlyTtl`: the whole milliseconds that the key has left, at least 1. It is `Infinity` for a key
+       * without a lifetime, and missing if the key does not exist.
+       * @internal
+       */
+      readonly ttlMs?: number;
+    }
   | { readonly kind: "set"; readonly previous?: KeyValueEntry | undefined }
   | { readonly kind: "delete"; readonly deletedCount: number; readonly previous?: readonly KeyValueEntry[] | undefined }
   | {

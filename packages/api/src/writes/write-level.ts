@@ -24,13 +24,15 @@ export const WRITE_LEVELS = {
   documentRows: 4,
   /** One log entry may hold several writes. */
   batches: 5,
+  /** The step `get` may ask for the time that its key has left. */
+  ttlStep: 6,
 } as const;
 
-export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.batches;
+export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.ttlStep;
 
 /**
- * The highest level that adds a command, a step or a field. Clients and nodes announce it to each other, so that
- * neither is sent what it cannot decode. The levels above it concern only the members of a cluster.
+ * The highest level that adds a command, a step or a field that subscribers of the log get. Clients announce it, so
+ * that they are not sent what they cannot decode.
  */
 export const COMMAND_LEVEL_MAX: number = WRITE_LEVELS.coordination;
 
@@ -44,7 +46,7 @@ export function writeLevelIn(table: { get(key: string): KeyValueEntry | undefine
 type Step = TransactionCommand["success"][number];
 type Condition = TransactionCommand["compares"][number];
 
-const { first, coordination } = WRITE_LEVELS;
+const { first, coordination, ttlStep } = WRITE_LEVELS;
 
 /** The level that each kind needs. A kind without an entry does not compile. */
 const LEVELS: Readonly<Record<WriteCommand["kind"] | Step["kind"] | Condition["target"], number>> = {
@@ -76,12 +78,18 @@ const LEVELS: Readonly<Record<WriteCommand["kind"] | Step["kind"] | Condition["t
 export function writeLevelOf(item: WriteCommand | Step): number {
   if (item.kind === "set") return item.keepLifetime === true ? coordination : first;
   if (item.kind === "compareAndSwap") return hasLifetime(item) ? coordination : first;
+  if (item.kind === "get") return item.onlyTtl === true ? ttlStep : first;
   let level = LEVELS[item.kind];
   if (item.kind !== "transaction") return level;
   for (const { target } of item.compares) level = Math.max(level, LEVELS[target]);
   for (const step of item.success) level = Math.max(level, levelOfStep(step));
   for (const step of item.failure) level = Math.max(level, levelOfStep(step));
   return level;
+}
+
+/** The first release that knows the commands for which `writeLevelOf` returns this level, if it is above 0. */
+export function releaseOfCommandLevel(level: number): string {
+  return level < ttlStep ? "0.3.0" : "0.7.0";
 }
 
 function levelOfStep(step: Step): number {

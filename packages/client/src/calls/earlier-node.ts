@@ -1,5 +1,5 @@
 import { AspenError, type WriteCommand } from "@aspenjs/api";
-import { writeLevelOf, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { releaseOfCommandLevel, writeLevelOf, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import type { NodeConnection } from "../connections/node-connections.ts";
 
 /**
@@ -20,6 +20,6 @@ export async function explainRefusal(
     throw unanswered;
   }
   const { nodeId } = node;
-  const message = `this write needs release 0.3.0 or later on every member. Upgrade node ${nodeId}, and any other that "aspen cluster nodes" shows with an earlier release`;
+  const message = `this write needs release ${releaseOfCommandLevel(level)} or later on every member. Upgrade node ${nodeId}, and any other that "aspen cluster nodes" shows with an earlier release`;
   return new AspenError("unsupported", message, { cause: error, details: { outcome: "not_applied", nodeId } });
 }

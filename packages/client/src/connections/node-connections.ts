@@ -15,7 +15,7 @@ import {
   type PeerId,
   type Random,
 } from "@aspenjs/api";
-import { COMMAND_LEVEL_MAX, relayNodeOf, writeLevelFeatures } from "@aspenjs/api/internal";
+import { COMMAND_LEVEL_MAX, relayNodeOf, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { DecodeError } from "@aspenjs/codec";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from "@aspenjs/protocol";
@@ -40,6 +40,11 @@ export interface NodeConnection {
   readonly features: () => Promise<readonly string[]>;
   /** Whether the node has said that it takes several writes in one request. */
   hasBatches?: boolean;
+  /**
+   * The highest write level that the node has said it supports. Its cluster may be at a lower one. Releases 0.3.0 to
+   * 0.6.0 say 1, and refuse a whole batch if one of its commands needs more.
+   */
+  writeLevel?: number | undefined;
 }
 
 export type DialFailure = { readonly kind: "unreachable" | "ticketRefused"; readonly error: AspenError };
@@ -325,7 +330,10 @@ export class NodeConnections {
       const { features, inlineValueBytesMax } = decodeClientAnswer("exchangeFeatures", answer);
       this.inlineValueBytesMax = inlineValueBytesMax;
       const connection = this.#byPeer.get(peerId);
-      if (connection !== undefined) connection.hasBatches = features.includes(WRITE_BATCHES);
+      if (connection !== undefined) {
+        connection.hasBatches = features.includes(WRITE_BATCHES);
+        connection.writeLevel = writeLevelOfFeatures(features);
+      }
       this.#hasManyClients ||= features.includes(MANY_CLIENTS);
       this.#planStandby();
       return features;

@@ -11,6 +11,7 @@ import {
   type CompareAndSwapCommand,
   type CompareResult,
   type DeleteResult,
+  type KeyValueEntry,
   type OperationResult,
   type TransactionCommand,
   type TransactionOperation,
@@ -19,6 +20,7 @@ import {
   type WriteResultOf,
 } from "@aspenjs/api";
 import { entryOf, type ByTag } from "@aspenjs/api/internal";
+import { assert } from "@aspenjs/runtime/internal";
 import { scanTable } from "../keys/scan-page.ts";
 import { AllLeases } from "../leases/all-leases.ts";
 import { endLease } from "../leases/lease-actions.ts";
@@ -105,8 +107,11 @@ const COMMANDS: { readonly [Kind in keyof Commands]: CommandRule<Commands[Kind]>
 
 /** The rule for each kind of transaction step. A rule must count every entry that it returns with `addToResult`. */
 const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult> } = {
-  get: ({ key }, changes, { table }) => {
-    const entry = table.get(key);
+  get: ({ key, onlyTtl }, changes, context) => {
+    const entry = context.table.get(key);
+    if (entry !== undefined && onlyTtl === true) {
+      return { kind: "get", entry: undefined, ttlMs: ttlMsOf(entry, context) };
+    }
     if (entry !== undefined && !changes.addToResult(entry)) return RESULT_TOO_LARGE;
     return { kind: "get", entry };
   },
@@ -131,6 +136,14 @@ const STEPS: { readonly [Kind in keyof Steps]: Rule<Steps[Kind], OperationResult
   add: addNumber,
   transaction: runBranch,
 };
+
+function ttlMsOf({ leaseId }: KeyValueEntry, { leases, table, logTimeMs }: ChangeContext): number {
+  if (leaseId === undefined) return Infinity;
+  const lease = new AllLeases(leases, table).status(leaseId);
+  assert(lease !== undefined, "AL3: keys are bound to existing leases");
+  // A key stays past its deadline until the leader ends its lease. It gets 1, because `put` refuses a time of 0.
+  return Math.max(1, Math.floor(lease.deadlineMs - logTimeMs));
+}
 
 function runBranch(
   { compares, success, failure }: TransactionCommand,

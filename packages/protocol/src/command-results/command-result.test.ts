@@ -64,6 +64,19 @@ const GOLDEN: readonly (readonly [string, CommandResult, string])[] = [
     "83010084050af5858200f6820186616b4105030902f6830202f68302018186616b4105030902f684038186616b410503090219012c01f5",
   ],
   [
+    "times to live",
+    {
+      kind: "written",
+      result: {
+        kind: "transaction",
+        revision: 10,
+        succeeded: true,
+        results: [1_000, Infinity].map((ttlMs) => ({ kind: "get", entry: undefined, ttlMs })),
+      },
+    },
+    "83010084050af5828300f61903e88300f6f6",
+  ],
+  [
     "leaseGrant",
     { kind: "written", result: { kind: "leaseGrant", revision: 10, leaseId: 300, ttlMs: 60_000 } },
     "83010084060a19012c19ea60",
@@ -122,7 +135,8 @@ describe("command results", () => {
     ["an entry without the cell for its lease", [1, 0, [0, 1, ["k", new Uint8Array(), 1, 1, 1]]]],
     ["an entry with lease 0", [1, 0, [0, 1, entryRow(0)]]],
     ["an unknown operation", [1, 0, [5, 1, true, [[4, null]]]]],
-    ["a cell behind the result of an operation", [1, 0, [5, 1, true, [[0, null, null]]]]],
+    ["a cell behind the result of an operation", [1, 0, [5, 1, true, [[0, null, null, null]]]]],
+    ["a time to live of 0", [1, 0, [5, 1, true, [[0, null, 0]]]]],
     ["null instead of the branch that ran", [1, 0, [5, 1, null, []]]],
     ["too many results", [1, 0, [5, 1, true, Array.from({ length: limits.transactionItemsMax + 1 }, () => [1, null])]]],
     ["a grant of lease 0", [1, 0, [6, 1, 0, 1_000]]],

@@ -87,8 +87,16 @@ const resultCodec = variantCodec<Results>((result) => (result.kind === "compare"
 const stepResultCodec: VariantCodec<OperationResult> = variantCodec<ByTag<OperationResult, "kind">>(kindOf, {
   get: {
     code: 0,
-    row: (code, { entry }) => [code, optionalEntryCell(entry)],
-    read: (row) => ({ kind: "get", entry: readOptionalEntry(row) }),
+    row: (code, { entry, ttlMs }) => {
+      if (ttlMs === undefined) return [code, optionalEntryCell(entry)];
+      assert(entry === undefined, "a get returns its entry or its time to live");
+      return [code, null, ttlMs === Infinity ? null : integerCell("a time to live", ttlMs, 1)];
+    },
+    read: (row) => {
+      const entry = readOptionalEntry(row);
+      if (entry !== undefined || row.remaining === 0) return { kind: "get", entry };
+      return { kind: "get", entry, ttlMs: row.optional((cells) => cells.integer("ttlMs", 1)) ?? Infinity };
+    },
   },
   set: {
     code: 1,

@@ -167,7 +167,7 @@ describe("log commands", () => {
     ["an unknown expectation", [1, 0, null, [7, "k", [3]]]],
     ["renewLeases in a session", [1, 0, [1, 1, 0], [12, [1]]]],
     ["expireLeases in a session", [1, 0, [1, 1, 0], [13, [1]]]],
-    ["a write level of a later release", [1, 0, null, [15, 6]]],
+    ["a write level of a later release", [1, 0, null, [15, 7]]],
     ["extendLeases in a session", [1, 0, [1, 1, 0], [14]]],
     ["no leases to renew", [1, 0, null, [12, []]]],
     ["no leases to expire", [1, 0, null, [13, []]]],

@@ -135,7 +135,17 @@ export const COMMANDS: Variants<ByTag<WriteCommand, "kind">> = {
 };
 
 const stepCodec: VariantCodec<TransactionOperation> = variantCodec<ByTag<TransactionOperation, "kind">>(kindOf, {
-  get: { code: 0, row: (code, { key }) => [code, keyCell(key)], read: (row) => ({ kind: "get", key: readKey(row) }) },
+  get: {
+    code: 0,
+    // A plain get has no cell for `onlyTtl`, because earlier releases refuse a longer row.
+    row: (code, { key, onlyTtl }) => (onlyTtl === true ? [code, keyCell(key), true] : [code, keyCell(key)]),
+    read: (row) => {
+      const key = readKey(row);
+      if (row.remaining === 0) return { kind: "get", key };
+      if (!row.boolean("onlyTtl")) throw new DecodeError("a plain get has no cell for onlyTtl");
+      return { kind: "get", key, onlyTtl: true };
+    },
+  },
   set: { code: 1, ...SET_CELLS },
   delete: { code: 2, ...DELETE_CELLS },
   deleteRange: { code: 3, ...DELETE_RANGE_CELLS },

@@ -74,6 +74,7 @@ function compareOf(source: ByteSource): Compare {
 function operationOf(source: ByteSource): TransactionOperation {
   return source.pick<() => TransactionOperation>([
     () => ({ kind: "get", key: source.text() }),
+    () => ({ kind: "get", key: source.text(), onlyTtl: true }),
     () => ({ kind: "set", ...pairOf(source), ...returningOf(source), ...bindingOf(source) }),
     () => ({ kind: "delete", key: source.text() }),
     () => ({ kind: "deleteRange", range: rangeOf(source) }),

@@ -113,6 +113,7 @@ const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
     .tuple(fc.array(compare, { maxLength: 1 }), fc.array(coordinationStep, { maxLength: 2 }), deletion)
     .map(([compares, success, other]) => ({ kind: "transaction" as const, compares, success, failure: [other] })),
   fc.record({ kind: fc.constant("get" as const), key }, plain),
+  fc.record({ kind: fc.constant("get" as const), key, onlyTtl: fc.constant(true) }, plain),
   set,
   deletion,
   rangeDeletion,
@@ -210,6 +211,7 @@ const operationResult: fc.Arbitrary<OperationResult> = fc.oneof(
     plain,
   ),
   fc.record({ kind: fc.constant("get" as const), entry: optionalEntry }, plain),
+  fc.constantFrom(1, 60_000, Infinity).map((ttlMs) => ({ kind: "get" as const, entry: undefined, ttlMs })),
   fc.constant({ kind: "set" as const }),
   fc.record({ kind: fc.constant("set" as const), previous: keyValueEntry }, plain),
   fc.record({ kind: fc.constant("delete" as const), deletedCount: revision }, plain),

@@ -10,5 +10,5 @@ export const WRITE_LEVEL_MIN = WRITE_LEVELS.writeOrder;
  */
 export function drawWriteLevel(seed: number): number {
   const random = new SeededRandom(seed).child("write level");
-  return random.below(5) === 0 ? random.between(WRITE_LEVEL_MIN, WRITE_LEVEL_MAX - 1) : WRITE_LEVEL_MAX;
+  return random.below(5) === 0 ? random.between(WRITE_LEVEL_MIN, WRITE_LEVELS.batches - 1) : WRITE_LEVEL_MAX;
 }

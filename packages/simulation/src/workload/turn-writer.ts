@@ -99,7 +99,11 @@ export class TurnWriter {
     const writing = store.write(command, options);
     end?.();
     const outcome = await writing.then(
-      (result): CallOutcome => ({ kind: "answered", answer: { kind: "write", result } }),
+      (result): CallOutcome => {
+        const last = result.kind === "transaction" ? result.results.at(-1) : undefined;
+        assert(last?.kind !== "get" || last.ttlMs === TTL_MS, `${lane} read another time to live than it has set`);
+        return { kind: "answered", answer: { kind: "write", result } };
+      },
       (error: unknown): CallOutcome => {
         if (!(error instanceof AspenError)) throw error;
         assert(error.code !== "not_found" || kind === "refused", `${lane} got the refusal of another write`);
@@ -132,8 +136,17 @@ export class TurnWriter {
     switch (kind) {
       case "set":
         return { ...set, returnPrevious: random.below(3) === 0 };
-      case "ttl":
-        return { ...set, ttlMs: TTL_MS };
+      case "ttl": {
+        const timed = { ...set, ttlMs: TTL_MS };
+        if (this.#writeCount % 2 === 0) return timed;
+        // Below its write level, the get makes this write fail among the others of its batch.
+        return {
+          kind: "transaction",
+          compares: [],
+          success: [timed, { kind: "get", key: set.key, onlyTtl: true }],
+          failure: [],
+        };
+      }
       case "refused":
         return { ...set, leaseId: UNKNOWN_LEASE };
       case "swap":

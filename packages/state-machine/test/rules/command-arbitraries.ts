@@ -73,7 +73,7 @@ export const compare: fc.Arbitrary<Compare> = fc.oneof(
 );
 
 export const operation: fc.Arbitrary<TransactionOperation> = fc.oneof(
-  { weight: 2, arbitrary: fc.record({ kind: fc.constant("get" as const), key }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant("get" as const), key, onlyTtl: fc.boolean() }) },
   { weight: 6, arbitrary: set },
   { weight: 2, arbitrary: deletion },
   { weight: 1, arbitrary: rangeDeletion },

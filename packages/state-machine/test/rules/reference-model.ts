@@ -205,8 +205,12 @@ class ModelState {
 
   #operate(operation: TransactionOperation): OperationResult {
     switch (operation.kind) {
-      case "get":
-        return { kind: "get", entry: this.entries.get(operation.key) };
+      case "get": {
+        const entry = this.entries.get(operation.key);
+        if (entry === undefined || operation.onlyTtl !== true) return { kind: "get", entry };
+        const deadlineMs = this.leases.get(entry.leaseId ?? 0)?.deadlineMs ?? Infinity;
+        return { kind: "get", entry: undefined, ttlMs: Math.max(1, deadlineMs - this.#place.logTimeMs) };
+      }
       case "set": {
         const previous = this.entries.get(operation.key);
         this.#set(operation.key, operation.value, operation);

@@ -36,8 +36,9 @@ export function writeFeaturesOf(machine: KeyValueStateMachine, software: NodeSof
   return [...writeLevelFeatures(highestLevelOf(machine)), ...(software?.dataVersion === 1 ? [FIRST_DATA_FORMAT] : [])];
 }
 
-function highestLevelOf(machine: KeyValueStateMachine): number {
+/** The highest write level that a node with this state machine supports. */
+export function highestLevelOf(machine: KeyValueStateMachine): number {
   if (machine.hasExpiryIndex !== true) return WRITE_LEVELS.coordination;
   if (machine.scanSystem === undefined) return WRITE_LEVELS.writeOrder;
-  return machine.appliesBatches === true ? WRITE_LEVELS.batches : WRITE_LEVELS.documentRows;
+  return machine.appliesBatches === true ? WRITE_LEVELS.ttlStep : WRITE_LEVELS.documentRows;
 }

@@ -8,9 +8,17 @@
  *       not be up afterwards.
  * KWL3  A node that does not support the level, or one that is being proposed, does not become a member.
  * KWL4  While a member could still go back to an earlier release, the level rises only for a command that needs it.
+ * KWL5  A cluster at the level of batches stays there until a command asks for more, so that it can go back to release
+ *       0.6.0. That command is refused without waiting for the members.
  */
 import { AspenError, type Logger, type NodeRecord, type PeerId } from "@aspenjs/api";
-import { WRITE_LEVEL_MAX, WRITE_LEVELS, writeLevelIn, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import {
+  releaseOfCommandLevel,
+  WRITE_LEVEL_MAX,
+  WRITE_LEVELS,
+  writeLevelIn,
+  writeLevelOfFeatures,
+} from "@aspenjs/api/internal";
 import { notLeaderError } from "@aspenjs/protocol/internal";
 import type { RaftView } from "@aspenjs/raft";
 import { limits } from "../../limits.ts";
@@ -42,6 +50,7 @@ const LOW_LEVEL_REASONS: Readonly<Record<number, string>> = {
   [WRITE_LEVELS.coordination]: "has a state machine without an expiry index",
   [WRITE_LEVELS.writeOrder]: "has a state machine without scanSystem",
   [WRITE_LEVELS.documentRows]: "runs release 0.4.0 or has a state machine without appliesBatches",
+  [WRITE_LEVELS.batches]: "runs release 0.5.0 or 0.6.0",
 };
 
 export class WriteLevelKeeper {
@@ -59,6 +68,10 @@ export class WriteLevelKeeper {
   #founders = new Map<PeerId, readonly string[]>();
   #asking: Promise<readonly Answer[]> | undefined;
   #proposing: Promise<void> | undefined;
+  /** Whether a command was refused for its level since the last attempt to raise it (KWL5). */
+  #isMoreWanted = false;
+  /** The term in which this node has stopped trying to raise the level. */
+  #restingTerm: LeaderTerm | undefined;
 
   constructor(deps: WriteLevelKeeperDeps) {
     this.#deps = deps;
@@ -94,6 +107,23 @@ export class WriteLevelKeeper {
     if (!this.has(level)) throw refusalOf(answers, level);
   }
 
+  /**
+   * Refuses a command whose level the state lacks, and tries to raise the level for later ones (KWL5). It is for
+   * commands that the client can do without, and that other writes must not wait for.
+   * @throws AspenError `unsupported`, `not_leader`
+   */
+  refuseAndRaise(level: number): never {
+    const { role, leader } = this.#deps.raft.view;
+    if (role !== "leader") throw notLeaderError(leader);
+    if (this.has(WRITE_LEVELS.batches)) {
+      const term = this.#restingTerm;
+      this.#restingTerm = undefined;
+      this.#isMoreWanted = true;
+      if (term?.isOver === false) void this.#raiseInTerm(term);
+    }
+    throw new AspenError("unsupported", `${needOf(level)}, which is not confirmed yet`, { details: NOT_APPLIED });
+  }
+
   /** Runs the founding of a cluster, and raises the level before it returns. The members must be connected. */
   async found(members: readonly NodeRecord[], bootstrap: () => Promise<void>): Promise<void> {
     const answers = await Promise.all(members.map((member) => this.#ask(member)));
@@ -126,17 +156,20 @@ export class WriteLevelKeeper {
   }
 
   async #raiseInTerm(term: LeaderTerm): Promise<void> {
-    if (await this.#tryToRaise()) return;
-    term.setTimer(limits.writeLevelPeriodMs, () => void this.#raiseInTerm(term));
+    if (await this.#tryToRaise()) this.#restingTerm = term;
+    else term.setTimer(limits.writeLevelPeriodMs, () => void this.#raiseInTerm(term));
   }
 
-  /** Tries once to raise the write level. @returns whether no further attempt is needed while this node runs */
+  /** Tries once to raise the write level. @returns whether no further attempt is needed until a command asks for one */
   async #tryToRaise(): Promise<boolean> {
     const { features, logger } = this.#deps;
     try {
       const ownLevel = writeLevelOfFeatures(features);
-      if (features.includes(FIRST_DATA_FORMAT) || this.has(ownLevel)) return true;
-      await this.#raise(false);
+      const isNeeded = this.#isMoreWanted;
+      this.#isMoreWanted = false;
+      if (this.has(ownLevel)) return true;
+      if (!isNeeded && (features.includes(FIRST_DATA_FORMAT) || this.has(WRITE_LEVELS.batches))) return true;
+      await this.#raise(isNeeded);
       return this.has(ownLevel);
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
@@ -193,12 +226,16 @@ function supportedLevel(answers: readonly Answer[], isNeeded: boolean): number {
   return Math.min(WRITE_LEVEL_MAX, ...answers.map(({ features = [] }) => writeLevelOfFeatures(features)));
 }
 
+function needOf(level: number): string {
+  return `this write needs release ${releaseOfCommandLevel(level)} or later on every member`;
+}
+
 function refusalOf(answers: readonly Answer[], level: number): AspenError {
   const named = (members: readonly Answer[]): string =>
     `${members.length === 1 ? "node" : "nodes"} ${members.map(({ member }) => member.nodeId).join(", ")}`;
   const silent = answers.filter(({ features }) => features === undefined);
   const earlier = answers.filter(({ features }) => features !== undefined && writeLevelOfFeatures(features) < level);
-  const need = "this write needs release 0.3.0 or later on every member";
+  const need = needOf(level);
   if (earlier.length === 0) {
     const message = `${need}, and the release of ${named(silent)} is not known yet. Start or remove what is down; a removal loses what only that node has`;
     return new AspenError("unavailable", message, { details: NOT_APPLIED });

@@ -3,7 +3,7 @@
  * only checks that take no time. Neighbouring writes of that kind go into the log as one group, with the bytes in which
  * they have arrived.
  */
-import { assertWriteCommand, reachOfWrite, WRITE_LEVELS } from "@aspenjs/api/internal";
+import { assertWriteCommand, reachOfWrite, WRITE_LEVELS, writeLevelOf } from "@aspenjs/api/internal";
 import { mustDecode } from "@aspenjs/codec/internal";
 import { decodeBatchItems, type BatchItem } from "@aspenjs/protocol/internal";
 import { writtenBlobs } from "../../clients/written-blobs.ts";
@@ -60,12 +60,12 @@ export async function acceptBatch(deps: WriteDeps, items: Uint8Array, ticket: Sh
 
 /**
  * Runs the checks of `acceptWrite` synchronously, for a cluster whose members all support batches.
- * @returns `false` if the write references blobs, whose check is asynchronous
+ * @returns `false` if the write references blobs, whose check is asynchronous, or needs a higher write level
  * @throws AspenError
  */
-function admitAtOnce({ space }: WriteDeps, { command, start, end }: BatchItem): boolean {
+function admitAtOnce({ space, writeLevel }: WriteDeps, { command, start, end }: BatchItem): boolean {
   assertWriteCommand(command);
-  if (writtenBlobs(command) !== undefined) return false;
+  if (writtenBlobs(command) !== undefined || !writeLevel.has(writeLevelOf(command))) return false;
   space?.admitWrite(command, end - start);
   return true;
 }

@@ -27,7 +27,7 @@ export interface WriteDeps {
   readonly state: ConsensusGateway;
   readonly space?: Pick<SpaceGuard, "admitWrite">;
   readonly sessions: SessionNumbers;
-  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
+  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require" | "refuseAndRaise">;
   /** `undefined` on a node that refuses large values. */
   readonly largeValues: LargeValueWriter | undefined;
 }
@@ -55,6 +55,7 @@ export function acceptWrite(deps: WriteDeps, write: IncomingWrite): Promise<Comm
   }
   const level = writeLevelOf(write.command);
   if (writeLevel.has(level)) return admit(deps, write);
+  if (level === WRITE_LEVELS.ttlStep) return writeLevel.refuseAndRaise(level);
   return writeLevel.require(level).then(() => admit(deps, write));
 }
 
@@ -88,6 +89,7 @@ async function proposeChecked(
   const access = new LeaseAccess(state, ticket.keyPrefixes);
   if (command.kind === "leaseGrant") return access.grant(command, session);
   if (command.kind === "leaseRevoke") return access.revoke(command, session);
+  if (command.kind === "transaction") access.assertVisibleLifetimes(command);
   const action = await access.usableCommand(command);
   const cells = logCommandCells(session === undefined ? { action } : { action, session });
   return state.proposeWrite(action, cells, mayShareEntry);

@@ -21,6 +21,7 @@ import {
   type LeaseKeys,
   type LeaseRevokeCommand,
   type StoredLease,
+  type TransactionCommand,
   type WriteCommand,
 } from "@aspenjs/api";
 import { mapCommand } from "@aspenjs/api/internal";
@@ -129,6 +130,24 @@ export class LeaseAccess {
     const usable = new Map<LeaseId, LeaseId>();
     for (const leaseId of named) usable.set(leaseId, await this.usable(leaseId));
     return mapCommand(command, { lease: (leaseId) => usable.get(leaseId) });
+  }
+
+  /**
+   * Refuses a transaction that asks how long a key has left, if the ticket may not use the key's lease (KA2). The code
+   * is not `forbidden`, because an earlier write that is still on its way may give the key another lease.
+   * @throws AspenError `unsupported`
+   */
+  assertVisibleLifetimes({ success, failure }: TransactionCommand): void {
+    for (const step of [...success, ...failure]) {
+      if (step.kind === "transaction") this.assertVisibleLifetimes(step);
+      if (step.kind !== "get" || step.onlyTtl !== true) continue;
+      const { machine } = this.#state;
+      const leaseId = machine.get(step.key)?.leaseId;
+      if (leaseId === undefined || this.#mayUse(machine, leaseId)) continue;
+      throw new AspenError("unsupported", "the key's lease also has keys that this ticket cannot read", {
+        details: { outcome: "not_applied", key: step.key },
+      });
+    }
   }
 
   async #own(leaseId: LeaseId): Promise<void> {

@@ -1,8 +1,8 @@
 import type { BlobRepairs, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
-import { COMMAND_LEVEL_MAX, writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
+import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
 import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import { MANY_CLIENTS } from "../../core/network/features.ts";
+import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
 import type { SpaceGuard } from "../../core/space/space-guard.ts";
 import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
@@ -48,7 +48,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
     exchangeFeatures({ features }, { incoming }) {
       const knowsLargeValues = features.includes(LARGE_VALUES);
       tickets.noteFeatures(incoming.peerId, { knowsLargeValues, writeLevel: writeLevelOfFeatures(features) });
-      const writes = writeLevelFeatures(COMMAND_LEVEL_MAX);
+      const writes = writeLevelFeatures(highestLevelOf(state.machine));
       const advice = clients.connected.isOneOfMany(incoming.peerId) ? [MANY_CLIENTS] : [];
       return {
         features: [...(largeValues?.features ?? []), WITNESSED_READS, WRITE_BATCHES, ...writes, ...advice],

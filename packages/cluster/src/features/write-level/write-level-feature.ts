@@ -2,7 +2,7 @@ import { writeFeaturesOf } from "../../core/network/features.ts";
 import type { LeaderDuty } from "../../core/replication/leader-terms.ts";
 import { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Needs } from "../../foundation/feature.ts";
-import { recordingBatches } from "./batches-record.ts";
+import { recordingLevel } from "./level-record.ts";
 
 export function writeLevelFeature(
   node: Needs<"identity" | "identityStore" | "software" | "raft" | "state" | "peers" | "logger">,
@@ -15,6 +15,6 @@ export function writeLevelFeature(
     offers: writeLevel.features,
     leaderDuty,
     writeLevel,
-    ...recordingBatches(node, writeLevel),
+    ...recordingLevel(node, writeLevel),
   };
 }

@@ -14,6 +14,7 @@ import {
   logStoreField,
   logStoreOf,
   parseIdentityRecord,
+  TTL_STEP_VERSION,
   type IdentityRecord,
 } from "./identity-record.ts";
 import { readPrivateFile } from "./private-file.ts";
@@ -142,6 +143,10 @@ export class IdentityFile implements IdentityStore {
   async recordBatches(): Promise<void> {
     // A directory of version 1 keeps that number until its log is moved, because the number says where the log is.
     if (this.#record.version === BATCHES_VERSION - 1) await this.#update({ ...this.#record, version: BATCHES_VERSION });
+  }
+
+  async recordTtlSteps(): Promise<void> {
+    if (this.#record.version === BATCHES_VERSION) await this.#update({ ...this.#record, version: TTL_STEP_VERSION });
   }
 
   /**

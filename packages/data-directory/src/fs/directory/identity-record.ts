@@ -24,6 +24,8 @@ export interface IdentityRecord {
 export const LMDB_VERSION = 1;
 /** The directory format version whose log may hold batches of writes. That is its only difference from version 3. */
 export const BATCHES_VERSION = 4;
+/** The directory format version whose log and sessions may hold gets of a time to live, and their results. */
+export const TTL_STEP_VERSION = 5;
 
 export function logStoreOf({
   version,
@@ -52,7 +54,7 @@ export function formatIdentityRecord(record: IdentityRecord): string {
 export function parseIdentityRecord(path: string, text: string): IdentityRecord {
   const value = parseJsonRecord(path, text);
   const { version, nodeId, clusterId, storeId, privateKey, founding, isLogExpected, logStore } = value;
-  if (version !== 1 && version !== 2 && version !== 3 && version !== BATCHES_VERSION) {
+  if (version !== 1 && version !== 2 && version !== 3 && version !== BATCHES_VERSION && version !== TTL_STEP_VERSION) {
     throw new AspenError("unsupported", `${path} has a version that this release does not know`);
   }
   assertChecksum(path, value);

@@ -61,11 +61,14 @@ const BATCHES_IN_LOG: UpgradeStep = {
   prepare: async ({ fields }) => ({ fields, replaced: [], removed: [] }),
 };
 
+/** The step from version 4 to 5. A running node takes it too when its cluster reaches the write level. */
+const TTL_STEPS_IN_LOG: UpgradeStep = { ...BATCHES_IN_LOG, name: "the log may hold gets of a time to live" };
+
 /**
  * All upgrade steps, starting with the one to version 2. Each format change that an older release would misread needs a
  * step.
  */
-const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES, BATCHES_IN_LOG];
+const UPGRADE_STEPS: readonly UpgradeStep[] = [LOG_IN_SEGMENTS, CHECKED_STORES, BATCHES_IN_LOG, TTL_STEPS_IN_LOG];
 
 /** The latest format version that this release knows. New data directories get it. */
 export function currentVersion(steps: readonly UpgradeStep[] = UPGRADE_STEPS): number {

@@ -230,7 +230,7 @@ function entriesRead(
   const reported: ReportedEntry[] = [];
   for (const [position, operation] of branch.entries()) {
     const item = results[position];
-    if (operation.kind === "get" && item?.kind === "get") {
+    if (operation.kind === "get" && operation.onlyTtl !== true && item?.kind === "get") {
       reported.push({ key: operation.key, entry: item.entry, at: changed.has(operation.key) ? revision : before });
     }
     if (operation.kind === "set" || operation.kind === "delete") changed.add(operation.key);

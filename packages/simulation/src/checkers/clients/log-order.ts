@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { SYSTEM_KEY_PREFIX, type LogEntry, type LogIndex, type LogRecord, type NodeId } from "@aspenjs/api";
+import {
+  SYSTEM_KEY_PREFIX,
+  type LogAction,
+  type LogEntry,
+  type LogIndex,
+  type LogRecord,
+  type NodeId,
+} from "@aspenjs/api";
 import { assert } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
 import type { ClusterObserver } from "../../observation/cluster-observer.ts";
@@ -97,10 +104,19 @@ function expectedRecords({ index, term, payload }: LogEntry): readonly LogRecord
   if (payload.kind !== "command") return [{ index, term, ...payload }];
   return commandsOfEntry(payload.command).map((command) => {
     const { logTimeMs, session, action } = decodeLogCommand(command);
-    const head = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
+    const head = { index, term, kind: "command", logTimeMs, action: shownAction(action), isPartial: false } as const;
     if (session === undefined) return head;
     return { ...head, write: { sessionId: session.sessionId, sequence: session.sequence } };
   });
+}
+
+/** Subscribers see a get of a time to live as a plain get. The workload sends it only as a step of `success`. */
+function shownAction(action: LogAction): LogAction {
+  if (action.kind !== "transaction") return action;
+  return {
+    ...action,
+    success: action.success.map((step) => (step.kind === "get" ? { kind: "get", key: step.key } : step)),
+  };
 }
 
 function isFoldOf([record, ...more]: readonly LogRecord[], writes: readonly LogRecord[]): boolean {

@@ -9,7 +9,15 @@
  * KF3  No subscriber sees system keys, or the write level.
  * KF4  A client of an earlier release gets the part of a command that it can decode, marked as partial.
  */
-import { SYSTEM_KEY_PREFIX, type KeyRange, type LogAction, type LogEntry, type LogRecord } from "@aspenjs/api";
+import {
+  SYSTEM_KEY_PREFIX,
+  type KeyRange,
+  type LogAction,
+  type LogEntry,
+  type LogRecord,
+  type TransactionCommand,
+  type TransactionOperation,
+} from "@aspenjs/api";
 import { atFirstLevel, filterCommand, isWrite, namesKeys } from "@aspenjs/api/internal";
 import { unreachable } from "@aspenjs/runtime/internal";
 import { commandsOfEntry, decodeLogCommand } from "@aspenjs/protocol/internal";
@@ -26,7 +34,8 @@ export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecor
       return [{ index, term, ...payload }];
     case "command":
       return commandsOfEntry(payload.command).map((command) => {
-        const { logTimeMs, session, action } = decodeLogCommand(command);
+        const { logTimeMs, session, action: logged } = decodeLogCommand(command);
+        const action = logged.kind === "transaction" ? withPlainGets(logged) : logged;
         const record = { index, term, kind: "command", logTimeMs, action, isPartial: false } as const;
         if (session === undefined) return record;
         return { ...record, write: { sessionId: session.sessionId, sequence: session.sequence } };
@@ -34,6 +43,15 @@ export function recordsOf({ index, term, payload }: LogEntry): readonly LogRecor
     default:
       return unreachable(payload);
   }
+}
+
+/** No subscriber gets `onlyTtl`: it is internal, it changes no key, and earlier releases cannot decode it. */
+function withPlainGets(transaction: TransactionCommand): TransactionCommand {
+  const plain = (step: TransactionOperation): TransactionOperation => {
+    if (step.kind === "transaction") return withPlainGets(step);
+    return step.kind === "get" ? { kind: "get", key: step.key } : step;
+  };
+  return { ...transaction, success: transaction.success.map(plain), failure: transaction.failure.map(plain) };
 }
 
 /**
