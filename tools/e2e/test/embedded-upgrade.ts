@@ -209,3 +209,27 @@ export function testRefusedReturn(release: EarlierRelease): void {
     expect(await aspen.getMany(keys)).toEqual(keys.map(() => "1"));
   }, 300_000);
 }
+
+export function testReturnUntilTtlStep(release: EarlierRelease): void {
+  test(`a node can return to release ${release.version} until a transaction has read a time to live`, async ({
+    skip,
+  }) => {
+    const { embedded, root } = await prepareRelease(release, skip);
+    const options = { directory: join(root, "lone") };
+    for (const [place, code] of [embedded, CURRENT, embedded].entries()) {
+      const instance = startInstance(code, `start-${place}`, options);
+      await instance.advance();
+      await instance.stop();
+    }
+    {
+      await using aspen = await open(options);
+      const success = [{ kind: "get", key: "k", onlyTtl: true }] as const;
+      await vi.waitFor(
+        () => aspen.store.write({ kind: "transaction", compares: [], success, failure: [] }),
+        STEP_MS_MAX,
+      );
+    }
+    const refusal = "has format version 5; this release knows versions up to 4";
+    await expect(startInstance(embedded, "returned", options).advance()).rejects.toThrow(refusal);
+  }, 300_000);
+}
