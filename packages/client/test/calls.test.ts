@@ -24,10 +24,11 @@ describe("a client", () => {
     const client = await cluster.connect();
     for (const key of ["a", "b", "c"]) await cluster.clock.settle(client.store.write(set(key)));
     const sessions = cluster.seenOf("write").map(({ call }) => call.request.kind === "write" && call.request.session);
+    const first = sessions[0].sequence;
     expect(sessions).toEqual([
-      { sessionId: 1, sequence: 1, acknowledgedThrough: 0 },
-      { sessionId: 1, sequence: 2, acknowledgedThrough: 1 },
-      { sessionId: 1, sequence: 3, acknowledgedThrough: 2 },
+      { sessionId: 1, sequence: first, acknowledgedThrough: first - 1 },
+      { sessionId: 1, sequence: first + 1, acknowledgedThrough: first },
+      { sessionId: 1, sequence: first + 2, acknowledgedThrough: first + 1 },
     ]);
   });
 

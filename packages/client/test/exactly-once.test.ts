@@ -4,6 +4,9 @@ import { firstRequests, ScriptedCluster, set } from "./scripted-cluster.ts";
 
 const UNAVAILABLE = new AspenError("unavailable", "no quorum");
 
+/** The sequence number of the client's first, second or later write. */
+const nth = (cluster, position) => cluster.seenOf("write")[0].call.request.session.sequence + position - 1;
+
 describe("exactly once", () => {
   test("a write whose answer was lost takes effect once, and returns its first result", async () => {
     const cluster = await new ScriptedCluster().start(3);
@@ -13,8 +16,8 @@ describe("exactly once", () => {
     expect(await cluster.clock.settle(client.store.write(set("b")))).toEqual({ kind: "set", revision: 2 });
     expect(cluster.log.setCounts.get("b")).toBe(1);
     const [sent, again] = cluster.seenOf("write").slice(-2);
-    expect(sent?.call.request).toMatchObject({ session: { sequence: 2 } });
-    expect(again?.call.request).toMatchObject({ session: { sequence: 2 } });
+    expect(sent?.call.request).toMatchObject({ session: { sequence: nth(cluster, 2) } });
+    expect(again?.call.request).toMatchObject({ session: { sequence: nth(cluster, 2) } });
   });
 
   test("a write that reaches the log twice takes effect once", async () => {
@@ -94,9 +97,9 @@ describe("exactly once", () => {
     await expect(abandoned).rejects.toMatchObject({ code: "timeout", details: { outcome: "unknown" } });
     await cluster.clock.settle(client.store.write(set("c")));
     expect(cluster.seenOf("write").at(-1)?.call.request).toMatchObject({
-      session: { sequence: 3, acknowledgedThrough: 2 },
+      session: { sequence: nth(cluster, 3), acknowledgedThrough: nth(cluster, 2) },
     });
-    expect(cluster.log.write(set("b"), { sessionId: 1, sequence: 2, acknowledgedThrough: 0 })).toEqual({
+    expect(cluster.log.write(set("b"), { sessionId: 1, sequence: nth(cluster, 2), acknowledgedThrough: 0 })).toEqual({
       kind: "sequenceRefused",
       reason: "acknowledged",
     });
@@ -148,10 +151,12 @@ describe("exactly once", () => {
     const real = cluster.log.write.bind(cluster.log);
     // As a session that holds too many bytes of results does: refuses until something is acknowledged.
     cluster.log.write = (command, session) =>
-      session?.sequence === 2 ? { kind: "sequenceRefused", reason: "tooFarAhead" } : real(command, session);
+      session?.sequence === nth(cluster, 2)
+        ? { kind: "sequenceRefused", reason: "tooFarAhead" }
+        : real(command, session);
     await cluster.clock.settle(client.store.write(set("b")));
     expect(cluster.seenOf("write").at(-1)?.call.request).toMatchObject({
-      session: { sequence: 3, acknowledgedThrough: 2 },
+      session: { sequence: nth(cluster, 3), acknowledgedThrough: nth(cluster, 2) },
     });
     expect(cluster.log.setCounts.get("b")).toBe(1);
   });
@@ -169,7 +174,7 @@ describe("exactly once", () => {
     const sequences = cluster.seenOf("write").map(({ call }) => {
       return call.request.kind === "write" ? call.request.session?.sequence : undefined;
     });
-    expect(sequences).toEqual([1, 2, 2, 2]);
+    expect(sequences).toEqual([1, 2, 2, 2].map((position) => nth(cluster, position)));
   });
 
   test("writes whose session cannot be opened end at their own deadlines, with the reason", async () => {

@@ -223,8 +223,9 @@ test("a subscriber of the log gets a record for each write, with the index of it
   await Promise.all(["a/1", "b/hidden", "a/2"].map((key) => client.put(key, "v")));
   const { value: batch } = await log[Symbol.asyncIterator]().next();
   const index = batch.throughIndex;
+  const { sequence } = batch.records[0].write;
   expect(batch.records).toMatchObject([
-    { index, action: set("a/1", "v"), isPartial: false, write: { sequence: 2 } },
-    { index, action: set("a/2", "v"), isPartial: false, write: { sequence: 4 } },
+    { index, action: set("a/1", "v"), isPartial: false, write: { sequence } },
+    { index, action: set("a/2", "v"), isPartial: false, write: { sequence: sequence + 2 } },
   ]);
 });

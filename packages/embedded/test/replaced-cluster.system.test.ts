@@ -31,3 +31,30 @@ test.each([
   expect(await Promise.all(ends)).toMatchObject([{ code }, { code }, { code }]);
   expect(await document).toMatchObject({ code: code === "conflict" ? "not_found" : code });
 });
+
+test.each([
+  ["lacks", false],
+  ["has", true],
+])("CS6: all later writes count if an earlier copy %s a client's session", { timeout: 60_000 }, async (_, isCopied) => {
+  const root = await scratchDirectory();
+  const listen = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const start = (name: string) => open({ directory: join(root, name), listen, secret: SECRET });
+  await using first = await start("data");
+  const ticket = await first.issueTicket({ access: "write" });
+  await using older = await connect(ticket);
+  if (isCopied) await older.put("key", "value");
+  await first.close();
+  await cp(join(root, "data"), join(root, "copy"), { recursive: true });
+  await using second = await start("data");
+  await older.get("key");
+  await older.counter("orders").add();
+  await second.close();
+
+  await using _rolledBack = await start("copy");
+  await using newer = await connect(ticket);
+  // The read makes a new connection, because a write over the broken one would have an unknown outcome.
+  await older.get("key");
+  const sums = [];
+  for (const client of [newer, newer, older, newer, older]) sums.push(await client.counter("orders").add());
+  expect(sums).toEqual([1, 2, 3, 4, 5]);
+});

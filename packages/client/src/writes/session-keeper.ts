@@ -5,7 +5,7 @@
  * CS5  No write is begun in a session that may have ended for lack of use. If its first answer were lost, the client
  *      could not tell whether the session had ended before or after the write, and so could not repeat it.
  */
-import { AspenError, type Clock } from "@aspenjs/api";
+import { AspenError, type Clock, type Random } from "@aspenjs/api";
 import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
 import type { CallDriver } from "../calls/call-driver.ts";
@@ -33,14 +33,22 @@ type State =
 /** After this time without writes a session is replaced. The rest of the hour allows for slow calls and drifting clocks. */
 const IDLE_MS_MAX = 50 * 60_000;
 
+/**
+ * A session begins at a random number up to this one, because another client may have the same session id after a
+ * rollback of the cluster (CS6 in SPEC.md). Much larger numbers would take four more bytes, and be slower in V8.
+ */
+const FIRST_SEQUENCE_MAX = 2 ** 30;
+
 export class SessionKeeper {
   readonly #driver: CallDriver;
   readonly #clock: Clock;
+  readonly #random: Random;
   #state: State = { kind: "none" };
 
-  constructor(driver: CallDriver, clock: Clock) {
+  constructor(driver: CallDriver, clock: Clock, random: Random) {
     this.#driver = driver;
     this.#clock = clock;
+    this.#random = random;
   }
 
   /** Returns the session for a new write, or `undefined` if the write has to `wait` for one. */
@@ -95,7 +103,8 @@ export class SessionKeeper {
         await this.#driver.request(call, "closeSession", () => ({ kind: "closeSession", session: before.reference }));
       }
       const sessionId = await this.#driver.request(call, "openSession", () => ({ kind: "openSession" }));
-      return { sessionId, window: new SessionWindow(limits.callsInFlightMax), waiting: [], isUsed: false };
+      const window = new SessionWindow(limits.callsInFlightMax, this.#random.below(FIRST_SEQUENCE_MAX));
+      return { sessionId, window, waiting: [], isUsed: false };
     });
     const ended = opened.then(
       (session) => {

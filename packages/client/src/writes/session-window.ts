@@ -7,16 +7,20 @@
  *      write that was given up neither blocks the window nor takes effect afterwards.
  * CN3  Numbers are at most `windowMax` higher than `acknowledgedThrough`.
  */
+import type { CommandResult } from "@aspenjs/api";
 import { assert, NumberMap } from "@aspenjs/runtime/internal";
 
 export class SessionWindow {
   readonly #windowMax: number;
-  #next = 1;
-  #acknowledgedThrough = 0;
+  #next: number;
+  #acknowledgedThrough: number;
   /** The numbers of writes that have ended while a write with a lower number has not. */
   readonly #settledAhead = new NumberMap<true>();
 
-  constructor(windowMax: number) {
+  /** @param skippedCount how many numbers are left out before the first. They count as acknowledged. */
+  constructor(windowMax: number, skippedCount = 0) {
+    this.#next = skippedCount + 1;
+    this.#acknowledgedThrough = skippedCount;
     this.#windowMax = windowMax;
   }
 
@@ -62,6 +66,18 @@ export interface OpenSession {
 export interface WriteNumber {
   readonly session: OpenSession;
   readonly sequence: number;
+}
+
+/**
+ * Whether the answer shows that another client has the session, because the cluster takes a number for acknowledged that
+ * this client has not acknowledged (CS6). As after an expiry, this client's results are gone and its writes are refused.
+ */
+export function isTakenOver({ session, sequence }: WriteNumber, answer: CommandResult): boolean {
+  return (
+    answer.kind === "sequenceRefused" &&
+    answer.reason === "acknowledged" &&
+    sequence > session.window.acknowledgedThrough
+  );
 }
 
 export function settle(session: OpenSession, sequence: number): void {

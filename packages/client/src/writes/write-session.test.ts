@@ -42,7 +42,7 @@ async function connect(time = {}) {
   access.use(cluster.ticket());
   const { driver } = assembleParts({ transport, clock, random }, access);
   await clock.settle(driver.run({ repeatability: "repeatable" }, (call) => driver.connect(call)));
-  const session = new WriteSession(driver, clock, time);
+  const session = new WriteSession(driver, clock, time, { below: () => 0 });
   /** The `outcome` of the returned object becomes the result or the error. */
   const write = (command, options = { deadlineMs: 60_000 }, storing) => {
     const state = { outcome: "pending" };
@@ -118,7 +118,7 @@ test.each([LOST, BUSY])("CS1: a write is repeated with its session and number af
 test.each([
   [{ kind: "refused", reason: "leaseNotFound" }, { code: writeRefusalError("leaseNotFound").code }],
   [
-    { kind: "sequenceRefused", reason: "acknowledged" },
+    { kind: "sequenceRefused", reason: "reused" },
     { code: "internal", details: { outcome: "unknown" } },
   ],
   [{ kind: "sessionClosed" }, { code: "internal", details: { outcome: "unknown" } }],
@@ -488,4 +488,13 @@ test("CO5: a write follows a read in the log at once, but waits for its turn to 
   turn.end();
   await clock.advance(0);
   expect(sent().at(-1)).toBe("a 7:3");
+});
+
+test("CS6: the session stays when a write that the client has given up is refused as acknowledged", async () => {
+  const { clock, write, writes, sent } = await open();
+  write("a", { deadlineMs: 10 });
+  await clock.advance(20);
+  await writes[0].answer({ kind: "sequenceRefused", reason: "acknowledged" });
+  write("b");
+  expect(sent()).toEqual(["a 7:2", "b 7:3"]);
 });

@@ -9,7 +9,7 @@ import { protocolLimits } from "../limits.ts";
 export interface SessionReference {
   /** The log index of the entry that opened the session. */
   readonly sessionId: number;
-  /** The client numbers its writes from 1. */
+  /** The client numbers its writes in a row, from any positive number. */
   readonly sequence: number;
   /** The client has the results of all writes up to this sequence and will not retry them. */
   readonly acknowledgedThrough: number;

@@ -71,7 +71,7 @@ describe("the log of a three-node cluster", () => {
     expect(records.filter(({ kind }) => kind === "blank").length).toBeGreaterThan(0);
     expect(records.find(setsKey("a"))).toMatchObject({
       isPartial: false,
-      write: { sequence: 1 },
+      write: { sequence: expect.any(Number) },
       action: { kind: "set", key: "a", value: bytes("a") },
     });
     expect(batch.throughIndex).toBe(records.at(-1)?.index);
