@@ -44,6 +44,7 @@ export class Draft {
   readonly #reads = new Map<string, Promise<Uint8Array | undefined>>();
   readonly #revisions = new Set<number>();
   readonly #changes = new Map<string, Change>();
+  #scanned: Set<string> | undefined;
   #isEnded = false;
 
   /** @param signal returns the signal that aborts the transaction's reads */
@@ -60,6 +61,16 @@ export class Draft {
   /** Whether adding the jobs needs a read first, as with `replace`. `planJobs` then builds their writes. */
   get needsPlan(): boolean {
     return this.jobs.some((job) => needsPlan(job) || (this.ending !== undefined && nameOf(job) === this.ending));
+  }
+
+  /**
+   * Returns the keys that the run has both read and changed, and the prefixes that it has scanned and changed a key in.
+   * Two runs that share one of these conflict if they overlap, unlike two that only read it.
+   */
+  contested(): string[] {
+    const keys = [...this.#changes.keys()];
+    const prefixes = [...(this.#scanned ?? [])].filter((prefix) => keys.some((key) => key.startsWith(prefix)));
+    return [...prefixes, ...keys.filter((key) => this.#reads.has(key))];
   }
 
   /**
@@ -98,6 +109,7 @@ export class Draft {
   async scan(prefix: string, limit: number): Promise<Pair[]> {
     this.#assertOpen();
     this.onRead?.(prefix);
+    (this.#scanned ??= new Set()).add(prefix);
     const changes = [...this.#changes].filter(([key]) => key.startsWith(prefix));
     // One more key is read for each pending change, because each may delete one of the keys that the scan returns.
     const { stored, revision } = await this.#readRange(prefix, limit + changes.length);

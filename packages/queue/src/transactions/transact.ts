@@ -9,6 +9,7 @@
  */
 import { loadOnDemand } from "#platform/on-demand";
 import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import { originOf } from "@aspenjs/api/internal";
 import {
   AnySignal,
   assertFunction,
@@ -22,20 +23,21 @@ import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import { addsOf, orderOf } from "../call-order.ts";
 import { nameOf } from "../queue-parts.ts";
+import { ConflictLines } from "./conflict-lines.ts";
 import { Draft } from "./draft.ts";
-import { ReplanLine } from "./replan-line.ts";
 import { hasStaleReads, readsStillHold } from "./stale-reads.ts";
+import { TransactionDeadline } from "./transaction-deadline.ts";
 import { viewOf } from "./transaction-view.ts";
 import type { Transaction, TransactOptions } from "./transaction.ts";
 
-const DEADLINE_MS_DEFAULT = 60_000;
 const NOT_APPLIED = { details: { outcome: "not_applied" }, retryable: false };
 
 /** What applies to all runs of one call. */
 interface Terms {
   readonly guard: Compare | undefined;
-  /** The time, by the clock for retries, after which a conflict fails the call. */
-  readonly endMs: number;
+  readonly deadline: TransactionDeadline;
+  readonly lines: ConflictLines;
+  /** Aborts with the caller's signal, or when the client closes. */
   readonly signal: AbortSignal;
 }
 
@@ -46,30 +48,44 @@ export async function transact<Value>(
 ): Promise<Value> {
   assertFunction("the first argument of transact", run);
   assertWaitOptions(options, ["guard"]);
-  const { guard, deadlineMs = DEADLINE_MS_DEFAULT } = options;
-  assertInteger("deadlineMs", deadlineMs, 1, Number.MAX_SAFE_INTEGER);
+  const { guard, deadlineMs } = options;
+  if (deadlineMs !== undefined) assertInteger("deadlineMs", deadlineMs, 1, Number.MAX_SAFE_INTEGER);
   if (guard !== undefined && typeof guard?.key !== "string") {
     throw new AspenError("invalid_request", "the guard must be that of a lock, as in { guard: hold.guard }");
   }
-  const endMs = context.retryClock.nowMs() + deadlineMs;
   const any = new AnySignal(options.signal, context.closing);
+  const { signal } = any;
+  const deadline = new TransactionDeadline(context.retryClock, deadlineMs, signal);
+  const lines = context.root.state.get(ConflictLines);
+  const terms = { guard, deadline, lines, signal };
+  const newDraft = (): Draft => new Draft(context, () => deadline.forRead());
   try {
-    for (let conflictCount = 0; ; conflictCount += 1) {
-      throwIfAborted(any.signal);
-      const outcome = await runOnce(new Draft(context, () => any.signal), run, { guard, endMs, signal: any.signal });
-      if (outcome !== undefined) return outcome.value;
-      if (context.retryClock.nowMs() >= endMs) {
-        throw new AspenError(
-          "conflict",
-          `other writers kept changing what the transaction read or replaced, for ${deadlineMs} ms`,
-          NOT_APPLIED,
-        );
-      }
-      if (conflictCount > 0) await backOff(context, conflictCount - 1, any.signal);
+    throwIfAborted(signal);
+    let draft = newDraft();
+    let outcome = await runOnce(draft, run, terms, "first");
+    for (let rerunCount = 0; outcome === undefined; rerunCount += 1) {
+      const waiting = deadline.forWait();
+      if (rerunCount > 0) await backOff(context, rerunCount - 1, waiting);
+      const names = wholeNames(context, draft.contested());
+      draft = newDraft();
+      outcome = await lines.run(names, waiting, () => {
+        throwIfAborted(signal);
+        if (!waiting.aborted) return runOnce(draft, run, terms, "repeated");
+        const message = `other writers kept changing what the transaction read or replaced, for ${deadline.durationMs} ms`;
+        throw new AspenError("conflict", message, NOT_APPLIED);
+      });
     }
+    return outcome.value;
   } finally {
+    deadline.end();
     any.detach();
   }
+}
+
+/** Adds the prefix of the context's namespace, because all namespaces of a client share their lines. */
+function wholeNames(context: Context, names: readonly string[]): string[] {
+  const { prefix } = originOf(context.origin);
+  return names.map((name) => prefix + name);
 }
 
 /**
@@ -80,42 +96,50 @@ async function runOnce<Value>(
   draft: Draft,
   run: (tx: Transaction) => Value | Promise<Value>,
   terms: Terms,
+  kind: "first" | "repeated",
 ): Promise<{ readonly value: Value } | undefined> {
-  const { signal } = terms;
+  const { deadline, lines, signal } = terms;
   let value: Value;
   try {
     value = await unlessAborted(Promise.resolve(run(viewOf(draft))), signal);
   } catch (error) {
     draft.end();
-    if (await hasStaleReads(draft, signal)) return undefined;
+    if (!deadline.hasCaused(error) && (await hasStaleReads(draft, deadline.forRead()))) return undefined;
     throw error;
   }
-  const isCommitted = await commit(draft, terms).catch((error: unknown) => {
+  const steps = draft.end();
+  if (kind === "first" && !lines.isEmpty) {
+    // Without this wait, a loop of new transactions could win against those in the line every time.
+    const rivals = lines.running(wholeNames(draft.context, draft.contested()));
+    if (rivals.length > 0) await Promise.allSettled([unlessAborted(Promise.all(rivals), deadline.forWait())]);
+  }
+  const isCommitted = await commit(draft, steps, terms).catch((error: unknown) => {
     throw draft.explain(error);
   });
   return isCommitted ? { value } : undefined;
 }
 
-async function commit(draft: Draft, terms: Terms): Promise<boolean> {
-  const { guard, endMs, signal } = terms;
-  const { context } = draft;
-  const steps = draft.end();
+async function commit(draft: Draft, steps: readonly TransactionOperation[], terms: Terms): Promise<boolean> {
+  const { guard, deadline, lines, signal } = terms;
   // The commit waits for this client's earlier calls on the same queues, so that jobs arrive in the order of the calls
   // (QO2).
   const earlier = draft.jobs
     .flatMap(({ queue, id }) => [addsOf(orderOf(queue)), orderOf(queue)?.changes.get(id)])
     .filter((call) => call !== undefined);
-  if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), signal);
+  if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), deadline.forRead());
   throwIfAborted(signal);
   if (!draft.needsPlan) {
-    if (guard === undefined && steps.length === 0) return draft.isConsistent || readsStillHold(draft, signal);
+    if (guard === undefined && steps.length === 0) {
+      return draft.isConsistent || readsStillHold(draft, deadline.forRead());
+    }
     return (await writeChecked(draft, steps, terms)).succeeded;
   }
   let verdict = await writePlanned(draft, steps, terms);
   if (verdict !== "stalePlan") return verdict === "committed";
   const names = draft.jobs.flatMap((job) => (job.replace === undefined ? [] : (nameOf(job) ?? [])));
-  return context.state.get(ReplanLine).run(names, signal, async () => {
-    while (verdict === "stalePlan" && context.retryClock.nowMs() < endMs) {
+  const waiting = deadline.forWait();
+  return lines.run(wholeNames(draft.context, names), waiting, async () => {
+    while (verdict === "stalePlan" && !deadline.forWait().aborted) {
       verdict = await writePlanned(draft, steps, terms);
     }
     return verdict === "committed";
@@ -131,7 +155,7 @@ async function writePlanned(
   changes: readonly TransactionOperation[],
   terms: Terms,
 ): Promise<"committed" | "conflict" | "stalePlan"> {
-  const { signal } = terms;
+  const signal = terms.deadline.forRead();
   const { removals, steps, compares } = await (await loadOnDemand(signal)).planJobs(draft.jobs, { signal });
   throwIfAborted(signal);
   const all = [...removals, ...changes, ...steps];
@@ -145,8 +169,9 @@ async function writePlanned(
 async function writeChecked(
   { context: { store }, compares }: Draft,
   steps: readonly TransactionOperation[],
-  { guard, signal }: Terms,
+  { guard, deadline }: Terms,
 ): Promise<Pick<TransactionResult, "succeeded" | "results">> {
+  const signal = deadline.forCommit();
   const checked = transaction(steps, compares);
   if (guard === undefined) return store.write(checked, { signal });
   const [result] = (await store.write(transaction([checked], [guard]), { signal })).results;
