@@ -1,0 +1,154 @@
+import { collectPredecessors, findConflict, findEarliest, type Access, type Claim, type Rules } from "./claims.ts";
+
+interface Wait<Note> {
+  readonly waiter: Turn<Note>;
+  readonly blocker: Turn<Note>;
+  readonly until: "sent" | "ended";
+  readonly resolve: () => void;
+}
+
+const NO_TURNS: readonly never[] = [];
+
+/**
+ * The place of one call in an order. A turn keeps no list of the calls that it follows. It waits for one of them at a time,
+ * and then searches again, so it needs constant memory, and a call that has ended passes no wait on.
+ */
+export class Turn<Note = unknown> {
+  readonly position: number;
+  readonly access: Access;
+  readonly claims: Claim<Turn<Note>>[];
+  /** What the owner of the order knows about the call. */
+  readonly note: Note;
+  /** Whether a later call may be sent before this one has ended, because their receiver keeps their order. */
+  isSent = false;
+  readonly #rules: Rules<Turn<Note>>;
+  /** The claims from this index on have no earlier call left to follow. */
+  #clearFrom: number;
+  /** The result of the latest search, which stays right until that call ends. */
+  #blocker: Turn<Note> | undefined;
+  #holderCount = 1;
+  #outer: Turn | undefined;
+  /** The waits of this turn for earlier ones, and those of later ones for it. */
+  #waits: Set<Wait<Note>> | undefined;
+
+  constructor(rules: Rules<Turn<Note>>, claims: Claim<Turn<Note>>[], access: Access, position: number, note: Note) {
+    this.#rules = rules;
+    this.claims = claims;
+    this.access = access;
+    this.position = position;
+    this.note = note;
+    this.#clearFrom = claims.length;
+    // The search comes first, so that the turn's ranges do not move its own keys into a tree.
+    this.blocker();
+    for (const { place, rule } of claims) rule.own.add(place, this);
+  }
+
+  get isEnded(): boolean {
+    return this.#holderCount === 0;
+  }
+
+  /** Returns one of the unfinished calls that this one must follow, if any is left. */
+  blocker(): Turn<Note> | undefined {
+    if (this.#blocker?.isEnded === false) return this.#blocker;
+    const choice = this.#blocker === undefined ? "latest" : "any";
+    for (this.#blocker = undefined; this.#clearFrom > 0; this.#clearFrom -= 1) {
+      this.#blocker = findConflict(
+        this.claims[this.#clearFrom - 1] as Claim<Turn<Note>>,
+        0,
+        this.position,
+        this,
+        choice,
+      );
+      if (this.#blocker !== undefined) break;
+    }
+    return this.#blocker;
+  }
+
+  /** Returns the earliest call at a place where this one has to wait. */
+  firstBlocker(): Turn<Note> | undefined {
+    return this.blocker() && findEarliest(this.claims[this.#clearFrom - 1] as Claim<Turn<Note>>, this.position);
+  }
+
+  /**
+   * Returns the calls that must have been sent before this one, and that stand for all that it must follow. A list with
+   * more than `max` items is incomplete.
+   */
+  predecessors(max = Infinity): readonly Turn<Note>[] {
+    // A read may have a predecessor although nothing blocks it, as `collectPredecessors` explains.
+    const isRead = this.access === "readValues" || this.access === "readEntries";
+    if (this.isEnded || (!isRead && this.blocker() === undefined)) return NO_TURNS;
+    const found = new Set<Turn<Note>>();
+    for (const claim of this.claims) {
+      if (found.size <= max) collectPredecessors(this.#rules, claim, this, found, max);
+    }
+    return [...found];
+  }
+
+  /** Whether a later call conflicts with this one, or would if this one were on the given key. */
+  isFollowed(key?: string): boolean {
+    const claims = key === undefined ? this.claims : [{ place: key, rule: this.#rules[this.access] }];
+    return claims.some((claim) => findConflict(claim, this.position, Infinity, this) !== undefined);
+  }
+
+  /** Adds a key. The call must not have begun, and must not be followed on that key. */
+  extend(key: string): void {
+    const rule = this.#rules[this.access];
+    this.#clearFrom = this.claims.push({ place: key, rule });
+    this.#blocker = undefined;
+    rule.own.add(key, this);
+  }
+
+  /** Resolves when the earlier call has ended, or with `sent` also when it is next sent, or when this call has ended. */
+  waitFor(blocker: Turn<Note>, until: "sent" | "ended"): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.isEnded || blocker.isEnded) return resolve();
+      const wait = { waiter: this, blocker, until, resolve };
+      (this.#waits ??= new Set()).add(wait);
+      (blocker.#waits ??= new Set()).add(wait);
+    });
+  }
+
+  /** Resolves when the calls that this one must follow have ended, or when it has ended itself. */
+  async reached(): Promise<void> {
+    for (let blocker = this.blocker(); blocker !== undefined; blocker = this.blocker()) {
+      await this.waitFor(blocker, "ended");
+    }
+  }
+
+  ended(): Promise<void> {
+    return this.waitFor(this, "ended");
+  }
+
+  noteSent(): void {
+    this.isSent = true;
+    if (this.#waits === undefined) return;
+    for (const wait of this.#waits) if (wait.blocker === this && wait.until === "sent") this.#resume(wait);
+  }
+
+  /** Makes the turn last until one more call of `release`. */
+  retain(): void {
+    if (!this.isEnded) this.#holderCount += 1;
+  }
+
+  /** Makes the turn of a call last as long as this one, which belongs to a part of that call. */
+  prolong(outer: Turn): void {
+    outer.retain();
+    this.#outer = outer;
+  }
+
+  /** Ends the turn, unless it has been retained. The call must no longer be able to take effect. */
+  release(): void {
+    if (this.isEnded || (this.#holderCount -= 1) > 0) return;
+    this.#clearFrom = 0;
+    this.#blocker = undefined;
+    for (const { place, rule } of this.claims) rule.own.delete(place, this);
+    if (this.#waits !== undefined) for (const wait of this.#waits) this.#resume(wait);
+    this.#outer?.release();
+  }
+
+  #resume(wait: Wait<Note>): void {
+    wait.waiter.#waits?.delete(wait);
+    wait.blocker.#waits?.delete(wait);
+    wait.resolve();
+  }
+}
