@@ -1,16 +1,22 @@
 /**
- * A queue in which the calls of all adapters on one client wait for their turn.
+ * Holds the calls of adapters back while their client is busy with earlier ones.
  *
  * A client refuses calls beyond its limits, and counts the wait for a slot towards their deadlines. But libraries that
- * were written for Redis start any number of calls at once, and expect them to queue.
+ * were written for Redis start any number of calls at once, and expect them to queue. Each namespace has its own line and
+ * its share of the running calls, so a burst on a cache delays no session.
  */
-import { beforeClose, environmentOf, isOutage } from "@aspenjs/api/internal";
+import { isUnreachable, keyspaceOf, notApplied, type Keyspace } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext } from "@aspenjs/runtime/internal";
 
 /** The number of calls that run at once. It equals the client's, so that the client's own queue stays free. */
 const RUNNING_MAX = 1_000;
+/**
+ * Up to this many further calls run while as many wait in the client for their turn or for a leader. A call may make two
+ * requests at once, and all must stay within the client's bound.
+ */
+const HELD_MAX = 4_000;
 const WAITING_MAX = 1_000_000;
 
 interface Waiter {
@@ -18,53 +24,72 @@ interface Waiter {
   readonly reject: (error: AspenError) => void;
 }
 
-/** The queue of each client. The key is the client's environment, which all namespaces of that client share. */
-const QUEUES = new WeakMap<object, CallQueue>();
+interface Line {
+  readonly keyspace: Keyspace;
+  runningCount: number;
+  /** The waiters form a queue of two stacks, because `shift` takes linear time in a long array. */
+  readonly arrived: Waiter[];
+  next: Waiter[];
+}
 
 /**
- * Runs the call at once if there is room, and otherwise after the earlier calls have started. The call must not wait
- * for another call in this queue, because that could deadlock.
+ * Runs the call at once if there is room, and otherwise after the earlier calls on the namespace have started. The call
+ * must not wait for another call in this queue, because that could deadlock.
  */
 export function enqueueCall<Result>(keys: Namespace, call: () => Result | Promise<Result>): Promise<Result> {
-  const environment = environmentOf(keys);
-  let queue = QUEUES.get(environment);
-  if (queue === undefined) {
-    queue = new CallQueue();
-    QUEUES.set(environment, queue);
-  }
-  return beforeClose(keys, queue.add(call));
+  const keyspace = keyspaceOf(keys);
+  return keyspace.beforeClose(keyspace.root.state.get(CallQueue).add(keyspace, call));
 }
 
 class CallQueue {
+  /** The lines that have calls, by the prefix of their namespace. */
+  readonly #lines = new Map<string, Line>();
   #runningCount = 0;
-  /** The waiters form a queue of two stacks, because `shift` takes linear time in a long array. */
-  #arrived: Waiter[] = [];
-  #next: Waiter[] = [];
+  #waitingCount = 0;
 
-  add<Result>(call: () => Result | Promise<Result>): Promise<Result> {
-    if (this.#runningCount < RUNNING_MAX) return this.#run(call);
+  add<Result>(keyspace: Keyspace, call: () => Result | Promise<Result>): Promise<Result> {
+    const line = this.#lines.get(keyspace.prefix) ?? { keyspace, runningCount: 0, arrived: [], next: [] };
+    this.#lines.set(keyspace.prefix, line);
+    this.#startWaiters(line);
+    if (this.#hasRoom(line)) return this.#run(line, call);
     return new Promise((resolve, reject) => {
-      if (this.#arrived.length + this.#next.length === WAITING_MAX) {
+      if (this.#waitingCount === WAITING_MAX) {
         throw new AspenError("resource_exhausted", "too many calls of adapters wait; wait for some to end", {
           details: { max: WAITING_MAX },
         });
       }
-      this.#arrived.push({ start: bindToContext(() => resolve(this.#run(call))), reject });
+      this.#waitingCount += 1;
+      line.arrived.push({ start: bindToContext(() => resolve(this.#run(line, call))), reject });
     });
   }
 
-  async #run<Result>(call: () => Result | Promise<Result>): Promise<Result> {
+  #hasRoom({ runningCount, keyspace }: Line): boolean {
+    const allMax = RUNNING_MAX + Math.min(HELD_MAX, keyspace.pipeline.heldCount);
+    return this.#runningCount < allMax || runningCount < RUNNING_MAX / this.#lines.size;
+  }
+
+  #startWaiters(line: Line): void {
+    while (line.next.length + line.arrived.length > 0 && this.#hasRoom(line)) {
+      if (line.next.length === 0) line.next = line.arrived.splice(0).toReversed();
+      this.#waitingCount -= 1;
+      line.next.pop()?.start();
+    }
+  }
+
+  async #run<Result>(line: Line, call: () => Result | Promise<Result>): Promise<Result> {
     this.#runningCount += 1;
+    line.runningCount += 1;
     try {
       // The inner function turns a throw into a rejection, so that the next call never starts on this one's stack.
       return await (async () => call())();
     } catch (error) {
-      if (error instanceof AspenError && isUnreachable(error)) this.#rejectWaiters(error);
+      if (isUnreachable(error)) this.#rejectWaiters(line, error);
       throw error;
     } finally {
       this.#runningCount -= 1;
-      if (this.#next.length === 0 && this.#arrived.length > 0) this.#next = this.#arrived.splice(0).toReversed();
-      this.#next.pop()?.start();
+      line.runningCount -= 1;
+      this.#startWaiters(line);
+      if (line.runningCount === 0) this.#lines.delete(line.keyspace.prefix);
     }
   }
 
@@ -72,16 +97,9 @@ class CallQueue {
    * Fails all waiting calls when the cluster is unreachable. Otherwise each thousand calls would wait for a deadline of
    * their own, and a library's fallback would come minutes late.
    */
-  #rejectWaiters(cause: AspenError): void {
-    const error = new AspenError(cause.code, cause.message, { details: { outcome: "not_applied" }, cause });
-    for (const { reject } of [...this.#next.splice(0), ...this.#arrived.splice(0)]) reject(error);
+  #rejectWaiters({ next, arrived }: Line, cause: AspenError): void {
+    const error = notApplied(cause);
+    this.#waitingCount -= next.length + arrived.length;
+    for (const { reject } of [...next.splice(0), ...arrived.splice(0)]) reject(error);
   }
-}
-
-/**
- * Whether the error means that the waiting calls would fail too. Contention on one key (`conflict`) or a full queue in
- * the client (`resource_exhausted`) does not mean that.
- */
-function isUnreachable(error: AspenError): boolean {
-  return isOutage(error) && error.code !== "conflict" && error.code !== "resource_exhausted";
 }

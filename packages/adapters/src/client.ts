@@ -75,7 +75,10 @@ export function lazyClientOf(source: ClientSource): Lazy<AdapterClient> {
 }
 
 export function isClient(value: unknown): value is AdapterClient {
-  return typeof (value as Partial<AdapterClient> | undefined)?.namespace === "function";
+  // A typed view has namespaces too, but they have its codec and its consistency.
+  return (
+    typeof (value as Partial<AdapterClient> | undefined)?.namespace === "function" && !("codec" in (value as object))
+  );
 }
 
 function checked(client: AdapterClient): AdapterClient {

@@ -21,13 +21,6 @@ export function windowKeyOf(name: string): string {
 
 /** Returns a window's count and remaining time without writing anything, or `undefined` if no window is open. */
 export async function readWindow(keys: ClientNamespace, name: string): Promise<CounterState | undefined> {
-  const { entry } = await keys.get({ key: windowKeyOf(name) });
-  if (entry === undefined) return undefined;
-  const value = Number(Buffer.from(entry.value).toString());
-  if (entry.leaseId === undefined) return { value, ttlMs: Infinity };
-  const { lease } = await keys.getLease({ leaseId: entry.leaseId });
-  if (lease !== undefined) return { value, ttlMs: lease.remainingMs };
-  // The lease is gone: between the two reads the window has ended, or got a new lifetime, as when a key is blocked.
-  const ttlMs = await windowOf(keys, name).ttl();
-  return ttlMs === undefined ? undefined : { value, ttlMs };
+  const [value, ttlMs] = await Promise.all([keys.get(windowKeyOf(name)), keys.ttl(windowKeyOf(name))]);
+  return value === undefined || ttlMs === undefined ? undefined : { value: Number(value), ttlMs };
 }

@@ -51,3 +51,20 @@ test.each([
   expect(outcomes.filter(({ reason }) => reason.details.outcome === "not_applied")).toHaveLength(3_000 - expected);
   expect([triedCount, await enqueueCall(keys, () => "free")]).toEqual([expected, "free"]);
 });
+
+test("calls of a cache that wait in the client stop neither its other keys nor the sessions", async () => {
+  await using aspen = await openMemory();
+  const rest = Promise.withResolvers();
+  const source = (async function* () {
+    yield await rest.promise;
+  })();
+  const cache = aspenDriver(aspen, { namespace: "cache" });
+  const upload = aspen.store.putStream({ key: "cache/pages:big", source });
+  const gets = (count) => CALLS.slice(0, count).map((at) => cache.getItem(`pages:${at}`));
+  const held = [upload, cache.clear("pages:"), ...gets(1_500)];
+  expect(await cache.getItem("users:1")).toBeNull();
+  held.push(...gets(6_000));
+  await aspenStorage(aspen).set("session", "1");
+  rest.resolve(Uint8Array.of(1));
+  expect(new Set((await Promise.all(held)).slice(2))).toEqual(new Set([null]));
+});

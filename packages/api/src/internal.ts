@@ -44,26 +44,21 @@ export { assertSqlDeadline, assertSqlQuery, SqlResultBudget } from "./sql/sql-va
 export { ClientEnvironment } from "./views/environment/client-environment.ts";
 export {
   askingWrite,
-  environmentOf,
   tellEnvironment,
   plainEnvironment,
-  setEnvironment,
   type StoreEnvironment,
 } from "./views/environment/environment.ts";
-export {
-  beforeClose,
-  orderOf,
-  READ_ORDER,
-  setOrder,
-  type OpenTurn,
-  type OrderedOptions,
-  type Steps,
-  type StoreOrder,
-  type TurnRequest,
-} from "./views/call-order.ts";
-export { originOf } from "./views/namespaces/namespace-origin.ts";
+export { CallOrder } from "./order/call-order.ts";
+export type { Access } from "./order/claims.ts";
+export { reachOfRange, standInKey, type Reach } from "./order/reach.ts";
+export type { Turn } from "./order/turn.ts";
+export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./views/pipeline/call.ts";
+export { environmentOf, Keyspace, keyspaceOf, setEnvironment } from "./views/pipeline/keyspace.ts";
+export { LazyState } from "./views/pipeline/lazy-state.ts";
+export { LocalOrder } from "./views/pipeline/local-order.ts";
+export type { LifetimeChange, OpenTurn, Pipeline } from "./views/pipeline/pipeline.ts";
 export { deleteInSteps } from "./views/short-forms/delete-prefix.ts";
-export { TextCalls } from "./views/text-store.ts";
+export { TextCalls } from "./views/view.ts";
 export { isProgressRequest, wantsImmediateProgress } from "./watches/immediate-progress.ts";
 export { assertWatchFilter, assertWatchRequest, isWatched } from "./watches/watch-validation.ts";
 export { describeCommand } from "./writes/describe-command.ts";
@@ -106,7 +101,6 @@ export { durationUntil, epochMsOf, hasDates, withDurations } from "./writes/date
 export { assertNoSurplus, limitArguments, type Invoker, STORE_ARGUMENTS } from "./arguments/surplus.ts";
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
-export { BORROWS_VALUES, isBorrowing } from "./views/codecs/borrowed-values.ts";
-export type { LifetimeSetter, LifetimeStore } from "./views/short-forms/lifetimes.ts";
-export { isOutage, pauseMs } from "./views/environment/retries.ts";
+export { isBorrowing } from "./views/codecs/borrowed-values.ts";
+export { isOutage, isUnreachable, notApplied, pauseMs } from "./views/environment/retries.ts";
 export { changedKey } from "./watches/watch.ts";

@@ -2,7 +2,7 @@ import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { SeededRandom, createVirtualClock } from "@aspenjs/runtime/deterministic";
 import type { KeyValueStore } from "../src/key-value-store.ts";
 import { ClientEnvironment } from "../src/views/environment/client-environment.ts";
-import { setEnvironment } from "../src/views/environment/environment.ts";
+import { setEnvironment } from "../src/views/pipeline/keyspace.ts";
 import { storeWithScan } from "./store-with-scan.ts";
 
 type Writable<Fields> = { -readonly [Name in keyof Fields]: Fields[Name] };

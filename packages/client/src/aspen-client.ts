@@ -1,7 +1,6 @@
 import type {
   CallOptions,
   ClusterController,
-  KeyValueEntry,
   LargeValueStore,
   NodeActivity,
   NodeObservation,
@@ -10,19 +9,19 @@ import type {
   SqlStore,
   StateCheck,
 } from "@aspenjs/api";
-import type { Lease, LeaseOptions, Namespace, ScanAllRequest, TextStore } from "@aspenjs/api/views";
+import type { Lease, LeaseOptions, Namespace, TextView } from "@aspenjs/api/views";
 import type { ClientNamespace, Primitives } from "@aspenjs/coordination";
 import type { SecretRotationStatus } from "@aspenjs/protocol";
+import type { IssueTicketOptions, RotateSecretOptions } from "./arguments/request-validation.ts";
 import type { BackupOptions } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
-import type { IssueTicketOptions, RotateSecretOptions } from "./calls/request-validation.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 
 /**
  * A client of a cluster, with the access that its ticket allows. `get`, `put` and the other short forms have text
  * values.
  */
-export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
+export interface AspenClient extends Primitives, TextView, AsyncDisposable {
   /** The key-value store in full, with request objects and values as bytes: transactions, ranges and streams. */
   readonly store: LargeValueStore;
   /** Stores content of any size under its hash. Large values are kept as such blobs. */
@@ -37,11 +36,6 @@ export interface AspenClient extends Primitives, TextStore, AsyncDisposable {
   readonly clusterId: string;
   /** The keys that start with `name/`, as a store of their own with its own primitives. @throws AspenError `invalid_request` */
   namespace(name: string): ClientNamespace;
-  /**
-   * Yields all entries of a scan. Each page is read when the program needs it, and the deadline applies to each page
-   * separately.
-   */
-  scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void>;
   /** A lease that renews itself until it is revoked or lost, or the client is closed. */
   lease(options?: LeaseOptions): Promise<Lease>;
   /** Issues a client ticket to hand out. Needs a ticket with access `admin`. */

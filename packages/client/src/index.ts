@@ -1,5 +1,5 @@
 /**
- * A client for Aspen clusters: it turns a ticket into a key-value store and a cluster controller, over any transport.
+ * A client for Aspen clusters: it converts a ticket into a key-value store and a cluster controller, over any transport.
  * @packageDocumentation
  */
 export { limits } from "./limits.ts";
@@ -29,5 +29,5 @@ export type {
   ShareOptions,
 } from "./documents/document-client.ts";
 export type { ConnectClientOptions } from "./connect-client.ts";
-export type { IssueTicketOptions } from "./calls/request-validation.ts";
-export type { RotateSecretOptions } from "./calls/request-validation.ts";
+export type { IssueTicketOptions } from "./arguments/request-validation.ts";
+export type { RotateSecretOptions } from "./arguments/request-validation.ts";

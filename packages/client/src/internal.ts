@@ -2,3 +2,4 @@
 export type { CoreClient } from "./aspen-client.ts";
 export { createCoreClient } from "./connect-client.ts";
 export { withPrimitives } from "./with-primitives.ts";
+export type { KeyCache } from "./reads/key-cache.ts";

@@ -4,9 +4,9 @@ const WATCH_REQUESTS_PER_CHUNK = 64;
 
 /** All bounds and waits of one client. */
 export const limits = {
-  /** How many calls run at the same time, including those that wait between two attempts. */
+  /** How many calls are sent at the same time. Those that need no leader, such as `stale` reads, count separately. */
   callsInFlightMax: 1_000,
-  /** How many calls may wait for a running one to end. Beyond this a call fails with `resource_exhausted`. */
+  /** How many more calls may wait (`resource_exhausted`). Those behind earlier calls on their keys count separately. */
   callsQueuedMax: 10_000,
   /** The deadline of a call that has none of its own, with all its retries. */
   deadlineMsDefault: 10_000,

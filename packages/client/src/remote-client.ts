@@ -3,7 +3,7 @@ import {
   type CallOptions,
   type Clock,
   type ClusterController,
-  type KeyValueEntry,
+  type LargeValueStore,
   type Logger,
   type NodeActivity,
   type NodeObservation,
@@ -13,25 +13,23 @@ import {
   type SqlStore,
   type StateCheck,
 } from "@aspenjs/api";
-import { ClientEnvironment, limitArguments, setEnvironment, TextCalls } from "@aspenjs/api/internal";
-import {
-  createNamespace,
-  openLease,
-  scanAll,
-  type Lease,
-  type LeaseOptions,
-  type Namespace,
-  type ScanAllRequest,
-} from "@aspenjs/api/views";
+import { ClientEnvironment, Keyspace, limitArguments, TextCalls } from "@aspenjs/api/internal";
+import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/api/views";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
+import {
+  issueTicketRequest,
+  revokeTicketRequest,
+  rotateSecretRequest,
+  type IssueTicketOptions,
+  type RotateSecretOptions,
+} from "./arguments/request-validation.ts";
 import type { CoreClient } from "./aspen-client.ts";
 import { namesFile, readRemoteBackup, type BackupOptions, type WriteFile } from "./backup/remote-backup.ts";
 import type { BlobClient } from "./blobs/blob-client.ts";
 import { RemoteBlobs, shareKeyOf } from "./blobs/remote-blobs.ts";
 import { ValueReferences } from "./blobs/value-references.ts";
 import type { ValueStreams } from "./blobs/value-streams.ts";
-import type { CallDriver } from "./calls/call-driver.ts";
 import {
   checkedBlobs,
   checkedCluster,
@@ -39,37 +37,30 @@ import {
   checkedLog,
   checkedSql,
   CLIENT_SIGNATURES,
-} from "./calls/client-signatures.ts";
-import {
-  issueTicketRequest,
-  revokeTicketRequest,
-  rotateSecretRequest,
-  type IssueTicketOptions,
-  type RotateSecretOptions,
-} from "./calls/request-validation.ts";
-import type { ClientTransport } from "./client-transport.ts";
+} from "./client-signatures.ts";
+import type { ClientTransport } from "./connections/client-transport.ts";
 import type { NodeConnections } from "./connections/node-connections.ts";
 import type { DocumentClient } from "./documents/document-client.ts";
 import { RemoteDocuments } from "./documents/remote-documents.ts";
+import { createStores } from "./keys/checked-store.ts";
+import { KeyRequests } from "./keys/key-requests.ts";
 import { limits } from "./limits.ts";
-import type { OrderedCalls } from "./order/ordered-calls.ts";
-import type { KeyReads } from "./reads/key-reads.ts";
+import type { CallPipeline } from "./pipeline/call-pipeline.ts";
 import { RemoteClusterController } from "./remote-cluster-controller.ts";
-import { RemoteKeyValueStore } from "./remote-key-value-store.ts";
 import { RemoteSqlStore } from "./remote-sql-store.ts";
+import type { CallDriver } from "./sending/call-driver.ts";
 import type { RemoteLog } from "./streams/remote-log.ts";
 import type { WatchMultiplexer } from "./streams/watch-multiplexer.ts";
 import type { WriteSession } from "./writes/write-session.ts";
 
 export interface RemoteClientParts {
   readonly driver: CallDriver;
-  readonly reads: KeyReads;
   readonly watches: WatchMultiplexer;
   readonly log: RemoteLog;
   readonly streams: ValueStreams;
   readonly connections: NodeConnections;
   readonly session: WriteSession;
-  readonly ordered: OrderedCalls;
+  readonly pipeline: CallPipeline;
   readonly transport: ClientTransport;
   readonly logger: Logger;
   readonly clock: Clock;
@@ -100,11 +91,11 @@ class RemoteClient extends TextCalls {
         backup: 2,
         lease: 1,
       },
-      { namespace: 1, scanAll: 2 },
+      { namespace: 1 },
     );
   }
 
-  readonly store: RemoteKeyValueStore;
+  readonly store: LargeValueStore;
   readonly blobs: BlobClient;
   readonly documents: DocumentClient;
   readonly sql: SqlStore;
@@ -121,9 +112,13 @@ class RemoteClient extends TextCalls {
     this.#parts = parts;
     this.#driver = parts.driver;
     this.clusterId = clusterId;
-    const references = new ValueReferences(parts.driver, parts.session, parts.ordered);
+    const references = new ValueReferences(parts.pipeline);
     this.#environment = new ClientEnvironment(parts);
-    this.store = setEnvironment(new RemoteKeyValueStore({ ...parts, references }), this.#environment);
+    const requests = new KeyRequests({ ...parts, references, environment: this.#environment });
+    const { checked, unchecked } = createStores(requests);
+    const keyspace = new Keyspace(unchecked, this.#environment, parts.pipeline);
+    keyspace.attachTo(unchecked);
+    this.store = keyspace.attachTo(checked);
     this.blobs = checkedBlobs(new RemoteBlobs({ ...parts, references, store: this.store }));
     this.documents = checkedDocuments(new RemoteDocuments(parts.driver));
     this.sql = checkedSql(new RemoteSqlStore(parts.driver));
@@ -138,10 +133,10 @@ class RemoteClient extends TextCalls {
 
   async revokeTicket(ticket: string, options?: CallOptions): Promise<number> {
     CLIENT_SIGNATURES.revokeTicket(ticket, options);
-    return this.#driver.runSteps(options, async (step) => {
-      const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), step);
+    return this.#parts.pipeline.runParts(options, async (part) => {
+      const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), part);
       const key = shareKeyOf(ticket);
-      if (key !== undefined) await this.store.write({ kind: "delete", key }, step);
+      if (key !== undefined) await this.store.write({ kind: "delete", key }, part);
       return revokedCount;
     });
   }
@@ -215,8 +210,8 @@ class RemoteClient extends TextCalls {
         "this client writes no files. Example: await writeFile(path, client.backup())",
       );
     }
-    await this.#driver.runSteps(options, (step) =>
-      writeFile(path, this.#backupBytes(bindCallbacks(step)), step.signal),
+    await this.#parts.pipeline.runParts(options, (part) =>
+      writeFile(path, this.#backupBytes(bindCallbacks(part)), part.signal),
     );
   }
 
@@ -225,16 +220,12 @@ class RemoteClient extends TextCalls {
     yield* readRemoteBackup(this.#parts.streams, options ?? {});
   }
 
-  protected keyValueStore(): RemoteKeyValueStore {
+  protected keyValueStore(): LargeValueStore {
     return this.store;
   }
 
   namespace(name: string): Namespace {
     return createNamespace(this.store, name);
-  }
-
-  scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void> {
-    return scanAll(this.store, request, options);
   }
 
   lease(options?: LeaseOptions): Promise<Lease> {
@@ -251,18 +242,11 @@ class RemoteClient extends TextCalls {
   }
 
   async #close(): Promise<void> {
-    const { watches, log, streams, connections, transport, ownsTransport } = this.#parts;
-    // Each step is awaited only if it has work, so that an idle client refuses calls from this very moment.
-    const openEnded = this.#driver.closing.begin();
-    if (openEnded !== undefined) await openEnded;
-    const cleaningUp = this.#environment.close();
-    if (cleaningUp !== undefined) await cleaningUp;
-    const finishing = this.#driver.finish();
-    if (finishing !== undefined) await finishing;
-    this.#driver.close();
-    watches.close();
-    log.close();
-    streams.close();
+    const { pipeline, watches, log, streams, connections, transport, ownsTransport } = this.#parts;
+    await pipeline.close(
+      () => this.#environment.close(),
+      () => [watches, log, streams].forEach((each) => each.close()),
+    );
     await closeSession(this.#parts);
     await connections.close();
     if (ownsTransport) await transport.stop();

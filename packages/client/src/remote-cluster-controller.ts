@@ -13,8 +13,8 @@ import type {
 } from "@aspenjs/api";
 import { assertNodeRecord } from "@aspenjs/api/internal";
 import type { ClusterRequest } from "@aspenjs/protocol/internal";
-import type { CallDriver } from "./calls/call-driver.ts";
-import { assertNodeId, assertNodeIds, assertNodeRecords } from "./calls/request-validation.ts";
+import { assertNodeId, assertNodeIds, assertNodeRecords } from "./arguments/request-validation.ts";
+import type { CallDriver } from "./sending/call-driver.ts";
 
 /**
  * Reads are retried. Changes are retried only if the first try had no effect for certain: if the answer to a change is

@@ -1,6 +1,6 @@
 import { limits, type CallOptions, type SqlQueryRequest, type SqlQueryResult, type SqlStore } from "@aspenjs/api";
-import type { CallDriver } from "./calls/call-driver.ts";
-import { sqlQueryRequest } from "./calls/request-validation.ts";
+import { sqlQueryRequest } from "./arguments/request-validation.ts";
+import type { CallDriver } from "./sending/call-driver.ts";
 
 export class RemoteSqlStore implements SqlStore {
   readonly #driver: CallDriver;

@@ -2,7 +2,7 @@ import { AspenError, type CallOptions, type NodeRecord } from "@aspenjs/api";
 import { describe, expect, test } from "vitest";
 import { json, listNamespaces, scanPages, type AspenClient } from "../src/index.ts";
 import { RemoteClusterController } from "../src/remote-cluster-controller.ts";
-import { RemoteKeyValueStore } from "../src/remote-key-value-store.ts";
+import { KeyRequests } from "../src/keys/key-requests.ts";
 import { ScriptedCluster } from "./scripted-cluster.ts";
 
 type Calls<Methods> = Readonly<
@@ -202,7 +202,7 @@ describe.each(calls)("%s", (_name, call) => {
 test("the tables contain every method", () => {
   const methodsOf = (prototype: object) =>
     Object.getOwnPropertyNames(prototype).filter((name) => !["constructor", "__v_skip"].includes(name));
-  expect(Object.keys(store).sort()).toEqual(methodsOf(RemoteKeyValueStore.prototype).sort());
+  expect(Object.keys(store).sort()).toEqual(methodsOf(KeyRequests.prototype).sort());
   expect(Object.keys(controller).sort()).toEqual(methodsOf(RemoteClusterController.prototype).sort());
 });
 

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 import { encodeWatchStreamEvent, joinFrames } from "@aspenjs/protocol/internal";
 import { describe, expect, test } from "vitest";
-import { RevisionFloor } from "../src/order/revision-floor.ts";
+import { RevisionFloor } from "../src/sending/revision-floor.ts";
 import { firstRequests, ScriptedCluster } from "./scripted-cluster.ts";
 
 const STALE = { consistency: "stale" } as const;
@@ -117,10 +117,10 @@ test.each(["get", "getMulti"])(
   "CO8: a stale read does not go back behind a %s that a cache has answered",
   async (kind) => {
     const { cluster, settle } = await start();
-    const hit = async () => ({ revision: 1, entries: [] });
+    const hit = () => ({ revision: 1, entries: [] });
     const client = await cluster.connect({
       transport: await cluster.transport("cached"),
-      wrapReads: () => ({ get: hit, getMulti: hit }),
+      cache: { read: hit, pause() {}, noteRequest() {} },
     });
     const reads = Object.fromEntries(READS);
     cluster.frozenRevisions.set(1, 0);
@@ -128,3 +128,14 @@ test.each(["get", "getMulti"])(
     expect(await settle(reads.scan(client, STALE))).toMatchObject({ revision: 1 });
   },
 );
+
+test("ECR4: a hit of the cache is refused if its signal aborts while it lets the event loop run", async () => {
+  const { cluster } = await start();
+  const [pause, ending] = [Promise.withResolvers(), new AbortController()];
+  const cache = { read: () => ({ revision: 0, entries: [] }), pause: () => pause.promise };
+  const client = await cluster.connect({ transport: await cluster.transport("cached"), cache });
+  const gets = Promise.allSettled([client.get("a", { signal: ending.signal }), client.get("a")]);
+  ending.abort();
+  pause.resolve();
+  expect(await gets).toMatchObject([{ reason: { code: "timeout" } }, { status: "fulfilled" }]);
+});

@@ -15,7 +15,6 @@ import { changedKey } from "@aspenjs/api/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext, throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
 import type { Context } from "./context.ts";
-import { stateOfStore } from "./lazy-state.ts";
 import { AnySignal } from "./signals.ts";
 
 /**
@@ -68,19 +67,19 @@ class Feeds {
   readonly wide = new Map<string, Feed>();
 }
 
-function feedFor({ origin, prefix }: Context, { first, last, afterRevision }: ChangeRequest): Feed {
-  const feeds = stateOfStore(origin).get(Feeds);
+function feedFor({ keyspace: { store, state }, prefix }: Context, { first, last, afterRevision }: ChangeRequest): Feed {
+  const feeds = state.get(Feeds);
   const ofKind = first.slice(0, first.indexOf("/", prefix.length) + 1);
   const user = ofKind === `${prefix}queue/` ? "queues" : "others";
   if (feeds.narrowCounts[user] < NARROW_WATCHES_MAX[user]) {
     feeds.narrowCounts[user] += 1;
     const filter = { kind: "range", start: first, end: `${last}\u0000` } as const;
-    return new Feed(origin, filter, afterRevision, () => (feeds.narrowCounts[user] -= 1));
+    return new Feed(store, filter, afterRevision, () => (feeds.narrowCounts[user] -= 1));
   }
   const feed =
     feeds.wide.get(ofKind) ??
     outsideContext(
-      () => new Feed(origin, { kind: "prefix", prefix: ofKind }, afterRevision, () => feeds.wide.delete(ofKind)),
+      () => new Feed(store, { kind: "prefix", prefix: ofKind }, afterRevision, () => feeds.wide.delete(ofKind)),
     );
   feeds.wide.set(ofKind, feed);
   return feed;

@@ -6,18 +6,18 @@ import {
   assertUserKey,
   blobReaderOf,
   ClientEnvironment,
-  environmentOf,
+  keyspaceOf,
+  LazyState,
   PLATFORM_RANDOM,
-  READ_ORDER,
   setEnvironment,
+  withDetails,
   withDurations,
   type Invoker,
-  type OrderedOptions,
+  type Keyspace,
 } from "@aspenjs/api/internal";
 import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
 import { deadlinesOn } from "./deadlines.ts";
-import { LazyState } from "./lazy-state.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { SharedLease } from "./shared-lease.ts";
 
@@ -48,8 +48,8 @@ export interface CoordinationOptions {
 export class Context {
   /** Leases and mirrors that are opened on this store use the context's clock, and end when the context closes. */
   readonly store: KeyValueStore;
-  /** The store object that the user passed in. All contexts on the same object share their watches. */
-  readonly origin: KeyValueStore;
+  /** The keyspace of the store that the user passed in. All contexts on it share their watches. */
+  readonly keyspace: Keyspace;
   readonly clock: Clock;
   /** The clock for back-offs and deadlines. It runs even while a test has stopped `clock`. */
   readonly retryClock: Clock;
@@ -81,9 +81,9 @@ export class Context {
    */
   constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context) {
     assertArguments(store, options);
-    const outer = environmentOf(store);
+    this.keyspace = keyspaceOf(store);
+    const outer = this.keyspace.environment;
     this.root = parent ?? this;
-    this.origin = store;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
     this.deadlines = deadlinesOn(this.retryClock);
@@ -92,7 +92,7 @@ export class Context {
     this.#label = options.label;
     this.workers = parent?.workers ?? new Set();
     this.#environment = parent ? parent.#environment : new ContextEnvironment(this, () => this.#closeWithClient());
-    this.store = setEnvironment(viewOf(store, this.clock, options.clock === undefined), this.#environment);
+    this.store = setEnvironment(viewOf(this.keyspace, this.clock, options.clock === undefined), this.#environment);
     this.sharedLease =
       parent?.sharedLease ?? new SharedLease(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
   }
@@ -180,7 +180,7 @@ export class Context {
    */
   #closeWithClient(): void {
     if (this.#unregister !== undefined || this.#closed !== undefined) return;
-    const outer = environmentOf(this.origin);
+    const outer = this.keyspace.environment;
     try {
       // A context also closes in two phases, first work and then leases, so the client waits for it in both of its
       // phases.
@@ -215,9 +215,9 @@ class ContextEnvironment extends ClientEnvironment {
  * Returns a new object that forwards to the store, so that the context can attach its own environment (clocks and
  * clean-ups) without changing the user's object.
  */
-function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): KeyValueStore {
+function viewOf({ store, environment }: Keyspace, clock: Clock, usesClusterTime: boolean): KeyValueStore {
   const clusterTime = usesClusterTime ? store.clusterTime?.bind(store) : undefined;
-  const write = askingWrite(store);
+  const write = askingWrite(store, environment);
   const view: KeyValueStore = {
     clusterTime,
     write: clusterTime ? write : async (command, options) => write(withDurations(command, clock.wallMs()), options),
@@ -225,7 +225,7 @@ function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): K
     getMulti: (request, options) => store.getMulti(request, unordered(options)),
     scan: (request, options) => store.scan(request, unordered(options)),
     keepLeaseAlive: (leaseId, options) => store.keepLeaseAlive(leaseId, options),
-    getLease: (request, options) => store.getLease(request, options),
+    getLease: (request, options) => store.getLease(request, unordered(options)),
     listLeases: (request, options) => store.listLeases(request, options),
     watch: (request, options) => store.watch(request, options),
   };
@@ -236,8 +236,8 @@ function viewOf(store: KeyValueStore, clock: Clock, usesClusterTime: boolean): K
  * Takes a read out of the order of the client's calls. Waiters and workers check what they have read when they write, and
  * their scans would otherwise hold up each other's writes.
  */
-function unordered(options: CallOptions | undefined): OrderedOptions {
-  return { ...options, [READ_ORDER]: "none" };
+function unordered(options: CallOptions | undefined): CallOptions {
+  return withDetails(options, { access: "none" });
 }
 
 function assertArguments(store: KeyValueStore, options: CoordinationOptions): void {

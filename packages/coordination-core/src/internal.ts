@@ -21,18 +21,11 @@ export {
   heldByHandler,
   type ResultRequest,
 } from "./handler-scope.ts";
-export { stateOfStore } from "./lazy-state.ts";
+export { isChanging, writeInOrder } from "./key-batches.ts";
 export { type Loader, loaderOf } from "./loader.ts";
 export { escapeName, PREFIX_DEFAULT, unescapeName } from "./names.ts";
 export { backOff, mayHaveApplied, retryFailedStarts, retryInOutage, retryLoading, type Timing } from "./retry.ts";
 export { AnySignal, settledWithin } from "./signals.ts";
 export { entriesUnder, whole, wholeEntry } from "./whole-entries.ts";
-export {
-  type BatchedCall,
-  countFitting,
-  isChanging,
-  sendTogether,
-  transaction,
-  writeBatched,
-  writeInOrder,
-} from "./write-batcher.ts";
+export { Round, unbounded } from "./round.ts";
+export { type BatchedCall, countFitting, sendTogether, transaction } from "./transactions.ts";

@@ -1,6 +1,6 @@
 import { loadOnDemand } from "#platform/on-demand";
 import type { KeyValueStore } from "@aspenjs/api";
-import { assertNoSurplus, beforeClose, limitArguments } from "@aspenjs/api/internal";
+import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, type Namespace } from "@aspenjs/api/views";
 import type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
 import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
@@ -165,7 +165,7 @@ function primitivesOf(context: Context): Primitives {
       limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
     topic: (name, options) => createTopic(context, name, options),
     queue: (name, options) => createQueue(context, name, options),
-    transact: (run, options) => beforeClose(context.origin, transact(context, run, options)),
+    transact: (run, options) => context.keyspace.beforeClose(transact(context, run, options)),
   };
   return limitArguments(
     primitives,

@@ -5,8 +5,8 @@ export const READ_CANARIES: readonly (Canary & { readonly phases: readonly strin
   {
     name: "a hit is kept, and used again",
     file: "packages/embedded/src/system/cached-reads.ts",
-    find: "const found = reader.read(",
-    replace: "const found = (this.kept ??= {})[kind.keysOf(request)] ??= reader.read(",
+    find: "return reader.read(",
+    replace: "return (this.kept ??= {})[keys] ??= reader.read(",
     phases: ["alone"],
   },
   {

@@ -12,6 +12,7 @@ import { isLost, jobOf } from "./read-job.ts";
 
 /** A successor has one key for the job and one for its id, and the same range holds both. */
 const KEYS_PER_SUCCESSOR = 2;
+const FRONT_PAGE_ENTRIES = 200;
 
 export interface Subject {
   readonly context: Pick<Context, "store" | "clock">;
@@ -40,24 +41,61 @@ export async function firstEntries(
 
 /**
  * Counts the jobs in all states at one moment. That takes a transaction, so a client with read-only access gets an
- * estimate.
+ * estimate. The transaction is sent before this function returns.
  */
 export async function countJobs(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
   assertWaitOptions(options);
   const { context, keys } = subject;
   const counts = stateRanges(keys).map((range) => ({ kind: "scan", range, limit: 0 }) as const);
+  const line = spanOf(keys.waiting, keys.waiting + BEHIND_STAMPS);
+  const ends = [false, true].map(
+    (reverse) => ({ kind: "scan", range: line, limit: 1, reverse, keysOnly: true }) as const,
+  );
   try {
-    const { results } = await context.store.write(
-      transaction([...counts, { kind: "move", from: keys.waiting, limit: 0 }]),
+    const { results, revision } = await context.store.write(
+      transaction([...counts, ...ends, { kind: "move", from: keys.waiting, limit: 0 }]),
       options,
     );
     const time = results.at(-1);
     assert(time?.kind === "move", "a step has a result of its kind");
     const totals = results.map((result) => (result.kind === "scan" ? result.count : 0));
-    return withDelayed(totals, await countState(subject, "delayed", options, time.logTimeMs));
+    const [first, last] = results
+      .slice(-3)
+      .map((result) => (result.kind === "scan" ? result.entries[0]?.key : undefined));
+    // Most queues have one priority and no delays, which the first and the last job show.
+    const isOneLane = first?.slice(0, -STAMP_LENGTH) === last?.slice(0, -STAMP_LENGTH);
+    const areAllDue = last === undefined || (isOneLane && (stampOf(last)?.dueMs ?? Infinity) <= time.logTimeMs);
+    let delayedCount = 0;
+    for (const span of areAllDue ? [] : await spansOf(subject, "delayed", options, time.logTimeMs)) {
+      delayedCount += await countUpTo(context.store, span, revision, options);
+    }
+    return withDelayed(totals, delayedCount);
   } catch (error) {
     if (!AspenError.isCode(error, "forbidden")) throw error;
     return estimateCounts(subject, options);
+  }
+}
+
+/**
+ * Counts the delayed jobs that a lane had at the revision. Jobs that were added since then without a delay lie in the same
+ * span, because they were not due at that moment. They are near its start, so only the first pages are read.
+ */
+async function countUpTo(
+  store: KeyValueStore,
+  { start, end }: Span,
+  revision: number,
+  options?: WaitOptions,
+): Promise<number> {
+  for (let [from, count] = [start, 0]; ;) {
+    const { entries, isTruncated } = await store.scan(
+      { range: spanOf(from, end), limit: FRONT_PAGE_ENTRIES, keysOnly: true },
+      options,
+    );
+    const earlierCount = entries.filter(({ createRevision }) => createRevision <= revision).length;
+    count += earlierCount;
+    from = `${entries.at(-1)?.key}\u0000`;
+    if (!isTruncated) return count;
+    if (earlierCount === entries.length) return count + (await countKeys(store, spanOf(from, end), options));
   }
 }
 
@@ -182,14 +220,9 @@ function hasNoDelay({ value, blob }: KeyValueEntry): boolean {
   return blob === undefined && delayMs === 0 && runAt === undefined;
 }
 
-export async function countState(
-  subject: Subject,
-  state: JobState,
-  options?: WaitOptions,
-  logTimeMs?: number,
-): Promise<number> {
+export async function countState(subject: Subject, state: JobState, options?: WaitOptions): Promise<number> {
   let sum = 0;
-  for (const span of await spansOf(subject, state, options, logTimeMs)) {
+  for (const span of await spansOf(subject, state, options)) {
     const count = await countKeys(subject.context.store, span, options);
     sum += span.start === successorsPrefix(subject.keys) ? Math.floor(count / KEYS_PER_SUCCESSOR) : count;
   }

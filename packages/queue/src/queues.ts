@@ -1,5 +1,5 @@
 import type { KeyValueStore } from "@aspenjs/api";
-import { assertNoSurplus, beforeClose, limitArguments } from "@aspenjs/api/internal";
+import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import type { CoordinationOptions } from "@aspenjs/coordination-core";
 import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
 import { createQueue } from "./create-queue.ts";
@@ -26,7 +26,7 @@ export function createQueues(store: KeyValueStore, options?: CoordinationOptions
   const context = new Context(store, options);
   const calls: Pick<Queues, "queue" | "transact"> = {
     queue: (name, how) => createQueue(context, name, how),
-    transact: (run, how) => beforeClose(context.origin, transact(context, run, how)),
+    transact: (run, how) => context.keyspace.beforeClose(transact(context, run, how)),
   };
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return { ...limitArguments(calls, { transact: 2 }, { queue: 2 }), close, [Symbol.asyncDispose]: close };

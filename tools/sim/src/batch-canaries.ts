@@ -45,9 +45,9 @@ export const BATCH_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "retry-overtakes-a-write",
     why: "a repeated write overtakes an earlier write to its key",
-    file: "packages/client/src/writes/write-session.ts",
-    find: ": reachOfCommand(command),",
-    replace: ": { keys: [], ranges: [] },",
+    file: "packages/client/src/pipeline/call-pipeline.ts",
+    find: ": this.#reaches.ofWrite(command);",
+    replace: ": { keys: [] };",
   },
   {
     name: "subscriber-misses-a-write",

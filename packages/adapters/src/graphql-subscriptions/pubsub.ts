@@ -3,12 +3,12 @@
  * out the messages for its own listeners. A topic per trigger would exceed a client's limit of watches, because
  * triggers often contain the id of a user. One topic also keeps the order across triggers, and allows patterns.
  */
+import { LocalOrder } from "@aspenjs/api/internal";
 import { text } from "@aspenjs/api/views";
 import type { Topic } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, outsideContext } from "@aspenjs/runtime/internal";
 import type { PubSubAsyncIterableIterator } from "graphql-subscriptions/dist/pubsub-async-iterable-iterator.js";
-import { CallOrder } from "../call-order.ts";
 import { lazyNamespaceOf, warn, type AdapterOptions, type ClientSource } from "../client.ts";
 import { follow } from "../follow.ts";
 import type { Lazy } from "../lazy.ts";
@@ -60,7 +60,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
    * Makes `publish` wait for a subscription that is still starting, so that the subscription gets the event. The user
    * of an iterator has no way to wait for that start.
    */
-  readonly #order = new CallOrder<"publish" | "subscribe">();
+  readonly #order = new LocalOrder();
   #feed: Feed | undefined;
   #lastId = 0;
 
@@ -83,7 +83,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
       this.#serialize(payload),
       this.#keepsBuffers && Buffer.isBuffer(payload),
     );
-    await this.#order.run(TOPIC, "publish", () => this.#topic.use((topic) => topic.publish(message)));
+    await this.#inOrder("add", () => this.#topic.use((topic) => topic.publish(message)));
   }
 
   /**
@@ -157,6 +157,10 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     return { id, started };
   }
 
+  #inOrder<Result>(access: "add" | "readEntries", call: () => Promise<Result>): Promise<Result> {
+    return this.#order.run(this.#order.enter({ keys: [TOPIC] }, access), {}, call);
+  }
+
   #startFeed(): Feed {
     const stop = new AbortController();
     const { signal } = stop;
@@ -167,7 +171,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
       // If the subscription ended without being stopped, the client has closed, so the engine closes too.
       if (!signal.aborted) await this.close();
     };
-    const started = this.#order.run(TOPIC, "subscribe", open).then(
+    const started = this.#inOrder("readEntries", open).then(
       (first) => void read([first]),
       (error: unknown) => {
         if (!signal.aborted) throw error;

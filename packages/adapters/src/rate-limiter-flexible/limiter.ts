@@ -1,3 +1,4 @@
+import { LocalOrder } from "@aspenjs/api/internal";
 import type { ClientNamespace, Counter, CounterState } from "@aspenjs/coordination";
 import { AspenError } from "@aspenjs/runtime";
 import {
@@ -6,7 +7,6 @@ import {
   type IRateLimiterStoreOptions,
   type RateLimiterStoreAbstract,
 } from "rate-limiter-flexible";
-import { CallOrder } from "../call-order.ts";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "../client.ts";
 import type { Lazy } from "../lazy.ts";
 import { lifetimeOf, readWindow, windowKeyOf, windowOf } from "../windows.ts";
@@ -29,7 +29,7 @@ export interface RateLimiterAspenOptions extends IRateLimiterStoreOptions, Adapt
  */
 export class RateLimiterAspen extends StoreLimiter {
   readonly #keys: Lazy<ClientNamespace>;
-  readonly #order = new CallOrder<"add" | "write" | "read">();
+  readonly #order = new LocalOrder();
 
   constructor(options: RateLimiterAspenOptions) {
     super(options);
@@ -86,12 +86,22 @@ export class RateLimiterAspen extends StoreLimiter {
     return { ...state, ttlMs };
   }
 
-  #call<Result>(
+  /**
+   * The client keeps the order of the calls from their start on. Only an addition may make a further request later, so a
+   * write that replaces the window waits for its end.
+   */
+  async #call<Result>(
     name: string,
     kind: "add" | "write" | "read",
     call: (keys: ClientNamespace) => Promise<Result>,
   ): Promise<Result> {
-    return this.#order.run(name, kind, () => this.#keys.use(call));
+    const turn = this.#order.enter({ keys: [name] }, "write");
+    const [result] = await this.#order.run(turn, { mayOverlap: kind !== "write" }, async () => {
+      const started = this.#keys.use(call);
+      turn.noteSent();
+      return [kind === "add" ? await started : started] as const;
+    });
+    return result;
   }
 }
 

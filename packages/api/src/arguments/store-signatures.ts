@@ -11,8 +11,6 @@ import {
   type ReadOptions,
   type ScanRequest,
 } from "../reads/read.ts";
-import { VALUES_ONLY } from "../views/call-order.ts";
-import { PLAIN_GET } from "../views/codecs/borrowed-values.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import {
   amount,
@@ -140,10 +138,7 @@ function isBareGet(given: unknown): boolean {
 
 export const STORE_SIGNATURES: Readonly<Record<keyof LargeValueStore, Signature>> = {
   write: (given, call) => (call === undefined && isBareSet(given) ? undefined : assertWrite(given, call)),
-  get: (given, call) =>
-    ((call ?? PLAIN_GET) === PLAIN_GET || call === VALUES_ONLY) && isBareGet(given)
-      ? undefined
-      : assertGet(given, call),
+  get: (given, call) => (call === undefined && isBareGet(given) ? undefined : assertGet(given, call)),
   getMulti: requestSignature('getMulti({ keys: ["a", "b"] })', {
     request: request<GetMultiRequest>(
       { ...READ_FIELDS, keys: is.listOf(is.string), omitLargeValues: nullableFlag },

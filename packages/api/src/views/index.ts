@@ -11,7 +11,7 @@ export type { Lease, LeaseOptions } from "./leases/lease.ts";
 export { openLease } from "./leases/open-lease.ts";
 export type { Mirror, MirrorChange, MirrorOptions } from "./mirrors/mirror.ts";
 export { openMirror } from "./mirrors/open-mirror.ts";
-export { createNamespace, type Namespace } from "./namespaces/namespace.ts";
+export type { Namespace } from "./namespaces/namespace.ts";
 export { listNamespaces, type ListNamespacesRequest, type NamespaceSummary } from "./namespaces/namespace-list.ts";
 export { namespacePrefix } from "./namespaces/namespace-name.ts";
 export { scanAll, scanPages, type ScanAllRequest } from "./scan-pages.ts";
@@ -29,7 +29,7 @@ export type {
   WatchOptions,
 } from "./short-forms/short-forms.ts";
 export type { MapSnapshot, Subscribable } from "./subscriptions/subscribable.ts";
-export type { TextStore } from "./text-store.ts";
+export type { TextStore, TextView } from "./text-store.ts";
 export type {
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
@@ -49,6 +49,7 @@ export type {
   TypedWatch,
   TypedWatchBatch,
 } from "./typed-requests.ts";
-export { withCodec, type TypedStore } from "./typed-store.ts";
+export type { TypedStore } from "./typed-store.ts";
+export { createNamespace, withCodec } from "./view.ts";
 export type { WatchView } from "./watch-view.ts";
 export { withStreams } from "./with-streams.ts";

@@ -6,8 +6,8 @@ import { storeWithScan } from "../../test/store-with-scan.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { ScanRequest } from "../reads/read.ts";
-import { createNamespace } from "./namespaces/namespace.ts";
 import { scanAll, scanPages } from "./scan-pages.ts";
+import { createNamespace } from "./view.ts";
 
 const KEYS = Array.from({ length: 25 }, (_, item) => `k${String(item).padStart(2, "0")}`);
 

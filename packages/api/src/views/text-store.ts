@@ -1,14 +1,39 @@
-import { wrongCall } from "../arguments/signature.ts";
-import { limitArguments } from "../arguments/surplus.ts";
-import type { KeyValueStore } from "../key-value-store.ts";
-import { bytes, type Codec } from "./codecs/codec.ts";
-import { json, type JsonValue } from "./codecs/json-codec.ts";
+import type { CallOptions } from "../call-options.ts";
+import type { KeyValueEntry, Revision } from "../entries/key-value-entry.ts";
+import type {
+  GetMultiRequest,
+  GetMultiResult,
+  GetRequest,
+  GetResult,
+  ReadConsistency,
+  ScanRequest,
+  ScanResult,
+} from "../reads/read.ts";
+import type { Watch, WatchRequest } from "../watches/watch.ts";
+import type { RefusedFields } from "../writes/refused-fields.ts";
+import type { CompareResult, DeleteCommand, DeleteResult, SetMultiResult, SetResult } from "../writes/write-command.ts";
+import type { Codec } from "./codecs/codec.ts";
+import type { JsonValue } from "./codecs/json-codec.ts";
 import type { StandardSchema, StandardSchemaOutput } from "./codecs/standard-schema.ts";
-import { text } from "./codecs/text-codec.ts";
-import { ShortCalls } from "./short-forms/short-calls.ts";
-import type { ShortForms } from "./short-forms/short-forms.ts";
-import { withCodec, type TypedStore } from "./typed-store.ts";
-import { ValueCoder } from "./value-coder.ts";
+import type { ScanAllRequest } from "./scan-pages.ts";
+import type {
+  Change,
+  ChangeWatch,
+  GetOptions,
+  IterablePromise,
+  PutOptions,
+  ScanOptions,
+  ShortForms,
+  WatchOptions,
+} from "./short-forms/short-forms.ts";
+import type {
+  TypedCompareAndDeleteRequest,
+  TypedCompareAndSwapRequest,
+  TypedEntry,
+  TypedPair,
+  TypedPutRequest,
+} from "./typed-requests.ts";
+import type { TypedStore } from "./typed-store.ts";
 
 /** Keys with text values, and views of the same keys with other value types. Clients and namespaces implement it. */
 export interface TextStore extends ShortForms<string> {
@@ -24,41 +49,50 @@ export interface TextStore extends ShortForms<string> {
   withCodec<Value>(codec: Codec<Value>): TypedStore<Value>;
 }
 
-/** The base class of clients and namespaces, which gives them the calls with text values and the typed views. */
-export abstract class TextCalls extends ShortCalls<string> implements TextStore {
-  static {
-    limitArguments(this.prototype as Omit<TextCalls, keyof ShortCalls<string>>, {}, { json: 1, withCodec: 1 });
-  }
-
-  #coder: ValueCoder<string> | undefined;
-
-  protected abstract keyValueStore(): KeyValueStore;
-
-  protected coder(): ValueCoder<string> {
-    return (this.#coder ??= new ValueCoder(this.keyValueStore(), text()));
-  }
-
-  json<Value = JsonValue>(): TypedStore<Value>;
-  json<Schema extends StandardSchema>(schema: Schema): TypedStore<StandardSchemaOutput<Schema>>;
-  json(schema?: StandardSchema): TypedStore<unknown> {
-    return this.withCodec<unknown>(schema === undefined ? json<unknown>() : json(schema));
-  }
-
-  text(...none: readonly never[]): TypedStore<string> {
-    assertNone("text", none);
-    return this.withCodec(text());
-  }
-
-  bytes(...none: readonly never[]): TypedStore<Uint8Array> {
-    assertNone("bytes", none);
-    return this.withCodec(bytes());
-  }
-
-  withCodec<Value>(codec: Codec<Value>): TypedStore<Value> {
-    return withCodec(this.keyValueStore(), codec);
-  }
-}
-
-function assertNone(method: string, given: readonly unknown[]): void {
-  if (given[0] !== undefined) throw wrongCall(`${method}() takes no arguments`, `${method}().get("key")`);
+/**
+ * The calls of a client and its namespaces. Short forms have text values. Calls with request objects return bytes, as every
+ * store does, and write text or bytes.
+ */
+export interface TextView extends TextStore {
+  /** The same keys with text values, and another default for the option `consistency`, as in {@link TypedStore}. */
+  withConsistency(consistency: ReadConsistency): TypedStore<string>;
+  /** The entry of the key, with its bytes and revisions. */
+  get(request: GetRequest, options?: CallOptions): Promise<GetResult>;
+  /** The text of the key, or `undefined` if the key does not exist. */
+  get(key: string, options?: GetOptions): Promise<string | undefined>;
+  getMulti(request: GetMultiRequest, options?: CallOptions): Promise<GetMultiResult>;
+  /** One page of a range, with bytes. */
+  scan(request: ScanRequest, options?: CallOptions): Promise<ScanResult>;
+  /** The entries whose keys start with the prefix, in key order and as of one revision. Default: all keys. */
+  scan(prefix?: string, options?: ScanOptions): IterablePromise<TypedEntry<string>[], TypedEntry<string>>;
+  /** Yields all entries of a scan. Each page is read when the program needs it, and has the deadline to itself. */
+  scanAll(request: ScanAllRequest, options?: CallOptions): AsyncGenerator<KeyValueEntry, void, void>;
+  put(
+    request: TypedPutRequest<string | Uint8Array> & Omit<RefusedFields["set"], "expiresAt">,
+    options?: CallOptions,
+  ): Promise<SetResult>;
+  /** Sets the key, and replaces its lifetime by that of the options. */
+  put(key: string, value: string, options?: PutOptions): Promise<{ readonly revision: Revision }>;
+  putMulti(
+    pairs: readonly (TypedPair<string | Uint8Array> & RefusedFields["pair"])[],
+    options?: CallOptions,
+  ): Promise<SetMultiResult>;
+  delete(request: Omit<DeleteCommand, "kind"> & RefusedFields["delete"], options?: CallOptions): Promise<DeleteResult>;
+  /** Deletes the key, and returns whether it existed. */
+  delete(key: string, options?: CallOptions): Promise<boolean>;
+  /** Sets the key only if it has the expected value or revision, and returns the current entry after a conflict. */
+  compareAndSwap(
+    request: TypedCompareAndSwapRequest<string | Uint8Array>,
+    options?: CallOptions,
+  ): Promise<CompareResult>;
+  /** Sets the key only if it has the expected value, and returns whether it did. `undefined` expects an absent key. */
+  compareAndSwap(key: string, expected: string | undefined, value: string, options?: PutOptions): Promise<boolean>;
+  compareAndDelete(
+    request: TypedCompareAndDeleteRequest<string | Uint8Array>,
+    options?: CallOptions,
+  ): Promise<CompareResult>;
+  /** Reports one batch for each revision, with bytes. */
+  watch(request: WatchRequest, options?: CallOptions): Promise<Watch>;
+  /** Reports the changes of all keys that start with the prefix. Default: all keys. */
+  watch(prefix?: string, options?: WatchOptions): IterablePromise<ChangeWatch<string>, Change<string>>;
 }

@@ -7,9 +7,9 @@ import type { KeyValueStore } from "../key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { json } from "./codecs/json-codec.ts";
 import { text } from "./codecs/text-codec.ts";
-import { createNamespace } from "./namespaces/namespace.ts";
 import type { TypedEntry } from "./typed-requests.ts";
-import { withCodec, type TypedStore } from "./typed-store.ts";
+import type { TypedStore } from "./typed-store.ts";
+import { createNamespace, withCodec } from "./view.ts";
 
 const ASPEN: Tree = { name: "aspen", heightM: 25 };
 const BIRCH: Tree = { name: "birch", heightM: 20 };

@@ -5,21 +5,25 @@ import { blobReaderOf, withWholeValues } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueEntry } from "../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import type { ReadConsistency } from "../reads/read.ts";
+import type { ReadConsistency, ScanRequest } from "../reads/read.ts";
 import type { WatchBatch } from "../watches/watch.ts";
-import type { Codec } from "./codecs/codec.ts";
+import { bytes, type Codec } from "./codecs/codec.ts";
+import { text } from "./codecs/text-codec.ts";
+import type { Keyspace } from "./pipeline/keyspace.ts";
 import type { TypedEntry, TypedWatchBatch } from "./typed-requests.ts";
 
-/** Converts the values of one store with one codec. Its errors name the key. */
+/** The data of a view: a prefix, a codec and a consistency. It converts values, and its errors name the key. */
 export class ValueCoder<Value> {
+  readonly keyspace: Keyspace;
   readonly store: KeyValueStore;
   readonly codec: Codec<Value>;
   /** The default of the view for reads that have the option `consistency` (AV6). */
   readonly consistency: ReadConsistency | undefined;
 
-  constructor(store: KeyValueStore, codec: Codec<Value>, consistency?: ReadConsistency) {
+  constructor(keyspace: Keyspace, codec: Codec<Value>, consistency?: ReadConsistency) {
     this.consistency = consistency;
-    this.store = store;
+    this.keyspace = keyspace;
+    this.store = keyspace.store;
     this.codec = codec;
   }
 
@@ -35,9 +39,9 @@ export class ValueCoder<Value> {
   }
 
   /** @throws AspenError `unsupported` */
-  decode(key: string, bytes: Uint8Array, details?: ErrorDetails): Value {
+  decode(key: string, stored: Uint8Array, details?: ErrorDetails): Value {
     try {
-      return this.codec.decode(bytes);
+      return this.codec.decode(stored);
     } catch (error) {
       throw codecError(
         error,
@@ -47,6 +51,12 @@ export class ValueCoder<Value> {
         ` (key ${JSON.stringify(key)})`,
       );
     }
+  }
+
+  /** Refuses `keysOnly` from callers without type checks, because the codec would decode the omitted values as empty ones. */
+  assertScan({ keysOnly }: Pick<ScanRequest, "range" | "keysOnly">): void {
+    if (keysOnly !== true) return;
+    throw new AspenError("invalid_request", "a typed scan needs values; scan the untyped store for keys alone");
   }
 
   /** The entries with decoded values. Reads the content of large values first. */
@@ -89,6 +99,27 @@ export class ValueCoder<Value> {
         return { kind: "put", entry, ...before };
       }),
     };
+  }
+}
+
+/** The coder for the request objects of clients and namespaces. It writes text or bytes, and returns what the store returns. */
+export class StoredValues extends ValueCoder<Uint8Array> {
+  constructor(keyspace: Keyspace) {
+    super(keyspace, bytes());
+  }
+
+  override encode(key: string, value: Uint8Array | string): Uint8Array {
+    return super.encode(key, typeof value === "string" ? text().encode(value) : value);
+  }
+
+  override assertScan(): void {}
+
+  override entries<Entry>(entries: readonly Entry[]): Promise<Entry[]> {
+    return Promise.resolve([...entries]);
+  }
+
+  override batch(batch: WatchBatch): Promise<WatchBatch> {
+    return Promise.resolve(batch);
   }
 }
 

@@ -15,8 +15,7 @@ import type { ValueBlob } from "../blobs/value-blob.ts";
 import { blobReaderOf } from "../blobs/whole-values.ts";
 import type { CallOptions } from "../call-options.ts";
 import type { KeyValueStore } from "../key-value-store.ts";
-import { orderOf, setOrder } from "./call-order.ts";
-import { environmentOf, setEnvironment } from "./environment/environment.ts";
+import { keyspaceOf } from "./pipeline/keyspace.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
 const NO_BYTES = new Uint8Array();
@@ -42,8 +41,7 @@ export function withStreams(store: KeyValueStore): LargeValueStore {
     getStream: (request, options) => getStream(store, request, options),
   };
   limitArguments(streams as Omit<LargeValueStore, "readBlob">, { ...STORE_ARGUMENTS, putStream: 2, getStream: 2 });
-  setOrder(streams, () => orderOf(store));
-  return setEnvironment(streams, environmentOf(store));
+  return keyspaceOf(store).attachTo(streams);
 }
 
 async function readNoBlob(blob: ValueBlob, options?: CallOptions): Promise<never> {

@@ -18,8 +18,9 @@ import type { BlobReads } from "@aspenjs/blobs";
 import { openDirectory, parseBlobHash } from "@aspenjs/blobs/internal";
 import { decodeClientTicket, protocolLimits } from "@aspenjs/protocol";
 import { bindCallbacks, bytesToHex } from "@aspenjs/runtime/internal";
-import type { CallDriver } from "../calls/call-driver.ts";
-import { issueTicketRequest } from "../calls/request-validation.ts";
+import { issueTicketRequest } from "../arguments/request-validation.ts";
+import type { CallPipeline } from "../pipeline/call-pipeline.ts";
+import type { CallDriver } from "../sending/call-driver.ts";
 import type {
   AddBlobOptions,
   BlobClient,
@@ -55,6 +56,7 @@ export function shareKeyOf(ticket: string): string | undefined {
 
 export interface RemoteBlobsParts {
   readonly driver: CallDriver;
+  readonly pipeline: CallPipeline;
   readonly streams: ValueStreams;
   readonly references: ValueReferences;
   /** The store that holds the tags, which are ordinary keys. */
@@ -65,26 +67,28 @@ export interface RemoteBlobsParts {
 export class RemoteBlobs implements BlobClient {
   readonly tags: BlobTags;
   readonly #driver: CallDriver;
+  readonly #pipeline: CallPipeline;
   readonly #streams: ValueStreams;
   readonly #references: ValueReferences;
   readonly #random: Random;
 
-  constructor({ driver, streams, references, store, random }: RemoteBlobsParts) {
+  constructor({ driver, pipeline, streams, references, store, random }: RemoteBlobsParts) {
     this.#random = random;
     this.#driver = driver;
+    this.#pipeline = pipeline;
     this.#streams = streams;
     this.#references = references;
     this.tags = new RemoteBlobTags({ references, store }, (hash, options) =>
-      driver.runSteps(options, (step) => this.#nameable(hash, step)),
+      pipeline.runParts(options, (part) => this.#nameable(hash, part)),
     );
   }
 
   async add(source: ValueSource, { tag, ...options }: AddBlobOptions = {}): Promise<ValueBlob> {
     if (tag !== undefined) assertTagName(tag);
     const isStream = !(source instanceof Uint8Array);
-    return this.#driver.runSteps(options, async (step) => {
-      const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), step);
-      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, step, isStream);
+    return this.#pipeline.runParts(options, async (part) => {
+      const blob = writeBlob(this.#streams, isStream ? source : new Uint8Array(source), part);
+      if (tag !== undefined) await this.#references.set({ key: TAG_PREFIX + tag }, blob, part, isStream);
       return blob;
     });
   }
@@ -151,7 +155,7 @@ export class RemoteBlobs implements BlobClient {
   }
 
   async ticket(hash: string, { ttlMs, ...options }: CallOptions & { readonly ttlMs?: number } = {}): Promise<string> {
-    return this.#driver.runSteps(options, (step) => this.#ticket(hash, ttlMs, step));
+    return this.#pipeline.runParts(options, (part) => this.#ticket(hash, ttlMs, part));
   }
 
   async #ticket(hash: string, ttlMs: number | undefined, options: CallOptions): Promise<string> {

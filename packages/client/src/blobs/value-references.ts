@@ -1,21 +1,15 @@
 import type { CallOptions, KeyValueEntry, LeaseBinding, SetResult, ValueBlob } from "@aspenjs/api";
 import { encodeValueBlob, withValueBlob } from "@aspenjs/api/internal";
-import type { CallDriver } from "../calls/call-driver.ts";
-import { copyOf } from "../calls/copy-argument.ts";
-import { getKeyRequest } from "../calls/request-validation.ts";
-import type { OrderedCalls } from "../order/ordered-calls.ts";
-import type { WriteSession } from "../writes/write-session.ts";
+import { copyOf } from "../arguments/copy-argument.ts";
+import { getKeyRequest } from "../arguments/request-validation.ts";
+import type { CallPipeline } from "../pipeline/call-pipeline.ts";
 
 /** Reads and writes keys as the nodes store them, with blob references in place of large values. */
 export class ValueReferences {
-  readonly #driver: CallDriver;
-  readonly #session: WriteSession;
-  readonly #ordered: OrderedCalls;
+  readonly #pipeline: CallPipeline;
 
-  constructor(driver: CallDriver, session: WriteSession, ordered: OrderedCalls) {
-    this.#ordered = ordered;
-    this.#driver = driver;
-    this.#session = session;
+  constructor(pipeline: CallPipeline) {
+    this.#pipeline = pipeline;
   }
 
   /**
@@ -32,12 +26,12 @@ export class ValueReferences {
     const date = expiresAt === undefined ? {} : { expiresAt: copyOf(expiresAt) };
     const command = { kind: "set", key, value: new Uint8Array(0), keepLifetime, ...binding, ...date } as const;
     const storing = Promise.resolve(blob).then((stored) => ({ ...command, value: encodeValueBlob(stored) }));
-    return (await this.#session.write(command, options, storing, isStream ? "upload" : "write")) as SetResult;
+    return (await this.#pipeline.write(command, options, { command: storing, isStream })) as SetResult;
   }
 
   async get(key: string, options: CallOptions | undefined): Promise<KeyValueEntry | undefined> {
     const request = getKeyRequest({ key });
-    const { entry } = await this.#ordered.read(request, options, (step) => this.#driver.call(request, step));
+    const { entry } = await this.#pipeline.read(request, options);
     return entry && withValueBlob(entry);
   }
 }

@@ -88,13 +88,13 @@ export class Transfer {
   readonly #onProgress: ((movedBytes: number) => void) | undefined;
   readonly #onClosed: () => void;
   readonly #onAbort: () => void;
-  /** The reject functions of the steps in `orInterrupted`, which aborting the stream would not end. */
+  /** The reject functions of the operations in `orInterrupted`, which aborting the stream would not end. */
   readonly #interrupts = new Set<(error: unknown) => void>();
   readonly #tried = new Set<string>();
   #endError: AspenError | undefined;
   #stream: TransportStream | undefined;
   #chunks: AsyncIterator<Uint8Array> | undefined;
-  /** How many steps wait for a node at the moment. `#heardMs` is when a node last sent or accepted something. */
+  /** How many operations wait for a node at the moment. `#heardMs` is when a node last sent or accepted something. */
   #waiting = 0;
   #heardMs: number;
   #cancelTimer: () => void = () => {};
@@ -184,13 +184,13 @@ export class Transfer {
   }
 
   /**
-   * Makes a step interruptible that aborting the stream would not end, such as a read from the program's source.
+   * Makes an operation interruptible that aborting the stream would not end, such as a read from the program's source.
    * @throws the error that `interrupt` is given
    */
-  orInterrupted<Value>(step: Promise<Value>): Promise<Value> {
+  orInterrupted<Value>(operation: Promise<Value>): Promise<Value> {
     return new Promise((resolve, reject) => {
       this.#interrupts.add(reject);
-      step.then(resolve, reject).finally(() => this.#interrupts.delete(reject));
+      operation.then(resolve, reject).finally(() => this.#interrupts.delete(reject));
       if (this.#endError !== undefined) reject(this.#endError);
     });
   }
@@ -238,7 +238,7 @@ export class Transfer {
     await this.#waitFor(this.orInterrupted(waited.promise), false);
   }
 
-  /** Fails the transfer: all its pending and later steps reject with this error. */
+  /** Fails the transfer: all its pending and later operations reject with this error. */
   end(error: AspenError): void {
     this.#endError ??= error;
     this.interrupt(error);
@@ -303,11 +303,11 @@ export class Transfer {
     return stream;
   }
 
-  async #waitFor<Value>(step: Promise<Value>, isHeard = true): Promise<Value> {
+  async #waitFor<Value>(operation: Promise<Value>, isHeard = true): Promise<Value> {
     if (this.#waiting === 0 && this.#movedBytes > 0) this.#heardMs = this.#options.clock.nowMs();
     this.#waiting += 1;
     try {
-      const value = await step;
+      const value = await operation;
       if (isHeard) this.#heardMs = this.#options.clock.nowMs();
       return value;
     } catch (error) {

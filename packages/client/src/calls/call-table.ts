@@ -4,18 +4,18 @@
  * CD2  A call ends immediately at its deadline, when its signal aborts and when the client is closed, even while an
  *      attempt is pending.
  */
-import { AspenError, type CallOptions, type Clock } from "@aspenjs/api";
-import { BORROWS_VALUES } from "@aspenjs/api/internal";
+import { AspenError, type CallOptions, type Clock, type ReadOptions } from "@aspenjs/api";
+import { detailsOf, withDetails } from "@aspenjs/api/internal";
 import type { Repeatability } from "@aspenjs/protocol/internal";
 import { abandonedError, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
-import { startAfter, type ConnectionGate } from "../connections/connection-gate.ts";
+import type { ConnectionGate } from "../connections/connection-gate.ts";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
-import { CallSlots, type Slot } from "./call-slots.ts";
+import { Admission, type LaneName, type Slot } from "./admission.ts";
 import { Closing } from "./closing.ts";
 import { LargeRequests } from "./large-requests.ts";
 import { deadlineOf, PendingCall, sharedCallOf } from "./pending-call.ts";
-import { asStep, stepOf } from "./steps.ts";
+import { Behind, noteEnd, type CallTurn } from "./progress.ts";
 
 export interface CallTableOptions {
   readonly clock: Clock;
@@ -31,10 +31,12 @@ export interface RunOptions extends CallOptions {
    * them.
    */
   readonly isInternal?: boolean;
+  /** The default is `leader`. */
+  readonly lane?: LaneName;
   /** Whether the call only serves a stream of changes, so that `close` does not wait for it. */
   readonly isBackground?: boolean;
   /**
-   * Whether the call is the last step of a lazy client's start. Such a call does not wait for the start to end, and
+   * Whether the call is the last stage of a lazy client's start. Such a call does not wait for the start to end, and
    * does not keep the process alive.
    */
   readonly isStart?: boolean;
@@ -42,10 +44,23 @@ export interface RunOptions extends CallOptions {
   readonly candidates?: Candidates;
 }
 
+/** Looking for expired calls takes time for each unfinished one. So the timer rests 1 ms for every so many of them. */
+const CALLS_PER_RESTING_MS = 1_000;
+
+export function laneOf({ consistency, fallback }: ReadOptions): LaneName {
+  if (consistency === "stale") return "anyNode";
+  return fallback === undefined ? "leader" : "fallback";
+}
+
+/** Marks a request as a part of a call that the client has accepted. No bound refuses it, and neither does `close`. */
+export function asPart<Options extends CallOptions>(options: Options | undefined): Options {
+  return withDetails(options, { parent: detailsOf(options).parent ?? {} });
+}
+
 export class CallTable {
   readonly closing: Closing;
   readonly #options: CallTableOptions;
-  readonly #slots = new CallSlots(limits.callsInFlightMax, limits.callsQueuedMax);
+  readonly admission = new Admission(limits.callsInFlightMax, limits.callsQueuedMax);
   readonly #calls = new NumberMap<PendingCall>();
   #lastNumber = 0;
   #hasLastBegunAlone = false;
@@ -79,35 +94,29 @@ export class CallTable {
   }
 
   /**
-   * Runs transfers and requests that `close` finishes as a whole. Each must be given the options that `steps` gets.
-   * @throws AspenError if the client takes no new calls
+   * Runs the body as one call, once it has its turn and a slot. The call ends with the body's result, unless it has ended
+   * before.
    */
-  runSteps<Options extends CallOptions, Result>(
-    options: Options | undefined,
-    steps: (options: Options) => Promise<Result>,
-  ): Promise<Result> {
-    const step = stepOf(options);
-    if (step === undefined) this.assertOpen();
-    const result = steps(asStep(options, step));
-    this.closing.waitFor(result);
-    return result;
-  }
-
-  /** Runs the body as one call. The call ends with the body's result, unless it has ended before. */
-  run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>): Promise<Answer> {
-    return new Promise((resolve, reject) => {
-      this.begin(options, resolve, reject, (call: PendingCall<Answer>) => {
-        body(call).then(
-          (answer) => call.answer(answer),
-          (error: unknown) => call.fail(error),
-        );
-      });
-    });
+  run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>, turn?: CallTurn): Promise<Answer> {
+    // Later writes may hold all slots while they wait for a read whose transaction was refused.
+    const needsSlot =
+      options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.turn?.isSent !== true;
+    const start = (call: PendingCall<Answer>): void => {
+      if (call.isEnded) return;
+      if (turn?.blocker() !== undefined) return void turn.reached().then(() => start(call));
+      if (needsSlot && !this.admission.take(call.slot)) return this.admission.queue(call.slot, () => start(call));
+      if (turn !== undefined) turn.note.call = call;
+      body(call).then(
+        (answer) => call.answer(answer),
+        (error: unknown) => call.fail(error),
+      );
+    };
+    return new Promise((resolve, reject) => this.begin(options, resolve, reject, start, turn));
   }
 
   /**
-   * Creates a call, and starts it when the limit on concurrent calls allows. This method never throws, and the call
-   * ends with exactly one of `resolve` and `reject`.
+   * Accepts a call, which from then on has its deadline and its signal, but no slot. This method never throws, and the
+   * call ends with exactly one of `resolve` and `reject`.
    * @param start must ensure that the call is eventually answered or fails
    */
   begin<Answer>(
@@ -115,59 +124,73 @@ export class CallTable {
     resolve: (answer: Answer) => void,
     reject: (error: unknown) => void,
     start: (call: PendingCall<Answer>) => void,
+    turn?: CallTurn,
   ): void {
     let made: PendingCall<Answer> | undefined;
     try {
-      const step = stepOf(options);
-      const isInternal = options.isInternal === true || step !== undefined;
-      if (!isInternal || this.#state === "closed") this.assertOpen();
-      const closing = isInternal || options.isBackground === true ? undefined : this.closing;
-      const { repeatability, candidates = "responsive" } = options;
+      const { parent, borrowsValues = false } = detailsOf(options);
+      const isNew = options.isInternal !== true && parent === undefined;
+      if (isNew || this.#state === "closed") this.assertOpen();
+      const closing = options.isInternal === true || options.isBackground === true ? undefined : this.closing;
+      const { repeatability, candidates = "responsive", lane = "leader" } = options;
       // A JavaScript caller may pass `null` for no signal.
       const signal = options.signal ?? undefined;
       const deadlineMs = deadlineOf(options, this.#options.deadlineMsDefault);
       if (signal?.aborted === true) throw abandonedError(signal, { outcome: "not_applied" });
+      const outer = parent?.turn as CallTurn | undefined;
+      const place = outer ?? turn;
+      const slot = this.#accept(lane, isNew, place);
       const { clock, obstacle } = this.#options;
       const number = this.#lastNumber + 1;
       this.#lastNumber = number;
       const gate = options.isStart === true ? undefined : this.#options.gate;
-      let slot: Slot | undefined;
       const release = (): void => {
+        if (place?.note.crowd !== undefined) noteEnd(place.note.crowd, call);
         this.#calls.delete(number);
         this.#largeRequests.release(call);
-        if (slot !== undefined) this.#slots.release(slot);
+        this.admission.release(slot);
         gate?.endWork();
         closing?.noteEnded();
       };
-      const given = { clock, deadlineMs, signal, repeatability, candidates, obstacle, resolve, reject };
+      const given = { clock, deadlineMs, signal, repeatability, candidates, slot, obstacle, resolve, reject };
       const call = new PendingCall(given, release);
       made = call;
       gate?.beginWork();
       closing?.noteBegun();
-      call.expiresAtMs -= step?.waitedMs ?? 0;
-      call.blockedBy = step?.turn;
-      call.sharesBytes = BORROWS_VALUES in options;
+      call.expiresAtMs -= parent?.waitedMs ?? 0;
+      call.sharesBytes = borrowsValues;
+      if (place?.note.crowd !== undefined) call.blockedBy = new Behind(place);
+      if (outer !== undefined) outer.note.call = call;
       this.#hasLastBegunAlone = this.#calls.size === 0;
       this.#calls.set(number, call);
       this.#deadlines.ensure(call.expiresAtMs);
-      if (isInternal) startAfter(gate, call, start);
-      else slot = this.#slots.take(() => startAfter(gate, call, start));
-      // If the call ended synchronously in `start`, `release` ran before `slot` was assigned, so the slot is released
-      // here.
-      if (slot !== undefined && call.isEnded) this.#slots.release(slot);
+      startAfter(gate, call, start);
     } catch (error) {
       if (made === undefined) reject(error);
       else made.fail(error);
     }
   }
 
-  /** Whether the request may be sent now: it is small, or it has its turn among the large ones. */
-  takeTurn(call: PendingCall, requestBytes: number): boolean {
+  #accept(lane: LaneName, isNew: boolean, turn: CallTurn | undefined): Slot {
+    const blocker = turn?.blocker();
+    if (turn !== undefined && blocker !== undefined) turn.note.crowd ??= blocker.note.crowd ??= { size: 0 };
+    const bound = blocker === undefined ? "lane" : "order";
+    return this.admission.accept(lane, isNew ? bound : "none", turn?.note.crowd);
+  }
+
+  /** Notes that a call of several requests begins. See `PendingCall.handOver`. */
+  handOver(call: PendingCall): number {
+    this.admission.noteReached(call.slot);
+    return call.handOver();
+  }
+
+  /** Whether the request may be sent now: it is small, or it has room among the large ones. */
+  takeRoom(call: PendingCall, requestBytes: number): boolean {
     return requestBytes <= limits.smallRequestBytesMax || this.#largeRequests.take(call, requestBytes);
   }
 
-  /** Resolves when a request that `takeTurn` has held back may be sent. */
-  waitForTurn(call: PendingCall, requestBytes: number): Promise<void> {
+  /** Resolves when a request that `takeRoom` has held back may be sent. */
+  waitForRoom(call: PendingCall, requestBytes: number): Promise<void> {
     call.blockedBy = sharedCallOf(this.#largeRequests.running);
     return this.#largeRequests.wait(call, requestBytes);
   }
@@ -203,6 +226,22 @@ export class CallTable {
       if (call.expiresAtMs <= nowMs) call.expire();
       else if (call.expiresAtMs < (nextMs ?? Infinity)) nextMs = call.expiresAtMs;
     }
-    return nextMs;
+    return nextMs && Math.max(nextMs, nowMs + Math.floor(this.#calls.size / CALLS_PER_RESTING_MS));
   }
+}
+
+/** Starts a call at once, unless the client is lazy and has not started yet. The call then waits for that. */
+function startAfter<Answer>(
+  gate: ConnectionGate | undefined,
+  call: PendingCall<Answer>,
+  start: (call: PendingCall<Answer>) => void,
+): void {
+  if (gate === undefined || gate.isOpen) return start(call);
+  const { blockedBy } = call;
+  call.blockedBy = gate;
+  call.onEnd = gate.wait(() => {
+    call.blockedBy = blockedBy;
+    call.onEnd = undefined;
+    start(call);
+  });
 }

@@ -51,7 +51,7 @@ export class Closing {
     this.#calls.add(work);
   }
 
-  /** Makes `begin` wait for a call whose steps the client cannot tell from new calls, such as a `transact`. */
+  /** Makes `begin` wait for a call whose parts the client cannot tell from new calls, such as a `transact`. */
   stayOpenFor(call: Promise<unknown>): void {
     if (!this.hasBegun) this.#openEnded.add(call);
   }

@@ -5,21 +5,15 @@
  */
 import { AspenError, type CallOptions, type CancelTimer, type Clock, type ErrorCode } from "@aspenjs/api";
 import type { Repeatability } from "@aspenjs/protocol/internal";
-import { abandonedError, assert } from "@aspenjs/runtime/internal";
+import { abandonedError, assert, onAbort } from "@aspenjs/runtime/internal";
+import type { SharedCall } from "../connections/connection-gate.ts";
 import type { Candidates } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
+import type { Slot } from "./admission.ts";
 import { namesMissingVoters, RetryPolicy } from "./retry-policy.ts";
 
 /** Errors that mean that the cluster has no leader at the moment. */
 const LEADERLESS: ReadonlySet<ErrorCode> = new Set(["unavailable", "not_leader", "shutting_down"]);
-
-/** Work that several calls wait for, such as opening a session. */
-export interface SharedCall {
-  /** Returns the error of the shared work's latest attempt, if an attempt has failed. */
-  lastError(): AspenError | undefined;
-  /** Returns the error with which a node last refused the shared work. */
-  lastRefusal(): AspenError | undefined;
-}
 
 export interface PendingCallOptions<Answer> {
   readonly clock: Clock;
@@ -27,6 +21,7 @@ export interface PendingCallOptions<Answer> {
   readonly signal: AbortSignal | undefined;
   readonly repeatability: Repeatability;
   readonly candidates: Candidates;
+  readonly slot: Slot;
   /**
    * Returns why no node can answer at the moment, if that is known. The reason is added to the call's timeout error.
    */
@@ -58,6 +53,7 @@ export class PendingCall<Answer = never> {
   readonly policy: RetryPolicy;
   readonly signal: AbortSignal | undefined;
   readonly candidates: Candidates;
+  readonly slot: Slot;
   /** Work that this call waits for before it can be sent. Its last error explains a timeout of this call. */
   blockedBy: SharedCall | undefined;
   /** Runs when the call ends, before its promise settles. */
@@ -66,7 +62,7 @@ export class PendingCall<Answer = never> {
   sharesBytes = false;
   expiresAtMs: number;
   readonly #options: PendingCallOptions<Answer>;
-  readonly #onAbort: (() => void) | undefined;
+  readonly #stopListening: (() => void) | undefined;
   #cancelWait: CancelTimer | undefined;
   #end: AspenError | "answered" | undefined;
   #release: () => void;
@@ -77,11 +73,12 @@ export class PendingCall<Answer = never> {
     this.#release = release;
     this.policy = new RetryPolicy(options.repeatability);
     this.signal = signal;
+    this.slot = options.slot;
     this.candidates = options.candidates;
     this.expiresAtMs = clock.nowMs() + deadlineMs;
-    this.#onAbort =
-      signal === undefined ? undefined : () => this.fail(abandonedError(signal, { outcome: this.#outcome() }));
-    if (this.#onAbort !== undefined) signal?.addEventListener("abort", this.#onAbort, { once: true });
+    // `onAbort` shares one listener, because adding each of thousands to one signal takes quadratic time.
+    this.#stopListening =
+      signal && onAbort(signal, () => this.fail(abandonedError(signal, { outcome: this.#outcome() })));
   }
 
   get isEnded(): boolean {
@@ -111,14 +108,14 @@ export class PendingCall<Answer = never> {
   }
 
   /**
-   * Leaves the deadline and the signal to the requests that are the steps of this call, because only they know whether
-   * they took effect. The call keeps its slot until it is answered.
+   * Leaves the deadline and the signal to the requests that are the parts of this call, because only they know whether
+   * they took effect.
    * @returns how many milliseconds of the deadline are used up
    */
   handOver(): number {
     const waitedMs = this.#options.deadlineMs - this.remainingMs();
     this.expiresAtMs = Infinity;
-    if (this.#onAbort !== undefined) this.signal?.removeEventListener("abort", this.#onAbort);
+    this.#stopListening?.();
     return waitedMs;
   }
 
@@ -166,7 +163,7 @@ export class PendingCall<Answer = never> {
     if (this.#end !== undefined) return false;
     this.#end = end;
     this.#cancelWait?.();
-    if (this.#onAbort !== undefined) this.signal?.removeEventListener("abort", this.#onAbort);
+    this.#stopListening?.();
     this.onEnd?.();
     this.#release();
     return true;

@@ -18,6 +18,7 @@
  */
 import { AspenError, isRetryable, type ErrorCode, type NodeId, type Random } from "@aspenjs/api";
 import { deniesMembership, isOfOtherCluster, leaderHintOf, type Repeatability } from "@aspenjs/protocol/internal";
+import { isUndialable } from "../connections/client-transport.ts";
 import type { Endpoint } from "../connections/endpoint-selector.ts";
 import { limits } from "../limits.ts";
 
@@ -296,11 +297,6 @@ export function isOutsideCluster(error: AspenError): boolean {
  */
 export function namesMissingVoters(error: AspenError | undefined): boolean {
   return error?.details["missingVoters"] !== undefined;
-}
-
-/** Whether the transport cannot dial this kind of address. */
-export function isUndialable({ code, details }: AspenError): boolean {
-  return code === "unsupported" && details["address"] !== undefined;
 }
 
 /** A random wait between the base and twice the base. The base doubles with every wait, up to its maximum. */

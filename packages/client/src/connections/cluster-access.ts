@@ -2,7 +2,7 @@ import { AspenError, type Random } from "@aspenjs/api";
 import { irohRelaysOf } from "@aspenjs/api/internal";
 import { clientTicketBytes, decodeClientTicket, ticketError, ticketKindOf, type ClientTicket } from "@aspenjs/protocol";
 import { assert, withoutToken } from "@aspenjs/runtime/internal";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "./client-transport.ts";
 import { EndpointSelector } from "./endpoint-selector.ts";
 
 /** The text of a client ticket, or a function that gives the current one. */

@@ -1,4 +1,12 @@
-import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
+import type { AspenError } from "@aspenjs/api";
+
+/** Work that several calls wait for, such as opening a session. */
+export interface SharedCall {
+  /** Returns the error of the shared work's latest attempt, if an attempt has failed. */
+  lastError(): AspenError | undefined;
+  /** Returns the error with which a node last refused the shared work. */
+  lastRefusal(): AspenError | undefined;
+}
 
 /**
  * Makes the calls and streams of a lazy client wait until the client has started. Other clients have no gate. Its
@@ -22,19 +30,4 @@ export interface ConnectionGate extends SharedCall {
 /** Starts a lazy client if necessary, and resolves when the start has succeeded or failed. */
 export function startEnded(gate: ConnectionGate): Promise<void> {
   return new Promise((resolve) => void gate.wait(resolve));
-}
-
-/** Starts a call at once, unless the client is lazy and has not started yet. The call then waits for that. */
-export function startAfter<Answer>(
-  gate: ConnectionGate | undefined,
-  call: PendingCall<Answer>,
-  start: (call: PendingCall<Answer>) => void,
-): void {
-  if (gate === undefined || gate.isOpen) return start(call);
-  call.blockedBy = gate;
-  call.onEnd = gate.wait(() => {
-    call.blockedBy = undefined;
-    call.onEnd = undefined;
-    start(call);
-  });
 }

@@ -3,7 +3,7 @@ import { decodeClientCall } from "@aspenjs/protocol";
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createSystemClock } from "@aspenjs/runtime/system";
 import { expect, test } from "vitest";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "./client-transport.ts";
 import { EndpointSelector } from "./endpoint-selector.ts";
 import { NodeConnections } from "./node-connections.ts";
 

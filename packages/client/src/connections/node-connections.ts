@@ -22,12 +22,11 @@ import { decodeClientAnswer, encodeClientCall, PROTOCOL_IDS, ticketError } from 
 import { isOfOtherCluster, LARGE_VALUES, WRITE_BATCHES, type HelloAnswer } from "@aspenjs/protocol/internal";
 import type { ErrorDetails } from "@aspenjs/runtime";
 import { outsideContext, withoutToken } from "@aspenjs/runtime/internal";
-import { isUndialable } from "../calls/retry-policy.ts";
-import type { ClientTransport } from "../client-transport.ts";
 import { limits } from "../limits.ts";
+import { isUndialable, type ClientTransport } from "./client-transport.ts";
 import type { Endpoint, EndpointSelector } from "./endpoint-selector.ts";
-import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
 import { ReplacedClusterDetector } from "./replaced-cluster-detector.ts";
+import { MANY_CLIENTS, StandbyConnections } from "./standby-connections.ts";
 
 export interface NodeConnection {
   readonly kind: "open";

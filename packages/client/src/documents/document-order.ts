@@ -1,17 +1,16 @@
 import type { CallOptions, DocumentWrite } from "@aspenjs/api";
+import { CallOrder } from "@aspenjs/api/internal";
 import type { AnswerOf, ClientRequest } from "@aspenjs/protocol";
 import type { RequestByKind } from "@aspenjs/protocol/internal";
-import type { CallDriver } from "../calls/call-driver.ts";
-import { copyOf } from "../calls/copy-argument.ts";
-import { CallOrder } from "../order/call-order.ts";
-import { reachOfKeys, reachOfRange } from "../order/reach.ts";
-import type { Turn } from "../order/turn.ts";
+import { copyOf } from "../arguments/copy-argument.ts";
+import { Progress, type CallTurn } from "../calls/progress.ts";
+import type { CallDriver } from "../sending/call-driver.ts";
 
 type DocumentRead = RequestByKind["readDocument" | "scanDocument"];
 
 interface WaitingWrite {
   readonly request: { changes: readonly DocumentWrite[] };
-  readonly turn: Turn;
+  readonly turn: CallTurn;
   readonly done: Promise<unknown>;
 }
 
@@ -21,12 +20,9 @@ interface WaitingWrite {
  */
 export class DocumentOrder {
   readonly #driver: CallDriver;
-  readonly #order = new CallOrder();
-  /**
-   * The writes whose value a later write may replace, indexed by the place in the order of each call that shares
-   * them.
-   */
-  readonly #replaceable = new WeakMap<Turn, WaitingWrite>();
+  readonly #order = new CallOrder<Progress>();
+  /** The latest plain write of each key. */
+  readonly #replaceable = new Map<string | undefined, WaitingWrite>();
 
   constructor(driver: CallDriver) {
     this.#driver = driver;
@@ -37,46 +33,40 @@ export class DocumentOrder {
     const path = `${read.name}\u0000`;
     const reach =
       read.kind === "readDocument"
-        ? reachOfKeys([path + read.key])
-        : reachOfRange({ kind: "prefix", prefix: path + read.prefix });
-    const turn = this.#order.enter(reach, "readValues");
-    return this.#send(turn, request, options).finally(() => turn.end());
+        ? { keys: [path + read.key] }
+        : { keys: [], ranges: [{ kind: "prefix", prefix: path + read.prefix } as const] };
+    const turn = this.#order.enter(reach, "readValues", new Progress());
+    return this.#send(turn, request, options).finally(() => turn.release());
   }
 
   write(name: string, given: readonly DocumentWrite[], options: CallOptions | undefined): Promise<unknown> {
     const changes = copyOf(given);
     const path = `${name}\u0000`;
     const prefixes = changes.filter(({ kind }) => kind === "deletePrefix");
-    const turn = this.#order.enter(
-      {
-        keys: changes.map(({ key }) => path + key),
-        ranges: prefixes.map(({ key }) => ({ kind: "prefix", prefix: path + key })),
-      },
-      "write",
-    );
-    const isPlain = options === undefined && changes.length === 1 && prefixes.length === 0;
-    const [last, other] = turn.earlier;
-    let write = isPlain && last !== undefined && other === undefined ? this.#replaceable.get(last) : undefined;
-    if (write?.turn.call?.isEnded === false && write.turn.earlier.length > 0) write.request.changes = changes;
-    else {
-      const request = { kind: "writeDocument", name, changes } as const;
-      write = { request, turn, done: this.#send(turn, request, options) };
+    const keys = changes.map(({ key }) => path + key);
+    const ranges = prefixes.map(({ key }) => ({ kind: "prefix", prefix: path + key }) as const);
+    const plainKey = options === undefined && changes.length === 1 && prefixes.length === 0 ? keys[0] : undefined;
+    const last = this.#replaceable.get(plainKey);
+    if (last?.turn.blocker() !== undefined && !last.turn.isFollowed()) {
+      last.request.changes = changes;
+      return last.done;
     }
-    if (isPlain) this.#replaceable.set(turn, write);
-    return write.done.finally(() => turn.end());
+    const turn = this.#order.enter({ keys, ranges }, "write", new Progress());
+    const request = { kind: "writeDocument", name, changes } as const;
+    const done = this.#send(turn, request, options).finally(() => {
+      turn.release();
+      if (this.#replaceable.get(plainKey)?.turn === turn) this.#replaceable.delete(plainKey);
+    });
+    if (plainKey !== undefined) this.#replaceable.set(plainKey, { request, turn, done });
+    return done;
   }
 
   #send<Request extends ClientRequest>(
-    turn: Turn,
+    turn: CallTurn,
     request: Request,
     options: CallOptions | undefined,
   ): Promise<AnswerOf<Request>> {
-    return this.#driver.run({ ...options, repeatability: "repeatable" }, async (call) => {
-      turn.call = call;
-      call.blockedBy = turn;
-      if (turn.earlier.length > 0) await turn.reached();
-      call.assertPending();
-      return this.#driver.request(call, request.kind, () => request);
-    });
+    const run = { ...options, repeatability: "repeatable", lane: "anyNode" } as const;
+    return this.#driver.run(run, (call) => this.#driver.request(call, request.kind, () => request), turn);
   }
 }

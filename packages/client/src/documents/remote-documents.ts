@@ -14,8 +14,8 @@ import { assertDocumentName, assertUserKey, utf8ByteLength } from "@aspenjs/api/
 import { protocolLimits } from "@aspenjs/protocol";
 import type { DocumentPosition } from "@aspenjs/protocol/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
-import type { CallDriver } from "../calls/call-driver.ts";
 import { limits } from "../limits.ts";
+import type { CallDriver } from "../sending/call-driver.ts";
 import type {
   ClusterDocument,
   CreateClusterDocumentOptions,

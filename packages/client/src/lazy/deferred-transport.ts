@@ -1,5 +1,5 @@
 import { AspenError, type PeerEvent, type PeerId } from "@aspenjs/api";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "../connections/client-transport.ts";
 
 type Method<Name extends "connect" | "openStream" | "request"> = ClientTransport[Name];
 

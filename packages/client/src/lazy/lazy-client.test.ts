@@ -197,9 +197,7 @@ test.each([
 
 test("the reads of a start, which may use its cache, serve only while that start runs", async () => {
   const cached = mockFunction();
-  const wrap = (read) => (request, options) => (cached(), read(request, options));
-  const wrapReads = (reads) => ({ get: wrap(reads.get.bind(reads)), getMulti: wrap(reads.getMulti.bind(reads)) });
-  const { client, outcomeOf, stopIdle } = await setUp({ wrapReads });
+  const { client, outcomeOf, stopIdle } = await setUp({ cache: { read: () => void cached(), noteRequest() {} } });
   const read = async () => {
     cached.mockClear();
     const outcome = await outcomeOf(Promise.all([client.get("k"), client.getMany(["k"])]));

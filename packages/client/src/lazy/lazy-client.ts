@@ -9,7 +9,6 @@ import type { RetryPolicy } from "../calls/retry-policy.ts";
 import { assembleParts, positionRequest, type ConnectClientOptions } from "../connect-client.ts";
 import { ClusterAccess } from "../connections/cluster-access.ts";
 import { limits } from "../limits.ts";
-import type { KeyReads } from "../reads/key-reads.ts";
 import { closeSession, createRemoteClient, type RemoteClientParts } from "../remote-client.ts";
 import { withPrimitives } from "../with-primitives.ts";
 import { DeferredTransport } from "./deferred-transport.ts";
@@ -29,7 +28,7 @@ export interface LazyClient extends AspenClient {
 }
 
 /** The ticket and the transport with which one start of a lazy client reaches the cluster. */
-type Route = Pick<ConnectClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "wrapReads">;
+type Route = Pick<ConnectClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "cache">;
 
 export interface StartContext {
   /** Aborts when the start is not needed any more. */
@@ -45,7 +44,7 @@ export interface StartContext {
    * idle.
    */
   readonly onKeptAlive: () => void;
-  /** The last step of a start. It resolves when a node has accepted the ticket. The caller stops the transport. */
+  /** The last stage of a start. It resolves when a node has accepted the ticket. The caller stops the transport. */
   readonly connect: (route: Route, signal: AbortSignal) => Promise<void>;
 }
 
@@ -99,8 +98,8 @@ class LazyConnection {
   readonly #transport: DeferredTransport;
   readonly #access: ClusterAccess;
   readonly #parts: RemoteClientParts;
-  /** The current way to the cluster. It is set from the last step of a start until that connection stops. */
-  #route: (Route & { readonly reads: KeyReads | undefined }) | undefined;
+  /** The current way to the cluster. It is set from the last stage of a start until that connection stops. */
+  #route: Route | undefined;
   /**
    * The state of a start in progress, for timeout errors: what it waits for, or the retry policy of its attempts to
    * connect.
@@ -139,13 +138,8 @@ class LazyConnection {
   }
 
   #createClient(): LazyClient {
-    const current = (): KeyReads => (this.#closing === undefined && this.#route?.reads) || this.#parts.reads;
-    const reads: KeyReads = {
-      get: (request, options) => current().get(request, options),
-      getMulti: (request, options) => current().getMulti(request, options),
-    };
     const clock = this.#lifecycle.workClock(createSystemClock());
-    const client = withPrimitives(createRemoteClient({ ...this.#parts, reads, clock }, ""));
+    const client = withPrimitives(createRemoteClient({ ...this.#parts, clock }, ""));
     const close = client.close.bind(client);
     defineStartedProperty(client, "clusterId", () => this.#clusterId);
     return Object.assign(client, {
@@ -194,6 +188,7 @@ class LazyConnection {
       });
       const stop = async (reason: "idle" | "other"): Promise<void> => {
         this.#route = undefined;
+        this.#parts.pipeline.cache = undefined;
         if (reason === "idle") await closeSession(this.#parts);
         this.#transport.detach();
         await started.stop();
@@ -205,7 +200,7 @@ class LazyConnection {
   }
 
   async #connect(route: Route, signal: AbortSignal): Promise<void> {
-    const { driver, reads } = this.#parts;
+    const { driver, pipeline } = this.#parts;
     this.#transport.attach(route.transport);
     try {
       this.#access.use(route.ticket, route.nearest ?? this.#options.nearest);
@@ -223,7 +218,8 @@ class LazyConnection {
         return driver.connect(call);
       });
       this.#clusterId = clusterId;
-      this.#route = { ...route, reads: route.wrapReads?.(reads, driver.floor) };
+      this.#route = route;
+      pipeline.cache = route.cache;
     } catch (error) {
       this.#transport.detach();
       throw error;

@@ -144,6 +144,7 @@ export type {
   StandardSchema,
   StandardSchemaOutput,
   TextStore,
+  TextView,
   TouchOptions,
   TypedCompareAndDeleteRequest,
   TypedCompareAndSwapRequest,
@@ -179,7 +180,7 @@ export type {
   BlobTag,
   BlobTags,
 } from "../blobs/blob-client.ts";
-export type { IssueTicketOptions, RotateSecretOptions } from "../calls/request-validation.ts";
+export type { IssueTicketOptions, RotateSecretOptions } from "../arguments/request-validation.ts";
 export type {
   ClusterDocument,
   CreateClusterDocumentOptions,

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { ClusterSecret, encodeClientTicket } from "@aspenjs/protocol";
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 import { expect, test } from "vitest";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "../connections/client-transport.ts";
 import { limits } from "../limits.ts";
 import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
 

@@ -7,7 +7,7 @@ import { AspenError, SILENT_LOGGER, type CallOptions, type Clock, type Logger } 
 import { decodeClientTicket, ticketError } from "@aspenjs/protocol";
 import { abandonedError, isError, waitAtMost } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "../connections/client-transport.ts";
 import { limits } from "../limits.ts";
 
 /** Gives a client ticket that is valid now, for example from the server of a web application. */

@@ -16,7 +16,7 @@ import { DecodeError } from "@aspenjs/codec";
 import { FrameAssembly, type ProtocolId } from "@aspenjs/protocol/internal";
 import { isError, outsideContext } from "@aspenjs/runtime/internal";
 import { backOffMs, isOutsideCluster } from "../calls/retry-policy.ts";
-import type { ClientTransport } from "../client-transport.ts";
+import type { ClientTransport } from "../connections/client-transport.ts";
 import { startEnded, type ConnectionGate } from "../connections/connection-gate.ts";
 import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
 import { isNodeFull, type NodeConnection, type NodeConnections } from "../connections/node-connections.ts";

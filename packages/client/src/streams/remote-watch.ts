@@ -20,7 +20,7 @@ import {
 import { wantsImmediateProgress } from "@aspenjs/api/internal";
 import { keyChangeBytes } from "@aspenjs/protocol/internal";
 import { keepUnproxied } from "@aspenjs/runtime/internal";
-import { changesWithValueBlobs } from "../blobs/large-values.ts";
+import { changesWithValueBlobs } from "../arguments/large-values.ts";
 import { limits } from "../limits.ts";
 import { BatchQueue } from "./batch-queue.ts";
 

@@ -20,7 +20,7 @@ import {
 import { abandonedError } from "@aspenjs/runtime/internal";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { limits } from "../limits.ts";
-import type { RevisionFloor } from "../order/revision-floor.ts";
+import type { RevisionFloor } from "../sending/revision-floor.ts";
 import { historyCheck, ReconnectingStream, wentBack, type FollowingOptions } from "./reconnecting-stream.ts";
 import { RemoteWatch } from "./remote-watch.ts";
 

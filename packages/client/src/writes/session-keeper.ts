@@ -8,10 +8,11 @@
 import { AspenError, type Clock, type Random } from "@aspenjs/api";
 import { elapsedMs, now, type Moment } from "@aspenjs/api/internal";
 import type { SessionReference } from "@aspenjs/protocol";
-import type { CallDriver } from "../calls/call-driver.ts";
-import type { PendingCall, SharedCall } from "../calls/pending-call.ts";
+import type { PendingCall } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
+import type { SharedCall } from "../connections/connection-gate.ts";
 import { limits } from "../limits.ts";
+import type { CallDriver } from "../sending/call-driver.ts";
 import { SessionWindow, type OpenSession } from "./session-window.ts";
 
 interface Opening extends SharedCall {

@@ -1,5 +1,5 @@
 /**
- * Sends the writes that a program starts in one turn of the event loop as one request. Each write stays a call of its
+ * Sends the writes that a program starts in one tick of the event loop as one request. Each write stays a call of its
  * own, with its own session number, deadline and result. Only its attempts are shared.
  *
  * SPEC.md has the rules for when a batch leaves and in which order (CWB1 to CWB7).
@@ -14,11 +14,11 @@ import {
 } from "@aspenjs/protocol/internal";
 import { BatchScheduler } from "@aspenjs/runtime/internal";
 import { decodeWireError } from "@aspenjs/transport/internal";
-import type { FailedAttempt, Route } from "../calls/attempt.ts";
-import type { CallDriver } from "../calls/call-driver.ts";
 import type { PendingCall } from "../calls/pending-call.ts";
-import { readAnswer } from "../calls/read-answer.ts";
 import { limits } from "../limits.ts";
+import type { FailedAttempt, Route } from "../sending/attempt.ts";
+import type { CallDriver } from "../sending/call-driver.ts";
+import { readAnswer } from "../sending/read-answer.ts";
 import { WritePacing } from "./write-pacing.ts";
 
 /** Receives the outcome of each write in a batch. Neither method may throw. */
@@ -54,7 +54,6 @@ export class WriteBatches<Write extends BatchedWrite> {
   readonly #driver: CallDriver;
   readonly #listener: BatchListener<Write>;
   readonly #scheduler: BatchScheduler;
-  readonly #lastCallers: (() => void)[] = [];
   #open: { readonly route: Route; readonly writes: Attempt<Write>[]; byteLength: number } | undefined;
 
   constructor(driver: CallDriver, clock: Clock, listener: BatchListener<Write>) {
@@ -62,16 +61,7 @@ export class WriteBatches<Write extends BatchedWrite> {
     this.#clock = clock;
     this.#driver = driver;
     this.#listener = listener;
-    this.#scheduler = new BatchScheduler(clock, () => {
-      if (this.#lastCallers.length > 0) for (const callback of this.#lastCallers.splice(0)) callback();
-      this.#send();
-    });
-  }
-
-  /** Runs the callback at the last moment at which a write can join the batch of this turn of the event loop. */
-  beforeBatchLeaves(callback: () => void): void {
-    this.#lastCallers.push(callback);
-    this.#scheduler.schedule();
+    this.#scheduler = new BatchScheduler(clock, () => this.#send());
   }
 
   /** Returns the node for a write that has no reason to choose one, or `undefined` if the client has to connect first. */
@@ -80,7 +70,7 @@ export class WriteBatches<Write extends BatchedWrite> {
   }
 
   /**
-   * Adds an attempt to the open batch. The batch leaves at the end of this turn of the event loop (CWB1), or when it is
+   * Adds an attempt to the open batch. The batch leaves at the end of this tick of the event loop (CWB1), or when it is
    * full, which is sooner for a lone local node (CWB4). A batch that the write cannot join leaves before it (CWB2).
    */
   add(attempt: Attempt<Write>, route: Route): void {

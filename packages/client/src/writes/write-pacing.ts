@@ -1,8 +1,8 @@
 /** Adapts a client's writes to the answers that it gets, so that an overloaded cluster is not given even more work. */
 import type { Clock, WriteResult } from "@aspenjs/api";
 import { mapResult, type FieldMap } from "@aspenjs/api/internal";
-import { AnswerBudget } from "../calls/answer-budget.ts";
 import { limits } from "../limits.ts";
+import { AnswerBudget } from "../sending/answer-budget.ts";
 
 /**
  * The results that the unanswered writes are expected to have together. A session keeps 4 MiB of results until the

@@ -1,72 +1,11 @@
 import { AspenError } from "@aspenjs/api";
 import { writeRefusalError } from "@aspenjs/api/internal";
-import { decodeClientCall, encodeClientAnswer, protocolLimits } from "@aspenjs/protocol";
+import { protocolLimits } from "@aspenjs/protocol";
 import { decodeBatchItems } from "@aspenjs/protocol/internal";
 import { expect, test } from "vitest";
-import { ScriptedCluster, set } from "../../test/scripted-cluster.ts";
-import { assembleParts } from "../connect-client.ts";
-import { ClusterAccess } from "../connections/cluster-access.ts";
+import { WRITTEN, EXPIRED, TOO_EARLY, BUSY, LOST, LARGE, connect, open } from "../../test/manual-session.ts";
+import { set } from "../../test/scripted-cluster.ts";
 import { limits } from "../limits.ts";
-import { WriteSession } from "./write-session.ts";
-
-const WRITTEN = { kind: "written", result: { kind: "set", revision: 9 } };
-const EXPIRED = { kind: "sessionExpired" };
-const TOO_EARLY = { kind: "sequenceRefused", reason: "tooFarAhead" };
-/** This error proves that an attempt had no effect, and `LOST` does not. */
-const BUSY = new AspenError("resource_exhausted", "the node is busy");
-const LOST = new AspenError("timeout", "no answer");
-const LARGE = "x".repeat(limits.smallRequestBytesMax);
-
-/** A session whose requests wait until the test answers them. A scripted node answers only the greeting. */
-async function connect(time = {}) {
-  const cluster = await new ScriptedCluster().start(1);
-  const { clock, random } = cluster;
-  const transport = await cluster.transport("client");
-  const writes = [];
-  const openings = [];
-  const greet = transport.request.bind(transport);
-  transport.request = (peerId, protocol, body, options) => {
-    const { request } = decodeClientCall(body);
-    if (!/^write|Session$/.test(request.kind)) return greet(peerId, protocol, body, options);
-    const { promise, resolve, reject } = Promise.withResolvers();
-    /** By default, enough time passes after the answer for the client to retry. */
-    const answer = (outcome, thenMs = 2 * limits.backOffBaseMsMax) => {
-      if (outcome instanceof AspenError) reject(outcome);
-      else resolve(encodeClientAnswer(request.kind, outcome));
-      return clock.advance(thenMs);
-    };
-    (request.kind.endsWith("Session") ? openings : writes).push({ ...request, answer, timeoutMs: options.deadlineMs });
-    return promise;
-  };
-  const access = new ClusterAccess({ transport, random });
-  access.use(cluster.ticket());
-  const { driver } = assembleParts({ transport, clock, random }, access);
-  await clock.settle(driver.run({ repeatability: "repeatable" }, (call) => driver.connect(call)));
-  const session = new WriteSession(driver, clock, time, { below: () => 0 });
-  /** The `outcome` of the returned object becomes the result or the error. */
-  const write = (command, options = { deadlineMs: 60_000 }, storing) => {
-    const state = { outcome: "pending" };
-    const note = (outcome) => void (state.outcome = outcome);
-    session.write(typeof command === "string" ? set(command) : command, options, storing).then(note, note);
-    return state;
-  };
-  /** Each attempt as `key session:sequence`, followed by the numbers that it must come after. */
-  const sent = () =>
-    writes.map(({ command, session: { sessionId, sequence, after } }) =>
-      [command.key ?? command.kind, `${sessionId}:${sequence}`, ...(after ? ["after", ...after] : [])].join(" "),
-    );
-  return { clock, driver, session, writes, openings, write, sent };
-}
-
-/** The session has the id 7, and has used the number 1. */
-async function open(time) {
-  const scene = await connect(time);
-  const first = scene.write("first");
-  await scene.openings.pop().answer(7);
-  await scene.writes.pop().answer(WRITTEN);
-  expect(first.outcome).toEqual(WRITTEN.result);
-  return scene;
-}
 
 test("the first writes open one session, and leave in the order of their calls", async () => {
   const { write, writes, openings, sent } = await connect();
@@ -478,14 +417,15 @@ test("CWB6: after large results, writes leave a few at a time, until the results
 });
 
 test("CO5: a write follows a read in the log at once, but waits for its turn to end if that read is refused", async () => {
-  const { clock, session, write, writes, sent } = await open();
-  const turn = session.order.enter({ keys: ["a"], ranges: [] }, "readValues");
-  const read = session.read(transaction([{ kind: "get", key: "a" }]), turn).catch(({ code }) => code);
+  const { clock, session, pipeline, write, writes, sent } = await open();
+  const { turn } = pipeline.openTurn();
+  turn.extend("a");
+  const read = session.read(transaction([{ kind: "get", key: "a" }]), turn);
   write("a");
   await writes[0].answer(new AspenError("forbidden", "no"));
   await writes[1].answer(TOO_EARLY);
-  expect([await read, ...sent()]).toEqual(["forbidden", "transaction 7:2", "a 7:3 after 2"]);
-  turn.end();
+  expect([await read, ...sent()]).toEqual([undefined, "transaction 7:2", "a 7:3 after 2"]);
+  turn.release();
   await clock.advance(0);
   expect(sent().at(-1)).toBe("a 7:3");
 });
@@ -497,4 +437,14 @@ test("CS6: the session stays when a write that the client has given up is refuse
   await writes[0].answer({ kind: "sequenceRefused", reason: "acknowledged" });
   write("b");
   expect(sent()).toEqual(["a 7:2", "b 7:3"]);
+});
+
+test("CO5: a read in the log whose outcome is unknown fails, because another read could see later writes", async () => {
+  const { session, pipeline, writes } = await open();
+  const read = session
+    .read(transaction([{ kind: "get", key: "a" }]), pipeline.openTurn().turn)
+    .catch(({ code }) => code);
+  await writes[0].answer(LOST);
+  await writes[1].answer(EXPIRED);
+  expect(await read).toBe("timeout");
 });

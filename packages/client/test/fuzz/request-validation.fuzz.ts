@@ -12,7 +12,7 @@ import {
   issueTicketRequest,
   listLeaseStatusesRequest,
   scanKeysRequest,
-} from "../../src/calls/request-validation.ts";
+} from "../../src/arguments/request-validation.ts";
 
 function rangeOf(source: ByteSource): KeyRange {
   if (source.isSet()) return { kind: "prefix", prefix: source.text() };

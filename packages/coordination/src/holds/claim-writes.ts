@@ -8,7 +8,7 @@
  * COT3  A call fails for its own steps only: after a refusal, the calls of a transaction are sent one by one.
  */
 import type { KeyValueStore, TransactionCommand, TransactionResult } from "@aspenjs/api";
-import { type BatchedCall, type Context, sendTogether, stateOfStore } from "@aspenjs/coordination-core/internal";
+import { type BatchedCall, type Context, sendTogether } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer, Clock } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
 
@@ -49,7 +49,7 @@ type Call = ClaimWrite & BatchedCall;
 export function writeClaims(context: Context, write: ClaimWrite): Promise<TransactionResult> {
   const { promise, resolve, reject } = Promise.withResolvers<TransactionResult>();
   const { line, command, assertWanted, waitsForHolder } = write;
-  stateOfStore(context.origin)
+  context.keyspace.state
     .get(ClaimWriter)
     .add({ line, command, assertWanted, waitsForHolder, resolve, reject }, context.retryClock);
   return promise;
@@ -61,7 +61,7 @@ export function writeClaims(context: Context, write: ClaimWrite): Promise<Transa
  * the cluster until the claim's write is complete.
  */
 export function expectRelease(context: Context, line: string): void {
-  stateOfStore(context.origin).get(ClaimWriter).releaseLine = line;
+  context.keyspace.state.get(ClaimWriter).releaseLine = line;
 }
 
 class ClaimWriter {

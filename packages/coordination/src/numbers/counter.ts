@@ -1,5 +1,5 @@
 import type { AddResult, AddStep, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
-import { beforeClose, computedLifetime, integerOf } from "@aspenjs/api/internal";
+import { computedLifetime, integerOf, valuesOnly } from "@aspenjs/api/internal";
 import { bytes, withCodec } from "@aspenjs/api/views";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import {
@@ -119,7 +119,7 @@ async function readInOrder(
       if (!AspenError.isCode(error, "forbidden")) throw error;
     }
   }
-  return (await context.origin.get({ key }, options)).entry;
+  return (await context.keyspace.store.get({ key }, valuesOnly(options))).entry;
 }
 
 export function createCounter(context: Context, name: string, counterOptions?: CounterOptions): Counter {
@@ -150,7 +150,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
   };
   return {
     add: add as Counter["add"],
-    addWithTtl: (amount, options) => beforeClose(context.origin, addWithTtl(amount, options)),
+    addWithTtl: (amount, options) => context.keyspace.beforeClose(addWithTtl(amount, options)),
     get: async (options) => {
       assertWaitOptions(options);
       const entry = await readInOrder(context, key, options);
@@ -158,7 +158,7 @@ export function createCounter(context: Context, name: string, counterOptions?: C
       if (number !== undefined) return number;
       throw new AspenError("unsupported", "the counter's key does not hold an integer", { details: { key } });
     },
-    ttl: (options) => withCodec(context.origin, bytes()).ttl(key, options),
+    ttl: (options) => withCodec(context.keyspace.store, bytes()).ttl(key, options),
     reset: (options) => resetNumber(context, key, options),
   };
 }

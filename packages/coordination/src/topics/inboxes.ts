@@ -5,8 +5,8 @@
  * of all keys that the client may read.
  */
 import type { KeyValueEntry, KeyValueStore, Revision, Watch } from "@aspenjs/api";
-import { blobReaderOf, environmentOf, withWholeValues } from "@aspenjs/api/internal";
-import { AnySignal, stateOfStore } from "@aspenjs/coordination-core/internal";
+import { blobReaderOf, environmentOf, keyspaceOf, withWholeValues } from "@aspenjs/api/internal";
+import { AnySignal } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { outsideContext } from "@aspenjs/runtime/internal";
 import { Backlog, type Budget, laggedError } from "./backlog.ts";
@@ -20,7 +20,7 @@ const MESSAGES_PER_TURN = 4_096;
  * @param store the client's own store and not a namespace of it, so that all namespaces share the result
  */
 export function inboxesOf(store: KeyValueStore): Inboxes {
-  return stateOfStore(store).get(Inboxes);
+  return keyspaceOf(store).state.get(Inboxes);
 }
 
 class Inboxes {

@@ -3,9 +3,8 @@
  * and messages that arrive meanwhile share the next writes. When a write fails, all later waiting messages fail too, so
  * that subscribers never see a burst with a gap in it.
  */
-import type { KeyValueStore } from "@aspenjs/api";
-import { isOutage, originOf } from "@aspenjs/api/internal";
-import { type Context, stateOfStore } from "@aspenjs/coordination-core/internal";
+import { isOutage, type Keyspace } from "@aspenjs/api/internal";
+import type { Context } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { encodeMessageBatch, LENGTH_BYTES } from "./message-batch.ts";
@@ -19,6 +18,7 @@ const WAITING_MESSAGES_MAX = 100_000;
  * other calls.
  */
 const WRITES_AT_A_TIME = 500;
+const HELD_WRITES_MAX = 5_000;
 /** A topic's key expires quickly, because subscribers get its writes through a watch and never read the key itself. */
 const KEY_TTL_MS = 1_000;
 const NOT_APPLIED = { outcome: "not_applied" };
@@ -79,12 +79,12 @@ export function post(context: Context, key: string, message: Uint8Array): Promis
   return batch.promise;
 }
 
-async function writeNext({ store, origin, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
+async function writeNext({ store, keyspace, retryClock }: Context, key: string, outbox: Outbox): Promise<void> {
   // Waiting for the next turn of the event loop lets the other messages of this turn join the batch.
   await new Promise<void>((resolve) => retryClock.defer(resolve));
   const batch = outbox.batches.shift() as Batch;
   try {
-    await inTurn(originOf(origin).store, () =>
+    await withRoom(keyspace, () =>
       store.write({ kind: "set", key, value: encodeMessageBatch(batch.messages), ttlMs: KEY_TTL_MS }),
     );
     outbox.bytes -= batch.bytes;
@@ -97,13 +97,14 @@ async function writeNext({ store, origin, retryClock }: Context, key: string, ou
   }
 }
 
-async function inTurn(client: KeyValueStore, write: () => Promise<unknown>): Promise<void> {
-  const writes = stateOfStore(client).get(Writes);
-  if (writes.count < WRITES_AT_A_TIME) writes.count += 1;
+async function withRoom({ root, pipeline }: Keyspace, write: () => Promise<unknown>): Promise<void> {
+  const writes = root.state.get(Writes);
+  // Writes that wait in the client, as behind the deletion of a namespace, leave their room to other topics.
+  if (writes.count < WRITES_AT_A_TIME + Math.min(pipeline.heldCount, HELD_WRITES_MAX)) writes.count += 1;
   else {
-    const turn = Promise.withResolvers<void>();
-    writes.waiting.push(turn);
-    await turn.promise;
+    const room = Promise.withResolvers<void>();
+    writes.waiting.push(room);
+    await room.promise;
   }
   try {
     await write();

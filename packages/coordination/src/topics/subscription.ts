@@ -1,5 +1,5 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { isBorrowing, originOf } from "@aspenjs/api/internal";
+import { isBorrowing } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/coordination-core/internal";
@@ -83,7 +83,10 @@ async function messagesOf<Message>(
   const { signal } = stop;
   const { inboxesOf } = await loadOnDemand(signal);
   throwIfAborted(signal);
-  const { store, prefix } = originOf(context.origin);
+  const {
+    root: { store },
+    prefix,
+  } = context.keyspace;
   const inboxes = inboxesOf(store);
   const inbox = inboxes.join(prefix + key);
   const cursor = inbox.backlog.open();

@@ -152,9 +152,8 @@ class NodeLink {
     const silence = this.#options.shared === true ? reportedSilence(this.#options) : undefined;
     const openStream = (signal: AbortSignal) => this.#sharing.openStream(signal, silence);
     const local = await this.opening.repeat((call) => connectLocal(openStream, call, silence, this.#clock));
-    const wrapReads: CachedReads["inFrontOf"] = (ordinary, floor) => this.#cache.inFrontOf(ordinary, floor);
     const obstacle = (): AspenError | undefined => local.obstacle() ?? this.#sharing.obstacle;
-    return { nodeId, route: { ...local, obstacle, wrapReads } };
+    return { nodeId, route: { ...local, obstacle, cache: this.#cache } };
   }
 
   /** Releases the node. Repeated calls share one stop. @param closeClient runs first, while the node still serves */

@@ -12,22 +12,25 @@ function createReads() {
   const wait = vi.spyOn(CacheReader.prototype, "waitUntilReadable").mockReturnValue(true);
   onTestFinished(() => [read, wait].forEach((spy) => spy.mockRestore()));
   cache.add({ kind: "header", memory: new SharedArrayBuffer(64), pieceBytes: 1_024, secret: [0, 0] });
-  const reads = cache.inFrontOf(
-    { get: () => requests[requests.push(Promise.withResolvers()) - 1].promise },
-    { revision: 0 },
-  );
+  const get = () => {
+    const found = cache.read(["a"], "linearizable", 0, false);
+    if (found !== undefined) return Promise.resolve(cache.pause()).then(() => found);
+    requests.push(Promise.withResolvers());
+    cache.noteRequest(requests.at(-1).promise);
+    return requests.at(-1).promise;
+  };
   const turn = (): void => deferred.splice(0).forEach((callback) => callback());
   /** @returns `hit`, `asked`, or `waits` */
   const getAt = async (nowMs: number, isNewTurn = true): Promise<string> => {
     if (isNewTurn) turn();
     time.nowMs = nowMs;
     const requestCount = requests.length;
-    const answer = reads.get({ kind: "get", key: "a", consistency: "linearizable" }, undefined);
+    const answer = get();
     const outcome = await Promise.race([answer.then(() => "hit", String), setImmediate("waits")]);
     return requests.length > requestCount ? "asked" : outcome;
   };
   const answerLast = (): Promise<void> => (requests.at(-1)?.resolve({}), setImmediate());
-  return { time, reads, requests, turn, getAt, answerLast };
+  return { time, get, requests, turn, getAt, answerLast };
 }
 
 test("ECR2: an answer counts for 100 ms from its question, and one read asks again after half of that", async () => {
@@ -49,28 +52,12 @@ test("ECR2: a refusal of the node does not count", async () => {
 });
 
 test("ECR3: when hits have had their time in a turn, further ones wait for its end", async () => {
-  const { reads, turn, getAt, answerLast } = createReads();
+  const { get, turn, getAt, answerLast } = createReads();
   await getAt(0);
   await answerLast();
   expect([await getAt(1), await getAt(1.2, false), await getAt(1.3, false)]).toEqual(["hit", "hit", "waits"]);
-  const waiting = reads.get({ kind: "get", key: "a", consistency: "stale" }, undefined);
+  const waiting = get();
   turn();
-  expect(await waiting).toEqual({ consistency: "stale", appliedIndex: 1, revision: 1, entry: undefined });
+  expect(await waiting).toEqual({ appliedIndex: 1, revision: 1, entries: [] });
   expect(await getAt(1.4, false)).toBe("hit");
-});
-
-test("ECR4: the ordinary client refuses a hit whose signal aborts while it waits for the end of the turn", async () => {
-  const { reads, requests, turn, getAt, answerLast } = createReads();
-  await getAt(0);
-  await answerLast();
-  expect([await getAt(1), await getAt(1.3, false)]).toEqual(["hit", "waits"]);
-  const ending = new AbortController();
-  const waiting = reads.get({ kind: "get", key: "a", consistency: "stale" }, { signal: ending.signal });
-  await setImmediate();
-  ending.abort();
-  turn();
-  await setImmediate();
-  const refusal = new Error("aborted");
-  requests[1]?.reject(refusal);
-  await expect(waiting).rejects.toBe(refusal);
 });

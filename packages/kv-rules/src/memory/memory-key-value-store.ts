@@ -103,7 +103,7 @@ class MemoryKeyValueStore implements KeyValueStore {
 
   async write<Command extends WriteCommand>(command: Command, options?: CallOptions): Promise<WriteResultOf<Command>> {
     STORE_SIGNATURES.write(command, options);
-    tellEnvironment(this, command, options);
+    tellEnvironment(environmentOf(this), command, options);
     throwIfAborted(options?.signal);
     assertWriteCommand(command);
     this.#catchUp();

@@ -9,7 +9,7 @@
  */
 import { loadOnDemand } from "#platform/on-demand";
 import type { Compare, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import { originOf } from "@aspenjs/api/internal";
+import { STORE_SIGNATURES } from "@aspenjs/api/internal";
 import {
   AnySignal,
   assertFunction,
@@ -21,7 +21,7 @@ import {
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { throwIfAborted, unlessAborted } from "@aspenjs/runtime/internal";
-import { addsOf, orderOf } from "../call-order.ts";
+import { untilAddable } from "../calls/queue-order.ts";
 import { nameOf } from "../queue-parts.ts";
 import { ConflictLines } from "./conflict-lines.ts";
 import { Draft } from "./draft.ts";
@@ -53,6 +53,7 @@ export async function transact<Value>(
   if (guard !== undefined && typeof guard?.key !== "string") {
     throw new AspenError("invalid_request", "the guard must be that of a lock, as in { guard: hold.guard }");
   }
+  if (guard !== undefined) STORE_SIGNATURES.write(transaction([], [guard]));
   const any = new AnySignal(options.signal, context.closing);
   const { signal } = any;
   const deadline = new TransactionDeadline(context.retryClock, deadlineMs, signal);
@@ -84,7 +85,7 @@ export async function transact<Value>(
 
 /** Adds the prefix of the context's namespace, because all namespaces of a client share their lines. */
 function wholeNames(context: Context, names: readonly string[]): string[] {
-  const { prefix } = originOf(context.origin);
+  const { prefix } = context.keyspace;
   return names.map((name) => prefix + name);
 }
 
@@ -123,10 +124,8 @@ async function commit(draft: Draft, steps: readonly TransactionOperation[], term
   const { guard, deadline, lines, signal } = terms;
   // The commit waits for this client's earlier calls on the same queues, so that jobs arrive in the order of the calls
   // (QO2).
-  const earlier = draft.jobs
-    .flatMap(({ queue, id }) => [addsOf(orderOf(queue)), orderOf(queue)?.changes.get(id)])
-    .filter((call) => call !== undefined);
-  if (earlier.length > 0) await unlessAborted(Promise.allSettled(earlier), deadline.forRead());
+  const earlier = untilAddable(draft.jobs, () => deadline.forRead());
+  if (earlier !== undefined) await earlier;
   throwIfAborted(signal);
   if (!draft.needsPlan) {
     if (guard === undefined && steps.length === 0) {

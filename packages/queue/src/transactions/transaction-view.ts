@@ -1,6 +1,13 @@
 import { computedLifetime, epochMsOf, limitArguments } from "@aspenjs/api/internal";
 import { type Codec, json, namespacePrefix, text } from "@aspenjs/api/views";
-import { assertCodec, assertInteger, assertOptions, decodeWith, encodeWith } from "@aspenjs/coordination-core/internal";
+import {
+  assertCodec,
+  assertInteger,
+  assertOneOf,
+  assertOptions,
+  decodeWith,
+  encodeWith,
+} from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { AddOptions, JobTarget } from "../job-options.ts";
 import { QueueHandle } from "../queue-parts.ts";
@@ -53,6 +60,7 @@ class TransactionView<Value> implements Transaction<Value> {
 
   put(key: string, value: Value, options: TransactionPutOptions = {}): void {
     assertOptions(options, ["ttlMs", "expiresAt", "lease", "keepLifetime"]);
+    assertOneOf("keepLifetime", options.keepLifetime ?? false, [true, false]);
     const { lease, ttlMs, ...rest } = options;
     const binding = { ...(ttlMs === undefined ? {} : computedLifetime(ttlMs)), ...rest };
     if (binding.expiresAt !== undefined) binding.expiresAt = epochMsOf("expiresAt", binding.expiresAt);
@@ -73,7 +81,7 @@ class TransactionView<Value> implements Transaction<Value> {
 
   enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: AddOptions): void {
     const parts = QueueHandle.partsOf(queue);
-    if (parts?.context.origin !== this.#draft.context.origin) {
+    if (parts?.context.keyspace !== this.#draft.context.keyspace) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");
     }
     if (options?.deadlineMs !== undefined) {

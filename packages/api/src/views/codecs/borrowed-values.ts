@@ -4,14 +4,11 @@
  * text.
  */
 import type { CallOptions } from "../../call-options.ts";
-import { READ_ORDER, valuesOnly } from "../call-order.ts";
+import { detailsOf, valuesOnly, withDetails } from "../pipeline/call.ts";
 import type { Codec } from "./codec.ts";
 
-/** An option of a scan or a get that allows the values to be views of one shared buffer. A store may ignore it. */
-export const BORROWS_VALUES: unique symbol = Symbol("borrowsValues");
-
-/** The options of the commonest get. The argument checks recognise this object and skip it. */
-export const PLAIN_GET: object = Object.freeze({ [BORROWS_VALUES]: true, [READ_ORDER]: "values" });
+/** The options of the commonest get, which are made only once. */
+const PLAIN_GET = Object.freeze(withDetails({}, { access: "readValues", borrowsValues: true }));
 
 const codecs = new WeakSet<object>();
 
@@ -26,12 +23,11 @@ export function isBorrowing(codec: object): boolean {
 }
 
 export function scanOptionsFor(codec: object, options: CallOptions | undefined): CallOptions | undefined {
-  const borrowed = { ...options, [BORROWS_VALUES]: true };
-  return codecs.has(codec) ? borrowed : options;
+  return codecs.has(codec) ? withDetails(options, { borrowsValues: true }) : options;
 }
 
 /** Returns the options of a get whose caller wants only the decoded value. */
 export function getOptionsFor(codec: object, options: CallOptions | undefined): CallOptions {
   if (!codecs.has(codec)) return valuesOnly(options);
-  return options ? { ...options, ...PLAIN_GET } : PLAIN_GET;
+  return options ? withDetails(options, detailsOf(PLAIN_GET)) : PLAIN_GET;
 }

@@ -29,9 +29,6 @@ export interface StoreEnvironment {
   onClose(cleanUp: CleanUp, phase?: CleanUpPhase): () => void;
 }
 
-/** A registered symbol, because a program may have several copies of this package. */
-const ENVIRONMENT = Symbol.for("@aspenjs/api/environment");
-
 /** The environment of a store that is never closed. */
 export function plainEnvironment(clock: Clock = PLATFORM_CLOCK, random: Random = PLATFORM_RANDOM): StoreEnvironment {
   return { clock, retryClock: clock, random, isClosed: false, onClose: () => () => undefined };
@@ -41,7 +38,7 @@ export function plainEnvironment(clock: Clock = PLATFORM_CLOCK, random: Random =
  * The environment of a store that carries none, such as a program's wrapper. It is that of the system, until the grant of a
  * lease has passed through the wrapper and the store behind it has named its own. So a lease always runs on its store's clock.
  */
-class WrapperEnvironment implements StoreEnvironment {
+export class WrapperEnvironment implements StoreEnvironment {
   #inner = plainEnvironment();
   readonly clock = this.#clockOf("clock");
   readonly retryClock = this.#clockOf("retryClock");
@@ -86,8 +83,6 @@ class WrapperEnvironment implements StoreEnvironment {
   }
 }
 
-const WRAPPERS = new WeakMap<object, WrapperEnvironment>();
-
 /**
  * The key of the one member of `EnvironmentRequest`. It must be a symbol: a wrapper may copy its arguments by spreading them,
  * which keeps a symbol, or serialize or check them, which a function under a string key would break. The symbol is
@@ -101,18 +96,8 @@ interface EnvironmentRequest {
   readonly [ON_ENVIRONMENT]?: (environment: StoreEnvironment) => void;
 }
 
-/** The environment that a store carries, or else one that follows the store behind it. */
-export function environmentOf(store: object): StoreEnvironment {
-  const known = (store as { readonly [ENVIRONMENT]?: StoreEnvironment })[ENVIRONMENT] ?? WRAPPERS.get(store);
-  if (known !== undefined) return known;
-  const environment = new WrapperEnvironment();
-  WRAPPERS.set(store, environment);
-  return environment;
-}
-
 /** `store.write`. A grant asks the store behind a wrapper for its environment: in both arguments, in case one is replaced. */
-export function askingWrite(store: KeyValueStore): KeyValueStore["write"] {
-  const environment = environmentOf(store);
+export function askingWrite(store: KeyValueStore, environment: StoreEnvironment): KeyValueStore["write"] {
   return (command, options) => {
     if (command.kind !== "leaseGrant" || !(environment instanceof WrapperEnvironment)) {
       return store.write(command, options);
@@ -124,16 +109,11 @@ export function askingWrite(store: KeyValueStore): KeyValueStore["write"] {
 
 /** A store that grants leases calls this for each write. */
 export function tellEnvironment(
-  store: object,
+  environment: StoreEnvironment,
   command: WriteCommand & EnvironmentRequest,
   options: (CallOptions & EnvironmentRequest) | undefined,
 ): void {
   if (command.kind !== "leaseGrant") return;
   const onEnvironment = command[ON_ENVIRONMENT] ?? options?.[ON_ENVIRONMENT];
-  onEnvironment?.(environmentOf(store));
-}
-
-/** Gives the store an environment, as a hidden property. A view passes on the one of its store. */
-export function setEnvironment<Store extends object>(store: Store, environment: StoreEnvironment): Store {
-  return Object.defineProperty(store, ENVIRONMENT, { value: environment, configurable: true });
+  onEnvironment?.(environment);
 }

@@ -12,6 +12,16 @@ export function isOutage(error: unknown): boolean {
   return error.retryable || error.code === "timeout";
 }
 
+/** Whether other calls would fail too. Contention on one key, or too many calls in the client, does not mean that. */
+export function isUnreachable(error: unknown): error is AspenError {
+  return isOutage(error) && !AspenError.isCode(error, "conflict") && !AspenError.isCode(error, "resource_exhausted");
+}
+
+/** Returns the error of a call that was never sent, because an earlier one has failed with the cause. */
+export function notApplied(cause: AspenError): AspenError {
+  return new AspenError(cause.code, cause.message, { details: { outcome: "not_applied" }, cause });
+}
+
 /** The pause after this many failures in a row. It is random, so that clients do not all return at once. */
 export function pauseMs(random: Random, failures: number): number {
   const baseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));

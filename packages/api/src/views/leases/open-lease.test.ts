@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { expect, test } from "vitest";
 import { faultyStore } from "../../../test/faulty-store.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { createNamespace } from "../namespaces/namespace.ts";
+import { createNamespace } from "../view.ts";
 import { openLease } from "./open-lease.ts";
 
 const TTL = { ttlMs: 9_000 };

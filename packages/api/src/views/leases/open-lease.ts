@@ -5,7 +5,8 @@ import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus } from "../../arguments/surplus.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { assertLeaseTtl } from "../../leases/lease-validation.ts";
-import { askingWrite, environmentOf } from "../environment/environment.ts";
+import { askingWrite } from "../environment/environment.ts";
+import { environmentOf } from "../pipeline/keyspace.ts";
 import type { Lease, LeaseOptions } from "./lease.ts";
 import { elapsedMs, now, RenewedLease } from "./renewed-lease.ts";
 
@@ -60,7 +61,7 @@ function grant(store: KeyValueStore, ttlMs: number, deadlineMs: number | undefin
     await (await granting).end(new AspenError("shutting_down", "the client was closed", { retryable: false }));
   }, "leases");
   const calledAt = now(environment.clock);
-  const granting = askingWrite(store)(
+  const granting = askingWrite(store, environment)(
     { kind: "leaseGrant", ttlMs },
     deadlineMs === undefined ? {} : { deadlineMs },
   ).then(

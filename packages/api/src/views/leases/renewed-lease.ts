@@ -15,8 +15,10 @@ import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
-import { environmentOf, type StoreEnvironment } from "../environment/environment.ts";
+import type { StoreEnvironment } from "../environment/environment.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
+import { withDetails } from "../pipeline/call.ts";
+import { environmentOf } from "../pipeline/keyspace.ts";
 import type { Lease } from "./lease.ts";
 
 /**
@@ -122,9 +124,11 @@ export class RenewedLease implements Lease {
     this.#cancelLossTimer?.();
     // The revocation is sent only after the signal's listeners have run (AVL3). Its promise is stored before they run,
     // so that a listener that calls `revoke` finds it.
-    this.#revocation = Promise.resolve().then(() => this.#revokeOnCluster());
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#revocation = promise;
     this.#revocation.then(this.#grant.onSettled, this.#grant.onSettled);
     this.#abort(reason);
+    resolve(this.#revokeOnCluster());
     return this.#revocation;
   }
 
@@ -164,7 +168,8 @@ export class RenewedLease implements Lease {
       if (!this.isAlive) return;
       const calledAt = now(clock);
       try {
-        await this.#store.keepLeaseAlive(this.id, { deadlineMs, signal });
+        // The renewal takes no turn, because the lease must not end while it waits for other calls.
+        await this.#store.keepLeaseAlive(this.id, withDetails({ deadlineMs, signal }, { access: "none" }));
         // A lease that has ended stays ended, even if this renewal succeeded (AVL2).
         if (!this.isAlive) return;
         this.#confirmedAt = calledAt;

@@ -6,8 +6,7 @@ import { faultyStore } from "../../../test/faulty-store.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { json } from "../codecs/json-codec.ts";
 import { text } from "../codecs/text-codec.ts";
-import { createNamespace } from "../namespaces/namespace.ts";
-import { withCodec } from "../typed-store.ts";
+import { createNamespace, withCodec } from "../view.ts";
 import { viewOfWatch } from "../watch-view.ts";
 import { openMirror } from "./open-mirror.ts";
 

@@ -5,8 +5,8 @@ import { storeWithScan } from "../../../test/store-with-scan.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import type { ScanRequest } from "../../reads/read.ts";
+import { createNamespace } from "../view.ts";
 import { listNamespaces, type ListNamespacesRequest } from "./namespace-list.ts";
-import { createNamespace } from "./namespace.ts";
 
 async function storeOf(...keys: readonly string[]): Promise<KeyValueStore> {
   const store = createMemoryKeyValueStore();

@@ -5,8 +5,8 @@ import type { KeyValueStore } from "../../key-value-store.ts";
 import { limits } from "../../limits.ts";
 import type { ReadOptions } from "../../reads/read.ts";
 import { VIEW_SIGNATURES } from "../view-signatures.ts";
+import { createNamespace } from "../view.ts";
 import { NAME_SEPARATOR } from "./namespace-name.ts";
-import { createNamespace } from "./namespace.ts";
 
 /** The character after the separator. A namespace's name with it appended is greater than all its keys. */
 const BEHIND_SEPARATOR = String.fromCodePoint((NAME_SEPARATOR.codePointAt(0) ?? 0) + 1);

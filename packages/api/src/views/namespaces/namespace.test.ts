@@ -7,7 +7,7 @@ import { limits } from "../../limits.ts";
 import { createMemoryKeyValueStore } from "@aspenjs/kv-rules/memory";
 import { keyValueStoreCases } from "../../testing/key-value-store-cases.ts";
 import type { TransactionOperation } from "../../writes/transaction.ts";
-import { createNamespace } from "./namespace.ts";
+import { createNamespace } from "../view.ts";
 
 /** Keys before and after those of the namespace `vault/a`. */
 const NEIGHBOURS = ["vault", "vault/", "vault/a", "vault/a.", "vault/a0", "vault/ab/1", "vault/b/1", "a/1", "zebra"];

@@ -6,7 +6,7 @@ import type { Revision } from "../../entries/key-value-entry.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import { watchWithProgress } from "../../watches/immediate-progress.ts";
 import type { Watch, WatchBatch } from "../../watches/watch.ts";
-import { environmentOf } from "../environment/environment.ts";
+import { environmentOf } from "../pipeline/keyspace.ts";
 import { askForProgress } from "./ask-for-progress.ts";
 
 const DEADLINE_MS_DEFAULT = 10_000;

@@ -53,7 +53,7 @@ export async function* pagesAtOneRevision(
  * Yields the pages with all changes after `revision` undone.
  * @param first the first page, which is read again unless it was read at `revision`
  */
-async function* restoredPages(
+export async function* restoredPages(
   store: KeyValueStore,
   request: ScanRequest,
   revision: Revision,

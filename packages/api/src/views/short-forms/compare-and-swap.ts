@@ -2,7 +2,6 @@ import { AspenError } from "@aspenjs/runtime";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import type { CompareAndSwapCommand, CompareResult, Expected } from "../../writes/write-command.ts";
-import { orderOf } from "../call-order.ts";
 import { sameBytes } from "../codecs/codec.ts";
 import { decodeText } from "../codecs/text-codec.ts";
 import { isSameBytes, type ValueCoder } from "../value-coder.ts";
@@ -29,8 +28,10 @@ export async function compareAndSwap<Value>(
   }
   const own = { ...swap, value: new Uint8Array(swap.value) };
   // Callers that race to replace the same value share a turn, in which the first of them wins.
-  const turn = { access: "write", keys: [key], sharedBy: new TextDecoder().decode(wanted) } as const;
-  return orderOf(store).inTurn(turn, call, (step) => swapAnyForm(coder, own, wanted, step));
+  const sharedBy = `compareAndSwap ${own.leaseId} ${new TextDecoder().decode(wanted)}`;
+  return coder.keyspace.run({ access: "write", keys: [key], leaseId: own.leaseId, sharedBy, options: call }, (part) =>
+    swapAnyForm(coder, own, wanted, part),
+  );
 }
 
 async function swapAnyForm<Value>(

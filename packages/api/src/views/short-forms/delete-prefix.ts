@@ -11,25 +11,17 @@ import { wrongCall } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyRange } from "../../entries/key-range.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { limits } from "../../limits.ts";
 import type { ScanRequest, ScanResult } from "../../reads/read.ts";
 import type { DeleteRangeCommand, DeleteResult } from "../../writes/write-command.ts";
-import { orderOf } from "../call-order.ts";
+import type { Keyspace } from "../pipeline/keyspace.ts";
 import type { DeletePrefixOptions } from "./short-forms.ts";
 import { callOptionsOf, SHORT_SIGNATURES } from "./short-signatures.ts";
 
-/**
- * The keys deleted per step. It is half the limit, to leave room for keys written between a step's scan and its
- * deletion.
- */
-const STEP_KEYS = limits.changedKeysMax / 2;
+/** The keys deleted per step. It is far below the limit, because the nodes serve no other request during a step. */
+const STEP_KEYS = 2_000;
 
 /** Returns the number of deleted keys. */
-export async function deletePrefix(
-  store: KeyValueStore,
-  prefix: string,
-  options?: DeletePrefixOptions,
-): Promise<number> {
+export async function deletePrefix(keyspace: Keyspace, prefix: string, options?: DeletePrefixOptions): Promise<number> {
   SHORT_SIGNATURES.deletePrefix(prefix, options);
   if (prefix === "" && options?.all !== true) {
     throw wrongCall(
@@ -38,8 +30,8 @@ export async function deletePrefix(
     );
   }
   const range = { kind: "prefix", prefix } as const;
-  const turn = { access: "write", keys: [], ranges: [range] } as const;
-  return orderOf(store).inTurn(turn, callOptionsOf(options), (step) => deleteAll(store, range, step));
+  const call = { access: "write", keys: [], ranges: [range], options: callOptionsOf(options) } as const;
+  return keyspace.run(call, (part) => deleteAll(keyspace.store, range, part));
 }
 
 async function deleteAll(store: KeyValueStore, range: KeyRange, call: CallOptions | undefined): Promise<number> {

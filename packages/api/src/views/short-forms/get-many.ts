@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/runtime";
 import type { CallOptions } from "../../call-options.ts";
 import { limits } from "../../limits.ts";
 import type { ReadOptions } from "../../reads/read.ts";
-import { orderOf, valuesOnly } from "../call-order.ts";
+import { valuesOnly } from "../pipeline/call.ts";
 import type { ValueCoder } from "../value-coder.ts";
 import type { GetOptions } from "./short-forms.ts";
 import { callOptionsOf, readOptionsOf } from "./short-signatures.ts";
@@ -16,13 +16,13 @@ export function getMany<Value>(
   const read = readOptionsOf(options ?? {});
   const call = valuesOnly(callOptionsOf(options));
   const isOneRequest = keys.length * limits.valueBytesMax < limits.scanPageBytesMax;
-  if (isOneRequest) return getInSteps(coder, keys, read, call);
-  return orderOf(coder.store).inTurn({ access: "readValues", keys, ...read }, call, (step) =>
-    getInSteps(coder, keys, read, step),
+  if (isOneRequest) return getInParts(coder, keys, read, call);
+  return coder.keyspace.run({ access: "readValues", keys, ...read, options: call }, (part) =>
+    getInParts(coder, keys, read, part),
   );
 }
 
-async function getInSteps<Value>(
+async function getInParts<Value>(
   coder: ValueCoder<Value>,
   keys: readonly string[],
   read: ReadOptions,

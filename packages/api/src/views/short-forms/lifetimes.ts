@@ -1,32 +1,17 @@
 /** Inspects keys and renews their lifetimes without transferring their values. */
 import { AspenError } from "@aspenjs/runtime";
+import { assert } from "@aspenjs/runtime/internal";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import { assertUserKey } from "../../entries/key.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
-import { orderOf } from "../call-order.ts";
 import { bytes } from "../codecs/codec.ts";
-import { originOf } from "../namespaces/namespace-origin.ts";
+import type { Keyspace } from "../pipeline/keyspace.ts";
 import { update } from "../updates/update.ts";
 import { ValueCoder } from "../value-coder.ts";
 import type { TouchOptions } from "./short-forms.ts";
 import { callOptionsOf, lifetimeOf } from "./short-signatures.ts";
-
-/** @returns `false` if the key has another revision, or if the node does not know this request */
-export type LifetimeSetter = (
-  change: { readonly key: string; readonly modRevision: number; readonly ttlMs: number | undefined },
-  options: CallOptions | undefined,
-) => Promise<boolean>;
-
-/** A store that can give a key another lifetime without sending its value again. The store of a client is one. */
-export interface LifetimeStore {
-  /**
-   * Returns the setter only if the argument is this very store. A user's wrapper, such as a proxy, may pass this member on,
-   * but it may also change keys or refuse writes, so the setter must not bypass it.
-   */
-  readonly lifetimeSetterFor: (store: KeyValueStore) => LifetimeSetter | undefined;
-}
 
 /** After this many conflicts, `touch` falls back to `update`, which backs off when a key changes all the time. */
 const SETTING_ATTEMPTS_MAX = 3;
@@ -67,34 +52,45 @@ async function withLeaseOf<Result>(
   }
 }
 
-export function ttlOf(
-  store: KeyValueStore,
-  key: string,
-  options: CallOptions | undefined,
-): Promise<number | undefined> {
+export function ttlOf(keyspace: Keyspace, key: string, options: CallOptions | undefined): Promise<number | undefined> {
   assertUserKey(key);
-  return orderOf(store).inTurn({ access: "readEntries", keys: [key], sharedBy: "ttl" }, options, async (step) =>
-    withLeaseOf(store, await headOf(store, key, step), step, Infinity, async (leaseId) => {
-      const { lease } = await store.getLease({ leaseId }, step);
-      // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
-      return lease && Math.max(1, lease.remainingMs);
-    }),
+  const { store } = keyspace;
+  const logged = () => [{ kind: "get", key, onlyTtl: true } as const];
+  return keyspace.run(
+    { access: "readEntries", keys: [key], readsTimeLeft: true, sharedBy: "ttl", logged, options },
+    async (part, result) => {
+      if (result !== undefined) {
+        assert(result.results[0]?.kind === "get", "a step has a result of its kind");
+        return result.results[0].ttlMs;
+      }
+      return withLeaseOf(store, await headOf(store, key, part), part, Infinity, async (leaseId) => {
+        const { lease } = await store.getLease({ leaseId }, part);
+        // The result is at least 1, so that it can be passed to `put`, which refuses 0 ("for ever" in many libraries).
+        return lease && Math.max(1, lease.remainingMs);
+      });
+    },
   );
 }
 
-export function touch(store: KeyValueStore, key: string, options: TouchOptions = {}): Promise<boolean> {
+export function touch(keyspace: Keyspace, key: string, options: TouchOptions = {}): Promise<boolean> {
   assertUserKey(key);
-  const lifetime = options.ttlMs === undefined ? "kept" : (lifetimeOf(store, options).ttlMs ?? Infinity);
-  const turn = { access: "touch", keys: [key], sharedBy: String(lifetime) } as const;
-  return orderOf(store).inTurn(turn, callOptionsOf(options), (step) => touchInSteps(store, key, lifetime, step));
+  const lifetime = options.ttlMs === undefined ? "kept" : (lifetimeOf(keyspace.store, options).ttlMs ?? Infinity);
+  const call = {
+    access: "touch",
+    keys: [key],
+    sharedBy: `touch ${lifetime}`,
+    options: callOptionsOf(options),
+  } as const;
+  return keyspace.run(call, (part) => touchInTurn(keyspace, key, lifetime, part));
 }
 
-async function touchInSteps(
-  store: KeyValueStore,
+async function touchInTurn(
+  keyspace: Keyspace,
   key: string,
   lifetime: number | "kept",
   call: CallOptions | undefined,
 ): Promise<boolean> {
+  const { store, pipeline, prefix } = keyspace;
   const isKept = lifetime === "kept";
   const ttlMs = isKept || lifetime === Infinity ? undefined : lifetime;
   const renew = async (leaseId: LeaseId): Promise<boolean | undefined> => {
@@ -110,18 +106,16 @@ async function touchInSteps(
       throw error;
     }
   };
-  const origin = originOf(store);
-  const setLifetime = (origin.store as Partial<LifetimeStore>).lifetimeSetterFor?.(origin.store);
   for (let attempts = 0; attempts < SETTING_ATTEMPTS_MAX; attempts += 1) {
     const head = await headOf(store, key, call);
     const isDone = await withLeaseOf(store, head, call, ttlMs === undefined, renew);
     if (isDone !== false) return isDone === true;
-    if (setLifetime === undefined) break;
-    if (head && (await setLifetime({ key: origin.prefix + key, modRevision: head.modRevision, ttlMs }, call))) {
+    if (pipeline.setLifetime === undefined) break;
+    if (head && (await pipeline.setLifetime({ key: prefix + key, modRevision: head.modRevision, ttlMs }, call))) {
       return true;
     }
   }
   // The last resort is to write the value again, because a plain `KeyValueStore` can change a lifetime only that way.
   const options = { ...callOptionsOf(call), ttlMs: ttlMs ?? Infinity };
-  return (await update(new ValueCoder(store, bytes()), key, (value) => value, options, call)) !== undefined;
+  return (await update(new ValueCoder(keyspace, bytes()), key, (value) => value, options, call)) !== undefined;
 }

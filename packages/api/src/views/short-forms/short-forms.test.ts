@@ -6,7 +6,7 @@ import { collected } from "../../../test/collected.ts";
 import { storeWithWrite } from "../../../test/store-with-write.ts";
 import { treeSchema } from "../../../test/tree-schema.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
-import { createNamespace } from "../namespaces/namespace.ts";
+import { createNamespace } from "../view.ts";
 import { deleteInSteps } from "./delete-prefix.ts";
 
 const space = (store = createMemoryKeyValueStore()) => createNamespace(store, "app");

@@ -11,7 +11,7 @@ import { assertLeaseBinding, computedLifetime } from "../../leases/lease-validat
 import type { LeaseBinding } from "../../leases/lease.ts";
 import { READ_CONSISTENCIES, READ_FALLBACKS, type ReadOptions } from "../../reads/read.ts";
 import { epochMsOf, ttlUntil } from "../../writes/dates.ts";
-import { environmentOf } from "../environment/environment.ts";
+import { environmentOf } from "../pipeline/keyspace.ts";
 import type { GetOptions, PutOptions } from "./short-forms.ts";
 
 const lease = is.where(

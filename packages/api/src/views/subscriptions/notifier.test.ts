@@ -3,7 +3,7 @@ import { afterEach, expect, test, vi } from "vitest";
 import { faultyStore } from "../../../test/faulty-store.ts";
 import { text } from "../codecs/text-codec.ts";
 import { openMirror } from "../mirrors/open-mirror.ts";
-import { withCodec } from "../typed-store.ts";
+import { withCodec } from "../view.ts";
 import { Notifier } from "./notifier.ts";
 
 afterEach(() => void vi.restoreAllMocks());

@@ -11,19 +11,19 @@ export type State = Uint8Array | undefined;
  * The result of running an update's callback on one value. `settle` ends the call with that result, and may be called
  * only after the value is confirmed to have been the key's.
  */
-export type Step =
+export type Outcome =
   | { readonly kind: "changed"; readonly bytes: Uint8Array; readonly settle: () => void }
   | { readonly kind: "unchanged"; readonly settle: () => void };
 
 export interface UpdateCallOptions extends CallOptions {
   readonly store: KeyValueStore;
   readonly key: string;
-  /** The options for its requests, if the update is a step of another call. */
-  readonly step?: CallOptions | undefined;
+  /** The options for its requests, if the update is a part of another call. */
+  readonly part?: CallOptions | undefined;
   readonly lifetime: LeaseBinding;
   readonly clock: Clock;
   /** Runs the callback. Never throws or rejects. */
-  readonly apply: (state: State) => Step | Promise<Step>;
+  readonly apply: (state: State) => Outcome | Promise<Outcome>;
   /** Runs a function in the asynchronous context of the caller. */
   readonly inContext: <Result>(run: () => Result) => Result;
   readonly reject: (error: unknown) => void;
@@ -43,7 +43,7 @@ export class UpdateCall {
   /** Whether a write with this call's change is in flight, which makes the outcome unknown if the call ends now. */
   isSent = false;
   /** The result of a slow callback that the other calls did not wait for, with the value that it was computed from. */
-  late: { readonly state: State; readonly step: Step } | undefined;
+  late: { readonly state: State; readonly outcome: Outcome } | undefined;
   onEnd: (() => void) | undefined;
   readonly #cancelDeadline: CancelTimer | undefined;
   #isEnded = false;

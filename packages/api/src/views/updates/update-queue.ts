@@ -17,7 +17,7 @@ import type { KeyValueEntry } from "../../entries/key-value-entry.ts";
 import type { CompareAndSwapCommand } from "../../writes/write-command.ts";
 import type { StoreEnvironment } from "../environment/environment.ts";
 import { isSameBytes } from "../value-coder.ts";
-import type { State, Step, UpdateCall } from "./update-call.ts";
+import type { State, Outcome, UpdateCall } from "./update-call.ts";
 
 const ROUND_CALLS_MAX = 1_000;
 /** A round starts no more callbacks after this time, because a long round is likely to conflict with another writer. */
@@ -28,7 +28,7 @@ const CALLBACK_PATIENCE_MS = 1_000;
 const CONFLICTS_MAX = 100;
 const BACKOFF_MS_MAX = 250;
 
-type Steps = Map<UpdateCall, Step>;
+type Outcomes = Map<UpdateCall, Outcome>;
 
 export class UpdateQueue {
   readonly #environment: StoreEnvironment;
@@ -42,7 +42,7 @@ export class UpdateQueue {
     this.#environment = environment;
     this.#add = add;
     this.#onIdle = onIdle;
-    // The microtask lets calls from the same turn share the first round. The loop serves all callers, so it runs
+    // The microtask lets calls from the same tick share the first round. The loop serves all callers, so it runs
     // outside the async context of any of them.
     outsideContext(() => queueMicrotask(() => void this.#run()));
   }
@@ -96,16 +96,16 @@ export class UpdateQueue {
       const found = await store.get({ key }, options);
       return (await withWholeValues([found.entry], blobReaderOf(store), options))[0];
     });
-    const { steps, bytes } = await this.#applyAll(round, entry?.value);
-    const writers = [...steps].flatMap(([call, step]) => (step.kind === "changed" ? [call] : []));
+    const { outcomes, bytes } = await this.#applyAll(round, entry?.value);
+    const writers = [...outcomes].flatMap(([call, outcome]) => (outcome.kind === "changed" ? [call] : []));
     // The change of a call that has ended meanwhile must not be sent, so the round starts again without it (AU3).
     if (writers.some((call) => call.isEnded)) return false;
     if (bytes !== undefined) {
-      const outcome = await this.#write(writers, swapOf(first, entry, bytes), first);
-      if (outcome === "conflict") for (const call of steps.keys()) countConflict(call);
-      if (outcome !== "ok") return outcome === "conflict";
+      const written = await this.#write(writers, swapOf(first, entry, bytes), first);
+      if (written === "conflict") for (const call of outcomes.keys()) countConflict(call);
+      if (written !== "ok") return written === "conflict";
     }
-    for (const [call, { settle }] of steps) call.end(settle);
+    for (const [call, { settle }] of outcomes) call.end(settle);
     return false;
   }
 
@@ -113,40 +113,40 @@ export class UpdateQueue {
    * Runs the callbacks in order, each on the result of the one before. `bytes` is the final value, if any callback
    * changed it.
    */
-  async #applyAll(round: Set<UpdateCall>, read: State): Promise<{ steps: Steps; bytes: State }> {
+  async #applyAll(round: Set<UpdateCall>, read: State): Promise<{ outcomes: Outcomes; bytes: State }> {
     const { retryClock: clock } = this.#environment;
     const endMs = clock.nowMs() + ROUND_CALLBACKS_MS;
-    const steps: Steps = new Map();
+    const outcomes: Outcomes = new Map();
     let bytes: State;
     for (const call of round) {
-      if (steps.size > 0 && clock.nowMs() > endMs) break;
+      if (outcomes.size > 0 && clock.nowMs() > endMs) break;
       const state = bytes ?? read;
       const { apply, inContext } = call.options;
-      const applied = takeLateStep(call, state) ?? (call.isEnded ? undefined : inContext(() => apply(state)));
-      const step = isPromise(applied) ? await this.#awaitStep(call, state, applied) : applied;
-      if (step === undefined || call.isEnded) {
+      const applied = takeLateOutcome(call, state) ?? (call.isEnded ? undefined : inContext(() => apply(state)));
+      const outcome = isPromise(applied) ? await this.#awaitOutcome(call, state, applied) : applied;
+      if (outcome === undefined || call.isEnded) {
         round.delete(call);
         continue;
       }
-      steps.set(call, step);
-      if (step.kind === "changed") bytes = step.bytes;
+      outcomes.set(call, outcome);
+      if (outcome.kind === "changed") bytes = outcome.bytes;
     }
-    return { steps, bytes };
+    return { outcomes, bytes };
   }
 
   /**
    * Waits for an asynchronous callback. Returns `undefined` if the call ends first or the callback is slow. A slow call
    * returns to the queue when its result is ready.
    */
-  async #awaitStep(call: UpdateCall, state: State, pending: Promise<Step>): Promise<Step | undefined> {
+  async #awaitOutcome(call: UpdateCall, state: State, pending: Promise<Outcome>): Promise<Outcome | undefined> {
     const { promise, resolve } = Promise.withResolvers<undefined>();
     call.onEnd = () => resolve(undefined);
     const cancel = this.#environment.retryClock.setTimer(CALLBACK_PATIENCE_MS, call.onEnd);
-    const step = await Promise.race([pending, promise]);
+    const outcome = await Promise.race([pending, promise]);
     cancel();
-    if (step !== undefined) return step;
+    if (outcome !== undefined) return outcome;
     void pending.then((late) => {
-      call.late = { state, step: late };
+      call.late = { state, outcome: late };
       return this.#add(call);
     });
     return undefined;
@@ -190,8 +190,8 @@ export class UpdateQueue {
     const lastMs = Math.max(...calls.map((call) => call.expiresAtMs ?? Infinity));
     const deadline =
       lastMs === Infinity ? {} : { deadlineMs: Math.max(1, lastMs - this.#environment.retryClock.nowMs()) };
-    const { deadlineMs: _own, ...step } = calls[0]?.options.step ?? {};
-    const start = (): Promise<Result> => send({ ...step, signal: wanted.signal, ...deadline });
+    const { deadlineMs: _own, ...part } = calls[0]?.options.part ?? {};
+    const start = (): Promise<Result> => send({ ...part, signal: wanted.signal, ...deadline });
     const only = calls.length === 1 ? calls[0] : undefined;
     return (only?.options.inContext(start) ?? start()).finally(() => {
       for (const call of calls) call.onEnd = undefined;
@@ -227,11 +227,11 @@ function swapOf({ options }: UpdateCall, entry: KeyValueEntry | undefined, value
  * Returns the result of a slow callback if it was computed from this same value. Otherwise that result counts as a
  * conflict.
  */
-function takeLateStep(call: UpdateCall, state: State): Step | undefined {
+function takeLateOutcome(call: UpdateCall, state: State): Outcome | undefined {
   const { late } = call;
   if (late === undefined) return undefined;
   call.late = undefined;
-  if (isSameBytes(late.state, state)) return late.step;
+  if (isSameBytes(late.state, state)) return late.outcome;
   countConflict(call);
   return undefined;
 }

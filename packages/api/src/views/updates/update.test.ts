@@ -7,9 +7,9 @@ import type { KeyValueStore } from "../../key-value-store.ts";
 import type { WriteResult } from "../../writes/write-command.ts";
 import { bytes } from "../codecs/codec.ts";
 import { json } from "../codecs/json-codec.ts";
-import { plainEnvironment, setEnvironment } from "../environment/environment.ts";
-import { createNamespace } from "../namespaces/namespace.ts";
-import { withCodec } from "../typed-store.ts";
+import { plainEnvironment } from "../environment/environment.ts";
+import { setEnvironment } from "../pipeline/keyspace.ts";
+import { createNamespace, withCodec } from "../view.ts";
 
 const increment = (count = 0): number => count + 1;
 const numbersOf = (store: KeyValueStore) => withCodec(store, json<number>());

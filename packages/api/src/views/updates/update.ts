@@ -3,13 +3,11 @@ import { bindToContext } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
 import { assertUserKey } from "../../entries/key.ts";
-import type { KeyValueStore } from "../../key-value-store.ts";
-import { environmentOf } from "../environment/environment.ts";
-import { originOf } from "../namespaces/namespace-origin.ts";
+import { environmentOf, keyspaceOf } from "../pipeline/keyspace.ts";
 import type { UpdateOptions } from "../short-forms/short-forms.ts";
 import { callOptionsOf, lifetimeOf } from "../short-forms/short-signatures.ts";
 import type { ValueCoder } from "../value-coder.ts";
-import { UpdateCall, type State, type Step } from "./update-call.ts";
+import { UpdateCall, type State, type Outcome } from "./update-call.ts";
 import { UpdateQueue } from "./update-queue.ts";
 
 export type ValueChange<Value> = (current: Value | undefined) => Value | undefined | PromiseLike<Value | undefined>;
@@ -20,14 +18,13 @@ export type ValueChange<Value> = (current: Value | undefined) => Value | undefin
  */
 const DEADLINE_MS_MAX = 3_600_000;
 
-/**
- * The queues of updates, by underlying store and by full key, so that all views share them. A queue exists only while
- * it has calls.
- */
-const QUEUES = new WeakMap<KeyValueStore, Map<string, UpdateQueue>>();
+/** The queues of a client's updates, by full key, so that all views share them. A queue exists only while it has calls. */
+class UpdateQueues {
+  readonly byKey = new Map<string, UpdateQueue>();
+}
 
 /**
- * @param step the options for its requests, if the update is a step of another call
+ * @param part the options for its requests, if the update is a part of another call
  * @throws AspenError `invalid_request`, `key_too_large`
  */
 export function update<Value>(
@@ -35,7 +32,7 @@ export function update<Value>(
   key: string,
   change: ValueChange<Value>,
   options: UpdateOptions | undefined,
-  step?: CallOptions,
+  part?: CallOptions,
 ): Promise<Value | undefined> {
   const { store } = coder;
   assertUserKey(key);
@@ -45,21 +42,21 @@ export function update<Value>(
     throw new AspenError("invalid_request", `a deadline is more than 0 and at most ${DEADLINE_MS_MAX} ms`);
   }
   return new Promise((resolve, reject) => {
-    const refused = (error: unknown): Step => ({ kind: "unchanged", settle: () => reject(error) });
-    const stepOf = (state: State, value: Value | undefined): Step => {
+    const refused = (error: unknown): Outcome => ({ kind: "unchanged", settle: () => reject(error) });
+    const outcomeOf = (state: State, value: Value | undefined): Outcome => {
       const settle = (): void => resolve(value);
       if (value !== undefined) return { kind: "changed", bytes: coder.encode(key, value), settle };
       if (state === undefined) return { kind: "unchanged", settle };
       const problem = "the callback returned undefined for a key that exists. Return the new value, or call delete";
       throw wrongCall(problem, 'update("key", (user) => user && { ...user, seen: true })');
     };
-    const apply = (state: State): Step | Promise<Step> => {
+    const apply = (state: State): Outcome | Promise<Outcome> => {
       try {
         // The bytes are copied, because a callback may change its argument and then throw.
         const next = change(state && coder.decode(key, new Uint8Array(state), { outcome: "not_applied" }));
-        if (!isPromiseLike(next)) return stepOf(state, next);
+        if (!isPromiseLike(next)) return outcomeOf(state, next);
         return Promise.resolve(next)
-          .then((value) => stepOf(state, value))
+          .then((value) => outcomeOf(state, value))
           .catch(refused);
       } catch (error) {
         return refused(error);
@@ -67,18 +64,17 @@ export function update<Value>(
     };
     const { retryClock: clock } = environmentOf(store);
     const inContext = bindToContext(<Result>(run: () => Result) => run());
-    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, step, lifetime, clock, apply, inContext, reject }));
+    enqueue(new UpdateCall({ ...callOptionsOf(options), store, key, part, lifetime, clock, apply, inContext, reject }));
   });
 }
 
 function enqueue(call: UpdateCall): void {
   if (call.isEnded) return;
-  const { store, prefix } = originOf(call.options.store);
-  // Steps of `touch` have a queue of their own, because the requests of other updates wait for the end of that call.
-  const key = (call.options.step === undefined ? "" : "\u0000") + prefix + call.options.key;
-  const queues = QUEUES.get(store) ?? new Map<string, UpdateQueue>();
-  QUEUES.set(store, queues);
-  const queue = queues.get(key) ?? new UpdateQueue(environmentOf(store), enqueue, () => queues.delete(key));
+  const { root, prefix, environment } = keyspaceOf(call.options.store);
+  // Parts of `touch` have a queue of their own, because the requests of other updates wait for the end of that call.
+  const key = (call.options.part === undefined ? "" : "\u0000") + prefix + call.options.key;
+  const queues = root.state.get(UpdateQueues).byKey;
+  const queue = queues.get(key) ?? new UpdateQueue(environment, enqueue, () => queues.delete(key));
   queues.set(key, queue);
   queue.push(call);
 }

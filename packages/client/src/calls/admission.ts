@@ -1,0 +1,195 @@
+/**
+ * Decides which calls the client accepts, and how many it sends at once (CQ1 to CQ3 in SPEC.md). A call asks for its slot
+ * only when it has nothing else to wait for, so a call that waits for its turn holds nothing that others need (CO11).
+ */
+import { AspenError } from "@aspenjs/api";
+import { assert } from "@aspenjs/runtime/internal";
+
+/**
+ * Each lane has its own slots and its own bound, so that calls that wait for a leader stop no others. A read with
+ * `fallback` only counts in its lane: its two halves are sent in the other two.
+ */
+export type LaneName = "leader" | "anyNode" | "fallback";
+
+/** The unfinished calls that have lined up behind one call, directly or behind each other. */
+export interface Crowd {
+  size: number;
+  /** Whether its latest call was one of a burst. The parts of its calls learn that from here. */
+  isInBurst?: boolean;
+}
+
+/** From this size on, the keys of a crowd count as crowded. */
+const CROWDED_SIZE_MIN = 100;
+/** Calls that are made without a pause, and find their lane full, count as a burst beyond this many. */
+const BURST_SIZE_MIN = 250;
+
+/** What one call has been given. */
+export interface Slot {
+  readonly lane: Lane;
+  /** Which bound counts the call. None counts the parts of calls. */
+  readonly bound: "lane" | "order" | "none";
+  readonly crowd: Crowd | undefined;
+  readonly isInBurst: boolean;
+  state: "behind" | "accepted" | "queued" | "running" | "released";
+  start: (() => void) | undefined;
+}
+
+interface Lane {
+  acceptedCount: number;
+  runningCount: number;
+  /** Whether an attempt has failed since the latest answer. */
+  isFailing: boolean;
+  /** Calls on crowded keys and those of bursts queue apart, and the two queues alternate. */
+  readonly queues: readonly [others: SlotQueue, crowded: SlotQueue];
+  isCrowdNext: boolean;
+  isStarting: boolean;
+}
+
+export class Admission {
+  readonly #runningMax: number;
+  readonly #queuedMax: number;
+  readonly #lanes = { leader: createLane(), anyNode: createLane(), fallback: createLane() };
+  /** The calls that had to follow another when they were made, and those of them that still wait. */
+  #followerCount = 0;
+  #behindCount = 0;
+  /** How many calls the program has made without a pause while their lane was full. */
+  #burstSize = 0;
+
+  constructor(runningMax: number, queuedMax: number) {
+    this.#runningMax = runningMax;
+    this.#queuedMax = queuedMax;
+  }
+
+  /** See `Pipeline.heldCount`. */
+  get heldCount(): number {
+    const { isFailing, acceptedCount } = this.#lanes.leader;
+    return isFailing ? acceptedCount + this.#followerCount : this.#behindCount;
+  }
+
+  /** @throws AspenError `resource_exhausted` */
+  accept(name: LaneName, bound: Slot["bound"], crowd?: Crowd): Slot {
+    const lane = this.#lanes[name];
+    const callsMax = this.#runningMax + this.#queuedMax;
+    if (bound === "lane") {
+      if (lane.acceptedCount >= callsMax) throw this.#refusal("the client has too many calls in flight");
+      lane.acceptedCount += 1;
+    } else if (bound === "order") {
+      assert(crowd !== undefined, "a call that follows another belongs to its crowd");
+      // Calls on other keys have a reserve of the same size, which keeps the memory bounded.
+      if (this.#followerCount >= (isCrowded(crowd) ? callsMax : 2 * callsMax)) {
+        throw this.#refusal("too many calls of the client wait for earlier ones on the same keys");
+      }
+      crowd.size += 1;
+      this.#followerCount += 1;
+      this.#behindCount += 1;
+    }
+    const isInBurst = bound === "none" ? crowd?.isInBurst === true : this.#continuesBurst(lane);
+    if (crowd !== undefined) crowd.isInBurst = isInBurst;
+    return { lane, bound, crowd, isInBurst, state: bound === "order" ? "behind" : "accepted", start: undefined };
+  }
+
+  /** Notes that the call no longer waits for its turn. */
+  noteReached(slot: Slot): void {
+    if (slot.state !== "behind") return;
+    slot.state = "accepted";
+    this.#behindCount -= 1;
+  }
+
+  /** Returns whether the call may be sent now. If not, the caller uses `queue`. */
+  take(slot: Slot): boolean {
+    if (slot.state === "running") return true;
+    this.noteReached(slot);
+    assert(slot.state === "accepted", "a call asks for one slot, and only before its end");
+    if (slot.lane.runningCount >= this.#runningMax) return false;
+    slot.state = "running";
+    slot.lane.runningCount += 1;
+    return true;
+  }
+
+  queue(slot: Slot, start: () => void): void {
+    slot.state = "queued";
+    slot.start = start;
+    slot.lane.queues[isCrowded(slot.crowd) || slot.isInBurst ? 1 : 0].push(slot);
+  }
+
+  release(slot: Slot): void {
+    this.noteReached(slot);
+    const { lane, state, bound, crowd } = slot;
+    assert(state !== "released", "a slot is released once");
+    slot.state = "released";
+    slot.start = undefined;
+    if (bound === "lane") lane.acceptedCount -= 1;
+    if (bound === "order" && crowd !== undefined) {
+      crowd.size -= 1;
+      this.#followerCount -= 1;
+    }
+    if (state !== "running") return;
+    lane.runningCount -= 1;
+    this.#startNext(lane);
+  }
+
+  /**
+   * Starts queued calls while there is room. A call that ends synchronously re-enters this method through `release`.
+   * The nested invocation returns at once and the outer loop continues, so that the stack does not grow.
+   */
+  #startNext(lane: Lane): void {
+    if (lane.isStarting) return;
+    lane.isStarting = true;
+    const [others, crowded] = lane.queues;
+    while (lane.runningCount < this.#runningMax) {
+      const slot = (lane.isCrowdNext ? crowded.shift() : undefined) ?? others.shift() ?? crowded.shift();
+      if (slot === undefined) break;
+      lane.isCrowdNext = !lane.isCrowdNext;
+      lane.runningCount += 1;
+      slot.state = "running";
+      slot.start?.();
+    }
+    lane.isStarting = false;
+  }
+
+  #continuesBurst(lane: Lane): boolean {
+    if (lane.runningCount < this.#runningMax) return false;
+    if (this.#burstSize === 0) queueMicrotask(() => (this.#burstSize = 0));
+    this.#burstSize += 1;
+    return this.#burstSize > BURST_SIZE_MIN;
+  }
+
+  #refusal(reason: string): AspenError {
+    const details = { max: this.#queuedMax, outcome: "not_applied" };
+    return new AspenError("resource_exhausted", `${reason}; wait for some to end`, { details });
+  }
+}
+
+function isCrowded(crowd: Crowd | undefined): boolean {
+  return crowd !== undefined && crowd.size >= CROWDED_SIZE_MIN;
+}
+
+function createLane(): Lane {
+  const queues = [new SlotQueue(), new SlotQueue()] as const;
+  return { acceptedCount: 0, runningCount: 0, isFailing: false, queues, isCrowdNext: false, isStarting: false };
+}
+
+const COMPACTION_LENGTH_MIN = 1_024;
+
+/** The slot of a call that ends while it queues stays in the array, until it reaches the head or the array has doubled. */
+class SlotQueue {
+  #slots: Slot[] = [];
+  #head = 0;
+  #compactionLength = COMPACTION_LENGTH_MIN;
+
+  push(slot: Slot): void {
+    if (this.#slots.push(slot) < this.#compactionLength) return;
+    this.#slots = this.#slots.filter(({ state }) => state === "queued");
+    this.#head = 0;
+    this.#compactionLength = COMPACTION_LENGTH_MIN + 2 * this.#slots.length;
+  }
+
+  shift(): Slot | undefined {
+    while (this.#head < this.#slots.length) {
+      const slot = this.#slots[this.#head++];
+      if (slot?.state === "queued") return slot;
+    }
+    if (this.#head > 0) this.#head = this.#slots.length = 0;
+    return undefined;
+  }
+}

@@ -1,0 +1,89 @@
+/** What the client notes in the turn of each call, for the calls that follow it. */
+import { AspenError } from "@aspenjs/api";
+import type { Turn } from "@aspenjs/api/internal";
+import type { SharedCall } from "../connections/connection-gate.ts";
+import type { Crowd } from "./admission.ts";
+import type { PendingCall } from "./pending-call.ts";
+import type { RetryPolicy } from "./retry-policy.ts";
+
+export type CallTurn = Turn<Progress>;
+
+/** What later writes need to know about the latest attempt of a write. */
+export interface SentWrite {
+  readonly number: { readonly session: object; readonly sequence: number };
+  /** The position of this attempt among the attempts of all writes of the client, which tells which was sent first. */
+  readonly attempt: number;
+  /**
+   * How many transport fragments the request has. A later request with fewer would overtake it. It is infinite for a
+   * write with blobs, which the node has to check first.
+   */
+  readonly fragments: number;
+  /** How many writes in a row, including this one, were sent before the answer to the one before. */
+  readonly depth: number;
+}
+
+export class Progress {
+  /** The latest request that was made in this turn. */
+  call: PendingCall | undefined;
+  sent: SentWrite | undefined;
+  /** `failed` says why the latest member has failed, which explains a timeout right afterwards. */
+  crowd: (Crowd & { failed?: Reasons | undefined }) | undefined;
+  /** Runs when a write has to wait for this call. */
+  onFollowed: (() => void) | undefined;
+  /** Stops repeating the transaction of a read for which no call waits any more. */
+  onAbandoned: (() => void) | undefined;
+}
+
+type Reasons = Pick<RetryPolicy, "lastError" | "lastRefusal">;
+
+/** Returns the failed attempts of the call itself, or of shared work for which it waits, such as opening the session. */
+function reasonsOf({ policy, blockedBy }: PendingCall): Reasons {
+  const shared = blockedBy instanceof Behind ? undefined : blockedBy;
+  return {
+    lastError: policy.lastError ?? shared?.lastError(),
+    lastRefusal: policy.lastRefusal ?? shared?.lastRefusal(),
+  };
+}
+
+export function noteEnd(crowd: NonNullable<Progress["crowd"]>, call: PendingCall): void {
+  if (call.slot.state !== "running") return;
+  const reasons = call.hasFailed ? reasonsOf(call) : undefined;
+  if (reasons === undefined || reasons.lastError !== undefined) crowd.failed = reasons;
+}
+
+/** The search for the head of a line ends after this many calls, so that its cost does not grow with the line. */
+const HOPS_MAX = 8;
+
+function reasonsAhead(turn: CallTurn): Reasons | undefined {
+  let head = turn.firstBlocker();
+  for (let hops = 1, next = head; next !== undefined && hops < HOPS_MAX; hops += 1) {
+    next = next.firstBlocker();
+    head = next ?? head;
+  }
+  return head?.note.call && reasonsOf(head.note.call);
+}
+
+/** Returns why the call at the head of those that this one waits for is held up, if an attempt of it has failed. */
+export function failureAhead(turn: CallTurn): AspenError | undefined {
+  return reasonsAhead(turn)?.lastError;
+}
+
+/** Explains the timeout of a call that has waited for its turn. */
+export class Behind implements SharedCall {
+  readonly #turn: CallTurn;
+
+  constructor(turn: CallTurn) {
+    this.#turn = turn;
+  }
+
+  lastError(): AspenError | undefined {
+    const turn = this.#turn;
+    const error = failureAhead(turn) ?? turn.note.crowd?.failed?.lastError;
+    if (error !== undefined || turn.blocker() === undefined) return error;
+    return new AspenError("timeout", "an earlier call of this client on the same key is still under way");
+  }
+
+  lastRefusal(): AspenError | undefined {
+    return reasonsAhead(this.#turn)?.lastRefusal ?? this.#turn.note.crowd?.failed?.lastRefusal;
+  }
+}

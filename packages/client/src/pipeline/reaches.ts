@@ -1,0 +1,137 @@
+/** Tells which keys and leases a request has, which decides its place in the order. */
+import { limits, type KeyRange, type LeaseId, type TransactionOperation, type WriteCommand } from "@aspenjs/api";
+import {
+  mapCommand,
+  reachOfRange,
+  standInKey,
+  type Call,
+  type CallOrder,
+  type FieldMap,
+  type Reach,
+} from "@aspenjs/api/internal";
+import type { ReadRequest } from "../reads/local-fallback.ts";
+
+/** The client remembers this many keys that it has put under leases. Beyond it, it forgets the oldest lease. */
+const LEASED_KEYS_MAX = 20_000;
+
+export function reachOfRead(read: ReadRequest): Reach {
+  switch (read.kind) {
+    case "get":
+      return { keys: [read.key] };
+    case "getMulti":
+      return { keys: read.keys };
+    case "scan":
+      return reachOfRange(read.range);
+    case "getLease":
+      return { keys: [keyOfLease(read.leaseId)] };
+    case "listLeases":
+      return { keys: [] };
+  }
+}
+
+export class Reaches {
+  /** A revocation does not name the keys that it deletes, so the client remembers those that it has put itself (CO12). */
+  readonly #leasedKeys = new Map<LeaseId, Set<string>>();
+  readonly #leaseOfKey = new Map<string | undefined, LeaseId>();
+  #leasedCount = 0;
+  readonly #order: Pick<CallOrder, "isUploading">;
+
+  constructor(order: Pick<CallOrder, "isUploading">) {
+    this.#order = order;
+  }
+
+  ofWrite(command: WriteCommand): Reach {
+    if (command.kind === "set" || command.kind === "compareAndSwap") {
+      return this.#ofBinding([command.key], command.leaseId);
+    }
+    if (command.kind === "leaseGrant" || command.kind === "leaseRevoke") {
+      const { leaseId } = command;
+      if (leaseId === undefined) return { keys: [] };
+      const deleted = command.kind === "leaseRevoke" ? this.#forget(leaseId) : [];
+      // The sender of an upload must not decide how long the other keys of the lease last.
+      return { keys: [keyOfLease(leaseId), ...deleted.filter((key) => !this.#order.isUploading(key))] };
+    }
+    const reach = new CommandReach();
+    mapCommand(command, reach);
+    if (command.kind === "transaction") this.#visit(command, reach.ranges);
+    return reach;
+  }
+
+  ofCall(call: Call): Reach {
+    if (call.leaseId !== undefined) return this.#ofBinding(call.keys, call.leaseId);
+    const leaseId = call.readsTimeLeft === true ? this.#leaseOfKey.get(call.keys[0]) : undefined;
+    return leaseId === undefined ? call : { keys: [...call.keys, keyOfTimeLeft(leaseId)] };
+  }
+
+  /** Returns the reach of a write that sets these keys, under the lease if there is one. */
+  #ofBinding(keys: readonly string[], leaseId: LeaseId | undefined): Reach {
+    if (leaseId === undefined) return { keys };
+    for (const key of keys) this.#remember(leaseId, key);
+    return { keys, addedTo: [keyOfLease(leaseId)] };
+  }
+
+  /** Remembers leased keys, and adds the prefixes of each `move` as ranges, because `mapCommand` reports them as keys. */
+  #visit(step: TransactionOperation, ranges: KeyRange[]): void {
+    if (step.kind === "transaction") for (const inner of [...step.success, ...step.failure]) this.#visit(inner, ranges);
+    if (step.kind === "set" && step.leaseId !== undefined) this.#remember(step.leaseId, step.key);
+    if (step.kind !== "move") return;
+    for (const prefix of [step.from, step.to]) if (prefix !== undefined) ranges.push({ kind: "prefix", prefix });
+  }
+
+  #remember(leaseId: LeaseId, key: string): void {
+    const keys = this.#leasedKeys.get(leaseId) ?? new Set();
+    this.#leaseOfKey.set(key, leaseId);
+    if (keys.has(key)) return;
+    this.#leasedKeys.set(leaseId, keys.add(key));
+    this.#leasedCount += 1;
+    // No lease can have more keys, so the oldest has probably been deleted.
+    if (keys.size > limits.changedKeysMax) this.#forgetKey(leaseId, keys.values().next().value ?? key);
+    if (this.#leasedCount > LEASED_KEYS_MAX) this.#forget(this.#leasedKeys.keys().next().value ?? leaseId);
+  }
+
+  #forget(leaseId: LeaseId): string[] {
+    const keys = [...(this.#leasedKeys.get(leaseId) ?? [])];
+    for (const key of keys) this.#forgetKey(leaseId, key);
+    this.#leasedKeys.delete(leaseId);
+    return keys;
+  }
+
+  #forgetKey(leaseId: LeaseId, key: string): void {
+    this.#leasedKeys.get(leaseId)?.delete(key);
+    this.#leasedCount -= 1;
+    if (this.#leaseOfKey.get(key) === leaseId) this.#leaseOfKey.delete(key);
+  }
+}
+
+/** Collects the reach of a command. It skips immediate repeats, because a batch of jobs has one prefix for all. */
+class CommandReach implements FieldMap, Reach {
+  readonly keys: string[] = [];
+  readonly ranges: KeyRange[] = [];
+  addedTo: string[] | undefined;
+
+  key(key: string): undefined {
+    if (this.keys.at(-1) !== key) this.keys.push(key);
+  }
+
+  range(range: KeyRange): undefined {
+    this.ranges.push(range);
+  }
+
+  lease(leaseId: LeaseId): undefined {
+    const key = keyOfLease(leaseId);
+    if (this.addedTo?.at(-1) !== key) (this.addedTo ??= []).push(key);
+  }
+}
+
+export function reachOfRenewal(leaseId: LeaseId): Reach {
+  return { keys: [keyOfLease(leaseId), keyOfTimeLeft(leaseId)] };
+}
+
+/** This is a key of its own, so that a `ttl` does not follow the writes of all other keys of its lease. */
+function keyOfTimeLeft(leaseId: LeaseId): string {
+  return standInKey(`time left ${leaseId}`);
+}
+
+function keyOfLease(leaseId: LeaseId): string {
+  return standInKey(`lease ${leaseId}`);
+}

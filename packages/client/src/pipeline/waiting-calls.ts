@@ -1,0 +1,124 @@
+/**
+ * Holds the calls that wait for the end of earlier ones (CO4 to CO7 in SPEC.md). Single writes need no help from here,
+ * because the state machine orders them.
+ *
+ * A call that has to wait forms a group, which equal calls join until it begins or another call follows it. The calls of
+ * a group share one turn, and each keeps its own deadline and signal.
+ */
+import type { Clock, TransactionOperation, TransactionResult } from "@aspenjs/api";
+import type { Call } from "@aspenjs/api/internal";
+import type { PendingCall } from "../calls/pending-call.ts";
+import { failureAhead, type CallTurn } from "../calls/progress.ts";
+import type { WriteSession } from "../writes/write-session.ts";
+
+/** How long a `stale` read with `fallback` waits for earlier writes. Beyond this there is probably no leader. */
+const STALE_PATIENCE_MS = 500;
+
+/** How a wait has ended: in the call's turn, or with the result of its transaction. */
+export interface Ready {
+  readonly logged?: TransactionResult;
+}
+
+export interface Group {
+  readonly turn: CallTurn;
+  readonly name: string | undefined;
+  /** The calls that still wait. One that fails removes itself, so that a long wait collects no ended calls. */
+  readonly waiters: Set<(ready: Promise<Ready>) => void>;
+  /** It is set when the turn is reached, or the read is sent as a transaction. */
+  ready: Promise<Ready> | undefined;
+  isShared: boolean;
+}
+
+const REACHED = Promise.resolve<Ready>({});
+
+export class WaitingCalls {
+  readonly #session: WriteSession;
+  readonly #clock: Clock;
+  readonly #joinable = new Map<string | undefined, Group>();
+  #isLogging = false;
+
+  constructor(session: WriteSession, clock: Clock) {
+    this.#session = session;
+    this.#clock = clock;
+  }
+
+  /** Returns the group of equal calls, if the call can share its turn. The caller must release that turn. */
+  join(call: Call): Group | undefined {
+    const group = this.#joinable.size === 0 ? undefined : this.#joinable.get(nameOf(call));
+    if (group === undefined || group.turn.isEnded || group.turn.isFollowed()) return undefined;
+    group.turn.retain();
+    group.isShared = true;
+    return group;
+  }
+
+  open(call: Call, turn: CallTurn): Group {
+    const group: Group = { turn, name: nameOf(call), waiters: new Set(), ready: undefined, isShared: false };
+    if (group.name !== undefined) this.#joinable.set(group.name, group);
+    void turn.reached().then(() => this.#begin(group, REACHED));
+    const { logged } = call;
+    if (logged !== undefined) turn.note.onFollowed = () => this.#tryLogging(group, logged);
+    return group;
+  }
+
+  /** Resolves when the call may go on, or with `undefined` when a read that must answer in an outage stops waiting (CO7). */
+  wait(group: Group, { consistency, fallback }: Call, pending: PendingCall<void>): Promise<Ready | undefined> {
+    const ready =
+      group.ready ??
+      new Promise<Ready>((resolve) => {
+        group.waiters.add(resolve);
+        pending.onEnd = () => group.waiters.delete(resolve);
+      });
+    if (consistency !== "stale" && fallback === undefined) return ready;
+    const halfMs = Math.max(0, Math.floor((pending.expiresAtMs - this.#clock.nowMs()) / 2));
+    if (consistency !== "stale") return pending.waitAtMost(halfMs, ready);
+    const { turn } = group;
+    const hasFailed = (): boolean => (failureAhead(turn) ?? turn.note.call?.policy.lastError) !== undefined;
+    if (fallback !== undefined) return pending.waitAtMost(hasFailed() ? 0 : Math.min(halfMs, STALE_PATIENCE_MS), ready);
+    // The read must see a write that is only slow, or that waits for an election.
+    return pending.waitAtMost(halfMs, ready).then((value) => value ?? (hasFailed() ? undefined : ready));
+  }
+
+  #begin(group: Group, ready: Promise<Ready>): void {
+    if (group.ready !== undefined) return;
+    group.ready = ready;
+    if (this.#joinable.get(group.name) === group) this.#joinable.delete(group.name);
+    for (const resume of group.waiters) resume(ready);
+  }
+
+  /**
+   * Sends a read that a write follows as a transaction, once the writes before it are on their way. If they have ended
+   * by then, an ordinary read costs less.
+   */
+  #tryLogging(group: Group, logged: NonNullable<Call["logged"]>): void {
+    const { turn } = group;
+    turn.note.onFollowed = undefined;
+    if (group.ready !== undefined || turn.blocker() === undefined) return;
+    const retry = (): void => this.#tryLogging(group, logged);
+    // A read asks the previous one to go first. In a long line of reads, nested calls would overflow the stack.
+    if (this.#isLogging) return queueMicrotask(retry);
+    this.#isLogging = true;
+    const waiting = this.#session.waitToFollow(turn);
+    this.#isLogging = false;
+    if (waiting !== undefined) return void waiting.then(retry);
+    const steps = logged();
+    if (steps === undefined) return;
+    const sending = this.#send(turn, steps);
+    // Each waiter gets the error by its own promise, but the group may have none left.
+    sending.catch(() => {});
+    this.#begin(group, sending);
+  }
+
+  /** If the cluster refuses the transaction, as under a ticket that may only read, the calls read in their turn instead. */
+  async #send(turn: CallTurn, success: readonly TransactionOperation[]): Promise<Ready> {
+    const logged = await this.#session.read({ kind: "transaction", compares: [], success, failure: [] }, turn);
+    if (logged !== undefined) return { logged };
+    await turn.reached();
+    return {};
+  }
+}
+
+/** The one range that a shared call may have is part of its `sharedBy`. */
+function nameOf({ sharedBy, keys }: Call): string | undefined {
+  // An unpaired surrogate separates the texts, because no key has one.
+  return sharedBy === undefined ? undefined : `${keys.join("\udfff")}\udfff${sharedBy}`;
+}

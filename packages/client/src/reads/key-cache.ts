@@ -1,0 +1,19 @@
+import type { GetMultiResult, ReadConsistency, Revision } from "@aspenjs/api";
+
+/** Answers gets without a request. The node of `open` keeps such a cache in memory that it shares with the program. */
+export interface KeyCache {
+  /**
+   * Returns the entries as the node would, or `undefined` if the node must be asked.
+   * @param floor the highest revision that the client has seen
+   */
+  read(
+    keys: readonly string[],
+    consistency: ReadConsistency,
+    floor: Revision,
+    borrowsValues: boolean,
+  ): Omit<GetMultiResult, "consistency"> | undefined;
+  /** Is given the request that follows a miss, at once, because its answer proves that the node still works. */
+  noteRequest(answer: Promise<unknown>): void;
+  /** Returns a promise if the latest hit must let the event loop run before it is delivered. */
+  pause(): Promise<void> | undefined;
+}

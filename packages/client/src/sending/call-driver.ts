@@ -1,0 +1,395 @@
+/**
+ * Sends calls to nodes. It chooses an endpoint, connects, sends the request, and follows the retry policy until there is an
+ * answer or the call has ended.
+ *
+ * CD1  Nothing is sent for a call that has ended.
+ */
+import {
+  AspenError,
+  type ClusterState,
+  type Logger,
+  type NodeId,
+  type PeerId,
+  type Random,
+  type ReadLabel,
+} from "@aspenjs/api";
+import { isUnreachable } from "@aspenjs/api/internal";
+import {
+  encodeClientCall,
+  PROTOCOL_IDS,
+  type AnswerOf,
+  type AnswerOfKind,
+  type ClientRequest,
+  type RequestKind,
+} from "@aspenjs/protocol";
+import { leaderHintOf, operationOf, type Routing } from "@aspenjs/protocol/internal";
+import { assert } from "@aspenjs/runtime/internal";
+import { CallTable, laneOf, type CallTableOptions, type RunOptions } from "../calls/call-table.ts";
+import type { PendingCall } from "../calls/pending-call.ts";
+import type { AttemptFailure, EndpointStatus } from "../calls/retry-policy.ts";
+import type { ClientTransport } from "../connections/client-transport.ts";
+import type { Endpoint, EndpointSelector } from "../connections/endpoint-selector.ts";
+import { pacedBackOffMs, pacedTimeoutMs } from "../connections/many-clients-pacing.ts";
+import type { DialFailure, NodeConnection, NodeConnections } from "../connections/node-connections.ts";
+import { limits } from "../limits.ts";
+import type { EncodedRequest, FailedAttempt, Route, SentOutcome } from "./attempt.ts";
+import { explainRefusal } from "./earlier-node.ts";
+import { GetBatches } from "./get-batches.ts";
+import { MemberRefresh } from "./member-refresh.ts";
+import { readAnswer } from "./read-answer.ts";
+import { ReadPacing } from "./read-pacing.ts";
+import { RevisionFloor } from "./revision-floor.ts";
+import { SharedBackOffs } from "./shared-back-offs.ts";
+
+/** Calls that their callers abort show that a node is unresponsive only once it has been silent for this long. */
+const ABORTED_SILENCE_MS_MIN = 200;
+
+export interface CallDriverOptions extends CallTableOptions {
+  readonly transport: ClientTransport;
+  readonly random: Random;
+  readonly logger: Logger;
+  readonly endpoints: EndpointSelector;
+  readonly connections: NodeConnections;
+}
+
+type AttemptOutcome<Answer> =
+  | SentOutcome<Answer>
+  /** Nothing was sent, because the request is large and has to wait until other large requests have ended. */
+  | { readonly kind: "mustWait"; readonly requestBytes: number };
+
+type Attempt<Answer> = AttemptOutcome<Answer> | Promise<AttemptOutcome<Answer>>;
+
+const NONE_TRIED: ReadonlySet<string> = new Set();
+
+export class CallDriver extends CallTable {
+  readonly floor: RevisionFloor;
+  readonly #options: CallDriverOptions;
+  readonly #members: MemberRefresh;
+  readonly #backOffs: SharedBackOffs;
+  readonly #gets: GetBatches;
+  readonly #reads = new ReadPacing();
+  /** Stale reads are paced apart, so that they do not wait behind reads that find no leader. */
+  readonly #staleReads = new ReadPacing();
+  /** The total size of the unanswered requests to each peer. */
+  readonly #bytesUnderWay = new Map<PeerId, number>();
+  /**
+   * Since when each node has been silent: the send time of the first request that timed out after the node's last
+   * answer.
+   */
+  readonly #silentSinceMs = new WeakMap<NodeConnection, number>();
+
+  constructor(options: CallDriverOptions) {
+    super(options);
+    this.#options = options;
+    this.floor = new RevisionFloor(options.logger);
+    this.#members = new MemberRefresh(options, (state) => this.learnState(state));
+    this.#backOffs = new SharedBackOffs(options.clock, options.random);
+    this.#gets = new GetBatches(this, options.clock);
+  }
+
+  /** Whether the node runs on this machine and has no other member to wait for, so that a request costs little. */
+  get isLocal(): boolean {
+    return this.#options.transport.isLocal === true && this.#options.endpoints.memberCount <= 1;
+  }
+
+  /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
+  call<Request extends ClientRequest>(
+    request: Request,
+    options: Omit<RunOptions, "repeatability"> | undefined,
+  ): Promise<AnswerOf<Request>> {
+    const { retry: repeatability, routing } = operationOf(request.kind);
+    const lane = "consistency" in request ? laneOf(request) : routing.needs === "state" ? "leader" : "anyNode";
+    return this.run({ ...options, repeatability, lane }, (call) => this.request(call, request.kind, () => request));
+  }
+
+  /** Sends the request, to one node after another, until a node has answered it. */
+  async request<Request extends ClientRequest>(
+    call: PendingCall,
+    kind: Request["kind"],
+    request: () => Request,
+  ): Promise<AnswerOf<Request>> {
+    const { retry, routing } = operationOf(kind);
+    assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
+    let endpoint = this.#chooseFirst(call, routing);
+    const first = request();
+    const pacing = this.#pacingOf(first);
+    const refusalOf = this.#floorCheckOf(first);
+    for (;;) {
+      let outcome: AttemptOutcome<AnswerOf<Request>> | undefined;
+      const waiting = pacing?.begin(call);
+      try {
+        if (waiting !== undefined) endpoint = await waiting.then(() => this.#chooseFirst(call, routing));
+        outcome = await this.#attempt(call, endpoint, request);
+      } finally {
+        // The timeout of a call that its caller has given up says nothing about the node.
+        pacing?.end(call.isEnded ? undefined : outcome);
+      }
+      call.assertPending();
+      if (outcome.kind === "answer") {
+        const error = refusalOf?.(outcome.answer as ReadLabel);
+        if (error === undefined) {
+          call.policy.onAnswered();
+          return outcome.answer;
+        }
+        outcome = { kind: "failed", error };
+      }
+      if (outcome.kind === "mustWait") {
+        await this.waitForRoom(call, outcome.requestBytes);
+        // The endpoint is chosen again, because the leader may have changed during the wait.
+        endpoint = this.#chooseFirst(call, routing);
+      } else {
+        endpoint = await this.#nextEndpoint(call, endpoint, outcome);
+      }
+    }
+  }
+
+  /** Connects to one node after another, until a node has accepted the ticket. */
+  async connect(call: PendingCall): Promise<void> {
+    let endpoint = this.#choose(call);
+    let refusal: AspenError | undefined;
+    for (;;) {
+      const outcome = await this.#connection(call, endpoint);
+      call.assertPending();
+      if (outcome.kind === "open") return;
+      if (outcome.kind === "ticketRefused") refusal ??= outcome.error;
+      endpoint = await this.#nextEndpoint(call, endpoint, outcome);
+      // Every node has been tried, and none accepted the ticket. Retrying would not help: the ticket was probably
+      // issued before a recovery of the cluster.
+      if (refusal !== undefined && call.policy.tried.size === 0) throw refusal;
+    }
+  }
+
+  learnState(state: ClusterState): void {
+    this.#options.endpoints.learnNodes(state.membership.nodes);
+    this.learnLeader(state.leader);
+  }
+
+  learnLeader(leader: NodeId | undefined): void {
+    this.#options.endpoints.learnLeader(leader);
+  }
+
+  /** The open connection that the next call would use, if there is one. */
+  openConnection(): NodeConnection | undefined {
+    const { endpoints, connections, clock } = this.#options;
+    const endpoint = endpoints.choose(NONE_TRIED, clock.nowMs());
+    return endpoint === undefined ? undefined : connections.find(endpoint);
+  }
+
+  /** Returns the check that the answer to a read must pass (CO8), or `undefined` for any other request. */
+  #floorCheckOf(request: ClientRequest): ReturnType<RevisionFloor["beginRead"]> | undefined {
+    if (!("consistency" in request)) return undefined;
+    return this.floor.beginRead(request.consistency === "stale", () =>
+      this.call({ ...request, consistency: "linearizable" }, { isBackground: true, isInternal: true }),
+    );
+  }
+
+  #pacingOf(request: ClientRequest): ReadPacing | undefined {
+    if (request.kind !== "get" && request.kind !== "getMulti" && request.kind !== "scan") return undefined;
+    return request.consistency === "stale" ? this.#staleReads : this.#reads;
+  }
+
+  /**
+   * Makes one attempt at this endpoint. The method is not `async`, because each extra promise measurably slows a call.
+   */
+  #attempt<Request extends ClientRequest>(
+    call: PendingCall,
+    endpoint: Endpoint,
+    build: () => Request,
+  ): Attempt<AnswerOf<Request>> {
+    const { connections } = this.#options;
+    const sendOver = (connection: NodeConnection | DialFailure): Attempt<AnswerOf<Request>> => {
+      if (connection.kind !== "open") return connection;
+      if (call.policy.repeatability === "once" && !connections.isConnected(connection)) {
+        connections.forget(connection);
+        return { kind: "unreachable", error: new AspenError("unavailable", "the connection was lost") };
+      }
+      const request = build();
+      if (request.kind === "get" && call.policy.lastError === undefined) {
+        const answerBytes = this.#pacingOf(request)?.answerBytes ?? 0;
+        // The cast is needed because the compiler does not narrow the type parameter together with the request.
+        return this.#gets.add(call, request, { endpoint, connection }, answerBytes) as Attempt<AnswerOf<Request>>;
+      }
+      // This throws if the call ended while the client was connecting, so that nothing is sent for an ended call (CD1).
+      const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
+      if (!this.takeRoom(call, body.byteLength)) return { kind: "mustWait", requestBytes: body.byteLength };
+      call.policy.onSent(body.byteLength);
+      return this.send<Request["kind"]>(call, { endpoint, connection }, { request, body }, call.signal);
+    };
+    const open = connections.find(endpoint);
+    return open === undefined ? this.#connection(call, endpoint).then(sendOver) : sendOver(open);
+  }
+
+  /** Returns the connection for the first attempt of a write, or `undefined` if the client has to connect first. */
+  routeOfWrite(call: PendingCall): Route | undefined {
+    const endpoint = this.#choose(call);
+    const connection = this.#options.connections.find(endpoint);
+    return connection && { endpoint, connection };
+  }
+
+  /**
+   * Connects for the next attempt of a write, which the caller makes itself with `send`.
+   * @param failed the previous attempt, from which the retry policy decides when and where to go on
+   * @throws AspenError if the policy gives up
+   */
+  async nextRoute(call: PendingCall, failed?: FailedAttempt): Promise<Route> {
+    for (let last = failed; ;) {
+      const endpoint = last ? await this.#nextEndpoint(call, last.endpoint, last.failure) : this.#choose(call);
+      const connection = await this.#connection(call, endpoint);
+      call.assertPending();
+      if (connection.kind === "open") return { endpoint, connection };
+      last = { endpoint, failure: connection };
+    }
+  }
+
+  /** Waits before the next attempt of a call, for longer each time. */
+  async backOff(call: PendingCall): Promise<void> {
+    const pacedMs = this.#options.connections.hasManyClients ? pacedBackOffMs(call.remainingMs(), this.#backOffs) : 0;
+    return call.wait(call.policy.nextBackOffMs(this.#backOffs) + pacedMs, this.#backOffs);
+  }
+
+  /**
+   * Sends the request once, with a timeout from the retry policy, and records whether the node responded and who leads.
+   */
+  async send<Kind extends RequestKind>(
+    call: PendingCall,
+    { endpoint, connection }: Route,
+    { request, body, isUrgent = false, patienceMsMin = 0, sharesBytes = call.sharesBytes }: EncodedRequest<Kind>,
+    signal: AbortSignal | undefined,
+  ): Promise<SentOutcome<AnswerOfKind<Kind>>> {
+    const { transport, connections, endpoints, clock } = this.#options;
+    const { routing } = operationOf(request.kind);
+    const sentMs = clock.nowMs();
+    const remainingMs = Math.max(1, Math.ceil(call.expiresAtMs - sentMs));
+    const bytesUnderWay = this.#bytesUnderWay.get(connection.peerId) ?? 0;
+    const patienceMs = call.policy.attemptTimeoutMs(remainingMs, body.byteLength, bytesUnderWay);
+    const pacedMs = connections.hasManyClients ? pacedTimeoutMs(remainingMs, call.policy.isRedirected) : 0;
+    const deadlineMs = Math.max(patienceMs, pacedMs, Math.min(remainingMs, patienceMsMin));
+    this.#countBytes(connection.peerId, body.byteLength);
+    try {
+      const sending = signal === undefined ? { deadlineMs, isUrgent } : { deadlineMs, signal };
+      const bytes = await transport.request(connection.peerId, PROTOCOL_IDS.client, body, sending);
+      if (globalThis.aspenFaultPoint?.("client/answer-lost") === true) {
+        throw new AspenError("unavailable", "the answer got lost");
+      }
+      connections.noteAnswer(connection);
+      call.slot.lane.isFailing = false;
+      this.#members.follow(connection, sentMs);
+      if (routing.prefers === "documentNode") endpoints.noteDocumentNode(connection.nodeId);
+      return {
+        kind: "answer",
+        answer: readAnswer(request.kind, bytes, sharesBytes),
+        answerBytes: bytes.byteLength,
+      };
+    } catch (error) {
+      if (!(error instanceof AspenError)) throw error;
+      this.#noteResponse(call, connection, endpoint, error, sentMs);
+      await this.#learnFrom(call, connection, error);
+      const explained =
+        error.code === "invalid_request" ? await explainRefusal(error, request.command, connection) : error;
+      return { kind: "failed", error: explained, mayAskAnother: routing.failsOverOn.includes(error.code) };
+    } finally {
+      this.#countBytes(connection.peerId, -body.byteLength);
+    }
+  }
+
+  #countBytes(peerId: PeerId, change: number): void {
+    this.#bytesUnderWay.set(peerId, (this.#bytesUnderWay.get(peerId) ?? 0) + change);
+  }
+
+  /** Waits at most `dialPatienceMs` for a connection. The dial continues for later attempts. */
+  async #connection(call: PendingCall, endpoint: Endpoint): Promise<NodeConnection | DialFailure> {
+    const { connections } = this.#options;
+    const open = connections.find(endpoint);
+    if (open !== undefined) return open;
+    const outcome = await call.waitAtMost(limits.dialPatienceMs, connections.dial(endpoint));
+    if (outcome !== undefined) return outcome;
+    return { kind: "unreachable", error: new AspenError("unavailable", "the node does not answer") };
+  }
+
+  /** A timeout marks the node as unresponsive, unless it has answered another request meanwhile. */
+  #noteResponse(
+    call: PendingCall,
+    connection: NodeConnection,
+    endpoint: Endpoint,
+    error: AspenError,
+    sentMs: number,
+  ): void {
+    const { endpoints, connections, clock } = this.#options;
+    if (error.code !== "timeout") return connections.noteAnswer(connection);
+    if (connections.hasAnsweredSince(connection, sentMs)) return;
+    const earlierMs = this.#silentSinceMs.get(connection) ?? sentMs;
+    const sinceMs = connections.hasAnsweredSince(connection, earlierMs) ? sentMs : Math.min(earlierMs, sentMs);
+    this.#silentSinceMs.set(connection, sinceMs);
+    // An early abort by the caller does not show that the node is unresponsive, because no node could have answered so
+    // soon.
+    if (call.signal?.aborted === true && clock.nowMs() - sinceMs < ABORTED_SILENCE_MS_MIN) return;
+    endpoints.markUnresponsive(endpoint, clock.nowMs());
+  }
+
+  /**
+   * Learns from a failed attempt for the benefit of all calls: forgets a broken connection, and follows a hint about
+   * the leader.
+   */
+  async #learnFrom(call: PendingCall, connection: NodeConnection, error: AspenError): Promise<void> {
+    const { endpoints, connections } = this.#options;
+    if (error.code === "unauthorized") connections.forget(connection);
+    if (error.code === "unavailable" && !connections.isConnected(connection)) connections.forget(connection);
+    if (error.code !== "not_leader") return;
+    endpoints.forgetLeader(connection.nodeId);
+    const hint = leaderHintOf(error);
+    if (hint === undefined || hint === connection.nodeId || endpoints.isPinned) return;
+    if (endpoints.nodeEndpoint(hint) === undefined && !call.isEnded) {
+      await call.waitAtMost(limits.refreshTimeoutMs, this.#members.refresh(connection));
+    }
+    if (endpoints.nodeEndpoint(hint) !== undefined) endpoints.learnLeader(hint);
+  }
+
+  /** Carries out the decision of the retry policy. @returns the endpoint for the next attempt */
+  async #nextEndpoint(call: PendingCall, endpoint: Endpoint, failure: AttemptFailure): Promise<Endpoint> {
+    const { endpoints } = this.#options;
+    if (isUnreachable(failure.error)) call.slot.lane.isFailing = true;
+    const decision = call.policy.decide(endpoint, endpoints.nodeIdOf(endpoint), failure, this.#endpointStatus(call));
+    switch (decision.kind) {
+      case "giveUp":
+        throw decision.error;
+      case "repeatHello":
+        return endpoint;
+      case "followHint":
+        return endpoints.nodeEndpoint(decision.leader) ?? this.#choose(call);
+      case "tryNext":
+        return this.#choose(call);
+      case "backOff":
+        await this.backOff(call);
+        return this.#choose(call);
+    }
+  }
+
+  #endpointStatus({ candidates }: PendingCall): EndpointStatus {
+    const { endpoints, clock } = this.#options;
+    return {
+      isPinned: endpoints.isPinned,
+      hasUntried: (tried) => endpoints.hasUntried(tried, clock.nowMs(), candidates),
+      isAvailable: (nodeId) => {
+        const endpoint = endpoints.nodeEndpoint(nodeId);
+        return endpoint !== undefined && !endpoints.isCoolingDown(endpoint, clock.nowMs());
+      },
+    };
+  }
+
+  #chooseFirst(call: PendingCall, { prefers }: Routing): Endpoint {
+    const { endpoints, clock } = this.#options;
+    const { tried } = call.policy;
+    if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs()) ?? this.#choose(call);
+    if (prefers === "documentNode") return endpoints.documentNode(tried, clock.nowMs()) ?? this.#choose(call);
+    return this.#choose(call);
+  }
+
+  #choose({ policy, candidates }: PendingCall): Endpoint {
+    const { endpoints, clock } = this.#options;
+    const nowMs = clock.nowMs();
+    const endpoint =
+      endpoints.choose(policy.tried, nowMs, candidates) ?? endpoints.choose(NONE_TRIED, nowMs, candidates);
+    if (endpoint === undefined) throw new AspenError("unavailable", "no address of a node is known");
+    return endpoint;
+  }
+}

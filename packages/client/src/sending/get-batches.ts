@@ -1,0 +1,128 @@
+/**
+ * Sends the gets that a program starts in one tick of the event loop as one `getMulti`. Each get stays a call of its own,
+ * with its own result, refusal, deadline and signal. Only its first attempt is shared (CGB1 to CGB3 in SPEC.md).
+ */
+import type { Clock, ErrorCode, GetResult, ReadConsistency } from "@aspenjs/api";
+import { encodeClientCall } from "@aspenjs/protocol";
+import type { GetKeyRequest } from "@aspenjs/protocol/internal";
+import { BatchScheduler } from "@aspenjs/runtime/internal";
+import type { PendingCall } from "../calls/pending-call.ts";
+import { limits } from "../limits.ts";
+import type { AttemptSender, Route, SentOutcome } from "./attempt.ts";
+
+const GETS_MAX = 128;
+/** A character has at most three bytes, so a batch with this many in its keys, and one more key, is a small request. */
+const KEY_CHARACTERS_MAX = limits.smallRequestBytesMax / 4;
+/** A batch leaves when its answer is expected to have this size. Larger ones gain nothing, and may exceed the limit. */
+const ANSWER_BYTES_MAX = 256 * 1_024;
+/** These errors concern the node or the connection, and so all gets. Any other may be caused by a single key (CGB2). */
+const SHARED_ERRORS: ReadonlySet<ErrorCode> = new Set([
+  "timeout",
+  "unavailable",
+  "not_leader",
+  "shutting_down",
+  "unauthorized",
+  "resource_exhausted",
+]);
+
+interface Get {
+  readonly call: PendingCall;
+  readonly request: GetKeyRequest;
+  readonly resolve: (outcome: SentOutcome<GetResult> | Promise<SentOutcome<GetResult>>) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Batch {
+  readonly route: Route;
+  readonly consistency: ReadConsistency;
+  readonly gets: Get[];
+  keyCharacters: number;
+}
+
+export class GetBatches {
+  readonly #sender: AttemptSender;
+  readonly #clock: Clock;
+  readonly #scheduler: BatchScheduler;
+  #open: Batch[] = [];
+
+  constructor(sender: AttemptSender, clock: Clock) {
+    this.#sender = sender;
+    this.#clock = clock;
+    this.#scheduler = new BatchScheduler(clock, () => {
+      for (const batch of this.#open) this.#send(batch);
+    });
+  }
+
+  /** Makes one attempt of a get. @param answerBytes the expected size of its answer */
+  add(call: PendingCall, request: GetKeyRequest, route: Route, answerBytes: number): Promise<SentOutcome<GetResult>> {
+    return new Promise((resolve, reject) => {
+      const batch = this.#batchFor(route, request.consistency);
+      const count = batch.gets.push({ call, request, resolve, reject });
+      batch.keyCharacters += request.key.length;
+      const hasRoom =
+        count < GETS_MAX && count * answerBytes < ANSWER_BYTES_MAX && batch.keyCharacters < KEY_CHARACTERS_MAX;
+      if (hasRoom) this.#scheduler.schedule();
+      else this.#send(batch);
+    });
+  }
+
+  #batchFor(route: Route, consistency: ReadConsistency): Batch {
+    for (const open of this.#open) {
+      if (open.consistency === consistency && open.route.connection === route.connection) return open;
+    }
+    const batch: Batch = { route, consistency, gets: [], keyCharacters: 0 };
+    this.#open.push(batch);
+    return batch;
+  }
+
+  #send(batch: Batch): void {
+    this.#open = this.#open.filter((open) => open !== batch);
+    const nowMs = this.#clock.nowMs();
+    const shared: Get[] = [];
+    for (const get of batch.gets) {
+      if (batch.gets.length > 1 && !get.call.isEnded && get.call.expiresAtMs > nowMs) shared.push(get);
+      else this.#sendAlone(batch.route, get);
+    }
+    if (shared.length === 0) return;
+    this.#sendAll(batch, shared).catch((error: unknown) => {
+      for (const get of shared) get.reject(error);
+    });
+  }
+
+  #sendAlone(route: Route, { call, request, resolve, reject }: Get): void {
+    try {
+      // `remainingMs` throws if the call has ended, so that nothing is sent for it (CD1).
+      const body = encodeClientCall({ deadlineMs: call.remainingMs(), request });
+      call.policy.onSent(body.byteLength);
+      resolve(this.#sender.send(call, route, { request, body }, call.signal));
+    } catch (error) {
+      reject(error);
+    }
+  }
+
+  /** Sends the gets with the latest of their deadlines. Each call still ends at its own deadline or signal (CD2). */
+  async #sendAll({ route, consistency }: Batch, gets: readonly Get[]): Promise<void> {
+    const patient = gets.reduce((left, right) => (right.call.expiresAtMs > left.call.expiresAtMs ? right : left)).call;
+    const request = { kind: "getMulti", keys: gets.map((get) => get.request.key), consistency } as const;
+    const body = encodeClientCall({ deadlineMs: patient.remainingMs(), request });
+    const sharesBytes = gets.every(({ call }) => call.sharesBytes);
+    for (const { call } of gets) call.policy.onSent();
+    const outcome = await this.#sender.send(patient, route, { request, body, sharesBytes, isUrgent: true }, undefined);
+    if (outcome.kind !== "answer") {
+      for (const get of gets) {
+        if (SHARED_ERRORS.has(outcome.error.code)) get.resolve(outcome);
+        else this.#sendAlone(route, get);
+      }
+      return;
+    }
+    const { appliedIndex, revision, entries } = outcome.answer;
+    const answerBytes = outcome.answerBytes / gets.length;
+    gets.forEach(({ resolve }, position) => {
+      resolve({
+        kind: "answer",
+        answer: { consistency, appliedIndex, revision, entry: entries[position] },
+        answerBytes,
+      });
+    });
+  }
+}

@@ -1,0 +1,52 @@
+/** Limits the reads that are under way by the size of their answers (CG3 in SPEC.md). */
+import type { AspenError } from "@aspenjs/api";
+import type { PendingCall } from "../calls/pending-call.ts";
+import type { SharedCall } from "../connections/connection-gate.ts";
+import { limits } from "../limits.ts";
+import { AnswerBudget } from "./answer-budget.ts";
+
+/** How many reads are sent at a time after a sign of overload, which tells nothing about the size of their answers. */
+const OVERLOADED_READS_MAX = 16;
+
+export class ReadPacing implements SharedCall {
+  readonly #budget = new AnswerBudget(limits.largeRequestsBytesMax);
+  #lastError: AspenError | undefined;
+
+  get answerBytes(): number {
+    return this.#budget.answerBytes;
+  }
+
+  /** Returns a promise if the attempt has to wait, which never settles if the call ends first. `end` must follow. */
+  begin(call: PendingCall): Promise<void> | undefined {
+    if (this.#budget.hasRoom) {
+      this.#budget.noteSent();
+      return undefined;
+    }
+    call.blockedBy = this;
+    return new Promise((resolve) => {
+      this.#budget.wait(call.expiresAtMs, () => {
+        if (call.isEnded) return;
+        this.#budget.noteSent();
+        resolve();
+      });
+    });
+  }
+
+  end(
+    outcome: { readonly kind: string; readonly answerBytes?: number; readonly error?: AspenError } | undefined,
+  ): void {
+    const { answerBytes, error } = outcome ?? {};
+    this.#lastError = error;
+    if (answerBytes !== undefined) this.#budget.noteBytes(answerBytes);
+    if (error?.code === "timeout" || error?.code === "resource_exhausted") this.#budget.narrowTo(OVERLOADED_READS_MAX);
+    this.#budget.noteEnded(1);
+  }
+
+  lastError(): AspenError | undefined {
+    return this.#lastError;
+  }
+
+  lastRefusal(): undefined {
+    return undefined;
+  }
+}

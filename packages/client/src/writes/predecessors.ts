@@ -1,0 +1,73 @@
+/** Decides when a write may be sent behind earlier ones on its keys, and how its request names them (CO2 in SPEC.md). */
+import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
+import { assert } from "@aspenjs/runtime/internal";
+import type { CallTurn } from "../calls/progress.ts";
+import { limits } from "../limits.ts";
+import type { WriteNumber } from "./session-window.ts";
+
+/** One line of writes may take half of the slots and of the session's numbers, which leaves the rest to other keys. */
+const DEPTH_MAX = limits.callsInFlightMax / 2;
+
+export function predecessorsOf(turn: CallTurn): readonly CallTurn[] {
+  return turn.predecessors(protocolLimits.earlierWritesMax);
+}
+
+/**
+ * Returns a promise if a write has to wait for one of its predecessors. Normally they only have to be sent first, because
+ * the state machine enforces the order. They must have ended if the write could overtake them, or cannot name them.
+ * @param fragments the size of the write, or `undefined` if the cluster cannot order it
+ */
+export function waitForPredecessors(
+  turn: CallTurn,
+  earlier: readonly CallTurn[],
+  fragments: number | undefined,
+): Promise<void> | undefined {
+  const [first] = earlier;
+  if (first === undefined) return undefined;
+  if (fragments === undefined || earlier.length > protocolLimits.earlierWritesMax) {
+    return turn.waitFor(turn.blocker() ?? first, "ended");
+  }
+  for (const { note } of earlier) note.onFollowed?.();
+  const own = turn.note.sent?.attempt ?? 0;
+  const awaited = earlier.find(
+    ({ note: { sent } }) =>
+      sent === undefined || sent.fragments > fragments || sent.attempt < own || sent.depth >= DEPTH_MAX,
+  );
+  return awaited && turn.waitFor(awaited, "sent");
+}
+
+export function depthBehind(earlier: readonly CallTurn[]): number {
+  let depth = 0;
+  for (const { note } of earlier) depth = Math.max(depth, note.sent?.depth ?? 0);
+  return depth + 1;
+}
+
+export function fragmentsOf(bytes: number): number {
+  return 1 + Math.floor(bytes / limits.smallRequestBytesMax);
+}
+
+/**
+ * Whether a refused write must exchange its sequence number for a new one, so that the results of later writes can be
+ * acknowledged. That is so if it has the lowest unacknowledged number, or if a write that it must follow now has a
+ * higher number.
+ */
+export function blocksWindow(refused: SessionReference | undefined, earlier: readonly CallTurn[]): boolean {
+  if (refused === undefined) return false;
+  if (refused.after === undefined) return refused.sequence === refused.acknowledgedThrough + 1;
+  return earlier.some(({ note: { sent } }) => sent !== undefined && sent.number.sequence > refused.sequence);
+}
+
+export function referenceOf({ session, sequence }: WriteNumber, earlier: readonly CallTurn[]): SessionReference {
+  const {
+    sessionId,
+    window: { acknowledgedThrough },
+  } = session;
+  assert(sequence > acknowledgedThrough, "a write that is sent is not acknowledged yet");
+  if (earlier.length === 0) return { sessionId, sequence, acknowledgedThrough };
+  // A request cannot name a write of an earlier session. It names its own number instead, which the node refuses as too early.
+  // The client then waits until that earlier write has ended.
+  const after = earlier.map(({ note: { sent } }) =>
+    sent?.number.session === session ? sent.number.sequence : sequence,
+  );
+  return { sessionId, sequence, acknowledgedThrough, after };
+}

@@ -1,0 +1,149 @@
+/**
+ * Lets concurrent calls that add jobs to one queue share their requests. They form a group with one turn, which further
+ * calls join until it begins, or until another call must come between.
+ */
+import { loadOnDemand } from "#platform/on-demand";
+import type { Turn } from "@aspenjs/api/internal";
+import { Round, transaction, unbounded } from "@aspenjs/coordination-core/internal";
+import { abandonedError, onAbort, outsideContext, throwIfAborted } from "@aspenjs/runtime/internal";
+import type { AddedJob } from "../job-options.ts";
+import { addedJob, type AnyQueue, needsPlan, type NewJob } from "../queue-parts.ts";
+import { enter, keyOf, LINE, namesOfAdding, orderOf } from "./queue-order.ts";
+
+/** A group of up to this many calls sends each alone if another call follows it, which then need not wait for answers. */
+const UNSHARED_CALLS_MAX = 32;
+
+class Group {
+  readonly turn: Turn;
+  readonly keys = new Set<string>();
+  /** Jobs that need a plan (see `jobs/replace.ts`) wait in the map, and plain jobs in the round. */
+  readonly waiting: Map<NewJob, PromiseWithResolvers<AddedJob>> | Round;
+  /** A count that is under way could mistake a later job with a delay for an earlier one, so such a job waits for it. */
+  mayOverlap: boolean;
+
+  constructor(turn: Turn, isPlanned: boolean) {
+    this.turn = turn;
+    this.waiting = isPlanned ? new Map() : new Round();
+    this.mayOverlap = !isPlanned;
+  }
+}
+
+/** The groups of one context that have not begun, by the prefix of their queue. */
+class OpenGroups {
+  readonly byQueue = new Map<string, Group>();
+}
+
+export async function addOne(job: NewJob, signal: AbortSignal | undefined): Promise<AddedJob> {
+  const { queue } = job;
+  const group = join(queue, [job], needsPlan(job) ? "planned" : "either", signal);
+  try {
+    if (!(group.waiting instanceof Round)) return await addPlanned(group.waiting, job, signal);
+    const command = transaction(job.steps);
+    const call = signal === undefined ? {} : { signal };
+    for (let written = group.waiting.add(command, signal); ; written = queue.context.store.write(command, call)) {
+      const added = addedJob(job.id, (await written).results[0]);
+      if (added.isAdded || !(await (await loadOnDemand(signal)).deadLetterIfLost(queue, added.id, call))) return added;
+    }
+  } finally {
+    group.turn.release();
+  }
+}
+
+/** Adds jobs that need no plan, and that fit into one transaction. */
+export async function addTogether(queue: AnyQueue, jobs: readonly NewJob[], signal: AbortSignal): Promise<AddedJob[]> {
+  const { turn, waiting } = join(queue, jobs, "plain", signal);
+  try {
+    const { results } = await (waiting as Round).add(transaction(jobs.flatMap(({ steps }) => steps)), signal);
+    return jobs.map(({ id }, position) => addedJob(id, results[position]));
+  } finally {
+    turn.release();
+  }
+}
+
+/** The caller must release the group's turn. So a group whose calls have all been aborted holds no other call back. */
+function join(
+  queue: AnyQueue,
+  jobs: readonly NewJob[],
+  kind: "plain" | "planned" | "either",
+  signal: AbortSignal | undefined,
+): Group {
+  const { context } = queue;
+  throwIfAborted(signal);
+  throwIfAborted(context.closing);
+  const keys = namesOfAdding(jobs).map((name) => keyOf(queue, name));
+  const last = context.state.get(OpenGroups).byQueue.get(queue.keys.prefix);
+  const fits =
+    last?.turn.isEnded === false &&
+    kind !== (last.waiting instanceof Round ? "planned" : "plain") &&
+    !keys.some((key) => last.turn.isFollowed(key));
+  if (fits) last.turn.retain();
+  const group = fits ? last : open(queue, kind === "planned");
+  for (const key of keys) {
+    if (!group.keys.has(key)) group.turn.extend(key);
+    group.keys.add(key);
+  }
+  if (jobs.some(({ stored }) => (stored.header.delayMs ?? 0) > 0)) group.mayOverlap = false;
+  return group;
+}
+
+function open(queue: AnyQueue, isPlanned: boolean): Group {
+  const { context, keys } = queue;
+  const groups = context.state.get(OpenGroups).byQueue;
+  const group = new Group(enter(queue, { access: "write", names: [] }), isPlanned);
+  const { turn, waiting } = group;
+  const refuseJoins = (): void => void (groups.get(keys.prefix) === group && groups.delete(keys.prefix));
+  const tick = (): Promise<void> => new Promise((resolve) => context.retryClock.defer(resolve));
+  const run = async (): Promise<void> => {
+    try {
+      // This wait lets more calls join, such as the next calls of callers that have just got results.
+      await (isPlanned ? loadOnDemand() : tick());
+      await orderOf(queue).run(turn, group, () => {
+        refuseJoins();
+        // From now on the jobs may be added even if their calls are aborted, so the turn lasts until `run` releases it.
+        turn.retain();
+        return waiting instanceof Round ? sendPlain(queue, turn, waiting) : sendPlanned(waiting);
+      });
+    } catch (error) {
+      refuseJoins();
+      for (const each of waiting instanceof Round ? [waiting] : waiting.values()) each.reject(error);
+    }
+  };
+  groups.set(keys.prefix, group);
+  context.keyspace.pipeline.stayOpenFor(outsideContext(() => context.delayClose(run)));
+  return group;
+}
+
+/** @throws AspenError if the cluster could not be reached */
+async function sendPlain(queue: AnyQueue, turn: Turn, round: Round): Promise<void> {
+  const { store, keyspace } = queue.context;
+  const sendsEach =
+    keyspace.pipeline.keepsOrder &&
+    (round.callCount === 1 || (round.callCount <= UNSHARED_CALLS_MAX && turn.isFollowed(keyOf(queue, LINE))));
+  const sending = sendsEach ? round.sendEach(store, unbounded()) : round.send(store, unbounded());
+  if (sendsEach) turn.noteSent();
+  const outage = await sending;
+  if (outage !== undefined) throw outage;
+}
+
+function addPlanned(
+  waiting: Map<NewJob, PromiseWithResolvers<AddedJob>>,
+  job: NewJob,
+  signal: AbortSignal | undefined,
+): Promise<AddedJob> {
+  const call = Promise.withResolvers<AddedJob>();
+  waiting.set(job, call);
+  if (signal === undefined) return call.promise;
+  const outcome = (): string => (waiting.delete(job) ? "not_applied" : "unknown");
+  return call.promise.finally(onAbort(signal, () => call.reject(abandonedError(signal, { outcome: outcome() }))));
+}
+
+/** @throws the error of the last job, which tells the order of an outage */
+async function sendPlanned(waiting: Map<NewJob, PromiseWithResolvers<AddedJob>>): Promise<void> {
+  const { addEach } = await loadOnDemand();
+  const [jobs, calls] = [[...waiting.keys()], [...waiting.values()]];
+  waiting.clear();
+  const results = await addEach(jobs);
+  results.forEach((result, at) => ("error" in result ? calls[at]?.reject(result.error) : calls[at]?.resolve(result)));
+  const last = results.at(-1);
+  if (last !== undefined && "error" in last) throw last.error;
+}
