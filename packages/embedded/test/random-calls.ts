@@ -4,20 +4,29 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { SeededRandom } from "@aspenjs/runtime/deterministic";
 
 const HOUR_MS = 3_600_000;
+const LEASE_HOURS = 3;
 const COUNTER_KEY = "coordination/counter/hits/value";
 const KEYS = ["a/1", "a/2", "a/3", "b/1"];
-const PREFIXES = ["a/", "a/1", "b/", "coordination/"];
+const PREFIXES = ["a/", "a/1", "b/", "coordination/counter/"];
 
 const textOf = (entry) => entry && new TextDecoder().decode(entry.value);
 const hoursOf = (ttlMs) => ttlMs && Math.round(ttlMs / HOUR_MS);
+const falseIf = (code) => (error) => error.code !== code && Promise.reject(error);
 const nothing = () => undefined;
 
 /** Maps each key to its text and its lifetime in hours. */
 class Model extends Map {
+  /** The state of each job, by its id. */
+  jobs = new Map();
+  isPaused = false;
+  isLeaseAlive = false;
+  inState = (state) => [...this.jobs.keys()].filter((id) => this.jobs.get(id) === state);
+  addJob = (id, state) => !this.jobs.has(id) && Boolean(this.jobs.set(id, state));
+  leased = () => [...this.keys()].filter((key) => this.get(key).leaseId !== undefined);
   value = (key) => this.get(key)?.value;
   under = (prefix) =>
     [...this.keys()].filter((key) => key.startsWith(prefix)).toSorted((left, right) => (left < right ? -1 : 1));
-  put = (key, value, hours = Infinity) => void this.set(key, { value, hours });
+  put = (key, value, hours = Infinity, leaseId) => void this.set(key, { value, hours, leaseId });
   putIf = (holds, ...entry) => (holds && this.put(...entry), holds);
   count = () => Number(this.value(COUNTER_KEY) ?? 0);
 }
@@ -102,6 +111,75 @@ const CALLS = {
   "counter get": ({ counter, model }) => [counter.get(), model.count()],
   "counter ttl": ({ counter, model }) => [counter.ttl().then(hoursOf), model.get(COUNTER_KEY)?.hours],
   "counter reset": ({ counter, model }) => [counter.reset(), void model.delete(COUNTER_KEY)],
+  "lease grant": ({ view, model, leaseId }) => [
+    view.write({ kind: "leaseGrant", leaseId, ttlMs: LEASE_HOURS * HOUR_MS }).then(() => true, falseIf("conflict")),
+    !model.isLeaseAlive && (model.isLeaseAlive = true),
+  ],
+  "lease put": ({ view, model, key, value, leaseId }) => [
+    view.put(key, value, { leaseId }).then(() => true, falseIf("not_found")),
+    model.putIf(model.isLeaseAlive, key, value, LEASE_HOURS, leaseId),
+  ],
+  "lease put in a transaction": ({ view, model, key, leaseId }) => [
+    view
+      .write({
+        kind: "transaction",
+        compares: [],
+        success: [{ kind: "set", key, value: Uint8Array.of(48), leaseId }],
+        failure: [],
+      })
+      .then(() => true, falseIf("not_found")),
+    model.putIf(model.isLeaseAlive, key, "0", LEASE_HOURS, leaseId),
+  ],
+  "lease compareAndSwap of JSON": ({ view, model, key, leaseId, expected = "0" }) => [
+    view.json().compareAndSwap(key, Number(expected), 0, { leaseId }).catch(falseIf("not_found")),
+    model.putIf(model.isLeaseAlive && Number(model.value(key)) === Number(expected), key, "0", LEASE_HOURS, leaseId),
+  ],
+  "lease renewal": ({ view, model, leaseId }) => [
+    view.keepLeaseAlive(leaseId).then(() => true, falseIf("not_found")),
+    model.isLeaseAlive,
+  ],
+  "lease get": ({ view, model, leaseId }) => [
+    view.getLease({ leaseId }).then(({ lease }) => lease !== undefined),
+    model.isLeaseAlive,
+  ],
+  "lease revoke": ({ view, model, leaseId }) => {
+    model.isLeaseAlive = false;
+    const revoked = view.write({ kind: "leaseRevoke", leaseId });
+    return [revoked.then(({ deletedCount }) => deletedCount), model.leased().filter((key) => model.delete(key)).length];
+  },
+  "job add": ({ queue, model, key }) => [
+    queue.add("", { id: key }).then(({ isAdded }) => isAdded),
+    model.addJob(key, "waiting"),
+  ],
+  "job add with a delay": ({ queue, model, key }) => [
+    queue.add("", { id: key, delayMs: HOUR_MS }).then(({ isAdded }) => isAdded),
+    model.addJob(key, "delayed"),
+  ],
+  "job addMany": ({ queue, model, value }) => {
+    const ids = ["x", "y"].map((letter) => letter + value.trim());
+    return [queue.addMany(ids, (id) => ({ id })).then(nothing), ids.forEach((id) => model.addJob(id, "waiting"))];
+  },
+  "job replace": ({ queue, model, key }) => [
+    queue.add("", { id: key, replace: "waiting" }).then(nothing),
+    void model.jobs.set(key, "waiting"),
+  ],
+  "job remove": ({ queue, model, key }) => [queue.remove(key), model.jobs.delete(key)],
+  "job get": ({ queue, model, key }) => [queue.get(key).then((job) => job?.state), model.jobs.get(key)],
+  "job counts": ({ queue, model }) => [
+    queue.counts().then(({ waiting, delayed }) => [waiting, delayed]),
+    [model.inState("waiting").length, model.inState("delayed").length],
+  ],
+  "job count": ({ queue, model }) => [queue.count("waiting"), model.inState("waiting").length],
+  "job list": ({ queue, model }) => [
+    queue.list("waiting", { limit: 1_000 }).then(({ jobs }) => jobs.map(({ id }) => id).toSorted()),
+    model.inState("waiting").toSorted(),
+  ],
+  "job clear": ({ queue, model }) => [queue.clear().then(nothing), model.jobs.clear()],
+  "job pause or resume": ({ queue, model }) => {
+    model.isPaused = !model.isPaused;
+    return [(model.isPaused ? queue.pause() : queue.resume()).then(nothing)];
+  },
+  "job isPaused": ({ queue, model }) => [queue.isPaused(), model.isPaused],
 };
 
 /**
@@ -114,11 +192,18 @@ export async function checkRandomCalls(client, seed, { name = "calls", callCount
   const view = client.namespace(`${name}-${seed}`);
   const model = new Model();
   const scene = { client, view, model, root: view.prefix, counter: view.counter("hits", { ttlMs: HOUR_MS }) };
+  // The lease has an id of its own choice, so that calls can name it before its grant is answered.
+  const { revision } = await view.put("start", "");
+  Object.assign(scene, { queue: view.queue("jobs"), leaseId: 2 ** 40 + revision });
   const made = [];
   let kinds;
   for (let number = 0; number < callCount; number += 1) {
     // A few kinds at a time give the long runs of equal calls that a mix of all kinds would hardly have.
-    if (number % 20 === 0) kinds = Array.from({ length: pick([2, 3, 5, 20]) }, () => pick(Object.keys(CALLS)));
+    if (number % 20 === 0) {
+      const theme = pick([/^(?!job)/, /^(?!job)/, /./, /^job/, /^(lease|get$|ttl|scan$)/]);
+      const names = Object.keys(CALLS).filter((each) => theme.test(each));
+      kinds = Array.from({ length: pick([2, 3, 5, 20]) }, () => pick(names));
+    }
     const kind = random.below(6) === 0 ? "put" : pick(kinds);
     const key = pick([KEYS[0], pick(KEYS)]);
     // Spaces make values of several fragments, blobs, and JSON in another form than the codec writes.
