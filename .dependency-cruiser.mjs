@@ -1,5 +1,7 @@
 // Who may import whom. ARCHITECTURE.md draws the same table; this file is the one that is enforced.
 
+import { clientRules } from "./tools/gates/client-layers.mjs";
+
 /** For every package, the packages of lower layers that its sources may import, by their public entry points. */
 const layers = {
   // Below all layers: every package may import it
@@ -291,6 +293,7 @@ export default {
     ...Object.entries(appLayers).map(([name, allowed]) => layerRule(`apps/${name}`, allowed)),
     unlistedRule,
     ...clusterRules,
+    ...clientRules(TEST_FILES),
     ...adapterRules,
     {
       name: "old-entries-of-api",

@@ -14,7 +14,13 @@ let root: string;
 
 function createWorkspace(): void {
   root = mkdtempSync(join(tmpdir(), "aspen-gates-"));
-  for (const name of [".oxlintrc.json", ".dependency-cruiser.mjs", "tsconfig.base.json"]) {
+  mkdirSync(join(root, "tools/gates"), { recursive: true });
+  for (const name of [
+    ".oxlintrc.json",
+    ".dependency-cruiser.mjs",
+    "tools/gates/client-layers.mjs",
+    "tsconfig.base.json",
+  ]) {
     cpSync(join(ROOT_DIRECTORY, name), join(root, name));
   }
   write("package.json", JSON.stringify({ name: "gates", private: true, type: "module" }));
@@ -64,6 +70,8 @@ const LAYER_BREACHES: readonly (readonly [rule: string, path: string, statement:
   ["cluster-limits-are-lowest", "cluster/src/limits.ts", 'import "./node/part.ts";'],
   ["cluster-content-is-wired-in-node", "cluster/src/default/blobs.ts", 'import "../content/blobs/part.ts";'],
   ["cluster-content-knows-no-features", "cluster/src/content/blobs/keys.ts", 'import "../../features/keys/part.ts";'],
+  ["client-layer-calls", "client/src/calls/upwards.ts", 'import "../writes/sibling.ts";'],
+  ["client-layer-writes", "client/src/writes/sibling.ts", 'import "../reads/part.ts";'],
   ["adapter-lmdb", "log-store/src/driver.ts", 'import "lmdb";'],
   ["entries-stay-light", "log-store/src/index.ts", 'import "./lmdb/store.ts";'],
   ["entries-open-no-socket", "raft/src/index.ts", 'import "node:net";'],
@@ -92,6 +100,7 @@ describe("layers", () => {
   beforeAll(async () => {
     createWorkspace();
     write("packages/raft/src/verb.ts", 'import type { Noun } from "./cycle.ts";\nexport type Verb = Noun;\n');
+    write("packages/client/src/reads/part.ts", "export {};\n");
     write("tools/ports.ts", "export {};\n");
     write("packages/raft/src/noun.test.ts", "export {};\n");
     write("packages/transport/src/libp2p/node.ts", "export {};\n");
