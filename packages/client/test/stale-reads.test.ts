@@ -139,3 +139,24 @@ test("ECR4: a hit of the cache is refused if its signal aborts while it lets the
   pause.resolve();
   expect(await gets).toMatchObject([{ reason: { code: "timeout" } }, { status: "fulfilled" }]);
 });
+
+test("CE3: a node that holds reads for a leader still gets the stale ones, until it is silent for those too", async () => {
+  const { cluster, client, settle } = await start();
+  await settle(client.get("a", STALE));
+  const askedFor = async () => {
+    const before = cluster.seenOf("get").length;
+    await settle(client.get("a", STALE));
+    return cluster
+      .seenOf("get")
+      .slice(before)
+      .map(({ nodeId }) => nodeId);
+  };
+  await cluster.clock.advance(100);
+  cluster.faultOf = ({ consistency }) => ({ isUnanswered: consistency === "linearizable" });
+  await expect(settle(client.get("b", { deadlineMs: 300 }))).rejects.toMatchObject({ code: "timeout" });
+  await cluster.clock.advance(100);
+  expect(await askedFor()).toEqual([2]);
+  await cluster.clock.advance(100);
+  cluster.faultOf = (_request, nodeId) => ({ isUnanswered: nodeId === 2 });
+  expect([await askedFor(), await askedFor()]).toEqual([[2, 1], [1]]);
+});

@@ -34,8 +34,8 @@ interface CoolDown {
   readonly failureCount: number;
 }
 
-/** Whether unresponsive nodes are skipped. */
-export type Candidates = "responsive" | "all";
+/** Which nodes are not skipped. `answeringAlone` skips only those that were silent for a request that needs no leader. */
+export type Candidates = "responsive" | "answeringAlone" | "all";
 
 export interface EndpointSelectorOptions {
   readonly addresses: readonly string[];
@@ -62,6 +62,8 @@ export class EndpointSelector {
   readonly #coolDowns = new Map<string, CoolDown>();
   /** Until when a node that is connected but does not respond is skipped. */
   readonly #unresponsiveUntilMs = new Map<string, number>();
+  /** The same for the requests that need no leader. */
+  readonly #silentAloneUntilMs = new Map<string, number>();
   readonly #connected = new Set<NodeId>();
   #nodes = new Map<NodeId, Endpoint>();
   #leader: NodeId | undefined;
@@ -135,6 +137,7 @@ export class EndpointSelector {
     this.#coolDowns.delete(endpoint.key);
     this.#coolDowns.delete(keyOfNode(nodeId));
     this.#unresponsiveUntilMs.delete(keyOfNode(nodeId));
+    this.#silentAloneUntilMs.delete(keyOfNode(nodeId));
     if (endpoint.node === undefined) this.#seedNodes.set(endpoint.key, nodeId);
     this.#connected.add(nodeId);
     this.#fullLeader = undefined;
@@ -170,10 +173,11 @@ export class EndpointSelector {
   /**
    * Skips a node for a while that is connected but does not respond, even if other nodes still name it as the leader.
    */
-  markUnresponsive(endpoint: Endpoint, nowMs: number): void {
+  markUnresponsive(endpoint: Endpoint, nowMs: number, mayAwaitLeader = false): void {
     const nodeId = this.nodeIdOf(endpoint);
     const key = nodeId === undefined ? endpoint.key : keyOfNode(nodeId);
     this.#unresponsiveUntilMs.set(key, nowMs + limits.silenceCoolDownMs);
+    if (!mayAwaitLeader) this.#silentAloneUntilMs.set(key, nowMs + limits.silenceCoolDownMs);
     this.forgetLeader(nodeId);
   }
 
@@ -216,8 +220,8 @@ export class EndpointSelector {
   }
 
   /** Whether other endpoints come first, because this one was unreachable or unresponsive a moment ago. */
-  isCoolingDown(endpoint: Endpoint, nowMs: number): boolean {
-    if (this.#isUnresponsive(endpoint, nowMs)) return true;
+  isCoolingDown(endpoint: Endpoint, nowMs: number, candidates?: Candidates): boolean {
+    if (this.#isUnresponsive(endpoint, nowMs, candidates)) return true;
     const coolDown = this.#coolDowns.get(endpoint.key);
     return coolDown !== undefined && nowMs < coolDown.untilMs;
   }
@@ -226,23 +230,23 @@ export class EndpointSelector {
    * Returns the node at the `nearest` address, which is preferred for reads (CE5), unless it was tried or has failed
    * recently.
    */
-  nearest(tried: ReadonlySet<string>, nowMs: number): Endpoint | undefined {
+  nearest(tried: ReadonlySet<string>, nowMs: number, candidates?: Candidates): Endpoint | undefined {
     const seed = this.#nearestSeed;
     if (seed === undefined) return undefined;
     const nodeId = this.#seedNodes.get(seed.key);
     const endpoint = (nodeId === undefined ? undefined : this.#nodes.get(nodeId)) ?? seed;
-    return tried.has(endpoint.key) || this.isCoolingDown(endpoint, nowMs) ? undefined : endpoint;
+    return tried.has(endpoint.key) || this.isCoolingDown(endpoint, nowMs, candidates) ? undefined : endpoint;
   }
 
   /** Returns the best endpoint that is not in `tried`, or `undefined` if all were tried. */
   choose(tried: ReadonlySet<string>, nowMs: number, candidates: Candidates = "responsive"): Endpoint | undefined {
     const leader = this.#leader === undefined ? undefined : this.#nodes.get(this.#leader);
-    if (leader !== undefined && !tried.has(leader.key) && !this.isCoolingDown(leader, nowMs)) return leader;
+    if (leader !== undefined && !tried.has(leader.key) && !this.isCoolingDown(leader, nowMs, candidates)) return leader;
     let best: Endpoint | undefined;
     let bestRank = Number.POSITIVE_INFINITY;
     for (const endpoint of this.#candidates(nowMs, candidates)) {
       if (tried.has(endpoint.key)) continue;
-      const rank = this.#rank(endpoint, nowMs);
+      const rank = this.#rank(endpoint, nowMs, candidates);
       if (rank >= bestRank) continue;
       best = endpoint;
       bestRank = rank;
@@ -264,13 +268,17 @@ export class EndpointSelector {
     const seeds = this.#seeds.filter((seed) => !this.#leadsToMember(seed));
     const endpoints = [...this.#nodes.values(), ...seeds];
     if (candidates === "all") return endpoints;
-    const responsive = endpoints.filter((endpoint) => !this.#isUnresponsive(endpoint, nowMs));
+    const responsive = endpoints.filter((endpoint) => !this.#isUnresponsive(endpoint, nowMs, candidates));
     return responsive.length > 0 ? responsive : endpoints;
   }
 
-  #isUnresponsive(endpoint: Endpoint, nowMs: number): boolean {
+  #silences(candidates: Candidates | undefined): ReadonlyMap<string, number> {
+    return candidates === "answeringAlone" ? this.#silentAloneUntilMs : this.#unresponsiveUntilMs;
+  }
+
+  #isUnresponsive(endpoint: Endpoint, nowMs: number, candidates?: Candidates): boolean {
     const nodeId = this.nodeIdOf(endpoint);
-    const untilMs = this.#unresponsiveUntilMs.get(nodeId === undefined ? endpoint.key : keyOfNode(nodeId));
+    const untilMs = this.#silences(candidates).get(nodeId === undefined ? endpoint.key : keyOfNode(nodeId));
     return untilMs !== undefined && nowMs < untilMs;
   }
 
@@ -292,13 +300,13 @@ export class EndpointSelector {
    * Ranks an endpoint; lower is better. Connected nodes come first, and recently failed ones last, by the end of their
    * cool-down.
    */
-  #rank(endpoint: Endpoint, nowMs: number): number {
-    if (this.isCoolingDown(endpoint, nowMs)) return 2 + (this.#coolDowns.get(endpoint.key)?.untilMs ?? 0);
+  #rank(endpoint: Endpoint, nowMs: number, candidates?: Candidates): number {
+    if (this.isCoolingDown(endpoint, nowMs, candidates)) return 2 + (this.#coolDowns.get(endpoint.key)?.untilMs ?? 0);
     const nodeId = this.nodeIdOf(endpoint);
     if (nodeId === undefined || !this.#connected.has(nodeId)) return endpoint.node === undefined ? 2 : 1;
     // The connection to a frozen node stays open for seconds, and each return to it would cost a whole timeout. This
     // rank is at most 0, because the time in which the node was skipped is over.
-    return (this.#unresponsiveUntilMs.get(keyOfNode(nodeId)) ?? -Infinity) - nowMs;
+    return (this.#silences(candidates).get(keyOfNode(nodeId)) ?? -Infinity) - nowMs;
   }
 
   #knows(record: NodeRecord): boolean {

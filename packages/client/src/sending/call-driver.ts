@@ -99,7 +99,10 @@ export class CallDriver extends CallTable {
   ): Promise<AnswerOf<Request>> {
     const { retry: repeatability, routing } = operationOf(request.kind);
     const lane = "consistency" in request ? laneOf(request) : routing.needs === "state" ? "leader" : "anyNode";
-    return this.run({ ...options, repeatability, lane }, (call) => this.request(call, request.kind, () => request));
+    const candidates = "consistency" in request && request.consistency === "stale" ? "answeringAlone" : "responsive";
+    return this.run({ candidates, ...options, repeatability, lane }, (call) =>
+      this.request(call, request.kind, () => request),
+    );
   }
 
   /** Sends the request, to one node after another, until a node has answered it. */
@@ -323,7 +326,7 @@ export class CallDriver extends CallTable {
     // An early abort by the caller does not show that the node is unresponsive, because no node could have answered so
     // soon.
     if (call.signal?.aborted === true && clock.nowMs() - sinceMs < ABORTED_SILENCE_MS_MIN) return;
-    endpoints.markUnresponsive(endpoint, clock.nowMs());
+    endpoints.markUnresponsive(endpoint, clock.nowMs(), call.candidates === "responsive");
   }
 
   /**
@@ -379,7 +382,7 @@ export class CallDriver extends CallTable {
   #chooseFirst(call: PendingCall, { prefers }: Routing): Endpoint {
     const { endpoints, clock } = this.#options;
     const { tried } = call.policy;
-    if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs()) ?? this.#choose(call);
+    if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs(), call.candidates) ?? this.#choose(call);
     if (prefers === "documentNode") return endpoints.documentNode(tried, clock.nowMs()) ?? this.#choose(call);
     return this.#choose(call);
   }

@@ -315,7 +315,7 @@ export class ReconnectingStream {
         timer().cancel = this.#armSilenceTimer(stream, endpoint, timer, wasBlocked);
         return;
       }
-      endpoints.markUnresponsive(endpoint, clock.nowMs());
+      endpoints.markUnresponsive(endpoint, clock.nowMs(), true);
       stream.abort(new AspenError("unavailable", "the node stopped sending events"));
     });
   }
