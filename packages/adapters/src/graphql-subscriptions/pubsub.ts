@@ -157,8 +157,8 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
     return { id, started };
   }
 
-  #inOrder<Result>(access: "add" | "readEntries", call: () => Promise<Result>): Promise<Result> {
-    return this.#order.run(this.#order.enter({ keys: [TOPIC] }, access), {}, call);
+  #inOrder<Result>(access: "add" | "readEntries", call: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    return this.#order.run(this.#order.enter({ keys: [TOPIC] }, access), { signal }, call);
   }
 
   #startFeed(): Feed {
@@ -171,7 +171,7 @@ export class AspenPubSub<Events extends object = Record<string, unknown>> {
       // If the subscription ended without being stopped, the client has closed, so the engine closes too.
       if (!signal.aborted) await this.close();
     };
-    const started = this.#inOrder("readEntries", open).then(
+    const started = this.#inOrder("readEntries", open, signal).then(
       (first) => void read([first]),
       (error: unknown) => {
         if (!signal.aborted) throw error;
