@@ -181,7 +181,7 @@ const bounds = {
   leaderlessMsMax: 3_000,
   /** The delay before the next attempt to write to a client whose queue is full. */
   streamRetryMs: 50,
-  /** Transfers of large values between a node and one client at a time. */
+  /** Uploads of large values from one client to a node at a time, and as many downloads. */
   valueStreamsPerClientMax: 16,
   /** Transfers of large values between a node and all clients at a time. */
   valueStreamsMax: 256,

@@ -60,7 +60,8 @@ test(
           unfinished.delete(call);
           const tookMs = clock.nowMs() - startMs;
           freeCount += isFree && releases.length > 0 ? 1 : 0;
-          if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind])) late.push({ ...call, code, tookMs });
+          if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind]))
+            late.push({ ...call, code, tookMs, aloneMs: aloneMs[call.kind] });
         });
       };
       for (let round = 0; round < 250; round += 1) {
@@ -100,7 +101,7 @@ test(
           expect(waits, `${JSON.stringify([...unfinished].find(isDue))} waits for nothing`).toBeLessThan(50);
           await clock.advance(ROUND_TRIP_MS);
         }
-        expect(late).toEqual([]);
+        expect(late, JSON.stringify(late)).toEqual([]);
       }
       expect(freeCount).toBeGreaterThan(10);
       for (const release of releases) void release();
@@ -296,4 +297,14 @@ test("CO12: ttl sees the earlier renewal of its key's lease, and not the later o
     Promise.all([client.ttl("a"), client.store.keepLeaseAlive(leaseId), client.ttl("a")]),
   );
   expect([before, after].map((ttlMs) => Math.round(ttlMs / 10_000))).toEqual([5, 6]);
+});
+
+test("a client reads a large value while it has as many uploads as a node allows", async () => {
+  await using scene = await startVirtualClient();
+  const { client, clock } = scene;
+  await clock.settle(scene.upload("stored")());
+  const finishes = times(16, (index) => scene.upload(`slow ${index}`));
+  await clock.advance(100);
+  expect(await scene.timed(() => client.get("stored"))).toEqual({ result: "1", roundTrips: 2 });
+  await clock.settle(Promise.all(finishes.map((finish) => finish())));
 });

@@ -75,7 +75,8 @@ const CHECKED_BYTES = 64 * 1_048_576;
 
 export class ValueService {
   readonly #deps: ValueServiceDeps;
-  readonly #streamsOfPeers = new Map<PeerId, number>();
+  /** Each direction has its own count, so that slow uploads do not stop the reads of their client. */
+  readonly #streamsOfPeers = { read: new Map<PeerId, number>(), write: new Map<PeerId, number>() };
   readonly #uploads: ValueUploads;
   #streamCount = 0;
 
@@ -93,11 +94,12 @@ export class ValueService {
     const request = decodeOrRefuse(stream.header);
     const ticket = this.#deps.access.authorizeStream(BLOB_STREAMS[request.kind], stream.peerId, request);
     const { peerId } = stream;
-    const streams = this.#streamsOfPeers.get(peerId) ?? 0;
+    const counts = this.#streamsOfPeers[request.kind];
+    const streams = counts.get(peerId) ?? 0;
     if (streams >= limits.valueStreamsPerClientMax || this.#streamCount >= limits.valueStreamsMax) {
       throw new AspenError("resource_exhausted", "this node is at its limit of large-value transfers. Try again later");
     }
-    this.#streamsOfPeers.set(peerId, streams + 1);
+    counts.set(peerId, streams + 1);
     this.#streamCount += 1;
     const working = new WorkingSigns(stream, this.#deps.clock);
     try {
@@ -112,9 +114,9 @@ export class ValueService {
     } finally {
       working.stop();
       this.#streamCount -= 1;
-      const left = (this.#streamsOfPeers.get(peerId) ?? 1) - 1;
-      if (left === 0) this.#streamsOfPeers.delete(peerId);
-      else this.#streamsOfPeers.set(peerId, left);
+      const left = (counts.get(peerId) ?? 1) - 1;
+      if (left === 0) counts.delete(peerId);
+      else counts.set(peerId, left);
     }
     await stream.end();
   }
