@@ -160,3 +160,14 @@ test("CE3: a node that holds reads for a leader still gets the stale ones, until
   cluster.faultOf = (_request, nodeId) => ({ isUnanswered: nodeId === 2 });
   expect([await askedFor(), await askedFor()]).toEqual([[2, 1], [1]]);
 });
+
+test("the released option wrapReads still answers gets", async () => {
+  const { cluster } = await start();
+  const answer = async () => ({ revision: 77, entries: [] });
+  const wrapReads = () => ({ get: answer, getMulti: answer });
+  const { store } = await cluster.connect({ transport: await cluster.transport("wrapped"), wrapReads });
+  expect(await Promise.all([store.get({ key: "a" }), store.getMulti({ keys: ["a"] })])).toMatchObject([
+    { revision: 77 },
+    { revision: 77 },
+  ]);
+});

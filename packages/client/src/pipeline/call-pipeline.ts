@@ -277,6 +277,7 @@ export class CallPipeline implements Pipeline {
 
   #send(request: ReadRequest, options: CallOptions | undefined, fallback: ReadFallback | undefined): Promise<object> {
     if (fallback && request.consistency !== "stale") return readWithFallback(this.#driver, request, options);
+    if (request.kind === "getMulti") return this.#reads.getMulti(request, options);
     return request.kind === "get" ? this.#reads.get(request, options) : this.#driver.call(request, options);
   }
 

@@ -9,5 +9,6 @@ import type { WitnessedReadsParts } from "../../reads/witnessed-reads.ts";
 export function createKeyReads({ driver }: WitnessedReadsParts): KeyReads {
   return {
     get: (request, options) => driver.call(request, options),
+    getMulti: (request, options) => driver.call(request, options),
   };
 }
