@@ -57,8 +57,9 @@ test("CO11: a call that need not follow the held calls ends as soon as it would 
         unfinished.delete(call);
         const tookMs = clock.nowMs() - startMs;
         freeCount += isFree && releases.length > 0 ? 1 : 0;
-        if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind]))
+        if (isFree && (code !== "ok" || tookMs > aloneMs[call.kind])) {
           late.push({ ...call, code, tookMs, aloneMs: aloneMs[call.kind] });
+        }
       });
     };
     for (let round = 0; round < 250; round += 1) {
