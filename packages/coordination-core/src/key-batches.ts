@@ -21,16 +21,16 @@ const STREAK_MAX = 16;
 interface KeyRound {
   readonly round: Round;
   readonly turn: Turn;
-  /** Its keys, with the prefix of their namespace, and whether it changes each. */
+  /** The round's keys, with the prefix of their namespace. The value is `true` if the round changes that key. */
   readonly keys: Map<string, boolean>;
   readonly callsMax: number;
 }
 
-/** The unfinished ordinary writes that the batcher has made on one key. */
+/** Counts the unanswered calls on one key that were sent as separate writes instead of in a shared transaction. */
 interface Singles {
   count: number;
   changeCount: number;
-  /** How many came in a row, and the position of the last of them in the order of the client's calls. */
+  /** `streak` counts the latest writes with no other call between them. `position` is the client's number for the last. */
   streak: number;
   position: number | undefined;
 }
@@ -123,7 +123,7 @@ class KeyBatches {
     const { turn, part, reached } = keyspace.pipeline.openTurn();
     const opened: KeyRound = { round: new Round(), turn, keys: new Map(), callsMax };
     const send = async (): Promise<void> => {
-      // This wait lets more calls join, such as the next calls of callers that have just got results.
+      // The batch waits before it is sent, so that callers that have just got their results can add their next calls.
       const tick = (): Promise<void> => new Promise((resolve) => retryClock.defer(resolve));
       await tick();
       try {

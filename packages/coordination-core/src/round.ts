@@ -17,14 +17,17 @@ interface Call extends BatchedCall {
   readonly sendAlone: typeof sendTogether;
 }
 
-/** Returns options with which the client's bound does not refuse a write, because it does not count those in a round. */
+/**
+ * Returns options that exempt a write from the client's limit on waiting calls. Calls in a round do not count towards
+ * that limit, so one that is sent alone must not be refused either.
+ */
 export function unbounded(signal?: AbortSignal): CallOptions {
   return withDetails(signal && { signal }, { parent: {} });
 }
 
 /** The calls that are sent together, as far as they fit into a transaction. They must not set or delete keys directly. */
 export class Round {
-  /** It is `undefined` once the round takes no more calls. */
+  /** The collected calls, or `undefined` once the round has been sent or rejected. */
   #calls: Call[] | undefined = [];
 
   get isOpen(): boolean {

@@ -40,6 +40,6 @@ export interface IdentityStore {
    * @internal
    */
   recordBatches?(): Promise<void>;
-  /** Records the same for gets of a time to live. It is called after `recordBatches`. @internal */
+  /** Records that the log may hold gets of a time to live. It is called after `recordBatches`. @internal */
   recordTtlSteps?(): Promise<void>;
 }

@@ -13,7 +13,7 @@ export class CallOrder<Note = unknown> {
   readonly #rules = createRules<Turn<Note>>();
   #lastPosition = 0;
 
-  /** The position of the latest call. */
+  /** The position of the latest call. Calls are numbered from 1 as they are made, and that number is their position. */
   get lastPosition(): number {
     return this.#lastPosition;
   }
@@ -24,7 +24,7 @@ export class CallOrder<Note = unknown> {
     return true;
   }
 
-  /** Returns the position of a late unfinished call on the key, usually the latest, or `undefined` if there is none. */
+  /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined {
     return findConflict({ place: key, rule: this.#rules.write }, 0, Infinity, undefined, "latest")?.position;
   }

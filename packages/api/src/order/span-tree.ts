@@ -12,7 +12,10 @@ export interface Cursor extends Span {
   readonly position: number;
 }
 
-/** Selects the spans that overlap this one, and whose position lies strictly between `after` and `before`. */
+/**
+ * A search for the key ranges that overlap `start` to `end`. Calls are numbered as they are made, and only the ranges
+ * of calls numbered above `after` and below `before` match.
+ */
 export interface SpanQuery extends Span {
   readonly after: number;
   readonly before: number;

@@ -17,7 +17,7 @@ export class Turn<Note = unknown> {
   readonly position: number;
   readonly access: Access;
   readonly claims: Claim<Turn<Note>>[];
-  /** What the owner of the order knows about the call. */
+  /** Data that the user of `CallOrder` attaches to the call. The client keeps the state of its attempts here. */
   readonly note: Note;
   /** Whether a later call may be sent before this one has ended, because their receiver keeps their order. */
   isSent = false;
@@ -130,7 +130,7 @@ export class Turn<Note = unknown> {
     if (!this.isEnded) this.#holderCount += 1;
   }
 
-  /** Makes the turn of a call last as long as this one, which belongs to a part of that call. */
+  /** Keeps `outer`, the turn of a call with several requests, from ending before this turn of one of its requests. */
   prolong(outer: Turn): void {
     outer.retain();
     this.#outer = outer;

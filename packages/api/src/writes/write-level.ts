@@ -87,7 +87,10 @@ export function writeLevelOf(item: WriteCommand | Step): number {
   return level;
 }
 
-/** The first release that knows the commands for which `writeLevelOf` returns this level, if it is above 0. */
+/**
+ * Returns the release that nodes need for a command of this write level (1 or higher), for errors that ask for an
+ * upgrade.
+ */
 export function releaseOfCommandLevel(level: number): string {
   return level < ttlStep ? "0.3.0" : "0.7.0";
 }

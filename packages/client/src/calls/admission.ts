@@ -14,7 +14,10 @@ export type LaneName = "leader" | "anyNode" | "fallback";
 /** The unfinished calls that have lined up behind one call, directly or behind each other. */
 export interface Crowd {
   size: number;
-  /** Whether its latest call was one of a burst. The parts of its calls learn that from here. */
+  /**
+   * Whether the latest call to join belongs to a burst. Later requests of the crowd's calls then queue with that
+   * burst.
+   */
   isInBurst?: boolean;
 }
 
@@ -23,10 +26,13 @@ const CROWDED_SIZE_MIN = 100;
 /** Calls that are made without a pause, and find their lane full, count as a burst beyond this many. */
 const BURST_SIZE_MIN = 250;
 
-/** What one call has been given. */
+/** The record of one accepted call. While its state is `running`, the call is one of those that its lane may send. */
 export interface Slot {
   readonly lane: Lane;
-  /** Which bound counts the call. None counts the parts of calls. */
+  /**
+   * The limit that counts the call: that of its lane, or that on calls which wait for earlier ones. The requests of an
+   * already accepted call count towards `none`.
+   */
   readonly bound: "lane" | "order" | "none";
   readonly crowd: Crowd | undefined;
   readonly isInBurst: boolean;
@@ -60,7 +66,7 @@ export class Admission {
     this.#queuedMax = queuedMax;
   }
 
-  /** See `Pipeline.heldCount`. */
+  /** How many calls wait for an earlier call or for a leader. They cause no load, so adapters may start others instead. */
   get heldCount(): number {
     const { isFailing, acceptedCount } = this.#lanes.leader;
     return isFailing ? acceptedCount + this.#followerCount : this.#behindCount;

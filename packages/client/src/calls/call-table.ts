@@ -31,7 +31,10 @@ export interface RunOptions extends CallOptions {
    * them.
    */
   readonly isInternal?: boolean;
-  /** The default is `leader`. */
+  /**
+   * Whether the call needs a leader, which decides the limit on concurrent calls that it counts towards. Default:
+   * `leader`.
+   */
   readonly lane?: LaneName;
   /** Whether the call only serves a stream of changes, so that `close` does not wait for it. */
   readonly isBackground?: boolean;
@@ -98,7 +101,8 @@ export class CallTable {
    * before.
    */
   run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>, turn?: CallTurn): Promise<Answer> {
-    // Later writes may hold all slots while they wait for a read whose transaction was refused.
+    // A read that was sent as a transaction and refused is repeated without a slot. The writes behind it may hold all
+    // slots while they wait for it, which would be a deadlock.
     const needsSlot =
       options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.turn?.isSent !== true;
     const start = (call: PendingCall<Answer>): void => {
@@ -178,7 +182,10 @@ export class CallTable {
     return this.admission.accept(lane, isNew ? bound : "none", turn?.note.crowd);
   }
 
-  /** Notes that a call of several requests begins. See `PendingCall.handOver`. */
+  /**
+   * Notes that a call of several requests has its turn, and leaves its deadline and signal to those requests. Returns
+   * how many milliseconds the call has waited.
+   */
   handOver(call: PendingCall): number {
     this.admission.noteReached(call.slot);
     return call.handOver();

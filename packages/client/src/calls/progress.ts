@@ -11,14 +11,17 @@ export type CallTurn = Turn<Progress>;
 /** What later writes need to know about the latest attempt of a write. */
 export interface SentWrite {
   readonly number: { readonly session: object; readonly sequence: number };
-  /** The position of this attempt among the attempts of all writes of the client, which tells which was sent first. */
+  /** The client numbers every sending of a write, retries included. Comparing two numbers tells which was sent first. */
   readonly attempt: number;
   /**
    * How many transport fragments the request has. A later request with fewer would overtake it. It is infinite for a
    * write with blobs, which the node has to check first.
    */
   readonly fragments: number;
-  /** How many writes in a row, including this one, were sent before the answer to the one before. */
+  /**
+   * The length of the chain of writes that ends with this one, in which each was sent before the previous was
+   * answered.
+   */
   readonly depth: number;
 }
 
@@ -26,7 +29,10 @@ export class Progress {
   /** The latest request that was made in this turn. */
   call: PendingCall | undefined;
   sent: SentWrite | undefined;
-  /** `failed` says why the latest member has failed, which explains a timeout right afterwards. */
+  /**
+   * The calls that wait in one line with this one. `failed` has the errors of the latest of them that has failed, so
+   * that the timeouts of the others can name the cause.
+   */
   crowd: (Crowd & { failed?: Reasons | undefined }) | undefined;
   /** Runs when a write has to wait for this call. */
   onFollowed: (() => void) | undefined;
@@ -63,7 +69,10 @@ function reasonsAhead(turn: CallTurn): Reasons | undefined {
   return head?.note.call && reasonsOf(head.note.call);
 }
 
-/** Returns why the call at the head of those that this one waits for is held up, if an attempt of it has failed. */
+/**
+ * Finds the oldest call that this one waits for, directly or through others, and returns the error of its latest
+ * failed attempt, if any.
+ */
 export function failureAhead(turn: CallTurn): AspenError | undefined {
   return reasonsAhead(turn)?.lastError;
 }

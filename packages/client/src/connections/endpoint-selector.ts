@@ -62,7 +62,7 @@ export class EndpointSelector {
   readonly #coolDowns = new Map<string, CoolDown>();
   /** Until when a node that is connected but does not respond is skipped. */
   readonly #unresponsiveUntilMs = new Map<string, number>();
-  /** The same for the requests that need no leader. */
+  /** Until when `stale` reads skip each node. Only a timeout of a request that needs no leader sets this. */
   readonly #silentAloneUntilMs = new Map<string, number>();
   readonly #connected = new Set<NodeId>();
   #nodes = new Map<NodeId, Endpoint>();

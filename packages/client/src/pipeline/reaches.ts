@@ -70,7 +70,11 @@ export class Reaches {
     return { keys, addedTo: [keyOfLease(leaseId)] };
   }
 
-  /** Remembers leased keys, and adds the prefixes of each `move` as ranges, because `mapCommand` reports them as keys. */
+  /**
+   * Walks the steps of a transaction. It records each key that is set under a lease, so that a later revocation is
+   * ordered with that key. It adds the prefixes of a `move` to `ranges`, because a move can change every key under
+   * them.
+   */
   #visit(step: TransactionOperation, ranges: KeyRange[]): void {
     if (step.kind === "transaction") for (const inner of [...step.success, ...step.failure]) this.#visit(inner, ranges);
     if (step.kind === "set" && step.leaseId !== undefined) this.#remember(step.leaseId, step.key);
@@ -127,7 +131,10 @@ export function reachOfRenewal(leaseId: LeaseId): Reach {
   return { keys: [keyOfLease(leaseId), keyOfTimeLeft(leaseId)] };
 }
 
-/** This is a key of its own, so that a `ttl` does not follow the writes of all other keys of its lease. */
+/**
+ * Returns the key that orders `ttl` with the renewals of a lease. With the lease's own key, a `ttl` would also wait
+ * for the writes of all other keys under that lease.
+ */
 function keyOfTimeLeft(leaseId: LeaseId): string {
   return standInKey(`time left ${leaseId}`);
 }

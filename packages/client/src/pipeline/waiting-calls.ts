@@ -24,7 +24,10 @@ export interface Group {
   readonly name: string | undefined;
   /** The calls that still wait. One that fails removes itself, so that a long wait collects no ended calls. */
   readonly waiters: Set<(ready: Promise<Ready>) => void>;
-  /** It is set when the turn is reached, or the read is sent as a transaction. */
+  /**
+   * The outcome of the wait. It is `undefined` until the earlier calls have ended, or the read is sent as a
+   * transaction.
+   */
   ready: Promise<Ready> | undefined;
   isShared: boolean;
 }
@@ -117,7 +120,7 @@ export class WaitingCalls {
   }
 }
 
-/** The one range that a shared call may have is part of its `sharedBy`. */
+/** Returns a text that is equal for calls that may share a turn. It leaves out ranges, because `sharedBy` names them. */
 function nameOf({ sharedBy, keys }: Call): string | undefined {
   // An unpaired surrogate separates the texts, because no key has one.
   return sharedBy === undefined ? undefined : `${keys.join("\udfff")}\udfff${sharedBy}`;

@@ -12,7 +12,10 @@ export interface KeyCache {
     floor: Revision,
     borrowsValues: boolean,
   ): Omit<GetMultiResult, "consistency"> | undefined;
-  /** Is given the request that follows a miss, at once, because its answer proves that the node still works. */
+  /**
+   * The client calls this with the request that it sends right after a miss. An answer proves that the node still
+   * works.
+   */
   noteRequest(answer: Promise<unknown>): void;
   /** Returns a promise if the latest hit must let the event loop run before it is delivered. */
   pause(): Promise<void> | undefined;

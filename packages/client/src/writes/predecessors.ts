@@ -1,4 +1,7 @@
-/** Decides when a write may be sent behind earlier ones on its keys, and how its request names them (CO2 in SPEC.md). */
+/**
+ * Lets a write be sent before the earlier writes to its keys, its predecessors, are answered. Its request lists their
+ * sequence numbers, and the cluster refuses it unless they were applied first (CO2 in SPEC.md).
+ */
 import { protocolLimits, type SessionReference } from "@aspenjs/protocol";
 import { assert } from "@aspenjs/runtime/internal";
 import type { CallTurn } from "../calls/progress.ts";

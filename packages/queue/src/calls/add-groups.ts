@@ -95,7 +95,7 @@ function open(queue: AnyQueue, isPlanned: boolean): Group {
   const tick = (): Promise<void> => new Promise((resolve) => context.retryClock.defer(resolve));
   const run = async (): Promise<void> => {
     try {
-      // This wait lets more calls join, such as the next calls of callers that have just got results.
+      // The batch waits before it is sent, so that callers that have just got their results can add their next calls.
       await (isPlanned ? loadOnDemand() : tick());
       await orderOf(queue).run(turn, group, () => {
         refuseJoins();

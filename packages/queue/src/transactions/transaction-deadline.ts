@@ -73,7 +73,8 @@ export class TransactionDeadline {
     const latest = this.#latest[purpose];
     if (latest?.atMs === atMs) return latest.signal;
     const delayMs = Math.max(0, Math.ceil(atMs - this.#clock.nowMs()));
-    // A scan that the function has not awaited may go on after the call, and must leave no timer behind.
+    // The callback of `transact` may leave a scan running after the transaction has ended. Its further pages get no
+    // timer, because nothing would cancel that timer.
     if (this.#isEnded || delayMs > TIMER_MS_MAX) return this.#signal;
     const controller = new AbortController();
     this.#cleanUps.push(

@@ -12,7 +12,10 @@ export function isOutage(error: unknown): boolean {
   return error.retryable || error.code === "timeout";
 }
 
-/** Whether other calls would fail too. Contention on one key, or too many calls in the client, does not mean that. */
+/**
+ * Whether the error suggests that the cluster cannot be reached, so that waiting calls would fail too. `conflict` and
+ * `resource_exhausted` may be retried as well, but only mean contention or overload.
+ */
 export function isUnreachable(error: unknown): error is AspenError {
   return isOutage(error) && !AspenError.isCode(error, "conflict") && !AspenError.isCode(error, "resource_exhausted");
 }

@@ -9,11 +9,11 @@ import type { TransactionOperation, TransactionResult } from "../../writes/trans
 /** A call that may need several requests, its parts. It has one turn for all of them. */
 export interface Call extends Reach, ReadOptions {
   readonly access: Access;
-  /** The lease to which it binds its keys. */
+  /** The lease under which the call sets its keys. */
   readonly leaseId?: number | undefined;
-  /** Whether it reads the time that its key has left, which the renewal of a lease changes. */
+  /** Whether the call reads its key's time to live, and so must keep its order with renewals of the key's lease. */
   readonly readsTimeLeft?: boolean;
-  /** Its deadline, signal and parent. */
+  /** The call's deadline and signal, and its parent if another call has made it. */
   readonly options: CallOptions | undefined;
   /** Waiting calls share a turn if they have the same keys and this same text, which names their other arguments. */
   readonly sharedBy?: string;

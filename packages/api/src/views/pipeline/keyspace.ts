@@ -66,7 +66,7 @@ export class Keyspace {
     return Object.defineProperty(owner, KEYSPACE, { value: { owner, keyspace: this }, configurable: true });
   }
 
-  /** See `Pipeline.run`. */
+  /** Adds the prefix to the call's keys, and runs the body after the earlier calls on those keys. */
   run<Result>(call: Call, body: CallBody<Result>): Promise<Result> {
     const names = this.#keys;
     if (names === undefined) return this.pipeline.run(call, body);
@@ -105,7 +105,7 @@ export function environmentOf(store: KeyValueStore): StoreEnvironment {
   return keyspaceOf(store).environment;
 }
 
-/** Lifts a store whose clocks and clean-ups are known. */
+/** Gives a store a keyspace with these clocks and clean-ups, in place of those of the system. */
 export function setEnvironment<Store extends KeyValueStore>(store: Store, environment: StoreEnvironment): Store {
   return new Keyspace(store, environment).attachTo(store);
 }

@@ -44,7 +44,7 @@ export class LocalOrder {
         if (this.#outage !== undefined && turn.position <= this.#outage.position) throw notApplied(this.#outage.cause);
       }
       let position = this.#order.lastPosition;
-      // The calls that the program makes right after this one wait just as long.
+      // The position is read again after a microtask, so that calls made together with this one also fail with it.
       queueMicrotask(() => (position = this.#order.lastPosition));
       try {
         return await work();

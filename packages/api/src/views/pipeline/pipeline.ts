@@ -12,7 +12,7 @@ export interface LifetimeChange {
 /** A turn, at first without keys, for writes that are still being collected. Its owner releases it. */
 export interface OpenTurn {
   readonly turn: Turn;
-  /** The options for those writes. */
+  /** The options that the collected writes must pass, or they would wait for the end of their own turn. */
   readonly part: CallOptions | undefined;
   /** Waits for the turn, until the client's default deadline. */
   readonly reached: () => Promise<void>;
@@ -26,7 +26,7 @@ export interface Pipeline {
   readonly heldCount: number;
   /** Runs the body after the earlier calls on its keys, and holds back later ones until it has ended. */
   run<Result>(call: Call, body: CallBody<Result>): Promise<Result>;
-  /** See `CallOrder.latestOn`. */
+  /** Returns the number of an unfinished call on the key, usually the latest, or `undefined` if there is none. */
   latestOn(key: string): number | undefined;
   openTurn(): OpenTurn;
   /** Makes `close` wait for a call that has no turn, and accept all calls meanwhile, because any may be its part. */

@@ -13,7 +13,10 @@ import type { Keyspace } from "../pipeline/keyspace.ts";
 /** A scan is short up to these sizes. Every member runs a scan that goes through the log, and keeps its result a while. */
 const SHORT_ENTRIES_MAX = 200;
 const SHORT_BYTES_MAX = 256 * 1_024;
-/** This leaves a short scan room to grow by the writes that are sent ahead of it. */
+/**
+ * The most entries of a scan that is sent as a transaction. It exceeds `SHORT_ENTRIES_MAX`, because the writes before
+ * the scan may add keys.
+ */
 const LOGGED_ENTRIES_MAX = 490;
 const REMEMBERED_MAX = 1_000;
 

@@ -18,7 +18,10 @@ export type Outcome =
 export interface UpdateCallOptions extends CallOptions {
   readonly store: KeyValueStore;
   readonly key: string;
-  /** The options for its requests, if the update is a part of another call. */
+  /**
+   * `touch` may run an update internally. It passes these options for the update's requests, which would otherwise
+   * wait for the end of that same `touch`.
+   */
   readonly part?: CallOptions | undefined;
   readonly lifetime: LeaseBinding;
   readonly clock: Clock;
