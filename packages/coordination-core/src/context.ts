@@ -15,7 +15,7 @@ import {
   type Invoker,
   type Keyspace,
 } from "@aspenjs/api/internal";
-import { AspenError, type Clock, type Random } from "@aspenjs/runtime";
+import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { assertOptions } from "./arguments.ts";
 import { deadlinesOn } from "./deadlines.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
@@ -95,6 +95,14 @@ export class Context {
     this.store = setEnvironment(viewOf(this.keyspace, this.clock, options.clock === undefined), this.#environment);
     this.sharedLease =
       parent?.sharedLease ?? new SharedLease(this.store, options.ttlMs ?? TTL_MS_DEFAULT, () => this.closing);
+  }
+
+  /**
+   * The logger that the user gave to the client, or a silent one. It is looked up at each use, because a user's wrapper
+   * of a store learns of its client only with the first lease.
+   */
+  get logger(): Logger {
+    return this.keyspace.environment.logger ?? SILENT_LOGGER;
   }
 
   /** Aborts with `shutting_down` when `close` has stopped the workers. */

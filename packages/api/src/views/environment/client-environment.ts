@@ -13,14 +13,14 @@ export interface ClientEnvironmentOptions {
 }
 
 /**
- * A client's clocks and random source, and the clean-ups of the leases, mirrors and other objects built on its store.
- * The client runs these clean-ups before it closes its connections.
+ * A client's clocks, random source and logger, and the clean-ups of the leases, mirrors and other objects built on its
+ * store. The client runs these clean-ups before it closes its connections.
  */
 export class ClientEnvironment implements StoreEnvironment {
   readonly clock: Clock;
   readonly retryClock: Clock;
   readonly random: Random;
-  readonly #logger: Logger;
+  readonly logger: Logger;
   readonly #cleanUps = { work: new Set<CleanUp>(), leases: new Set<CleanUp>() };
   #state: "open" | "closing" | "closed" = "open";
 
@@ -28,7 +28,7 @@ export class ClientEnvironment implements StoreEnvironment {
     this.clock = clock;
     this.retryClock = retryClock;
     this.random = random;
-    this.#logger = logger;
+    this.logger = logger;
   }
 
   get isClosed(): boolean {
@@ -65,7 +65,7 @@ export class ClientEnvironment implements StoreEnvironment {
       try {
         await cleanUp(waiting.signal);
       } catch (error) {
-        this.#logger.log("warn", "a clean-up failed while the client closed", { error });
+        this.logger.log("warn", "a clean-up failed while the client closed", { error });
       }
     });
     await Promise.race([Promise.all(runs), sleep(this.retryClock, PHASE_TIMEOUT_MS, waiting.signal)]);

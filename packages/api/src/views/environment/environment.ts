@@ -1,4 +1,4 @@
-import type { Clock, Random } from "@aspenjs/runtime";
+import type { Clock, Logger, Random } from "@aspenjs/runtime";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
@@ -19,6 +19,8 @@ export interface StoreEnvironment {
    */
   readonly retryClock: Clock;
   readonly random: Random;
+  /** The logger of the store's client. A store without a client, or of an earlier release, has none. */
+  readonly logger?: Logger | undefined;
   /** The client has run its clean-ups and refuses all calls, so there is no point in trying again. */
   readonly isClosed: boolean;
   /**
@@ -48,6 +50,10 @@ export class WrapperEnvironment implements StoreEnvironment {
   /** They keep the time from jumping when the clocks change. */
   readonly #offsetsMs = { clock: 0, retryClock: 0 };
   readonly #cleanUps = new Set<{ readonly register: () => () => void; remove: () => void }>();
+
+  get logger(): Logger | undefined {
+    return this.#inner.logger;
+  }
 
   readonly learn = (inner: StoreEnvironment): void => {
     if (inner === this.#inner || inner.isClosed) return;
