@@ -1,6 +1,8 @@
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
+import { withoutCredentials } from "./credentials.ts";
 import type { JobError } from "./job-info.ts";
+import { thrownJson } from "./thrown-json.ts";
 
 const MESSAGE_LENGTH_MAX = 2_000;
 /**
@@ -11,16 +13,19 @@ const REASON_LENGTH_MAX = 5_000;
 const WORKER_FRAMES = /\n.*#runJobHandler[^]*/;
 const ERRORS_MAX = 10;
 
-/** Returns a message of limited length for any thrown value, because a handler may throw things that are not errors. */
+/**
+ * Returns a message of limited length for any thrown value, because a handler may throw things that are not errors.
+ * Messages are stored, so it has no credentials.
+ */
 export function messageOf(error: unknown): string {
-  let message: string;
+  let message: string | undefined;
   try {
     const shown = isError(error) ? error.message : error;
-    message = typeof shown === "string" ? shown : (JSON.stringify(shown) ?? String(shown));
+    message = Object(shown) === shown ? thrownJson(shown) : withoutCredentials(String(shown));
   } catch {
-    message = "a value that cannot be shown was thrown";
+    // The getter of the message has thrown.
   }
-  return message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
+  return (message ?? "a value that cannot be shown was thrown").slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
 }
 
 export function asError(thrown: unknown): Error {

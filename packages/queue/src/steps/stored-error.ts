@@ -1,10 +1,12 @@
 /**
  * Stores what a step has thrown, and rebuilds it for a later run, whose `catch` must take the same path. A class cannot
- * be stored, so the process remembers the classes of the errors that it has stored.
+ * be stored, so the process remembers the classes of the errors that it has stored. `thrown-json.ts` decides what is
+ * kept of each field.
  */
 import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { messageOf } from "../problems.ts";
+import { addHeaderMethods, thrownJson } from "../thrown-json.ts";
 
 const VALUE_LENGTH_MAX = 16_384;
 const FIELDS_MAX = 32;
@@ -34,7 +36,7 @@ const withoutClass = new WeakSet<object>();
 
 export function storedErrorOf(thrown: unknown, depth = 0): StoredError {
   if (!isError(thrown)) return { kind: "value", value: jsonOf(() => thrown) };
-  const field = (key: string): unknown => jsonOf(() => Reflect.get(thrown, key));
+  const field = (key: string): unknown => jsonOf(() => Reflect.get(thrown, key), key);
   const className = messageOf(thrown.constructor?.name);
   const name = messageOf(field("name"));
   if (prototypes.size < CLASSES_MAX) prototypes.set(`${className} ${name}`, Object.getPrototypeOf(thrown) as object);
@@ -70,6 +72,7 @@ function gettersOf(object: object): string[] {
 }
 
 export function rebuiltError(stored: StoredError): unknown {
+  addHeaderMethods(stored);
   if (stored.kind === "value") return stored.value;
   const { className, name, message, stack, fields, cause, errors } = stored;
   const members = errors && { errors: errors.map(rebuiltError) };
@@ -81,6 +84,14 @@ export function rebuiltError(stored: StoredError): unknown {
     prototypes.get(`${className} ${name}`) ?? BUILT_IN.find((each) => each.name === className)?.prototype;
   if (prototype === undefined) withoutClass.add(error);
   else Object.setPrototypeOf(error, prototype);
+  for (const key of gettersOf(error)) {
+    try {
+      Reflect.get(error, key);
+    } catch {
+      // The getter's value was not stored, and it reads a field that the rebuilt error lacks.
+      Object.defineProperty(error, key, { value: undefined });
+    }
+  }
   return error;
 }
 
@@ -96,12 +107,12 @@ export function causesOf(error: unknown, depth = 0): unknown[] {
 }
 
 /** Returns a value after a round trip through JSON, or `undefined` if it is too long or has no JSON form. */
-function jsonOf(read: () => unknown): unknown {
+function jsonOf(read: () => unknown, name?: string): unknown {
   try {
-    const text = JSON.stringify(read()) as string | undefined;
-    return text === undefined || text.length > VALUE_LENGTH_MAX ? undefined : JSON.parse(text);
+    const text = thrownJson(read(), VALUE_LENGTH_MAX, name);
+    return text === undefined ? undefined : JSON.parse(text);
   } catch {
-    // Errors of HTTP clients hold sockets and other circular objects, which a later run cannot use anyway.
+    // A getter has thrown, which must not hide the error itself.
     return undefined;
   }
 }
