@@ -162,6 +162,24 @@ export class MemoryCluster {
     return this.startNode(nodeId, { ...overrides, keepsDisks: true });
   }
 
+  /**
+   * Starts all nodes again on what their logs and states hold at the instant of the call. The old nodes stop on disks
+   * that nobody reads again. With `losesState`, it is a power cut before the state's first flush.
+   */
+  async crash(overrides: NodeOverrides = {}): Promise<void> {
+    const nodeIds = [...this.nodes.keys()];
+    for (const nodeId of nodeIds) {
+      const disks = this.#disks.get(`peer-${nodeId}`);
+      assert(disks !== undefined, "the node was started");
+      const [log, state] = [new MemoryDisk(), new MemoryStateDisk()];
+      log.copyFrom(disks.log);
+      state.replace(disks.state.bytes());
+      this.#disks.set(`peer-${nodeId}`, { ...disks, log, state });
+    }
+    await Promise.all(nodeIds.map((nodeId) => this.node(nodeId).stop()));
+    for (const nodeId of nodeIds) await this.startNode(nodeId, { ...overrides, keepsDisks: true });
+  }
+
   /** Starts nodes that found a cluster. */
   form(...nodeIds: readonly NodeId[]): Promise<void> {
     return this.formWith({}, ...nodeIds);

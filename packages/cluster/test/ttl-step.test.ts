@@ -1,4 +1,5 @@
 /** The transaction step that reads how long a key has left, and its write level. */
+import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { PeerClient } from "../src/core/network/peer-client.ts";
 import { MemoryCluster } from "./memory-cluster.ts";
@@ -86,4 +87,42 @@ test("KWL5: an upgraded cluster keeps its level until the step is asked for", as
   await expect(store.write(ttl("k"))).rejects.toMatchObject(REFUSED);
   await cluster.eventually(() => expect(raisedCount()).toBe(2));
   expect(await store.write(ttl("k"))).toMatchObject({ succeeded: true });
+});
+
+test.for([
+  { fault: "crash", losesState: false },
+  { fault: "power cut", losesState: true },
+])("KWL1: a $fault after any event of the level's rise loses nothing", async ({ losesState }) => {
+  let hadRisen = false;
+  for (let eventCount = 0; !hadRisen; eventCount += 1) {
+    expect(eventCount).toBeLessThan(200);
+    await cluster.close();
+    cluster = new MemoryCluster();
+    earlier.add(3);
+    await cluster.form(1, 2, 3);
+    const before = await cluster.connect();
+    await before.store.write(set("k", { ttlMs: 600_000 }));
+    await cluster.pass(5_000);
+    earlier.clear();
+    await expect(before.store.write(ttl("k"))).rejects.toMatchObject(REFUSED);
+    expect(raisedCount()).toBe(1);
+    // The cluster processes one event in each turn of the event loop.
+    for (let count = 0; count < eventCount; count += 1) await setImmediate();
+    hadRisen = raisedCount() === 2;
+    await cluster.crash({ losesState });
+
+    const client = await cluster.connect();
+    const left = expect.closeTo(600_000, -5);
+    const expectStep = async () =>
+      expect((await client.store.write(ttl("k"))).results).toMatchObject([{ ttlMs: left }]);
+    // A level that was committed is there without being asked for again.
+    if (hadRisen) await expectStep();
+    const [, ttlMs] = await Promise.all([
+      client.put("a", "1", { ttlMs: 600_000 }),
+      client.ttl("a"),
+      client.delete("a"),
+    ]);
+    expect(ttlMs).toEqual(left);
+    await cluster.eventually(expectStep);
+  }
 });

@@ -1,9 +1,11 @@
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from "node:fs";
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { examineDataDirectory, prepareRecovery } from "@aspenjs/data-directory/fs";
+import { withChecksum } from "@aspenjs/runtime/internal/fs";
 import { amount } from "@aspenjs/workspace/amount";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import type { AspenClient } from "../src/index.ts";
 import {
   edit,
   flip,
@@ -193,4 +195,56 @@ test("a queue runs the jobs that are left", async () => {
   await using _worker = aspen.queue("mail").work(async (job) => void done.add(job));
   await aspen.queue("mail").untilEmpty();
   expect(done.size).toBe(JOB_COUNT - 1);
+});
+
+describe("a log with gets of a time to live", () => {
+  const killed = join(root, "killed-with-ttl-steps");
+  const TTL_MS = 6e6;
+  const LEFT = expect.closeTo(TTL_MS, -6);
+  const ttlsOf = (aspen: AspenClient) => Promise.all(["0", "1", "2"].map((key) => aspen.ttl(key)));
+  const putWithStep = async ({ store }: AspenClient, key: string) => {
+    const success = [
+      { kind: "set", key, value: Buffer.from(`timed-${key}-`), ttlMs: TTL_MS },
+      { kind: "get", key, onlyTtl: true },
+    ] as const;
+    const { results } = await store.write({ kind: "transaction", compares: [], success, failure: [] });
+    expect(results[1]).toMatchObject({ ttlMs: LEFT });
+  };
+
+  beforeAll(async () => {
+    const directory = join(root, "with-ttl-steps");
+    await using aspen = await start(directory);
+    for (const key of ["0", "1", "2"]) await putWithStep(aspen, key);
+    await aspen.put("last", "1");
+    cpSync(directory, killed, { recursive: true });
+  });
+
+  test.each([
+    ["one bit of such an entry", "segment", inText("timed-1-", 1), LEFT],
+    ["three bits of such an entry", "segment", inText("timed-1-", 7), undefined],
+    ["the state", STATE, zeros(0, PAGE_BYTES), LEFT],
+  ])("is recovered after damage to %s", async (_name, ending, damage, ttlMs) => {
+    const { directory } = await damaged(ending, damage, killed);
+    const { damage: notes = [] } = await recover(directory);
+    expect(/log entries (\d+) to \1 are lost/.test(notes.join())).toBe(ttlMs === undefined);
+    await using aspen = await start(directory);
+    expect(await ttlsOf(aspen)).toEqual([LEFT, ttlMs, LEFT]);
+    await vi.waitFor(() => putWithStep(aspen, "3"), 30_000);
+  });
+
+  test.each([3, 4])("gets its version at the next start if a power cut has left version %i", async (version) => {
+    const { directory, file } = await damaged(
+      "identity.json",
+      (path) => {
+        const { checksum: _, ...identity } = JSON.parse(readFileSync(path, "utf8"));
+        writeFileSync(path, JSON.stringify(withChecksum({ ...identity, version })));
+      },
+      killed,
+    );
+    {
+      await using aspen = await start(directory);
+      expect(await ttlsOf(aspen)).toEqual([LEFT, LEFT, LEFT]);
+    }
+    expect(JSON.parse(readFileSync(join(directory, file), "utf8")).version).toBe(5);
+  });
 });

@@ -120,3 +120,23 @@ test("CO5: reads between refused writes and a deletion are answered in their pla
   const results = await Promise.all(calls.map((call) => call.catch(({ code }) => code)));
   expect(results).toEqual([FULL.code, "old", true, false, FULL.code]);
 });
+
+test("CO5: a time to live between writes is answered in its place", async () => {
+  const aspen = await fullStore((first) => first.put("a", "old", { ttlMs: 6e6 }));
+  const left = expect.closeTo(6e6, -6);
+  // The client could answer without the step, so the step is also sent by itself.
+  const success = [{ kind: "get", key: "a", onlyTtl: true }] as const;
+  const { results } = await aspen.store.write({ kind: "transaction", compares: [], success, failure: [] });
+  expect(results).toMatchObject([{ ttlMs: left }]);
+  const calls = [
+    aspen.put("a", JOB),
+    aspen.ttl("a"),
+    aspen.put("a", "x"),
+    aspen.ttl("a"),
+    aspen.delete("a"),
+    aspen.ttl("a"),
+    aspen.put("a", JOB),
+  ];
+  const answers = await Promise.all(calls.map((call) => call.catch(({ code }) => code)));
+  expect(answers).toEqual([FULL.code, left, expect.anything(), Infinity, true, undefined, FULL.code]);
+});
