@@ -6,6 +6,7 @@ import { AspenError } from "@aspenjs/runtime";
 import { assert } from "@aspenjs/runtime/internal";
 import type { JobState } from "./job-info.ts";
 import { successorsPrefix } from "./jobs/job-steps.ts";
+import { restsPrefix } from "./jobs/rests.ts";
 import { prefixRange, type QueueKeys } from "./queue-keys.ts";
 import type { QueueCounts } from "./queue.ts";
 import { isLost, jobOf } from "./read-job.ts";
@@ -103,7 +104,7 @@ async function countUpTo(
 export async function estimateCounts(subject: Subject, options?: WaitOptions): Promise<QueueCounts> {
   const { store } = subject.context;
   const totals = await Promise.all(stateRanges(subject.keys).map((range) => countKeys(store, range, options)));
-  return withDelayed(totals, await countState(subject, "delayed", options));
+  return withDelayed(totals, await countSpans(subject, "delayed", options));
 }
 
 /**
@@ -121,16 +122,19 @@ async function estimateLogTime({ context }: Subject, last: KeyValueEntry, option
 }
 
 function stateRanges(keys: QueueKeys): KeyRange[] {
-  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys)].map(prefixRange);
+  return [keys.waiting, keys.blocked, keys.active, keys.dead, successorsPrefix(keys), restsPrefix(keys)].map(
+    prefixRange,
+  );
 }
 
 function withDelayed(totals: readonly number[], counted: number): QueueCounts {
-  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0] = totals;
+  const [inLine = 0, blocked = 0, active = 0, dead = 0, successorKeys = 0, rests = 0] = totals;
   const delayed = Math.min(inLine, counted);
+  const resting = Math.min(active, rests);
   return {
     waiting: inLine - delayed + blocked + Math.floor(successorKeys / KEYS_PER_SUCCESSOR),
-    delayed,
-    active,
+    delayed: delayed + resting,
+    active: active - resting,
     dead,
   };
 }
@@ -149,7 +153,7 @@ export function spansBetween(prefix: string, spans: readonly Span[]): Span[] {
 
 /**
  * Returns the key ranges that hold the jobs of a state, in key order. Without `logTimeMs`, the cluster's current time,
- * wall clocks tell which jobs are delayed.
+ * wall clocks tell which jobs are delayed. Jobs that rest in a worker lie among the active ones.
  */
 export async function spansOf(
   subject: Subject,
@@ -221,6 +225,15 @@ function hasNoDelay({ value, blob }: KeyValueEntry): boolean {
 }
 
 export async function countState(subject: Subject, state: JobState, options?: WaitOptions): Promise<number> {
+  if (state !== "active" && state !== "delayed") return countSpans(subject, state, options);
+  const [count, resting] = await Promise.all([
+    countSpans(subject, state, options),
+    countKeys(subject.context.store, prefixRange(restsPrefix(subject.keys)), options),
+  ]);
+  return state === "active" ? Math.max(0, count - resting) : count + resting;
+}
+
+async function countSpans(subject: Subject, state: JobState, options?: WaitOptions): Promise<number> {
   let sum = 0;
   for (const span of await spansOf(subject, state, options)) {
     const count = await countKeys(subject.context.store, span, options);

@@ -4,6 +4,7 @@
  *     jobs/waiting/LANE/STAMP        a job; the lane is its priority, the stamp its due time
  *     jobs/active/WORKER/LANE/STAMP  a job that the worker has claimed
  *     jobs/blocked/GROUP/STAMP       a job that waits for the ones before it in its group
+ *     rests/WORKER/LANE/STAMP        that active job only sleeps in its worker, and counts as delayed
  *     job-ids/ID/STAMP               the id is taken; the stamp follows that of the job
  *     groups/GROUP                   one job of the group is waiting or active
  *     returns/STAMP                  how often a worker has returned this large job before it could read its header

@@ -37,12 +37,21 @@ export interface JobContext {
    *
    * With `options`, the step is retried by itself, which uses no attempt of the job. What they leave out comes from the
    * job's options. If the handler throws the error of the step's last attempt, the job is dead.
+   *
+   * With `timeoutMs`, each attempt fails after that time, and the function gets a `signal` that aborts then.
    */
-  readonly step: <Value>(name: string, run: () => Value, options?: RetryOptions) => Promise<AsJson<Awaited<Value>>>;
+  readonly step: {
+    <Value>(
+      name: string,
+      run: (attempt: { readonly signal: AbortSignal }) => Value,
+      options: RetryOptions & { readonly timeoutMs: number },
+    ): Promise<AsJson<Awaited<Value>>>;
+    <Value>(name: string, run: () => Value, options?: RetryOptions): Promise<AsJson<Awaited<Value>>>;
+  };
   /**
-   * A timer that outlasts the process. It resolves after this many milliseconds, at this date, or when it is woken. While
-   * the handler waits for nothing but sleeps, the job leaves its worker, and later runs again from the first line. Put
-   * other asynchronous work that runs beside a sleep into a step.
+   * A timer that outlasts the process. It resolves after this many milliseconds, at this date, or when it is woken. After
+   * a sleep of over a minute, or a restart, the handler runs again from its first line. Put other asynchronous work that
+   * runs beside a sleep into a step.
    */
   readonly sleep: (name: string, until: number | Date) => Promise<void>;
   /** Stores a JSON value of up to 4 KiB, which `get` shows. It need not be awaited. */
@@ -52,7 +61,7 @@ export interface JobContext {
    * and discards the changes of `tx`.
    */
   readonly snooze: (until: number | Date) => never;
-  /** Throws, and makes the job a dead letter without a retry. */
+  /** Throws, and makes the job a dead letter without a retry. The steps in `catch` and `finally` still run. */
   readonly fail: (error: unknown) => never;
 }
 

@@ -46,6 +46,7 @@ export function changedJob({ header, payload }: StoredJob, wallMs: number, chang
       ...header,
       trial: undefined,
       crashes: undefined,
+      earlyReturns: undefined,
       isSnoozed: undefined,
       suspension: undefined,
       ...change,

@@ -53,6 +53,8 @@ export interface JobHeader extends RetryOptions {
   readonly origin?: string | undefined;
   /** How many crashes of workers the job was in since an attempt last ended normally. */
   readonly crashes?: number | undefined;
+  /** How often in a row a crash has made the job due before the end of its sleep (QW4). */
+  readonly earlyReturns?: number | undefined;
   /** Whether the job's delay comes from `snooze` or `sleep`, and is not the backoff after a failure. */
   readonly isSnoozed?: true | undefined;
   /**

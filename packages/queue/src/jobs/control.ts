@@ -19,14 +19,14 @@ import { AspenError } from "@aspenjs/runtime";
 import { isFull } from "../full-store.ts";
 import { JOB_STATES } from "../job-info.ts";
 import type { Retention } from "../job-options.ts";
-import { readLogTime, type Span, spansOf } from "../queue-counts.ts";
+import { readLogTime, spanOf, spansOf, type Span } from "../queue-counts.ts";
 import { exists, isAbsent, isUnchanged, NO_BYTES, originOf, UNSORTED_LANE } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
 import type { Queue } from "../queue.ts";
 import { changedJob } from "../read-job.ts";
 import { changeAll, partlyDone } from "./bulk.ts";
 import { deadRemoval } from "./dead-letters.ts";
-import { findLive, type Found, lastUnder, workerOf } from "./find.ts";
+import { findLive, lastUnder, stateOf, workerOf, type Found } from "./find.ts";
 import { currentHeader } from "./inspection.ts";
 import {
   dropData,
@@ -38,6 +38,7 @@ import {
   takeOutOfGroup,
 } from "./job-steps.ts";
 import { deadLetterIfLost } from "./lost-jobs.ts";
+import { readRests, restKeyOf, withRest } from "./rests.ts";
 import { clearKeptUntil, keepAfterEnd, retentionOf, trimKept } from "./retention.ts";
 import { QueueSettings } from "./settings.ts";
 import { searchSuccessor } from "./successors.ts";
@@ -47,14 +48,16 @@ type Steps = readonly TransactionOperation[];
 /**
  * Wraps the steps in a transaction that requires the job to be unchanged. For an active job, it also rewrites the key
  * of the job's worker, or requires that key to be gone, so that the worker notices the change (QO1).
+ * The steps for a resting job must change its record instead (QW7).
  */
 export async function guarded(
   { context, keys }: AnyQueue,
-  { id, entry }: Found,
+  { id, entry, rest }: Found,
   steps: Steps,
   options?: WaitOptions,
 ): Promise<TransactionCommand> {
   const isAsRead = isUnchanged(entry.key, entry.modRevision);
+  if (rest !== undefined) return transaction(steps, [isAsRead, isUnchanged(rest.key, rest.modRevision)]);
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;
@@ -104,6 +107,7 @@ export function removalOf(
   const { key, version } = entry;
   if (key.startsWith(successorsPrefix(keys))) return dropSuccessor(keys, id);
   const notes = version === 1 ? [] : [keys.returns(key), ...keys.wakesOf(key)];
+  if (key.startsWith(keys.active)) notes.push(restKeyOf(keys, key));
   return [
     ...(key.startsWith(keys.blocked) ? takeOut(keys, key, header) : takeOutOfGroup(keys, key, header)),
     ...dropData(keys, originOf(entry, header)),
@@ -117,7 +121,7 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
   for (;;) {
     let active: Found | undefined;
     const isRemoved = await change(queue, id, options, (found) => {
-      active = found.entry.key.startsWith(keys.active) ? found : undefined;
+      active = found.entry.key.startsWith(keys.active) && found.rest === undefined ? found : undefined;
       return active === undefined && removalOf(queue, found);
     });
     if (active?.header.id === undefined) return isRemoved ?? false;
@@ -181,10 +185,15 @@ export async function clearJobs(
       continue;
     }
     const spans = await spansOf(queue, state, call, logTimeMs);
+    const { active } = queue.keys;
+    const rests = state === "active" || state === "delayed" ? await readRests(queue, active, call) : undefined;
+    if (state === "delayed" && rests?.size !== 0) spans.unshift(spanOf(active));
     // Successors go first, because deleting the job before one moves it to a key that this call has already passed.
     const isOfSuccessors = ({ start }: Span): number => Number(start === successorsPrefix(queue.keys));
     for (const span of spans.toSorted((left, right) => isOfSuccessors(right) - isOfSuccessors(left))) {
-      count += await changeAll(queue, span, call, (found) => {
+      count += await changeAll(queue, span, call, (stored) => {
+        const found = withRest(stored, rests?.get(stored.entry.key));
+        if (span.start === active && stateOf(queue, found) !== state) return undefined;
         if (found.header.at > newestMs) return undefined;
         if (state === "dead") return deadRemoval(queue, found);
         const isSpared = state === "waiting" && !states.includes("delayed") && hasDelayLeft(queue, found, logTimeMs);

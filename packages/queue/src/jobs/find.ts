@@ -26,6 +26,7 @@ import type { QueueParts } from "../queue-parts.ts";
 import { isLost, jobOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import { successorsPrefix } from "./job-steps.ts";
+import { readRest } from "./rests.ts";
 
 /**
  * How many rounds a search for a job makes. A round misses a job only if that is moved back to the queue meanwhile,
@@ -36,6 +37,8 @@ const ROUNDS_MAX = 5;
 export interface Found extends StoredJob {
   readonly id: string;
   readonly entry: KeyValueEntry;
+  /** The record of a job that rests in its worker. The header then comes from it. */
+  readonly rest?: KeyValueEntry;
 }
 
 export async function readJob(
@@ -176,7 +179,7 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
 
 export async function findLive(queue: Subject, id: string, options?: WaitOptions): Promise<Found | undefined> {
   const { entry } = await searchJob(queue, id, options);
-  return entry && foundAt(queue, entry, options);
+  return entry && readRest(queue, await foundAt(queue, entry, options), options);
 }
 
 /**
@@ -227,9 +230,9 @@ export function hasStarted(keys: QueueKeys, { entry: { key, version }, header }:
 /** Returns the state of a job that has not ended. Whether it is delayed is estimated from wall clocks. */
 export function stateOf(
   { context, keys }: Subject,
-  { entry: { key, version }, header: { at, delayMs = 0 } }: Found,
+  { entry: { key, version }, header: { at, delayMs = 0 }, rest }: Found,
 ): "active" | "waiting" | "delayed" {
-  if (key.startsWith(keys.active)) return "active";
+  if (key.startsWith(keys.active)) return rest === undefined ? "active" : "delayed";
   return delayMs > 0 && version === 1 && at + delayMs > context.clock.wallMs() && key.startsWith(keys.waiting)
     ? "delayed"
     : "waiting";
@@ -241,8 +244,9 @@ export function stateOf(
  */
 export function attemptsOf(
   keys: QueueKeys,
-  { entry: { key, version }, header: { used = 0, attempts = Infinity } }: Found,
+  { entry: { key, version }, header: { used = 0, attempts = Infinity }, rest }: Found,
 ): number {
+  if (rest !== undefined) return used;
   // For kept, blocked and unsorted jobs, a higher version of the key does not mean a crash. For example, a kept job is
   // rewritten when its age limit changes.
   const isKept = !key.startsWith(keys.jobs) && !key.startsWith(keys.dead);

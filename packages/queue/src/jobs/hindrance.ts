@@ -26,8 +26,8 @@ export async function hindranceOf(
   options?: WaitOptions,
 ): Promise<JobHindrance | undefined> {
   const { context, keys } = queue;
-  const { entry, header } = found;
-  if (entry.key.startsWith(keys.active)) {
+  const { entry, header, rest } = found;
+  if (entry.key.startsWith(keys.active) && rest === undefined) {
     // A job from repeated crashes is rewritten when its trial run begins, which resets the version of its key. So a
     // high version means that it still waits for that run.
     return entry.version > 2 && (header.crashes ?? 0) > 0 ? { kind: "trial" } : undefined;
@@ -39,7 +39,7 @@ export async function hindranceOf(
   if (paused !== undefined) return { kind: "paused" };
   const untilMs = header.at + (header.delayMs ?? 0);
   const isDelayed = (header.delayMs ?? 0) > 0 && entry.version === 1 && untilMs > context.clock.wallMs();
-  if (isDelayed) return delayOf(header);
+  if (isDelayed || rest !== undefined) return delayOf(header);
   if (workers.length === 0) return { kind: "noWorker" };
   if (entry.key.startsWith(keys.blocked)) return { kind: "group", id: await jobBefore(queue, found, options) };
   const buckets = workers.map(({ value }) => (jsonOrNothing(value) as { rate?: Bucket } | undefined)?.rate);

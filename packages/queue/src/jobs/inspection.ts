@@ -31,6 +31,7 @@ import {
 } from "./find.ts";
 import { delayOf, hindranceOf, stepsOf } from "./hindrance.ts";
 import { dataPrefix } from "./job-steps.ts";
+import { jobKeyOf, readRests, restsPrefix, withRest } from "./rests.ts";
 import { sleepsInLine, sleepsInWorker } from "./sleeps.ts";
 import { findSuccessor, isSuccessorId } from "./successors.ts";
 
@@ -68,7 +69,7 @@ export async function currentHeader(
 ): Promise<JobHeader> {
   const { key } = found.entry;
   const header = { ...found.header, used: attemptsOf(keys, found) };
-  if (!key.startsWith(keys.active)) return header;
+  if (!key.startsWith(keys.active) || found.rest !== undefined) return header;
   const { entry } = await context.store.get(
     { key: `${dataPrefix(keys, header.origin ?? stampIn(key))}status` },
     options,
@@ -91,7 +92,7 @@ async function describe<Job, Result>(
   ]);
   return {
     ...infoOf<Job, Result>(queue, id, state, { header, payload }),
-    worker: workerOf(keys, entry.key),
+    worker: state === "active" ? workerOf(keys, entry.key) : undefined,
     ...(state === "delayed" && { waitsFor: delayOf(header) }),
     ...(sleeps.length > 0 && { sleeps }),
   };
@@ -112,18 +113,28 @@ export async function listState<Job, Result>(
   }
   const reverse = state === "completed" || state === "cancelled";
   const entries: KeyValueEntry[] = [];
-  for (let { start, end } of await spansOf(queue, state, call)) {
+  // A job that rests in its worker is listed by its record, and is skipped among the active ones.
+  const spans = [...(await spansOf(queue, state, call)), ...(state === "delayed" ? [spanOf(restsPrefix(keys))] : [])];
+  const skipped = state === "active" ? await readRests(queue, keys.active, call) : new Map();
+  for (let { start, end } of spans) {
     if (after !== undefined && reverse && compareKeys(after, end) < 0) end = after;
     if (after !== undefined && !reverse && compareKeys(after, start) >= 0) start = `${after}\u0000`;
     if (entries.length > limit || compareKeys(start, end) >= 0) continue;
-    const request = { range: spanOf(start, end), reverse, pageEntries: Math.min(limit + 1, limits.scanLimitMax) };
+    const request = {
+      range: spanOf(start, end),
+      reverse,
+      pageEntries: Math.min(limit + 1 + skipped.size, limits.scanLimitMax),
+    };
     for await (const entry of scanAll(context.store, request, call)) {
-      if (!isSuccessorId(keys, entry.key) && entries.push(entry) > limit) break;
+      if (!isSuccessorId(keys, entry.key) && !skipped.has(entry.key) && entries.push(entry) > limit) break;
     }
   }
   const jobs: JobInfo<Job, Result>[] = [];
   for (const entry of entries.slice(0, limit)) {
-    jobs.push(await describe(queue, await foundAt(queue, entry, call), state, call));
+    const rest = entry.key.startsWith(restsPrefix(keys)) ? entry : undefined;
+    const own = rest === undefined ? entry : await lastUnder(queue, jobKeyOf(keys, rest.key), call);
+    if (own !== undefined)
+      jobs.push(await describe(queue, withRest(await foundAt(queue, own, call), rest), state, call));
   }
   return { jobs, next: entries.length > limit ? entries[limit - 1]?.key : undefined };
 }

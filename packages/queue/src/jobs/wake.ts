@@ -60,9 +60,13 @@ async function wakeInWorker(wake: Wake, found: Found): Promise<Steps | boolean> 
   const { keys } = wake.queue;
   const waits = await chosenWaits(wake, found);
   const [ofSnooze, ofWaits] = keys.wakesOf(found.entry.key);
-  const notices = [...(typeof wake.sleep === "string" ? [] : [ofSnooze]), ...(waits.length === 0 ? [] : [ofWaits])];
+  const { rest } = found;
+  const endsOnlyWaits = typeof wake.sleep === "string" || (rest !== undefined && waits.length > 0);
+  const notices = [...(endsOnlyWaits ? [] : [ofSnooze]), ...(waits.length === 0 ? [] : [ofWaits])];
   const sets = notices.map((key) => ({ kind: "set", key, value: NO_BYTES, ttlMs: WAKE_TTL_MS }) as const);
-  return notices.length > 0 && [...sets, ...(await markingSteps(wake, waits))];
+  // Writing the record of a resting job raises its version, which tells the worker to read the notices (QW7).
+  const touch = rest === undefined ? [] : [{ kind: "set", key: rest.key, value: rest.value } as const];
+  return notices.length > 0 && [...sets, ...touch, ...(await markingSteps(wake, waits))];
 }
 
 async function wakeInLine(wake: Wake, found: Found, isInGroup: boolean): Promise<Steps | boolean> {

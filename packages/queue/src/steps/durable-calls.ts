@@ -5,123 +5,115 @@
  */
 import { type Context, type ResultRequest, retryInOutage } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
-import { assert } from "@aspenjs/runtime/internal";
+import { throwIfAborted } from "@aspenjs/runtime/internal";
 import type { Backoff } from "../job-options.ts";
 import { messageOf } from "../problems.ts";
 import { JSON_CODEC } from "../queue-parts.ts";
 import { backoffMsOf } from "./backoff.ts";
+import type { Call } from "./core/open-calls.ts";
+import type { RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
 import type { LateCalls } from "./late-calls.ts";
-import { type Call, never } from "./open-calls.ts";
 import type { Ending, Note, Wait } from "./records.ts";
+import type { DurableHost } from "./run-host.ts";
+import type { RunPath } from "./run-path.ts";
 import type { Sequencer } from "./sequencer.ts";
+import { currentStep, type StepAttempt } from "./step-function.ts";
 import { rebuiltError, storedErrorOf } from "./stored-error.ts";
+import { never } from "./watched-promise.ts";
 
-/** What the calls need of their run. */
-export interface CallHost {
+/** What the calls need of their run. `DurableRun` describes the members. */
+interface Run {
   readonly context: Context;
+  readonly host: DurableHost;
+  readonly core: RunCore;
+  readonly path: RunPath;
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
-  /** The journal changes when a suspended run goes on in another attempt, so a call must not keep it across a wait. */
   readonly journal: Journal;
-  /** Whether the handler has ended, has called `snooze` or `fail`, or has lost its job. Its waits then never end. */
+  readonly backoffs: Map<Call, (reason: unknown) => void>;
   readonly isEnding: boolean;
-  /** Whether the run is over and stores nothing more. */
-  readonly isClosed: boolean;
-  /** The waits that have begun since the run was started or resumed. */
-  readonly newWaits: Set<Call>;
-  /** An estimate of the cluster's time, which may lag behind it. */
-  nowMs(): number;
-  /** An upper bound of the cluster's time. Deadlines count from it, so that a slow response cannot shorten a sleep. */
-  nowMsMax(): number;
-  /** Resolves when the run has a slot of the worker, and asks for one if the run is suspended. */
-  untilRunning(): Promise<void> | undefined;
-  /** Resolves when the step's function may be called. @throws if the worker has lost the job */
-  untilStepMayStart(): Promise<void>;
-  /**
-   * Receives each error that a call throws to the handler. `isFinal` means that a step has used up its own attempts.
-   */
-  onFailure(error: unknown, note: Note, isFinal: boolean): void;
-  onRetry(call: Call, error: unknown, attempt: number): void;
+  untilRunning(by: "plainWork" | "call"): Promise<void> | undefined;
+  noteAttemptFailed(call: Call, error: unknown): void;
 }
 
 export interface StepWork {
-  /** Calls the step's function, and returns its result after a round trip through JSON. */
-  readonly run: (call: Call) => Promise<Ending>;
+  readonly callFunction: (attempt: StepAttempt) => Promise<Ending>;
+  /** Whether `fail` has thrown this error, or one of its causes. */
+  readonly isFromFail: (error: unknown) => boolean;
   /** The step's own retry settings. Without them, its function is called once in each attempt of the job. */
   readonly retry: { readonly attempts: number; readonly backoff: Backoff | undefined } | undefined;
 }
 
 type Settled = PromiseSettledResult<Ending>;
 
-export async function runStep(host: CallHost, call: Call, { run, retry }: StepWork): Promise<Ending> {
+export async function runStep(run: Run, call: Call, { callFunction, isFromFail, retry }: StepWork): Promise<Ending> {
   const { name, repeat } = call;
-  const done = host.journal.stepOf(name);
+  const done = run.journal.stepOf(name);
   // Only release 0.5.0 stores a result without `order`. That release ignores a stored failure of the step, so the job
   // has continued with the result, and the replay must do the same.
   const isOverruled = done !== undefined && done.order === undefined;
-  const known = (isOverruled ? undefined : host.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
-  if (known !== undefined) return replay(host, call, known, retry !== undefined);
-  host.journal.admit(name, "step");
+  const known = (isOverruled ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
+  if (known !== undefined) return replay(run, call, known, retry !== undefined);
+  run.journal.admit(name, "step");
   for (;;) {
-    const backoff = host.journal.waitOf(name);
-    if (backoff !== undefined) await waitOut(host, call, backoff);
-    await host.untilStepMayStart();
+    const backoff = run.journal.waitOf(name);
+    if (backoff !== undefined) await waitOutBackoff(run, call, backoff);
+    await untilStepMayStart(run);
+    const attempt: StepAttempt = { call, signal: currentStep()?.signal, hasFailed: false };
     call.state = "running";
-    const [settled] = await Promise.allSettled([run(call)]);
+    const [settled] = await Promise.allSettled([callFunction(attempt)]);
     call.state = "busy";
-    await host.untilRunning();
-    if (host.isClosed) return valueOf(settled);
-    if (settled.status === "fulfilled") return saveResult(host, call, settled.value);
+    await run.untilRunning(attempt.signal?.aborted ? "call" : "plainWork");
+    if (run.core.isClosed) return valueOf(settled);
+    if (settled.status === "fulfilled") return finishStep(run, call, settled.value);
     const error: unknown = settled.reason;
-    if (isInterruption(host, error)) throw error;
+    if (isInterruption(run, error)) throw error;
     const failedCount = (backoff?.failedCount ?? 0) + 1;
-    if (retry === undefined || failedCount >= retry.attempts) {
-      const order = host.journal.nextOrder();
-      host.journal.stageWait(name, undefined);
-      host.onFailure(error, stageNote(host, call, order, settled), retry !== undefined);
-      await deliver(host, call, order);
+    const fatal = attempt.hasFailed || isFromFail(error) ? "failed" : undefined;
+    if (fatal !== undefined || retry === undefined || failedCount >= retry.attempts) {
+      const order = run.journal.nextOrder();
+      stageNote(run, call, settled, { order, fatal }, retry !== undefined);
+      run.journal.stageWait(name, undefined);
+      run.noteAttemptFailed(call, error);
+      await deliver(run, call, order);
       throw error;
     }
-    host.onRetry(call, error, failedCount);
-    const delayMs = backoffMsOf(retry.backoff, failedCount, host.context.random);
-    await beginWait(host, call, delayMs, { failedCount, error: messageOf(error) });
+    run.noteAttemptFailed(call, error);
+    run.host.report(error, { step: name, attempt: failedCount });
+    const delayMs = backoffMsOf(retry.backoff, failedCount, run.context.random);
+    await beginWait(run, call, delayMs, { failedCount, error: messageOf(error) });
   }
 }
 
-export async function runSleep(host: CallHost, call: Call, delayMs: number): Promise<Ending> {
+export async function runSleep(run: Run, call: Call, delayMs: number): Promise<Ending> {
   const { name } = call;
-  const known = host.journal.stepOf(name);
-  if (known === undefined || known.isParallel) host.lateCalls.expect(host.journal);
-  if (known !== undefined) return replay(host, call, known, false);
-  if (host.isClosed) return never();
-  host.journal.admit(name, "sleep");
-  const order = await waitOut(host, call, host.journal.waitOf(name) ?? (await beginWait(host, call, delayMs)));
-  host.journal.stageSleepOver(name, { order, isParallel: call.isParallel, isSleep: true });
-  await deliver(host, call, order);
+  const known = run.journal.stepOf(name);
+  if (known === undefined || known.isParallel) run.lateCalls.expect(run.journal);
+  if (known !== undefined) return replay(run, call, known, false);
+  if (run.core.isClosed || !run.core.open.has(call)) return never();
+  run.journal.admit(name, "sleep");
+  if (run.journal.waitOf(name) === undefined) run.path.hasAdvanced = true;
+  const order = await waitOut(run, call, run.journal.waitOf(name) ?? (await beginWait(run, call, delayMs)));
+  run.journal.stageSleepOver(name, { order, ...placeOf(call), isSleep: true });
+  await deliver(run, call, order);
   return {};
 }
 
 /** @param unneeded aborts when the handler no longer waits for the result */
-export async function runResult(
-  host: CallHost,
-  call: Call,
-  request: ResultRequest,
-  unneeded: AbortSignal,
-): Promise<Ending> {
-  const known = host.journal.noteOf({ kind: "result", name: call.name, repeat: call.repeat });
-  if (known !== undefined && !known.isStale) return replay(host, call, known, false);
+export async function runResult(run: Run, call: Call, request: ResultRequest, unneeded: AbortSignal): Promise<Ending> {
+  const known = run.journal.noteOf({ kind: "result", name: call.name, repeat: call.repeat });
+  if (known !== undefined && !known.isStale) return replay(run, call, known, false);
   const waiting = Promise.allSettled([request.wait(unneeded).then((result) => ({ result }))]).then(([settled]) =>
     unneeded.aborted ? never() : settled,
   );
-  const order = known?.order ?? (await orderOfResult(host, call, request, waiting));
+  const order = known?.order ?? (await orderOfResult(run, call, request, waiting));
   const recorded = waiting.then((settled) => {
-    if (host.isClosed || (settled.status === "rejected" && isInterruption(host, settled.reason))) return undefined;
-    const note = stageNote(host, call, order, settled);
-    if (settled.status === "rejected") host.onFailure(settled.reason, note, false);
-    return call.isParallel && host.journal.flush();
+    if (run.core.isClosed || (settled.status === "rejected" && isInterruption(run, settled.reason))) return undefined;
+    stageNote(run, call, settled, { order }, false);
+    return call.isParallel && run.journal.flush();
   });
-  await host.sequencer.inOrder(order, known !== undefined, () => recorded);
+  await run.sequencer.inOrder(order, known !== undefined, () => recorded);
   await recorded;
   return valueOf(await waiting);
 }
@@ -131,14 +123,9 @@ export async function runResult(
  * result arrived. If a sleep's deadline passed while no worker had this job, the time at which the awaited job ended is
  * used instead.
  */
-async function orderOfResult(
-  host: CallHost,
-  call: Call,
-  request: ResultRequest,
-  waiting: Promise<unknown>,
-): Promise<number> {
-  const { sequencer, context } = host;
-  const endedAtMs = host.journal.hasWaitOverAt(host.nowMs())
+async function orderOfResult(run: Run, call: Call, request: ResultRequest, waiting: Promise<unknown>): Promise<number> {
+  const { sequencer, context } = run;
+  const endedAtMs = run.journal.hasWaitOverAt(run.host.nowMs())
     ? await sequencer.pausedDuring(retryInOutage(context, context.closing, () => request.endedAtMs()))
     : undefined;
   if (endedAtMs === undefined) {
@@ -147,65 +134,141 @@ async function orderOfResult(
     await waiting;
     call.state = "busy";
   }
-  const dueMs = host.nowMs() - Math.max(0, context.clock.wallMs() - (endedAtMs ?? Infinity));
-  await host.untilRunning();
+  const dueMs = run.host.nowMs() - Math.max(0, context.clock.wallMs() - (endedAtMs ?? Infinity));
+  await run.untilRunning("call");
   return sequencer.alarm(() => ({ dueMs, wokenMs: dueMs }));
 }
 
-async function replay(host: CallHost, call: Call, ending: Ending | Note, isFinal: boolean): Promise<Ending> {
-  if (ending.isParallel || call.isParallel) await host.sequencer.inOrder(ending.order ?? 0, true);
+async function replay(run: Run, call: Call, ending: Ending | Note, isFinal: boolean): Promise<Ending> {
+  if (ending.isParallel || call.isParallel) await run.sequencer.inOrder(ending.order ?? 0, true);
+  if (ending.isResultLost) {
+    const message = `the step "${call.name}" is not repeated, and returns undefined, because its result had no JSON form`;
+    run.host.report(new AspenError("invalid_request", message, { details: { id: run.host.id } }));
+  }
+  if (!("kind" in ending)) return ending;
+  call.note = ending;
   if (ending.error === undefined) return ending;
-  assert("kind" in ending, "only a note has an error");
   const error = rebuiltError(copyOf(ending.error));
-  host.onFailure(error, ending, isFinal);
+  call.failure = { error, isFinal, isReplayed: true };
+  if (ending.fatal !== undefined) run.host.onFatal(error, ending.fatal);
   throw error;
 }
 
-async function saveResult(host: CallHost, call: Call, value: Ending): Promise<Ending> {
-  const order = host.journal.nextOrder();
-  const saved = host.journal.saveStep(call.name, { ...value, order, isParallel: call.isParallel });
+/** Resolves when the step's function may be called. @throws if the worker has lost the job */
+async function untilStepMayStart({ core, journal, host }: Run): Promise<void> {
+  if (!core.isClosed) await journal.flush();
+  await host.untilOwnershipConfirmed();
+  if (core.isClosed) return never();
+  throwIfAborted(host.signal);
+}
+
+/**
+ * Stores what the function of a step has returned. If that has no JSON form, the step is stored both as refused and as
+ * finished. The refusal makes the job dead, and is forgotten then, so that `dead.retry` goes on behind the step.
+ */
+async function finishStep(run: Run, call: Call, returned: Ending): Promise<Ending> {
+  const { journal, path, host } = run;
+  path.hasAdvanced = true;
+  if (journal.hasCallsInside(call.name)) path.check(journal, call.name);
+  let ending: Ending;
+  try {
+    ending = copyOf(returned);
+  } catch (cause) {
+    const reason = new AspenError(
+      "invalid_request",
+      `the result of the step "${call.name}" cannot be stored: ${messageOf(cause)}; return only the JSON data that ` +
+        "the job needs, such as response.data, or nothing; the step has run, and is not repeated",
+    );
+    host.onFatal(reason, "refused");
+    stageNote(
+      run,
+      call,
+      { status: "rejected", reason },
+      { order: journal.nextOrder(), fatal: "refused", isKept: true },
+      true,
+    );
+    await saveResult(run, call, { isResultLost: true });
+    throw reason;
+  }
+  return saveResult(run, call, ending);
+}
+
+async function saveResult(run: Run, call: Call, value: Ending): Promise<Ending> {
+  const order = run.journal.nextOrder();
+  const saved = run.journal.saveStep(call.name, { ...value, order, ...placeOf(call) });
   const settled = Promise.allSettled([saved]);
-  if (call.isParallel) await host.sequencer.inOrder(order, false, () => settled);
+  if (call.isParallel) await run.sequencer.inOrder(order, false, () => settled);
   await saved;
   return value;
 }
 
-function stageNote(host: CallHost, { kind, name, repeat, isParallel }: Call, order: number, settled: Settled): Note {
+function placeOf({ isParallel, parent }: Call): Pick<Ending, "isParallel" | "parent"> {
+  return { isParallel, parent: isParallel && (parent?.name ?? null) };
+}
+
+function stageNote(
+  run: Run,
+  call: Call,
+  settled: Settled,
+  facts: Pick<Note, "order" | "fatal" | "isKept">,
+  isFinal: boolean,
+): void {
+  const { kind, name, repeat, isParallel } = call;
   const ending = settled.status === "fulfilled" ? settled.value : { error: storedErrorOf(settled.reason) };
-  const note: Note = { ...ending, kind: kind === "result" ? kind : "failure", name, repeat, order, isParallel };
-  host.journal.stageNote(note);
-  return note;
+  call.note = {
+    ...ending,
+    kind: kind === "result" ? kind : "failure",
+    name,
+    repeat,
+    isParallel,
+    isKept: false,
+    ...facts,
+  };
+  if (settled.status === "rejected") call.failure = { error: settled.reason, isFinal, isReplayed: false };
+  run.journal.stageNote(call.note);
 }
 
 /** Waits until the handler may receive an ending. An ending that could decide a race is written to the store first. */
-async function deliver(host: CallHost, call: Call, order: number): Promise<void> {
+async function deliver(run: Run, call: Call, order: number): Promise<void> {
   if (!call.isParallel) return;
-  const flushed = host.journal.flush();
-  await host.sequencer.inOrder(order, false, () => flushed);
+  const flushed = run.journal.flush();
+  await run.sequencer.inOrder(order, false, () => flushed);
 }
 
 /** Stores the deadline of a sleep or a backoff, which no later run changes (QW1). */
-async function beginWait(host: CallHost, call: Call, delayMs: number, facts?: Partial<Wait>): Promise<Wait> {
-  const untilMs = Math.floor(host.context.clock.wallMs()) + delayMs;
-  const wait = { ...facts, dueMs: Math.floor(host.nowMsMax()) + delayMs, untilMs };
-  host.newWaits.add(call);
-  host.journal.stageWait(call.name, wait);
-  await host.journal.flush();
+async function beginWait(run: Run, call: Call, delayMs: number, facts?: Partial<Wait>): Promise<Wait> {
+  const untilMs = Math.floor(run.context.clock.wallMs()) + delayMs;
+  const wait = {
+    ...facts,
+    dueMs: Math.floor(run.host.nowMsMax()) + delayMs,
+    untilMs,
+    parent: call.parent?.name ?? null,
+  };
+  run.core.step({ kind: "waitBegun", call });
+  run.journal.stageWait(call.name, wait);
+  await run.journal.flush();
   return wait;
 }
 
 /** Waits until the deadline passes or `wake` ends the wait. @returns the sequence number of this ending */
-async function waitOut(host: CallHost, call: Call, wait: Wait): Promise<number> {
+async function waitOut(run: Run, call: Call, wait: Wait): Promise<number> {
   call.state = "waiting";
-  const order = await host.sequencer.alarm(() => host.journal.waitOf(call.name) ?? wait);
-  if (host.isEnding) return never();
+  const order = await run.sequencer.alarm(() => run.journal.waitOf(call.name) ?? wait);
+  if (run.isEnding || !run.core.open.has(call)) return never();
   call.state = "busy";
   return order;
 }
 
+async function waitOutBackoff(run: Run, call: Call, wait: Wait): Promise<void> {
+  await new Promise((resolve, reject) => {
+    run.backoffs.set(call, reject);
+    waitOut(run, call, wait).then(resolve, reject);
+  }).finally(() => run.backoffs.delete(call));
+}
+
 /** Whether a call has failed only because its run is ending. Such a failure is neither stored nor counted. */
-function isInterruption(host: CallHost, error: unknown): boolean {
-  return host.isEnding || AspenError.isCode(error, "shutting_down");
+function isInterruption(run: Run, error: unknown): boolean {
+  return run.isEnding || AspenError.isCode(error, "shutting_down");
 }
 
 function valueOf(settled: Settled): Ending {

@@ -10,7 +10,7 @@
 import { escapeName, unescapeName } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { JSON_CODEC } from "../queue-parts.ts";
-import { type Ending, type Note, NOTES, STEPS, type Wait, WAITS } from "./records.ts";
+import { endMsOf, isSleep, NOTES, STEPS, WAITS, type Ending, type Note, type Wait } from "./records.ts";
 
 /**
  * These limits exist because the transaction that ends a job must delete all its records, and can delete 10,000 keys.
@@ -28,6 +28,8 @@ export interface JournalStore {
 type NoteId = Pick<Note, "kind" | "name" | "repeat">;
 
 export class Journal {
+  /** The sleep that was over when the job was claimed, unless it has started anew since. */
+  sleptOut: string | undefined;
   readonly #store: JournalStore;
   readonly #steps = new Map<string, Ending>();
   readonly #waits = new Map<string, Wait>();
@@ -35,6 +37,8 @@ export class Journal {
   /** The names of all steps and sleeps that have begun. */
   readonly #names = new Set<string>();
   readonly #staged = new Map<string, Ending | Wait | undefined>();
+  /** The names of the steps that have records of calls inside them. */
+  readonly #parents = new Set<Ending["parent"]>();
   #flushed: Promise<void> = Promise.resolve();
   #lastOrder = 0;
 
@@ -47,29 +51,38 @@ export class Journal {
       if (path.startsWith(STEPS)) this.#steps.set(unescapeName(path.slice(STEPS.length)), record);
       else if (path.startsWith(WAITS)) this.#waits.set(unescapeName(path.slice(WAITS.length)), record);
       else if (path.startsWith(NOTES)) this.#notes.set(keyOf(record), record);
+      this.#parents.add(record.parent);
       if (record.order > this.#lastOrder) this.#lastOrder = record.order;
     }
-    for (const name of this.storedNames) this.#names.add(name);
+    for (const name of [...this.#steps.keys(), ...this.#waits.keys()]) this.#names.add(name);
     // A worker of release 0.5.0 leaves the wait behind when it finishes a sleep or a step.
     for (const name of this.#waits.keys()) if (this.#steps.has(name)) this.stageWait(name, undefined);
   }
 
-  /** The number of endings that a new run would replay. */
-  get size(): number {
-    return this.#steps.size + this.#notes.size;
+  get steps(): ReadonlyMap<string, Ending> {
+    return this.#steps;
+  }
+
+  get notes(): Note[] {
+    return [...this.#notes.values()];
   }
 
   get hasStaged(): boolean {
     return this.#staged.size > 0;
   }
 
-  /** The names of the stored steps and sleeps, whether or not they have ended. */
-  get storedNames(): string[] {
-    return [...this.#steps.keys(), ...this.#waits.keys()];
+  get lateCalls(): Note[] {
+    return this.notes.filter(({ kind }) => kind === "late");
   }
 
-  get lateCalls(): Note[] {
-    return [...this.#notes.values()].filter(({ kind }) => kind === "late");
+  /** Returns the finished steps, and the sleeps that are over, whether or not a run has learned of that. */
+  finishedAt(nowMs: number): (readonly [name: string, record: Ending])[] {
+    const over = [...this.#waits].filter(([, wait]) => isSleep(wait) && endMsOf(wait, nowMs) <= nowMs);
+    return [...this.#steps, ...over.map(([name, { parent }]) => [name, { parent, isParallel: true }] as const)];
+  }
+
+  hasCallsInside(step: string): boolean {
+    return this.#parents.has(step);
   }
 
   nextOrder(): number {
@@ -89,7 +102,7 @@ export class Journal {
   }
 
   hasWaitOverAt(nowMs: number): boolean {
-    return [...this.#waits.values()].some(({ dueMs, wokenMs }) => dueMs <= nowMs || wokenMs !== undefined);
+    return [...this.#waits.values()].some((wait) => endMsOf(wait, nowMs) <= nowMs);
   }
 
   /** @throws AspenError `batch_too_large` if the job has no room for this step or sleep */
@@ -111,6 +124,7 @@ export class Journal {
   async saveStep(name: string, ending: Ending): Promise<void> {
     void this.flush();
     await this.#store.store(pathOf(STEPS, name), JSON_CODEC.encode(ending));
+    this.#parents.add(ending.parent);
     this.#steps.set(name, ending);
     this.stageWait(name, undefined);
   }
@@ -135,9 +149,29 @@ export class Journal {
   }
 
   dropNote(note: Note): void {
-    const path = NOTES + note.order;
     this.#notes.delete(keyOf(note));
-    if (!this.#staged.delete(path)) this.#staged.set(path, undefined);
+    this.#staged.set(NOTES + note.order, undefined);
+  }
+
+  /** Records that the handler has acted on a note, or on the end of the sleep with this name (QW6). */
+  keep({ name, note }: { readonly name: string; readonly note?: Note }): void {
+    const record = note ?? this.#steps.get(name);
+    if (record === undefined || record.isKept) return;
+    if (note === undefined) this.stageSleepOver(name, { ...record, isKept: true });
+    else this.stageNote({ ...note, isKept: true });
+  }
+
+  /** Makes the next run repeat the calls of these notes, and begin these sleeps anew. */
+  forget(notes: readonly Note[], sleeps: readonly string[]): void {
+    for (const note of notes) {
+      if (note.error === undefined && note.isParallel) this.stageNote({ ...note, result: undefined, isStale: true });
+      else this.dropNote(note);
+    }
+    for (const name of sleeps) {
+      if (this.#steps.delete(name)) this.#staged.set(pathOf(STEPS, name), undefined);
+      if (this.sleptOut === name) this.sleptOut = undefined;
+      this.stageWait(name, undefined);
+    }
   }
 
   /**
@@ -146,6 +180,7 @@ export class Journal {
    */
   noteSleptOut(name: string, nowMs: number): void {
     const wait = this.#waits.get(name);
+    this.sleptOut = name;
     if (this.#steps.has(name) || (wait !== undefined && wait.dueMs <= nowMs)) return;
     this.stageWait(name, { dueMs: nowMs, untilMs: 0, wokenMs: nowMs, ...wait });
   }
@@ -170,27 +205,6 @@ export class Journal {
       (error: unknown) => this.#store.onError(error),
     );
     return this.#flushed;
-  }
-
-  /**
-   * Forgets the failures and results that may be the reason why a run has thrown or snoozed, so that the next run makes
-   * those calls again (QW6). A note stays if the handler has got past it, which means that both a sleep and a step have
-   * ended after it.
-   * @param cause the note of the error that the handler has thrown, if that came from one of its calls
-   * @param isDead whether the job is given up. Without a cause, `dead.retry` then repeats every failed call.
-   */
-  forgetRecentNotes(cause: Note | undefined, isDead: boolean): void {
-    const last = { sleep: 0, step: cause?.order ?? 0 };
-    for (const { order = 0, isSleep } of this.#steps.values()) {
-      const kind = isSleep ? "sleep" : "step";
-      last[kind] = Math.max(last[kind], order);
-    }
-    const firstOrder = isDead && cause === undefined ? 0 : Math.min(last.sleep, last.step);
-    for (const note of this.#notes.values()) {
-      if (note.kind === "late" || (note.order < firstOrder && note.name !== cause?.name)) continue;
-      if (note.error === undefined && note.isParallel) this.stageNote({ ...note, result: undefined, isStale: true });
-      else this.dropNote(note);
-    }
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the order of a replay when a handler does other asynchronous work beside a sleep (QW4).
+ * Keeps the order of a replay when a handler does other asynchronous work beside a sleep (QW3).
  *
  * After `Promise.race([work, sleep])`, the sleep goes on, and its end is stored at some time. A later run repeats the
  * work, and would learn of the sleep's end first. So the first call after such work is noted as late, and a replay
@@ -8,8 +8,9 @@
 import { type Context, settledWithin } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import type { Journal } from "./journal.ts";
-import type { OpenCalls } from "./open-calls.ts";
+import type { OpenCalls } from "./core/open-calls.ts";
 import type { Note } from "./records.ts";
+import type { DurableHost } from "./run-host.ts";
 import type { Sequencer } from "./sequencer.ts";
 
 /** How long a replay waits for a late call. The wait is limited, because a deploy may have removed the call. */
@@ -21,7 +22,7 @@ interface Parts {
   readonly context: Context;
   readonly open: OpenCalls;
   readonly sequencer: Sequencer;
-  readonly report: (error: unknown) => void;
+  readonly host: Pick<DurableHost, "report">;
 }
 
 export class LateCalls {
@@ -70,6 +71,6 @@ export class LateCalls {
     }
     journal.dropNote(note);
     const problem = `the handler has not reached "${note.name}" again within ${WAIT_MS_MAX} ms, so a race may get another winner`;
-    this.#parts.report(new AspenError("timeout", `${problem}; put the work that runs beside a sleep into a step`));
+    this.#parts.host.report(new AspenError("timeout", `${problem}; put the work that runs beside a sleep into a step`));
   }
 }

@@ -29,10 +29,16 @@ export interface Ending {
   /** What the handler has read through `tx` while this and other steps ran. */
   readonly reads?: readonly string[] | undefined;
   readonly isSleep?: true;
+  /** The step in whose function a parallel call was made, or `null` if there is none. Release 0.6.0 stores neither. */
+  readonly parent?: string | null | undefined;
+  /** Whether the handler has acted on this note or sleep (QW6). Release 0.6.0 does not store that. */
+  readonly isKept?: boolean;
+  /** Marks a step that has had its effect, and whose result had no JSON form. */
+  readonly isResultLost?: true;
 }
 
 export interface Note extends Ending {
-  /** A `late` call was made after other asynchronous work, while a sleep was under way (QW4). */
+  /** A `late` call was made after other asynchronous work, while a sleep was under way (QW3). */
   readonly kind: "failure" | "result" | "late";
   readonly name: string;
   /** How many calls with this name the run had made before. */
@@ -40,9 +46,11 @@ export interface Note extends Ending {
   readonly order: number;
   /** Marks a result of an earlier attempt. It keeps its place in the order, but its value is read again. */
   readonly isStale?: true;
+  /** Is set if the failure makes the job dead, because the step has called `fail` or its result was refused (QW10). */
+  readonly fatal?: "failed" | "refused" | undefined;
 }
 
-export interface Wait {
+export interface Wait extends Pick<Ending, "parent"> {
   /** The deadline, in the cluster's time. */
   readonly dueMs: number;
   /** The deadline in milliseconds since 1970, for listings. */
@@ -58,6 +66,20 @@ export interface StoredWait {
   readonly name: string;
   readonly wait: Wait;
   readonly entry: KeyValueEntry;
+}
+
+/** The cluster's time at which a wait is due, and the time at which `wake` ended it early, if it did. */
+export interface Deadline {
+  readonly dueMs: number;
+  readonly wokenMs?: number;
+}
+
+/**
+ * Returns the time at which a wait ends. A wait that `wake` has ended is over even if `nowMs`, this worker's estimate
+ * of the cluster's time, has not yet reached the time of the wake.
+ */
+export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
+  return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
 }
 
 export function isSleep({ failedCount }: Wait): boolean {

@@ -13,6 +13,7 @@
  */
 import type { Context } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
+import { type Deadline, endMsOf } from "./records.ts";
 
 export const TIMER_MS_MAX = 86_400_000;
 
@@ -33,12 +34,6 @@ interface Delivery {
    */
   condition: (() => Promise<unknown>) | "awaited" | undefined;
   readonly resolve: () => void;
-}
-
-/** The cluster's time at which a wait is due, and the time at which `wake` ended it early, if it did. */
-export interface Deadline {
-  readonly dueMs: number;
-  readonly wokenMs?: number;
 }
 
 interface Alarm {
@@ -161,12 +156,4 @@ export class Sequencer {
     const delayMs = Math.min(TIMER_MS_MAX, Math.ceil(this.#nextAlarmMs - nowMs));
     this.#cancelTimer = this.#context.clock.setTimer(delayMs, () => this.check());
   }
-}
-
-/**
- * Returns the time at which a wait ends. A wait that `wake` has ended is over even if `nowMs`, this worker's estimate
- * of the cluster's time, has not yet reached the time of the wake.
- */
-export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
-  return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
 }

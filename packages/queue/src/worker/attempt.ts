@@ -5,29 +5,29 @@
  *
  * SPEC.md has the invariants QA1 to QA3.
  */
-import type { KeyValueEntry, TransactionOperation } from "@aspenjs/api";
+import type { Compare, KeyValueEntry, TransactionOperation } from "@aspenjs/api";
 import { stampOf } from "@aspenjs/api/internal";
 import { backOff, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { isFull } from "../full-store.ts";
+import { noLongerAwaited } from "../steps/durable-run.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { hasStaleReads } from "../transactions/stale-reads.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
 import { retentionOf } from "../jobs/retention.ts";
 import type { QueueSettings } from "../jobs/settings.ts";
-import { moveOne, NO_BYTES } from "../queue-keys.ts";
-import type { Suspension } from "../steps/durable-run.ts";
+import { exists, NO_BYTES } from "../queue-keys.ts";
+import type { Suspension } from "../steps/core/run-core.ts";
 import { ClaimedJob } from "./claimed-job.ts";
-import type { WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
+import { CrashRecords } from "./crash-records.ts";
 import { HandlerRun, type RunEnd, type RunHost } from "./handler-run.ts";
 import { JobData } from "./job-data.ts";
 import { readLargeJob } from "./large-job.ts";
 import { type Claim, committed, completed, failed, movedBack, type Outcome, returned, snoozed } from "./outcomes.ts";
-import { Pauses } from "./pauses.ts";
+import { Pauses, type PausesHost } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
-import type { CrashedJob } from "./trials.ts";
-import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
+import type { Stalls } from "./stalls.ts";
+import type { WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 
 /**
@@ -37,16 +37,17 @@ const STATUS_DELAY_MS = 100;
 /** If this worker still runs a handler for the same id, the job goes back to the queue with this delay. */
 const OVERLAP_DELAY_MS = 1_000;
 
-export interface AttemptHost<Job> {
-  readonly parts: WorkerParts<Job>;
+export interface AttemptHost<Job> extends PausesHost<Job, Attempt<Job>> {
   readonly signals: WorkerSignals;
   readonly pool: WorkerPool;
-  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf">;
+  readonly core: Pick<WorkerCore<Attempt<Job>>, "stateOf" | "hasRoomToRest">;
+  readonly stalls: Stalls<Attempt<Job>>;
   readonly turns: {
     readonly prefix: string;
     readonly logTimeMs: number;
     readonly logTimeMsMax: number;
     readonly settings: QueueSettings;
+    untilResumed(): Promise<void>;
   };
   /** The ids of the jobs whose handlers are running. A handler may outlast its attempt, for example after a timeout. */
   readonly runningIds: Set<string>;
@@ -55,9 +56,6 @@ export interface AttemptHost<Job> {
    * the worker knows again which jobs it has. Returns `undefined` if there is no need to wait.
    */
   untilOwnershipConfirmed(): Promise<void> | undefined;
-  tell(event: WorkerEvent<Attempt<Job>>): void;
-  /** Gets a suspended job back from the line, because its handler has gone on. */
-  takeBack(attempt: Attempt<Job>, mark: string): void;
   /** The attempts whose jobs are being taken back, by the mark in the job's header. */
   readonly stirred: Map<string | undefined, Attempt<Job>>;
   readonly fail: (error: unknown) => void;
@@ -77,8 +75,9 @@ export class Attempt<Job> implements RunHost {
   readonly #host: AttemptHost<Job>;
   readonly #claimedAtLogMs: number | undefined;
   #run: Run | undefined;
+  #lastStartedAt: number | undefined;
   #pauses: Pauses<Job, Attempt<Job>> | undefined;
-  #crashedJob: CrashedJob | undefined;
+  #crashRecords: CrashRecords<Attempt<Job>> | undefined;
   #data: JobData | undefined;
   #controller: AbortController | undefined;
   #timers: CancelTimer[] = [];
@@ -119,12 +118,13 @@ export class Attempt<Job> implements RunHost {
   }
 
   awaitTrial(): void {
-    this.#host.pool.trials.lineUp(this.#asCrashedJob());
+    this.#crashes.awaitTrial();
   }
 
   start(): void {
-    if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
-    else this.continueAfter(this.#recordCrash(), () => this.#startInTurn());
+    if (this.handler?.isSuspended === true) this.pauses.resume(() => this.#startInTurn());
+    else if (this.claimed.past === "clean" || this.#run !== undefined) this.#startInTurn();
+    else this.continueAfter(this.#crashes.record(), () => this.#startInTurn());
   }
 
   /**
@@ -148,9 +148,12 @@ export class Attempt<Job> implements RunHost {
 
   /** Ends the attempt without counting it, and aborts the handler's signal. The job keeps its place in the queue. */
   giveBack(reason: unknown): void {
-    if (this.#isOver) return;
-    this.#return();
-    this.#abort(reason);
+    if (this.isOver) return;
+    const isAsleep = this.#pauses?.suspension?.kind === "asleep";
+    const outcome = this.#pauses?.closingOutcome();
+    if (outcome === undefined) this.#return();
+    else this.end(outcome);
+    if (!isAsleep) this.#abort(reason);
   }
 
   /** Fails the attempt because the cluster has refused the handler's transaction or result. */
@@ -159,7 +162,8 @@ export class Attempt<Job> implements RunHost {
   }
 
   release(isCutShort: boolean): void {
-    this.#leaveTrials();
+    this.#crashRecords?.leaveTrials();
+    if (this.handler?.isSuspended === true) this.#host.stalls.hasLeftHandlers = true;
     this.#pauses?.noteReleased();
     if (!isCutShort) return;
     this.#clearTimers();
@@ -174,23 +178,27 @@ export class Attempt<Job> implements RunHost {
     const host = this.#host;
     const draft = this.handler?.draft;
     this.#noteHandlerEnded();
-    if (this.#isOver) host.pool.noteHandlerEnded();
+    if (this.isOver) host.pool.noteHandlerEnded();
     else if (end.kind !== "done") this.#endUnfinished(end, draft).catch(host.fail);
     else if (draft?.needsPlan === true) this.#completePlanned(end.result, draft, end.changes).catch(host.fail);
     else {
       const outcome = completed(host.parts, this.claim, end.result, host.turns);
       const changes = { removals: [], steps: end.changes, compares: [] };
-      this.#end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
+      this.end(draft === undefined ? outcome : committed(outcome, changes, draft.compares));
       host.pool.noteHandlerEnded();
     }
   }
 
   onSuspended(suspension: Suspension): void {
     this.#noteHandlerEnded();
-    const outcome = this.pauses.suspend(suspension);
-    if (outcome !== undefined) return this.#end(outcome);
+    if (!this.pauses.suspend(suspension)) return;
+    if (this.claimed.crashCount > 0 && this.pauses.hasRecord) this.#crashes.clear();
     this.#leaveRun();
     this.#host.tell({ kind: "suspended", job: this });
+  }
+
+  onProgress(kind: "called" | "learned"): void {
+    this.#host.stalls.noteProgress(this, kind);
   }
 
   onStirred(): void {
@@ -198,17 +206,25 @@ export class Attempt<Job> implements RunHost {
   }
 
   abortLosers(): void {
-    if (this.#isOver) return;
-    this.#abort(new AspenError("conflict", "the handler has ended, and no longer waits for this step"));
+    if (this.isOver) return;
+    this.#abort(noLongerAwaited());
     this.#controller = undefined;
   }
 
-  /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
-  write(steps: readonly TransactionOperation[]): Promise<void> {
+  /**
+   * Sends steps with the worker's next transaction. They take effect only if the worker still has the job.
+   * @returns whether the conditions have held
+   */
+  write(steps: readonly TransactionOperation[], compares: readonly Compare[] = []): Promise<boolean> {
+    const conditions = this.#pauses?.hasRecord === true ? [...compares, exists(this.claimed.key)] : compares;
     return new Promise((resolve, reject) => {
       // The steps are nested in a transaction of their own, because the job's outcome may change the same keys in the
       // same write.
-      this.#host.tell({ kind: "write", job: this, write: { steps: [transaction(steps)], resolve, reject } });
+      this.#host.tell({
+        kind: "write",
+        job: this,
+        write: { steps: [transaction(steps, conditions)], resolve, reject },
+      });
     });
   }
 
@@ -240,9 +256,7 @@ export class Attempt<Job> implements RunHost {
     const { delayMs = 0, runAt } = this.claimed.job.header;
     const nowMs = this.#claimedAtLogMs;
     const waitedMs = nowMs === undefined ? 0 : nowMs - (stampOf(this.claimed.key)?.dueMs ?? nowMs);
-    this.#end(
-      snoozed(this.#host.parts.queue, this.claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }),
-    );
+    this.end(snoozed(this.#host.parts.queue, this.claim, { delayMs: Math.max(0, delayMs - waitedMs), runAt, used: 0 }));
   }
 
   async #readLarge(): Promise<void> {
@@ -253,62 +267,27 @@ export class Attempt<Job> implements RunHost {
     if (large.kind === "lost") {
       claimed.job = { header: { ...large.header, at: 0 }, payload: NO_BYTES };
       const { fallbacks = [], ...outcome } = failed(queue, this.claim, large.error, true);
-      return this.#end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
+      return this.end({ ...outcome, steps: [forget, ...(fallbacks.at(-1) ?? [])] });
     }
     claimed.job = large.job;
     if (large.returnCount === 0) return;
     claimed.noteCleanReturns(large.returnCount);
-    this.#end({ kind: "returned", steps: [forget, ...returned(queue, this.claim).steps] });
+    this.end({ kind: "returned", steps: [forget, ...returned(queue, this.claim).steps] });
   }
 
-  /**
-   * Stores that the job was in a crash, before its handler can cause the next one. The write also records whether this
-   * run is isolated from other such jobs, because only a crash in an isolated run can make a job dead (QA1).
-   */
-  async #recordCrash(): Promise<void> {
-    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), this.claimed.past === "suspect");
-    await Promise.all([ready, this.#rewrite(isIsolated)]);
-  }
-
-  async #rewrite(isIsolated: boolean): Promise<void> {
-    const { claimed } = this;
-    const { queue } = this.#host.parts;
-    const claim = this.claim;
-    const header = { ...claim.header, startedAt: this.startedAt ?? Math.floor(queue.context.clock.wallMs()) };
-    const { steps, job } = returned(queue, { ...claim, header, unstored: [] }, isIsolated ? claimed.number : undefined);
-    try {
-      await this.write([...steps, moveOne(claimed.place, claimed.key)]);
-      claimed.noteRewritten(job);
-    } catch (error) {
-      // In a full store the job runs without this record, because running it may be what frees space.
-      if (!isFull(error) && !this.#isOver) throw error;
-    }
-  }
-
-  #asCrashedJob(): CrashedJob {
-    return (this.#crashedJob ??= {
-      crashCount: this.claimed.crashCount,
-      lastStartedAt: this.claimed.job.header.startedAt ?? 0,
-      ttlMs: this.#host.parts.ttlMs,
-      onTurn: () => this.#host.tell({ kind: "rested", job: this }),
-      endIsolation: () => this.#rewrite(false).catch(this.#host.fail),
-    });
-  }
-
-  #leaveTrials(): void {
-    if (this.#crashedJob !== undefined) this.#host.pool.trials.leave(this.#crashedJob);
-    this.#crashedJob = undefined;
+  get #crashes(): CrashRecords<Attempt<Job>> {
+    return (this.#crashRecords ??= new CrashRecords<Attempt<Job>>(this.#host, this));
   }
 
   #startInTurn(): void {
     const host = this.#host;
     host.pool.inTurn(() => {
-      if (this.#isOver) return;
+      if (this.isOver) return;
       const wait = host.untilOwnershipConfirmed();
       if (wait !== undefined) void wait.then(() => this.#startInTurn());
       // A worker never runs two handlers for one id (QA2), so the job is postponed while an earlier one still runs.
       else if (host.runningIds.has(this.claimed.id)) {
-        this.#end(snoozed(host.parts.queue, this.claim, { delayMs: OVERLAP_DELAY_MS }));
+        this.end(snoozed(host.parts.queue, this.claim, { delayMs: OVERLAP_DELAY_MS }));
       } else host.parts.inContext(() => this.#runHandler()).catch(host.fail);
     });
   }
@@ -320,7 +299,7 @@ export class Attempt<Job> implements RunHost {
     host.runningIds.add(this.claimed.id);
     if (this.handler?.isSuspended === true) return this.handler.resume(this);
     this.handler = new HandlerRun(host.parts, this);
-    return this.handler.start();
+    return this.handler.start(this.#isKept);
   }
 
   #noteHandlerEnded(): void {
@@ -331,7 +310,8 @@ export class Attempt<Job> implements RunHost {
   /** Ends the time limit and the trial of a job that will rest in the worker. Both begin anew when it goes on. */
   #leaveRun(): void {
     this.#clearTimers();
-    this.#leaveTrials();
+    this.#crashRecords?.leaveTrials();
+    this.#lastStartedAt = this.startedAt ?? this.#lastStartedAt;
     this.#run = undefined;
   }
 
@@ -341,12 +321,13 @@ export class Attempt<Job> implements RunHost {
       return this.#host.tell({ kind: "conflicted", job: this });
     }
     if (end.kind === "snooze") {
-      return this.#end(snoozed(parts.queue, this.claim, { delayMs: end.delayMs, isSnoozed: true }));
+      return this.end(snoozed(parts.queue, this.claim, { delayMs: end.delayMs, isSnoozed: true }));
     }
     // A handler that fails because the worker or its client is closing uses no attempt, and its job is returned (QA3).
     const isCutShort = signals.stopping.aborted && AspenError.isCode(end.error, "shutting_down");
-    if (isCutShort || (signals.closing.aborted && end.kind === "thrown")) this.#return();
-    else this.#fail(end.error, end.kind === "fail");
+    if (isCutShort || (signals.closing.aborted && end.kind === "thrown")) return this.#return();
+    if (end.kind === "fail" && end.paths !== undefined) this.data.deleteWithOutcome(end.paths);
+    this.#fail(end.error, end.kind === "fail");
   }
 
   async #completePlanned(result: unknown, draft: Draft, changes: readonly TransactionOperation[]): Promise<void> {
@@ -355,17 +336,16 @@ export class Attempt<Job> implements RunHost {
     this.#clearTimers();
     const done = completed(parts, this.claim, result, turns);
     const failedWith = (error: unknown) => failed(parts.queue, this.claim, error, this.claimed.isLast);
-    this.#end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
+    this.end(await plannedOutcome({ draft, changes, done, failedWith }, this.signal));
   }
 
   #noteStart(): void {
-    const { parts, turns } = this.#host;
-    const { queue, hooks, timeoutMs = Infinity } = parts;
+    const { queue, hooks, timeoutMs = Infinity } = this.#host.parts;
     const { clock } = queue.context;
-    const { id, key, number, job } = this.claimed;
+    const { id, key, number } = this.claimed;
     this.#run = { startedAt: Math.floor(clock.wallMs()), deadlineMs: clock.nowMs() + timeoutMs, conflictCount: 0 };
     this.#limitTime();
-    if (retentionOf(turns.settings, job.header, "completed") !== undefined) {
+    if (this.#isKept) {
       this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
     }
     hooks.onStart?.({
@@ -393,22 +373,21 @@ export class Attempt<Job> implements RunHost {
    * Calls `goOn` when the work is done. If the attempt has ended meanwhile, it is not called, and an error is ignored.
    */
   continueAfter<Value>(work: Promise<Value>, goOn: (value: Value) => void): void {
-    work.then((value) => this.#isOver || goOn(value)).catch((error: unknown) => this.#isOver || this.#host.fail(error));
+    work.then((value) => this.isOver || goOn(value)).catch((error: unknown) => this.isOver || this.#host.fail(error));
   }
 
   #fail(error: unknown, isFinal = false): void {
-    if (!this.#isOver) this.#end(failed(this.#host.parts.queue, this.claim, error, isFinal || this.claimed.isLast));
+    if (!this.isOver) this.end(failed(this.#host.parts.queue, this.claim, error, isFinal || this.claimed.isLast));
   }
 
   #return(): void {
     const isRead = this.claimed.job.payload !== NO_BYTES;
-    this.#end((isRead ? returned : movedBack)(this.#host.parts.queue, this.claim));
+    this.end((isRead ? returned : movedBack)(this.#host.parts.queue, this.claim));
   }
 
-  #end(outcome: Outcome): void {
+  end(outcome: Outcome): void {
     this.#clearTimers();
-    this.#pauses?.cancelRest();
-    this.#host.tell({ kind: "ended", job: this, outcome });
+    this.#host.tell({ kind: "ended", job: this, outcome: this.#pauses?.noteEnded(outcome) ?? outcome });
   }
 
   #clearTimers(): void {
@@ -421,16 +400,20 @@ export class Attempt<Job> implements RunHost {
     this.handler?.noteOver();
   }
 
-  get #isOver(): boolean {
+  get #isKept(): boolean {
+    return retentionOf(this.#host.turns.settings, this.claimed.job.header, "completed") !== undefined;
+  }
+
+  get isOver(): boolean {
     return (this.#host.core.stateOf(this)?.kind ?? "ended") === "ended";
   }
 
   get claim(): Claim {
     const { header } = this.claimed.job;
-    const startedAt = this.startedAt ?? header.startedAt;
+    const startedAt = this.startedAt ?? this.#lastStartedAt ?? header.startedAt;
     if (this.#data === undefined) return this.claimed.claimWith({ startedAt });
-    const { origin, progress = header.progress, unstored } = this.#data;
-    return { ...this.claimed.claimWith({ startedAt, origin, progress }), unstored };
+    const { origin, progress = header.progress, unstored, asleep } = this.#data;
+    return { ...this.claimed.claimWith({ startedAt, origin, progress, asleep }), unstored };
   }
 }
 

@@ -3,28 +3,35 @@ import { assertNoSurplus, durationUntil } from "@aspenjs/api/internal";
 import {
   assertFunction,
   assertOptions,
-  type Context,
   HANDLER_SCOPE,
-  type HandlerScope,
   wholeMs,
+  type Context,
+  type HandlerHold,
+  type HandlerScope,
+  type ResultRequest,
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import type { Suspension } from "../steps/core/run-core.ts";
+import type { DurableHost } from "../steps/run-host.ts";
+import { callStepFunction, currentStep, type StepFunction } from "../steps/step-function.ts";
+import { causesOf } from "../steps/stored-error.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { viewOf } from "../transactions/transaction-view.ts";
 import type { RetryOptions } from "../job-options.ts";
-import { asError, messageOf } from "../problems.ts";
-import { JSON_CODEC, retryOf } from "../queue-parts.ts";
+import { asError } from "../problems.ts";
+import { retryOf } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
 import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
 import type { StepWork } from "../steps/durable-calls.ts";
-import { type DurableHost, DurableRun, type Suspension } from "../steps/durable-run.ts";
+import { DurableRun } from "../steps/durable-run.ts";
 import type { Journal } from "../steps/journal.ts";
-import type { Call } from "../steps/open-calls.ts";
 import type { Ending } from "../steps/records.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import { HandlerDraft, StepGuard } from "./handler-draft.ts";
 import type { JobData } from "./job-data.ts";
 import type { WorkerParts } from "./worker-parts.ts";
+
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** The attempt in which a handler runs. */
 export interface RunHost {
@@ -37,6 +44,7 @@ export interface RunHost {
   onHandlerEnded(end: RunEnd): void;
   onSuspended(suspension: Suspension): void;
   onStirred(): void;
+  onProgress(kind: "called" | "learned"): void;
   /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
   abortLosers(): void;
 }
@@ -44,12 +52,18 @@ export interface RunHost {
 /** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
 type Decision =
   | { readonly kind: "snooze"; readonly delayMs: number }
-  | { readonly kind: "fail"; readonly error: unknown };
+  /** `paths` are the records of the journal that the outcome must delete. */
+  | { readonly kind: "fail"; readonly error: unknown; readonly paths?: readonly string[] };
+
+interface Thrown {
+  readonly kind: "thrown";
+  readonly error: unknown;
+}
 
 export type RunEnd =
   | Decision
   | { readonly kind: "done"; readonly result: unknown; readonly changes: readonly TransactionOperation[] }
-  | { readonly kind: "thrown"; readonly error: unknown }
+  | Thrown
   /** The handler must be called again in the same attempt. */
   | { readonly kind: "repeat" };
 
@@ -63,6 +77,12 @@ export class HandlerRun<Job> implements DurableHost {
   readonly #link: HandlerScope["link"] = { handler: this };
   #host: RunHost;
   #decision: Decision | undefined;
+  /** Whether the handler has snoozed or was refused, so that no further step may run. */
+  #isStopped = false;
+  /** The errors that `fail` has thrown. */
+  #fatalErrors: Set<unknown> | undefined;
+  /** How many results of jobs in its own queue the handler awaits. */
+  #awaitedChildren = 0;
   #state: "running" | "suspended" | "ended" = "running";
   #durable: DurableRun | undefined;
   #guard: StepGuard | undefined;
@@ -76,18 +96,33 @@ export class HandlerRun<Job> implements DurableHost {
     return this.#host.signal;
   }
 
-  get hasDecided(): boolean {
-    return this.#decision !== undefined;
+  get id(): string {
+    return this.#host.claimed.id;
+  }
+
+  get isInterrupted(): boolean {
+    return this.#isStopped || this.signal.aborted;
+  }
+
+  /** What the handler is known to wait for. */
+  get activity(): "step" | "children" | "unknown" {
+    if (this.#awaitedChildren > 0) return "children";
+    return this.#durable?.core.hasWorkingCall === true ? "step" : "unknown";
+  }
+
+  get dropped(): AbortSignal {
+    return this.#steps.dropped;
   }
 
   get isSuspended(): boolean {
     return this.#state === "suspended";
   }
 
-  start(): Promise<void> {
-    // A handler that takes only the job cannot sleep. It runs without the `AsyncLocalStorage`, because that
+  /** @param mayHaveChildren whether the queue keeps results, so that a handler can await another job of it */
+  start(mayHaveChildren: boolean): Promise<void> {
+    // A handler that takes only the job cannot sleep. It runs without the `AsyncLocalStorage` if possible, because that
     // slows down all promises in Node.js 22.
-    if (this.#parts.takesOnlyJob) return this.#runJobHandler();
+    if (this.#parts.takesOnlyJob && !mayHaveChildren) return this.#runJobHandler();
     return HANDLER_SCOPE.run({ link: this.#link }, () => this.#runJobHandler());
   }
 
@@ -96,7 +131,7 @@ export class HandlerRun<Job> implements DurableHost {
     this.#host = host;
     this.#state = "running";
     try {
-      await this.deref().resume();
+      await this.#steps.resume();
     } catch (error) {
       await this.#giveUp(error);
     }
@@ -112,9 +147,33 @@ export class HandlerRun<Job> implements DurableHost {
     this.#durable?.sequencer.noteDeadlinesChanged();
   }
 
-  /** Returns the steps and sleeps of this run. The method is named as in `WeakRef`, because `#link` holds either. */
-  deref(): DurableRun {
-    return (this.#durable ??= new DurableRun(this.#parts.queue.context, this));
+  /** The method is named as in `WeakRef`, because `#link` holds either. */
+  deref(): this {
+    return this;
+  }
+
+  result(request: ResultRequest): Promise<unknown> {
+    const count = Number(request.name.startsWith(this.#parts.queue.keys.prefix));
+    const wait = (signal?: AbortSignal): Promise<unknown> => {
+      this.#awaitedChildren += count;
+      this.onProgress("called");
+      return request.wait(signal).finally(() => (this.#awaitedChildren -= count));
+    };
+    return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
+  }
+
+  noteHold(acquiring: Promise<HandlerHold | undefined>): void {
+    this.#steps.noteHold(acquiring);
+  }
+
+  hasBegun(name: string): boolean {
+    return this.#durable?.open.hasBegun(name) === true;
+  }
+
+  /** Reports another path before the job leaves for a long sleep, because its next run may be weeks away. */
+  checkPath(): void {
+    const { path, journal } = this.#steps;
+    if (path.hasAdvanced) path.check(journal);
   }
 
   nowMs(): number {
@@ -137,14 +196,31 @@ export class HandlerRun<Job> implements DurableHost {
     this.#parts.report(error, retried && { id: this.#host.claimed.id, isDead: false, ...retried });
   }
 
+  reportOtherPath(error: AspenError): void {
+    const { context, name } = this.#parts.queue;
+    context.logger.log("error", "a job has taken another path", { queue: name, id: this.id, error });
+    this.report(error);
+  }
+
+  onFatal(error: unknown, kind: "failed" | "refused"): void {
+    this.#decision ??= { kind: "fail", error };
+    this.#isStopped ||= kind === "refused";
+    (this.#fatalErrors ??= new Set()).add(error);
+  }
+
+  onProgress(kind: "called" | "learned"): void {
+    this.#host.onProgress(kind);
+  }
+
   onStepEnded(name: string, { reads }: Ending): void {
     if (reads !== undefined) this.#stepGuard.noteNeeded(name, reads);
   }
 
   onSuspended(suspension: Suspension): void {
     this.#state = "suspended";
-    this.#link.handler = new WeakRef(this.deref());
-    this.#host.onSuspended(suspension);
+    this.#link.handler = new WeakRef(this);
+    // A later run might not call `fail` again, so such a handler stays in memory.
+    this.#host.onSuspended(this.#decision === undefined ? suspension : { ...suspension, kind: "pinned" });
   }
 
   onStirred(): void {
@@ -160,37 +236,51 @@ export class HandlerRun<Job> implements DurableHost {
     const { queue, handler } = this.#parts;
     const { id, job } = this.#host.claimed;
     let result: unknown;
-    let thrown: RunEnd | undefined;
+    let thrown: Thrown | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
       result = await handler(queue.decode(job.payload, id), this.#jobContext());
     } catch (error) {
       thrown = { kind: "thrown", error };
     }
-    const durable = this.#durable;
-    if (durable !== undefined) await durable.untilRunning();
+    // A run that makes no call at all has left out whatever earlier runs have finished (QW8).
+    const hasPast = this.#host.claimed.origin !== undefined && !this.#parts.takesOnlyJob;
+    const durable = hasPast ? this.#steps : this.#durable;
+    if (durable !== undefined) await durable.untilRunning("plainWork");
+    if (durable?.core.phase === "dropped") return;
     const changes = this.#end();
-    if (durable !== undefined && (await durable.finish((this.#decision ?? thrown) === undefined))) {
+    if (durable !== undefined && (await durable.finish((this.#decision ?? thrown) === undefined, hasPast))) {
       this.#host.abortLosers();
     }
-    const end = this.#decision ?? thrown ?? { kind: "done", result, changes };
-    this.#host.onHandlerEnded(durable === undefined || end.kind === "done" ? end : await this.#prepareNextRun(end));
+    const end = this.#decision ?? thrown;
+    if (end === undefined) this.#host.onHandlerEnded({ kind: "done", result, changes });
+    else this.#host.onHandlerEnded(durable === undefined ? end : await this.#prepareNextRun(end, thrown));
   }
 
   /** Ends the run of a handler that will never go on. */
   async #giveUp(error: unknown): Promise<void> {
-    this.deref().drop();
+    this.#steps.drop();
     this.#end();
     this.#host.onHandlerEnded(await this.#prepareNextRun(this.#decision ?? { kind: "thrown", error }));
   }
 
-  async #prepareNextRun(end: RunEnd): Promise<RunEnd> {
-    const error = "error" in end ? end.error : undefined;
-    const isDead = end.kind === "fail" || (end.kind === "thrown" && this.#host.claimed.isLast);
-    const isFinal = await this.deref().prepareNextRun(error, isDead);
-    // The step runs again, so that the handler gets an error of the right class.
-    if (this.deref().hasMisjudged(error)) return { kind: "repeat" };
-    return isFinal ? { kind: "fail", error } : end;
+  async #prepareNextRun(end: Decision | Thrown, thrown?: Thrown): Promise<RunEnd> {
+    // A step after `fail`, such as a refund, has failed too. The dead letter shows only the first error, and
+    // `dead.retry` repeats the refund instead of what it undoes.
+    const isSecond =
+      end.kind === "fail" &&
+      thrown !== undefined &&
+      !this.#isFromFail(thrown.error) &&
+      this.#steps.path.hasFailedWith(thrown.error);
+    if (isSecond) this.report(thrown.error);
+    const errors = isSecond ? [thrown.error] : [thrown?.error, ...(this.#fatalErrors ?? [])];
+    const sequel = await this.#steps.prepareNextRun(end.kind === "fail" ? { kind: "fail", errors } : end);
+    if (sequel.kind === "repeat") return { kind: "repeat" };
+    return sequel.kind === "dead" && "error" in end ? { kind: "fail", error: end.error, paths: sequel.paths } : end;
+  }
+
+  #isFromFail(error: unknown): boolean {
+    return causesOf(error).some((each) => this.#fatalErrors?.has(each));
   }
 
   /**
@@ -225,14 +315,14 @@ export class HandlerRun<Job> implements DurableHost {
       addedAtMs: job.header.addedAt ?? job.header.at,
       group: job.header.group,
       scheduledAtMs: job.header.scheduledAt,
-      step: (...given) => this.#step(given[0], () => this.#workOf(given)) as never,
+      step: (...given: unknown[]) => this.#step(given[0] as string, () => this.#workOf(given as never)) as never,
       progress: (...given) => {
         assertNoSurplus<JobContext["progress"]>("progress", 1, given);
         return this.#state === "ended" ? Promise.resolve() : this.#host.data.report(given[0]);
       },
       sleep: (...given) => {
-        if (this.#state === "ended") return this.deref().stopBranch();
-        return this.deref().sleep(given[0], () => {
+        if (this.#state === "ended") return this.#steps.stopBranch();
+        return this.#steps.sleep(given[0], () => {
           assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
           return delayOf(context, "sleep", given[1]);
         }) as Promise<void>;
@@ -240,14 +330,20 @@ export class HandlerRun<Job> implements DurableHost {
       snooze: (...given) => {
         assertNoSurplus<JobContext["snooze"]>("snooze", 1, given);
         const error = new AspenError("conflict", "the job is snoozed; let this error end the handler");
-        return this.#decide({ kind: "snooze", delayMs: delayOf(context, "snooze", given[0]) }, error);
+        this.#decision ??= { kind: "snooze", delayMs: delayOf(context, "snooze", given[0]) };
+        this.#isStopped = true;
+        throw error;
       },
       fail: (...given) => {
         assertNoSurplus<JobContext["fail"]>("fail", 1, given);
-        return this.#decide({ kind: "fail", error: given[0] }, asError(given[0]));
+        const [error, step] = [asError(given[0]), currentStep()];
+        if (step !== undefined) step.hasFailed = true;
+        this.#decision ??= { kind: "fail", error: given[0] };
+        this.onFatal(error, "failed");
+        throw error;
       },
       get signal() {
-        return signal();
+        return currentStep()?.signal ?? signal();
       },
       get tx() {
         return tx();
@@ -256,8 +352,8 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   #step(name: string, prepare: () => StepWork): Promise<unknown> {
-    const durable = this.deref();
-    if (this.#state !== "ended" || !durable.open.hasSlept) return durable.step(name, prepare);
+    const durable = this.#steps;
+    if (this.#state !== "ended" || !durable.core.hasSleptAside) return durable.step(name, prepare);
     // The call may come from an unawaited chain such as `sleep().then(…)`. A rejection would end the process.
     this.report(
       new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
@@ -265,17 +361,18 @@ export class HandlerRun<Job> implements DurableHost {
     return durable.stopBranch();
   }
 
-  #decide(decision: Decision, error: Error): never {
-    this.#decision ??= decision;
-    throw error;
-  }
-
-  #workOf(given: [name: string, run: () => unknown, options?: RetryOptions | undefined]): StepWork {
+  #workOf(
+    given: [
+      name: string,
+      run: StepFunction["run"],
+      options?: (RetryOptions & { readonly timeoutMs?: number }) | undefined,
+    ],
+  ): StepWork {
     const [, run, options] = given;
     assertNoSurplus<JobContext["step"]>("step", 3, given);
     assertFunction("the second argument of step(name, run)", run);
-    assertOptions(options, ["attempts", "backoff"]);
-    if (this.#state === "ended" || this.hasDecided) {
+    assertOptions(options, ["attempts", "backoff", "timeoutMs"]);
+    if (this.#state === "ended" || this.#isStopped) {
       throw new AspenError("invalid_request", "the handler has ended; await each step");
     }
     const { attempts = ATTEMPTS_DEFAULT, backoff } = {
@@ -283,16 +380,21 @@ export class HandlerRun<Job> implements DurableHost {
       ...this.#host.claimed.job.header,
       ...retryOf(options ?? {}),
     };
-    return { run: (call) => this.#callStep(call, run), retry: options ? { attempts, backoff } : undefined };
+    const timeoutMs =
+      options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 1, TIMEOUT_MS_MAX);
+    const { clock } = this.#parts.queue.context;
+    return {
+      callFunction: (step) =>
+        this.#stepGuard.during(step.call.name, () =>
+          callStepFunction({ run, timeoutMs }, step, { clock, link: this.#link, signal: this.signal }),
+        ),
+      isFromFail: (error) => this.#isFromFail(error),
+      retry: options ? { attempts, backoff } : undefined,
+    };
   }
 
-  async #callStep(step: Call, run: () => unknown): Promise<Ending> {
-    const ending = await this.#stepGuard.during(step.name, () => HANDLER_SCOPE.run({ link: this.#link, step }, run));
-    try {
-      return JSON_CODEC.decode(JSON_CODEC.encode(ending)) as Ending;
-    } catch (cause) {
-      return this.#refuse(`the result of the step "${step.name}" cannot be stored: ${messageOf(cause)}`);
-    }
+  get #steps(): DurableRun {
+    return (this.#durable ??= new DurableRun(this.#parts.queue.context, this));
   }
 
   get #stepGuard(): StepGuard {
@@ -305,7 +407,8 @@ export class HandlerRun<Job> implements DurableHost {
   /** Fails the job without a retry, because a retry would repeat the step's effect and then fail in the same way. */
   #refuse(message: string): never {
     const error = new AspenError("invalid_request", message);
-    return this.#decide({ kind: "fail", error }, error);
+    this.onFatal(error, "refused");
+    throw error;
   }
 }
 

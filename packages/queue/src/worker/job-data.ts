@@ -20,7 +20,7 @@ interface DataHost {
   readonly startedAt: number | undefined;
   readonly logTimeMs: number;
   /** Sends steps with the worker's next transaction. They take effect only if the worker still has the job. */
-  write(steps: readonly TransactionOperation[]): Promise<void>;
+  write(steps: readonly TransactionOperation[]): Promise<unknown>;
 }
 
 type Parts = Pick<WorkerParts<unknown>, "report"> & { readonly queue: AnyQueue };
@@ -30,12 +30,15 @@ export class JobData implements JournalStore {
   /** The part of the key, under `job-data/`, below which this job's step results and status are stored. */
   readonly origin: string;
   progress: unknown;
+  /** The size of the records that this attempt has read and written. */
+  byteLength = 0;
   readonly #parts: Parts;
   readonly #host: DataHost;
   readonly #prefix: string;
   readonly #unstored = new Map<string, TransactionOperation>();
   #journal: Promise<Journal> | undefined;
   #lastReport = Promise.resolve();
+  #journalRead: Journal | undefined;
   #isReportWaiting = false;
 
   constructor(parts: Parts, host: DataHost) {
@@ -50,6 +53,16 @@ export class JobData implements JournalStore {
   /** The changes of the journal for which a full store had no room. They are sent again with the job's outcome. */
   get unstored(): TransactionOperation[] {
     return [...this.#unstored.values()];
+  }
+
+  /** The field `asleep` for the job's header. It must not name a sleep that starts anew. */
+  get asleep(): string | undefined {
+    return this.#journalRead === undefined ? this.#host.claimed.job.header.asleep : this.#journalRead.sleptOut;
+  }
+
+  /** Has the job's outcome delete these records of the journal. */
+  deleteWithOutcome(paths: readonly string[]): void {
+    for (const key of paths.map((path) => this.#prefix + path)) this.#unstored.set(key, { kind: "delete", key });
   }
 
   /** Returns the job's journal, which is read once in an attempt. */
@@ -82,11 +95,12 @@ export class JobData implements JournalStore {
     const step: TransactionOperation = value === undefined ? { kind: "delete", key } : { kind: "set", key, value };
     const { queue, report } = this.#parts;
     const { signal } = this.#host;
+    this.byteLength += value?.byteLength ?? 0;
     const wasFull = this.#unstored.size > 0;
     this.#unstored.delete(key);
     for (let isLastTry = wasFull; ; isLastTry = true) {
       try {
-        return await this.#host.write([step]);
+        return void (await this.#host.write([step]));
       } catch (error) {
         if (!isFull(error)) throw error;
         if (isLastTry) {
@@ -117,9 +131,10 @@ export class JobData implements JournalStore {
     this.#lastReport = this.#lastReport.then(() => {
       this.#isReportWaiting = false;
       const value = JSON_CODEC.encode({ startedAt: this.#host.startedAt, progress: this.progress });
-      return this.#host
-        .write([{ kind: "set", key: `${this.#prefix}status`, value }])
-        .catch((error: unknown) => this.onError(error));
+      return this.#host.write([{ kind: "set", key: `${this.#prefix}status`, value }]).then(
+        () => undefined,
+        (error: unknown) => this.onError(error),
+      );
     });
     return this.#lastReport;
   }
@@ -140,6 +155,7 @@ export class JobData implements JournalStore {
     );
     const { asleep } = this.#host.claimed.job.header;
     if (asleep !== undefined) journal.noteSleptOut(asleep, Math.floor(this.#host.logTimeMs));
-    return journal;
+    for (const { value } of entries) this.byteLength += value.byteLength;
+    return (this.#journalRead = journal);
   }
 }

@@ -11,7 +11,7 @@ import { moveOne, stampIn } from "../queue-keys.ts";
 import { type AnyQueue, JOB_BYTES_MAX, JSON_CODEC } from "../queue-parts.ts";
 import { changedJob } from "../read-job.ts";
 import { backoffMsOf } from "../steps/backoff.ts";
-import type { Suspension } from "../steps/durable-run.ts";
+import type { Suspension } from "../steps/core/run-core.ts";
 import { isSleep } from "../steps/records.ts";
 import { type JobHeader, LISTED_SLEEPS_MAX, type StoredJob, storedValue } from "../stored-job.ts";
 import type { WorkerParts } from "./worker-parts.ts";
@@ -36,7 +36,10 @@ export interface Outcome {
    * must not be recorded before the worker has seen that change (QO1).
    */
   readonly endsTurn?: boolean;
-  /** Is set if the steps depend on jobs that `tx` replaces. It reads those again, and returns the outcome to send. */
+  /**
+   * Is set if the steps depend on jobs that `tx` replaces, or on the record of a rest. It reads those again, and returns
+   * the outcome to send.
+   */
   readonly replan?: (signal: AbortSignal) => Promise<Outcome>;
 }
 
@@ -135,7 +138,7 @@ export function failed(queue: AnyQueue, claim: Claim, error: unknown, isDead: bo
  */
 export function snoozed(
   { keys, context }: AnyQueue,
-  claim: Claim,
+  claim: Omit<Claim, "place">,
   change: Partial<JobHeader>,
   wallMs: number = context.clock.wallMs(),
 ): Outcome {
@@ -146,12 +149,20 @@ export function snoozed(
   return { kind: "snoozed", steps, job };
 }
 
-/**
- * Returns the outcome that queues a suspended job for the end of its first wait. If that is a sleep, the header names it
- * as release 0.5.0 does, so that a worker of that release can go on with the job.
- */
-export function suspended(queue: AnyQueue, claim: Claim, { waits, delayMs }: Suspension, mark: string): Outcome {
+/** Returns the outcome that queues a suspended job for the end of its first wait. */
+export function suspended(queue: AnyQueue, claim: Claim, suspension: Suspension, change: Partial<JobHeader>): Outcome {
   const at = Math.floor(queue.context.clock.wallMs());
+  return snoozed(queue, claim, { ...suspendedChange(suspension, at), ...change }, at);
+}
+
+/** Returns the header that `suspended` would give the job. */
+export function suspendedHeader(queue: AnyQueue, claim: Claim, suspension: Suspension, delayMs: number): JobHeader {
+  const at = Math.floor(queue.context.clock.wallMs());
+  return changedJob(claim, at, { ...suspendedChange(suspension, at), used: claim.number - 1, delayMs }).header;
+}
+
+/** If the first wait is a sleep, the header names it as release 0.5.0 does, so that its workers can go on with the job. */
+function suspendedChange({ waits }: Suspension, at: number): Partial<JobHeader> {
   const sleeps = waits
     .filter(isSleep)
     .slice(0, LISTED_SLEEPS_MAX)
@@ -161,7 +172,7 @@ export function suspended(queue: AnyQueue, claim: Claim, { waits, delayMs }: Sus
     first && isSleep(first)
       ? ({ asleep: first.name, isSnoozed: true } as const)
       : { asleep: undefined, error: first?.error, reason: undefined };
-  return snoozed(queue, claim, { ...cause, delayMs, mark, suspension: { at, sleeps } }, at);
+  return { ...cause, suspension: { at, sleeps } };
 }
 
 /**

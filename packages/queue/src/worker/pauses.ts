@@ -1,47 +1,54 @@
 /**
- * What happens to a claimed job between two calls of its handler, and how `wake` ends that.
+ * What happens to a claimed job while its handler waits, and how `wake` ends that.
  *
- * A suspended job usually goes back into the line. It rests in the worker instead, without a slot, if its handler must
- * stay in memory, or if replaying its journal after each short sleep would cost the square of its length (QW7). A job
- * also rests there if a full store has no room for its retry or snooze.
+ * A suspended job rests in the worker, without a slot, or goes back into the line. SPEC.md has the table under
+ * "Suspension". A job also stays in the worker if a full store has no room for its retry or snooze.
  */
-import type { TransactionOperation } from "@aspenjs/api";
+import type { Compare, TransactionOperation } from "@aspenjs/api";
 import { retryInOutage } from "@aspenjs/coordination-core/internal";
-import { AspenError, type CancelTimer } from "@aspenjs/runtime";
+import type { CancelTimer } from "@aspenjs/runtime";
 import { isPaused } from "../jobs/inspection.ts";
-import { stampIn, WOKEN_WAITS } from "../queue-keys.ts";
-import type { Suspension } from "../steps/durable-run.ts";
+import type { Suspension } from "../steps/core/run-core.ts";
+import { isSleep } from "../steps/records.ts";
 import { TIMER_MS_MAX } from "../steps/sequencer.ts";
 import type { WorkerEvent } from "./core/messages.ts";
 import type { RunHost } from "./handler-run.ts";
-import { type Claim, type Outcome, snoozed, suspended } from "./outcomes.ts";
-import type { WorkerParts, WorkerSignals } from "./worker-parts.ts";
+import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader } from "./outcomes.ts";
+import type { RestRecord, RestRecords } from "./rest-records.ts";
+import type { WorkerParts } from "./worker-parts.ts";
 
-/** A job with a journal of this size rests in the worker during sleeps of up to `REST_MS_MAX`. */
-const LONG_JOURNAL_MIN = 50;
 const REST_MS_MAX = 60_000;
+/** After this many crashes in a row, a doubtful job waits for its deadline, because it may be causing them (QW4). */
+const EARLY_RETURNS_MAX = 3;
 
 type State =
   | { readonly kind: "none" }
-  /** The job rests in the worker. `parked` is for a retry or a snooze, and `resting` for a suspension. */
-  | { readonly kind: "parked" | "resting"; readonly cancelTimer: CancelTimer }
-  /** The suspension is on its way into the store. `isStirred` means that the handler has meanwhile gone on. */
-  | { readonly kind: "leaving"; readonly mark: string; readonly isStirred: boolean }
+  /** A full store has refused the job's retry or snooze. */
+  | { readonly kind: "parked"; readonly cancelTimer: CancelTimer }
+  | { readonly kind: "resting"; readonly suspension: Suspension; cancelTimer?: CancelTimer }
+  /** The rest is over, and the job needs a slot. `isStirred` means that the handler has gone on by itself. */
+  | { readonly kind: "due"; readonly suspension: Suspension; readonly isStirred: boolean }
+  /** The suspension is on its way into the line. */
+  | { readonly kind: "leaving"; readonly suspension: Suspension; readonly mark: string; readonly isStirred: boolean }
   | { readonly kind: "left"; readonly mark: string };
 
 /** What a pause needs of its attempt. */
-interface PausedAttempt extends Pick<RunHost, "claimed" | "data" | "signal"> {
+interface PausedAttempt extends Pick<RunHost, "claimed" | "data" | "signal" | "logTimeMs" | "logTimeMsMax"> {
   readonly claim: Claim;
-  readonly handler: { noteWoken(): void } | undefined;
+  readonly handler: { noteWoken(): void; checkPath(): void } | undefined;
   continueAfter<Value>(work: Promise<Value>, goOn: (value: Value) => void): void;
-  giveBack(reason: unknown): void;
+  write(steps: readonly TransactionOperation[], compares?: readonly Compare[]): Promise<boolean>;
+  end(outcome: Outcome): void;
 }
 
 /** What a pause needs of its worker. */
-interface PausesHost<Job, Attempt> {
+export interface PausesHost<Job, Attempt> {
   readonly parts: WorkerParts<Job>;
-  readonly signals: WorkerSignals;
+  readonly core: { readonly hasRoomToRest: boolean };
+  readonly turns: { untilResumed(): Promise<void> };
+  readonly rests: RestRecords;
   tell(event: WorkerEvent<Attempt>): void;
+  /** Gets a suspended job back from the line, because its handler has gone on. */
   takeBack(attempt: Attempt, mark: string): void;
 }
 
@@ -55,6 +62,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   readonly #snoozeWakes = { latest: 0, used: 0 };
   readonly #waitWakes = { latest: 0, used: 0 };
   #state: State = { kind: "none" };
+  #record: RestRecord | undefined;
 
   constructor(host: PausesHost<Job, Attempt>, attempt: Attempt) {
     this.#host = host;
@@ -66,60 +74,108 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return this.#snoozeWakes.latest > this.#snoozeWakes.used;
   }
 
-  /** @returns the outcome that puts the job back in the line, or `undefined` if it rests in the worker */
-  suspend(suspension: Suspension): Outcome | undefined {
-    const { parts, signals } = this.#host;
-    const { claimed, claim, data } = this.#attempt;
-    const { delayMs, isPinned, journalSize } = suspension;
-    // A job from a crash goes back in the line, because only an outcome resets its count of crashes.
-    const mayRest = claimed.crashCount === 0 && !signals.stopping.aborted;
-    if (
-      isPinned ||
-      data.unstored.length > 0 ||
-      (mayRest && journalSize >= LONG_JOURNAL_MIN && delayMs <= REST_MS_MAX)
-    ) {
-      this.#rest("resting", delayMs);
-      return undefined;
-    }
-    const mark = parts.queue.context.uniqueId();
-    this.#state = { kind: "leaving", mark, isStirred: false };
-    return suspended(parts.queue, claim, suspension, mark);
+  /** Whether other clients may take the job away without changing the worker's key. */
+  get hasRecord(): boolean {
+    return this.#record !== undefined;
+  }
+
+  /** What the handler waits for, while it is suspended and the worker has its job. */
+  get suspension(): Suspension | undefined {
+    return "suspension" in this.#state ? this.#state.suspension : undefined;
+  }
+
+  /** @returns whether the job rests in the worker. Otherwise its attempt has ended. */
+  suspend(suspension: Suspension): boolean {
+    const { core, rests } = this.#host;
+    const { claimed, data, logTimeMsMax } = this.#attempt;
+    const byteLength = claimed.job.payload.byteLength + data.byteLength;
+    const leftMs = suspension.dueMs - logTimeMsMax;
+    const isWanted = leftMs <= REST_MS_MAX || suspension.kind === "doubtful";
+    if (suspension.kind === "pinned" || data.unstored.length > 0) this.#restToTheEnd({ ...suspension, kind: "pinned" });
+    else if (isWanted && core.hasRoomToRest && rests.hasRoomFor(byteLength)) {
+      const state: State = (this.#state = { kind: "resting", suspension });
+      this.#attempt.continueAfter(this.#storeRecord(suspension, byteLength), () => {
+        if (this.#state !== state) return;
+        if (leftMs <= 2 * REST_MS_MAX) this.#restToTheEnd(suspension);
+        else state.cancelTimer = this.#setTimer(REST_MS_MAX, () => this.#leave(suspension));
+      });
+    } else this.#leave(suspension);
+    return this.#state.kind === "resting";
+  }
+
+  /** Ends the rest of a job that has got a slot, and calls `goOn`. In a paused queue, the job rests until `resume`. */
+  resume(goOn: () => void): void {
+    const state = this.#state;
+    if (state.kind !== "due") return goOn();
+    const { suspension, isStirred } = state;
+    this.#attempt.continueAfter(this.#record?.end(!isStirred) ?? this.#checkPause(isStirred), (answer) => {
+      if (answer === "ended") {
+        this.#forgetRecord();
+        this.#state = { kind: "none" };
+        return goOn();
+      }
+      const resting: State = (this.#state = { kind: "resting", suspension });
+      this.#host.tell({ kind: "suspended", job: this.#attempt });
+      this.#attempt.continueAfter(this.#host.turns.untilResumed(), () => this.#state === resting && this.#endRest());
+    });
+  }
+
+  /** Returns the outcome for a resting job of a worker that closes, or `undefined` if it is returned like a running one. */
+  closingOutcome(): Outcome | undefined {
+    const state = this.#state;
+    if (state.kind !== "resting" || this.#record === undefined) return undefined;
+    const { queue, ttlMs } = this.#host.parts;
+    // A doubtful handler may still be at work, and gets as long to stop as that of a silent worker.
+    const outcome = this.#leaving(
+      state.suspension,
+      state.suspension.kind === "asleep" ? Infinity : Math.min(ttlMs, REST_MS_MAX),
+    );
+    const { steps, fallbacks = [] } = returned(queue, this.#attempt.claim);
+    return { ...outcome, fallbacks: [steps, ...fallbacks] };
   }
 
   /** Lets the job wait in the worker, because a full store has refused this outcome. */
   park({ job }: Outcome): void {
     const state = this.#state;
-    const isDue = state.kind === "leaving" ? state.isStirred || this.#hasWokenWaits : this.isWoken;
-    this.#rest(state.kind === "leaving" ? "resting" : "parked", isDue ? 0 : (job?.header.delayMs ?? 0));
+    if (state.kind === "leaving") return this.#restToTheEnd(state.suspension, state.isStirred || this.#hasWokenWaits);
+    const delayMs = this.isWoken ? 0 : (job?.header.delayMs ?? 0);
+    this.#state = { kind: "parked", cancelTimer: this.#setTimer(delayMs, () => this.#endRest()) };
   }
 
   /** The suspended handler has something to do, because its other work has ended or a result has come. */
   noteStirred(): void {
     const state = this.#state;
-    if (state.kind === "resting") this.#endRest();
-    else if (state.kind === "leaving") this.#state = { ...state, isStirred: true };
+    if (state.kind === "resting") this.#endRest(true);
+    else if ("isStirred" in state) this.#state = { ...state, isStirred: true };
     else if (state.kind === "left") this.#host.takeBack(this.#attempt, state.mark);
+  }
+
+  /** The attempt ends with this outcome. @returns the outcome to send */
+  noteEnded(outcome: Outcome): Outcome {
+    const record = this.#record;
+    this.#cancelRest();
+    if (record === undefined) return outcome;
+    const replan = async (): Promise<Outcome> => {
+      if (!(await record.read()).isLost) return { ...outcome, replan };
+      this.#forgetRecord();
+      this.#state = { kind: "none" };
+      return { kind: "returned", steps: [] };
+    };
+    return { ...outcome, replan };
   }
 
   /** The worker no longer has the job. */
   noteReleased(): void {
     const state = this.#state;
-    if (state.kind !== "leaving") return this.cancelRest();
+    this.#forgetRecord();
+    if (state.kind !== "leaving") return this.#cancelRest();
     this.#state = { kind: "left", mark: state.mark };
     if (state.isStirred) this.noteStirred();
   }
 
-  cancelRest(): void {
-    if (!("cancelTimer" in this.#state)) return;
-    this.#state.cancelTimer();
-    this.#state = { kind: "none" };
-  }
-
-  /** @param wakes the revisions of the keys below `wakes/` */
-  noteWoken(wakes: ReadonlyMap<string, number>): void {
-    const stamp = stampIn(this.#attempt.claimed.key);
-    const ofWaits = wakes.get(stamp + WOKEN_WAITS) ?? 0;
-    this.#snoozeWakes.latest = Math.max(this.#snoozeWakes.latest, wakes.get(stamp) ?? 0);
+  /** Receives the revisions of the job's two keys below `wakes/`. */
+  noteWoken(ofSnooze: number, ofWaits: number): void {
+    this.#snoozeWakes.latest = Math.max(this.#snoozeWakes.latest, ofSnooze);
     if (this.#state.kind === "parked" && this.isWoken) this.#endRest();
     if (ofWaits <= this.#waitWakes.latest) return;
     this.#waitWakes.latest = ofWaits;
@@ -131,7 +187,12 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
   }
 
   /** Returns the transaction steps of an outcome. A snooze or a suspension that has been woken meanwhile loses its delay. */
-  stepsOf({ kind, steps }: Outcome): readonly TransactionOperation[] {
+  stepsOf(outcome: Outcome): readonly TransactionOperation[] {
+    const steps = this.#withWakes(outcome);
+    return this.#record?.endingWith(steps) ?? steps;
+  }
+
+  #withWakes({ kind, steps }: Outcome): readonly TransactionOperation[] {
     const { queue } = this.#host.parts;
     const { claimed, claim } = this.#attempt;
     if (this.#snoozeWakes.latest + this.#waitWakes.latest === 0 && !claimed.wasMovedBack) return steps;
@@ -144,33 +205,74 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     return this.#waitWakes.latest > this.#waitWakes.used;
   }
 
-  #rest(kind: "parked" | "resting", delayMs: number): void {
-    const { clock } = this.#host.parts.queue.context;
-    const cancelTimer =
-      kind === "parked"
-        ? clock.setTimer(delayMs, () => this.#endRest())
-        : clock.setTimer(Math.min(delayMs, TIMER_MS_MAX), () => this.#endRestUnlessPaused());
-    this.#state = { kind, cancelTimer };
+  #storeRecord(suspension: Suspension, byteLength: number): Promise<void> {
+    const attempt = this.#attempt;
+    const { claim } = attempt;
+    const { earlyReturns } = claim.header;
+    const isEarly = suspension.kind === "doubtful" && (earlyReturns ?? 0) < EARLY_RETURNS_MAX;
+    const header = suspendedHeader(this.#host.parts.queue, claim, suspension, this.#delayMsOf(suspension));
+    this.#record = this.#host.rests.add({
+      key: claim.key,
+      byteLength,
+      write: (steps, compares) => attempt.write(steps, compares),
+      onWakes: (ofSnooze, ofWaits) => this.noteWoken(ofSnooze, ofWaits),
+      onLost: () => this.#host.tell({ kind: "lost", job: attempt }),
+    });
+    return this.#record.store(isEarly ? { header: { ...header, earlyReturns } } : { header, dueMs: suspension.dueMs });
   }
 
-  /** A paused queue would not hand out a job whose sleep is over, so a job that has rested here does not go on either. */
-  #endRestUnlessPaused(): void {
+  #forgetRecord(): void {
+    if (this.#record !== undefined) this.#host.rests.delete(this.#record);
+    this.#record = undefined;
+  }
+
+  async #checkPause(isStirred: boolean): Promise<"ended" | "paused"> {
     const { queue } = this.#host.parts;
     const { signal } = this.#attempt;
-    const state = this.#state;
-    this.#attempt.continueAfter(
-      retryInOutage(queue.context, signal, () => isPaused(queue, { signal })),
-      (hasPause) => {
-        if (this.#state !== state) return;
-        if (hasPause) this.#attempt.giveBack(new AspenError("conflict", "the queue is paused"));
-        else this.#endRest();
-      },
-    );
+    return !isStirred && (await retryInOutage(queue.context, signal, () => isPaused(queue, { signal })))
+      ? "paused"
+      : "ended";
   }
 
-  #endRest(): void {
-    if (this.#state.kind === "parked") this.#snoozeWakes.used = this.#snoozeWakes.latest;
-    this.cancelRest();
+  #leave(suspension: Suspension): void {
+    if (suspension.waits.every(isSleep)) this.#attempt.handler?.checkPath();
+    this.#attempt.end(this.#leaving(suspension, Infinity));
+  }
+
+  #leaving(suspension: Suspension, delayMsMax: number): Outcome {
+    const { queue } = this.#host.parts;
+    const mark = queue.context.uniqueId();
+    const delayMs = this.#delayMsOf(suspension);
+    const early = delayMs > delayMsMax && { delayMs: delayMsMax, asleep: undefined };
+    this.#cancelRest();
+    this.#state = { kind: "leaving", suspension, mark, isStirred: false };
+    return suspended(queue, this.#attempt.claim, suspension, { delayMs, mark, ...early });
+  }
+
+  #delayMsOf({ dueMs }: Suspension): number {
+    return Math.max(0, Math.ceil(dueMs - this.#attempt.logTimeMs));
+  }
+
+  #restToTheEnd(suspension: Suspension, isDue = false): void {
+    const delayMs = isDue ? 0 : Math.min(this.#delayMsOf(suspension), TIMER_MS_MAX);
+    this.#state = { kind: "resting", suspension, cancelTimer: this.#setTimer(delayMs, () => this.#endRest()) };
+  }
+
+  #setTimer(delayMs: number, onDue: () => void): CancelTimer {
+    return this.#host.parts.queue.context.clock.setTimer(delayMs, onDue);
+  }
+
+  #cancelRest(): void {
+    if (this.#state.kind !== "parked" && this.#state.kind !== "resting") return;
+    this.#state.cancelTimer?.();
+    this.#state = { kind: "none" };
+  }
+
+  #endRest(isStirred = false): void {
+    const { suspension } = this;
+    this.#cancelRest();
+    if (suspension === undefined) this.#snoozeWakes.used = this.#snoozeWakes.latest;
+    else this.#state = { kind: "due", suspension, isStirred };
     this.#host.tell({ kind: "rested", job: this.#attempt });
   }
 }

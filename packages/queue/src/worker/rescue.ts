@@ -8,27 +8,26 @@
  */
 import { limits } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
-import { backOff, type Context, transaction } from "@aspenjs/coordination-core/internal";
+import { backOff, transaction } from "@aspenjs/coordination-core/internal";
 import { throwIfAborted } from "@aspenjs/runtime/internal";
 import { follow } from "../follow.ts";
-import { firstEntries } from "../queue-counts.ts";
-import { isAbsent, prefixRange, type QueueKeys } from "../queue-keys.ts";
+import { restKeyOf, restsPrefix } from "../jobs/rests.ts";
+import { countKeys, firstEntries } from "../queue-counts.ts";
+import { isAbsent, isEmpty, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { rescueRests } from "./rescue-rests.ts";
 import type { WorkerKeys } from "./worker-keys.ts";
 import { poolOf } from "./worker-pool.ts";
-
-interface Subject {
-  readonly context: Context;
-  readonly keys: QueueKeys;
-}
 
 /**
  * Watches the keys of all workers, and moves the jobs of those that disappear back to the queue. It also tells this
  * worker of changes to its own key. It runs until the signal aborts, and then rejects.
  */
-export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSignal): Promise<void> {
-  const { context, keys } = subject;
+export function rescueJobs(queue: AnyQueue, own: WorkerKeys, signal: AbortSignal): Promise<void> {
+  const { context, keys } = queue;
   const { store } = context;
   const filter = prefixRange(keys.workers);
+  const folders = [keys.active, restsPrefix(keys)];
   return follow(context, signal, {
     read: async () => {
       // One page of workers is enough. A live worker beyond it is taken for dead, but the transaction that would move
@@ -39,8 +38,9 @@ export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSigna
       );
       own.noteChange(entries.find(({ key }) => key === own.key)?.modRevision ?? revision);
       const live = new Set(entries.map(({ key }) => key));
-      for (const { name } of await firstEntries(store, keys.active, { signal })) {
-        if (!live.has(keys.workers + name)) await rescue(subject, name, revision, signal);
+      const holders = await Promise.all(folders.map((folder) => firstEntries(store, folder, { signal })));
+      for (const name of new Set(holders.flat().map((holder) => holder.name))) {
+        if (!live.has(keys.workers + name)) await rescue(queue, name, revision, signal);
       }
       return { key: keys.workers, revision };
     },
@@ -49,21 +49,18 @@ export function rescueJobs(subject: Subject, own: WorkerKeys, signal: AbortSigna
         if (changedKey(change) === own.key) own.noteChange(revision);
         if (change.kind !== "delete") continue;
         const worker = change.key.slice(keys.workers.length);
-        const range = prefixRange(`${keys.active}${worker}/`);
         // The jobs are counted first, because most workers leave without any and a read costs less than a write.
-        const { count } = await store.scan({ range, limit: 1, keysOnly: true }, { signal });
-        if (count > 0) await rescue(subject, worker, revision, signal);
+        const counts = await Promise.all(
+          folders.map((folder) => countKeys(store, prefixRange(`${folder}${worker}/`), { signal })),
+        );
+        if (counts.some((count) => count > 0)) await rescue(queue, worker, revision, signal);
       }
     },
   });
 }
 
-async function rescue(
-  { context, keys }: Subject,
-  worker: string,
-  revision: number,
-  signal: AbortSignal,
-): Promise<void> {
+async function rescue(queue: AnyQueue, worker: string, revision: number, signal: AbortSignal): Promise<void> {
+  const { context, keys } = queue;
   poolOf(context).workers.get(worker)?.noteChange(revision);
   // If the worker belongs to this client, it is not dead: the whole process was paused, and the worker is about to
   // register again. So this waits for that.
@@ -71,11 +68,12 @@ async function rescue(
     throwIfAborted(signal);
     await backOff(context, count, signal);
   }
+  await rescueRests(queue, worker, signal);
   const from = `${keys.active}${worker}/`;
   const move = { kind: "move", from, to: keys.waiting, limit: 1_000, keysOnly: true } as const;
+  const conditions = [isAbsent(keys.workers + worker), isEmpty(restKeyOf(keys, from))];
   for (;;) {
-    const [result] = (await context.store.write(transaction([move], [isAbsent(keys.workers + worker)]), { signal }))
-      .results;
+    const [result] = (await context.store.write(transaction([move], conditions), { signal })).results;
     if (result?.kind !== "move" || !result.isTruncated) return;
   }
 }

@@ -1,9 +1,8 @@
 /**
  * Takes a suspended job back from the line, because its handler has gone on (QW4).
  *
- * A worker cannot see what a handler awaits besides its steps, sleeps and results. After `Promise.race([step, sleep])`,
- * for example, the sleep still counts as awaited while the handler is busy with a `fetch`. So the job is suspended, and
- * the mistake shows only at the handler's next call or at its end.
+ * That happens when work outside of steps outlasts the minute for which a doubtful job rests, or shows no sign at all.
+ * Calling the handler again would repeat that work, and would end in the same way.
  */
 import { transaction } from "@aspenjs/coordination-core/internal";
 import { assert } from "@aspenjs/runtime/internal";

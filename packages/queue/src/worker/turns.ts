@@ -9,11 +9,12 @@ import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
 import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
-import { isAbsent } from "../queue-keys.ts";
+import { isAbsent, stampIn, WOKEN_WAITS } from "../queue-keys.ts";
 import type { Attempt } from "./attempt.ts";
 import type { Item, QueueStatus, Turn, Verdict, WorkerEvent } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
+import { dropOrphanedRests } from "./rescue-rests.ts";
 import { Throttle } from "./throttle.ts";
 import { readWorkerJobs } from "./worker-jobs.ts";
 import { WorkerKeys } from "./worker-keys.ts";
@@ -27,6 +28,7 @@ export interface TurnsHost<Job> {
   readonly core: WorkerCore<Attempt<Job>>;
   /** The claimed jobs, by their keys. */
   readonly attempts: ReadonlyMap<string, Attempt<Job>>;
+  readonly rests: { has(jobKey: string): boolean };
   /** Aborts when the worker's loop has ended, and stops its background work. */
   readonly leaving: AbortSignal;
   tell(event: WorkerEvent<Attempt<Job>>): void;
@@ -49,7 +51,8 @@ export class Turns<Job> {
   readonly #host: TurnsHost<Job>;
   readonly #notifier: JobNotifier;
   readonly #throttle: Throttle | undefined;
-  #isPaused = false;
+  /** Is set while the queue is known to be paused. */
+  #resumed: Promise<void> | undefined;
   #logOffsetMs = -Infinity;
   #logOffsetMsMax = Infinity;
 
@@ -78,7 +81,14 @@ export class Turns<Job> {
     const { turn, isStale } = this.own;
     const { hasWork } = this.#notifier;
     const permitCount = this.#throttle?.permitCount ?? Infinity;
-    return { turn, isStale, isPaused: this.#isPaused, hasWork, permitCount, countFitting: this.#countFitting };
+    return {
+      turn,
+      isStale,
+      isPaused: this.#resumed !== undefined,
+      hasWork,
+      permitCount,
+      countFitting: this.#countFitting,
+    };
   }
 
   /**
@@ -145,6 +155,8 @@ export class Turns<Job> {
     }
     const readOwn = () => queue.context.store.get({ key: own.key }, { signal });
     const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
+    const orphans = wanted.map(({ key }) => key).filter((key) => !active.has(key) && host.rests.has(key));
+    await withRetries(() => dropOrphanedRests(queue, orphans, signal));
     const present = new Set<Attempt<Job>>();
     for (const [key, attempt] of host.attempts) {
       const entry = active.get(key);
@@ -153,10 +165,19 @@ export class Turns<Job> {
       present.add(attempt);
     }
     host.tell({ kind: "caughtUp", present, sent, isTouched });
-    if (isPaused && !this.#isPaused) this.#waitForResume().catch(host.fail);
+    if (isPaused) this.untilResumed().catch(host.fail);
     this.#notifier.notify();
-    for (const [key, entry] of active) if (!host.attempts.has(key)) host.onClaimed(entry, undefined);
-    if (woken.size > 0) for (const attempt of host.attempts.values()) attempt.pauses.noteWoken(woken);
+    const known = new Set(wanted.map(({ key }) => key));
+    for (const [key, entry] of active) {
+      if (host.attempts.has(key)) continue;
+      // A resting job was removed while the jobs were read. Only another read tells whether it is there now.
+      if (known.has(key)) host.tell({ kind: "guardFailed" });
+      else host.onClaimed(entry, undefined);
+    }
+    if (woken.size === 0) return;
+    for (const [key, attempt] of host.attempts) {
+      attempt.pauses.noteWoken(woken.get(stampIn(key)) ?? 0, woken.get(stampIn(key) + WOKEN_WAITS) ?? 0);
+    }
   }
 
   /** Makes the plan of a job's outcome again, because a job that it replaces has changed (QT7). */
@@ -167,6 +188,10 @@ export class Turns<Job> {
     this.#host.tell({ kind: "replanned", job, outcome });
   }
 
+  untilResumed(): Promise<void> {
+    return (this.#resumed ??= this.#waitForResume());
+  }
+
   close(): void {
     this.#notifier.close();
     this.#throttle?.close();
@@ -174,10 +199,10 @@ export class Turns<Job> {
 
   /** @param result the result of the item's first step, which `committed` has built if the handler has used `tx` */
   #verdictOf({ job, write }: Item<Attempt<Job>>, result: OperationResult | undefined): Verdict {
-    if (write !== undefined || result?.kind !== "transaction") return "stored";
+    if (result?.kind !== "transaction") return "stored";
     if (!result.succeeded) return "conflict";
     const [planned] = result.results;
-    const hasPlan = this.#host.core.outcomeOf(job).replan !== undefined;
+    const hasPlan = write === undefined && this.#host.core.outcomeOf(job).replan !== undefined;
     return hasPlan && planned?.kind === "transaction" && !planned.succeeded ? "stalePlan" : "stored";
   }
 
@@ -205,14 +230,13 @@ export class Turns<Job> {
   async #waitForResume(): Promise<void> {
     const { leaving: signal, parts } = this.#host;
     const { context, keys } = parts.queue;
-    this.#isPaused = true;
     await follow(context, signal, {
       read: async () => {
         const { entry, revision } = await context.store.get({ key: keys.paused }, { signal });
         return entry && { key: keys.paused, revision };
       },
     });
-    this.#isPaused = false;
+    this.#resumed = undefined;
     this.#notifier.notify();
   }
 }

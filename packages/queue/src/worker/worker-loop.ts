@@ -14,6 +14,8 @@ import type { WorkerEffect, WorkerEvent } from "./core/messages.ts";
 import { WorkerCore } from "./core/worker-core.ts";
 import type { Outcome } from "./outcomes.ts";
 import { rescueJobs } from "./rescue.ts";
+import { RestRecords } from "./rest-records.ts";
+import { Stalls } from "./stalls.ts";
 import { Sweeper } from "./sweeper.ts";
 import { takeBack } from "./take-back.ts";
 import { Turns, type TurnsHost } from "./turns.ts";
@@ -34,6 +36,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   readonly core: WorkerCore<Attempt<Job>>;
   readonly turns: Turns<Job>;
   readonly pool: WorkerPool;
+  readonly rests: RestRecords = new RestRecords(this);
   readonly attempts: Map<string, Attempt<Job>> = new Map();
   readonly runningIds: Set<string> = new Set();
   readonly stirred: Map<string | undefined, Attempt<Job>> = new Map();
@@ -46,6 +49,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
   #wait: { readonly until: Promise<void>; readonly wake?: () => void } | undefined;
   #ownershipCheck: Promise<void> | undefined;
   #failure: { readonly error: unknown } | undefined;
+  /** It exists once a handler has used a step, a sleep or a result, so that plain jobs do not pay for it. */
+  #stalls: Stalls<Attempt<Job>> | undefined;
   #reportedFullAtMs = -Infinity;
 
   constructor(parts: WorkerParts<Job>, signals: WorkerSignals) {
@@ -56,6 +61,10 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     this.#ending = new AnySignal(signals.ending);
     this.turns = new Turns(this);
     this.#sweeper = new Sweeper(parts.queue, this.turns.settings, parts.report);
+  }
+
+  get stalls(): Stalls<Attempt<Job>> {
+    return (this.#stalls ??= new Stalls(this));
   }
 
   get leaving(): AbortSignal {
@@ -94,6 +103,9 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
 
   tell(event: WorkerEvent<Attempt<Job>>): void {
     for (const effect of this.core.step(event)) this.#perform(effect);
+    if (event.kind === "handlerStarted") this.#stalls?.noteProgress(event.job, "started");
+    else if (event.kind === "handlerEnded") this.#stalls?.noteProgress(event.job, "ended");
+    else this.#stalls?.watch();
     this.#limitClosing();
     this.wake();
   }
@@ -185,7 +197,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       case "announce":
         return this.#announce(effect.job, effect.outcome, effect.revision);
       case "writeDone":
-        return effect.write.resolve();
+        return effect.write.resolve(effect.isApplied);
       case "writeDropped":
         return effect.write.reject(attemptOver());
       case "writeRefused":

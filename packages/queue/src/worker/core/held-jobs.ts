@@ -5,6 +5,9 @@
 import { assert } from "@aspenjs/runtime/internal";
 import type { Outcome } from "../outcomes.ts";
 
+/** The most jobs that a worker holds beyond its concurrency (QW11). */
+export const RESTING_MAX = 10_000;
+
 export type HeldState =
   /** The worker reads the job, and finds out whether it may run. */
   | { readonly kind: "preparing" }
@@ -35,7 +38,7 @@ const NEXT_KINDS: Readonly<Record<Kind, readonly Kind[]>> = {
   resting: ["due", "ended"],
   due: ["needsPermit", "starting", "ended"],
   needsPermit: ["starting", "ended"],
-  starting: ["running", "ended"],
+  starting: ["running", "resting", "ended"],
   running: ["repeating", "resting", "ended"],
   repeating: ["needsPermit", "running", "ended"],
   // A job can leave `ended` again, because the store may refuse its outcome or find a conflict in it.
@@ -71,6 +74,21 @@ export class HeldJobs<Job> {
     return this.#states.size - this.#slots.size;
   }
 
+  get slotHolders(): Job[] {
+    return [...this.#slots];
+  }
+
+  /** Whether a handler runs for a job whose attempt is not over, or is about to. */
+  get isAnyRunning(): boolean {
+    for (const job of this.#slots) if ((this.#states.get(job)?.kind ?? "ended") !== "ended") return true;
+    return false;
+  }
+
+  /** How many more jobs the worker may hold. */
+  get room(): number {
+    return this.#concurrency + RESTING_MAX - this.#states.size;
+  }
+
   entries(): [Job, HeldState][] {
     return [...this.#states];
   }
@@ -103,11 +121,6 @@ export class HeldJobs<Job> {
     else if (next.kind !== "ended") this.#slots.add(job);
     if (next.kind === "due") this.due.add(job);
     if (next.kind === "needsPermit") this.needingPermits.add(job);
-  }
-
-  /** Lets a resting job occupy a slot until it is due, so that the worker claims no further job in its place. */
-  keepSlot(job: Job): void {
-    this.#slots.add(job);
   }
 
   remove(job: Job): void {

@@ -8,7 +8,8 @@ import type { Outcome } from "../outcomes.ts";
 /** A write during an attempt, such as the result of a step. It must be safe to repeat. */
 export interface Write {
   readonly steps: readonly TransactionOperation[];
-  readonly resolve: () => void;
+  /** Receives whether the conditions of the first step have held. */
+  readonly resolve: (isApplied: boolean) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -65,6 +66,8 @@ export type JobEvent<Job> =
   | { readonly kind: "claimed" | "rested" | "handlerStarted" | "handlerEnded"; readonly job: Job }
   /** The handler waits for a sleep, and stays in memory until the job has `rested`. */
   | { readonly kind: "suspended"; readonly job: Job }
+  /** A due job is `lent` a slot beyond the concurrency (QW12). A resting job is `lost` if a call has removed it. */
+  | { readonly kind: "lent" | "lost"; readonly job: Job }
   /** The handler's transaction had a conflict, or the pause after that is over. */
   | { readonly kind: "conflicted" | "paused"; readonly job: Job }
   | { readonly kind: "prepared"; readonly job: Job; readonly past: CrashHistory }
@@ -78,6 +81,8 @@ export type WorkerEvent<Job> =
    * `exit`: drop all jobs without recording anything.
    */
   | { readonly kind: "stop" | "abandon" | "exit" | "spaceAwaited" | "guardFailed" }
+  /** The last handlers of a worker that stops do not wait for those that are due, so other workers can have their jobs. */
+  | { readonly kind: "notAwaited" }
   | {
       readonly kind: "answered";
       readonly revision: number;
@@ -113,7 +118,8 @@ export type WorkerEffect<Job> =
    */
   | { readonly kind: "release"; readonly job: Job; readonly isCutShort: boolean }
   | { readonly kind: "announce"; readonly job: Job; readonly outcome: Outcome; readonly revision: number }
-  | { readonly kind: "writeDone" | "writeDropped"; readonly write: Write }
+  | { readonly kind: "writeDone"; readonly write: Write; readonly isApplied: boolean }
+  | { readonly kind: "writeDropped"; readonly write: Write }
   | { readonly kind: "writeRefused"; readonly write: Write; readonly error: unknown }
   /** `report` passes an error on to the program, `reportFull` does so for a full store, and `crash` ends the worker. */
   | { readonly kind: "report" | "reportFull" | "crash"; readonly error: unknown }

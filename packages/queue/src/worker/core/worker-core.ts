@@ -9,13 +9,13 @@
  */
 import { assert, unreachable } from "@aspenjs/runtime/internal";
 import { mayConflict, type Outcome } from "../outcomes.ts";
-import { HeldJobs, type HeldState } from "./held-jobs.ts";
+import { HeldJobs, RESTING_MAX, type HeldState } from "./held-jobs.ts";
 import type { Item, JobEvent, CrashHistory, Plan, QueueStatus, Turn, WorkerEffect, WorkerEvent } from "./messages.ts";
 import { Outbox } from "./outbox.ts";
 
 const CLAIM_MAX = 1_000;
-/** The most jobs that may rest in the worker's memory without a slot. */
-const PARKED_MAX = 10_000;
+/** After this many due jobs have got a slot, a new job gets one, so that loops of short sleeps cannot starve it. */
+const DUE_IN_A_ROW_MAX = 8;
 
 /** A worker passes through these modes in this order, and never goes back. */
 export type Mode = "working" | "stopping" | "abandoning";
@@ -32,6 +32,11 @@ export class WorkerCore<Job> {
   readonly #jobs: HeldJobs<Job>;
   readonly #outbox = new Outbox<Job>();
   readonly #hasRateLimit: boolean;
+  /** The jobs whose handlers wait in memory. */
+  readonly #suspended = new Set<Job>();
+  /** A new job that gets the next free slot, ahead of the other due jobs. */
+  #newcomer: Job | undefined;
+  #dueInARow = 0;
   #mode: Mode = "working";
   #turnState: TurnState<Job> = { kind: "behind" };
   #effects: WorkerEffect<Job>[] = [];
@@ -48,6 +53,35 @@ export class WorkerCore<Job> {
   /** Whether all attempts have ended, so that the worker only has their outcomes left to store. */
   get isOnlyRecording(): boolean {
     return this.#jobs.entries().every(([, { kind }]) => kind === "ended");
+  }
+
+  get isStopping(): boolean {
+    return this.#mode !== "working";
+  }
+
+  /** Whether no further job can start until a held one moves on. */
+  get isOutOfSlots(): boolean {
+    return this.isStopping ? this.#suspended.size > 0 : this.#jobs.freeSlots <= 0 || this.#jobs.room <= 0;
+  }
+
+  get isOverdrawn(): boolean {
+    return this.#jobs.freeSlots < 0;
+  }
+
+  get hasRoomToRest(): boolean {
+    return this.#jobs.countWithoutSlot < RESTING_MAX;
+  }
+
+  get slotHolders(): Job[] {
+    return this.#jobs.slotHolders;
+  }
+
+  get dueJobs(): ReadonlySet<Job> {
+    return this.#jobs.due;
+  }
+
+  hasHandler(job: Job): boolean {
+    return this.#jobs.hasHandler(job);
   }
 
   stateOf(job: Job): HeldState | undefined {
@@ -67,10 +101,9 @@ export class WorkerCore<Job> {
   step(event: WorkerEvent<Job>): readonly WorkerEffect<Job>[] {
     if ("job" in event) this.#onJobEvent(event);
     else this.#onWorkerEvent(event);
-    for (const job of this.#jobs.due) {
-      if (this.#jobs.freeSlots <= 0) break;
-      this.#admit(job, false);
-    }
+    if (this.#mode === "working") this.#admitDue();
+    // A worker that stops keeps its suspended handlers while others run, because those may wait for them (QW12).
+    else if (!this.#jobs.isAnyRunning) this.#giveBackSuspended(this.#suspended);
     const effects = this.#effects;
     this.#effects = [];
     return effects;
@@ -87,14 +120,30 @@ export class WorkerCore<Job> {
     if (first?.isStale === true) return { kind: "replan", job: first.job };
     const turn = this.#nextTurn(status);
     if (partCount(turn) === 0) return { kind: "wait" };
+    if (turn.claimLimit > 0) this.#dueInARow = 0;
     this.#outbox.noteSent(turn.items, status.turn);
     this.#turnState = { kind: "sending", turn };
     return { kind: "send", turn };
   }
 
+  #admitDue(): void {
+    const { due } = this.#jobs;
+    if (this.#newcomer !== undefined && !due.has(this.#newcomer)) this.#newcomer = undefined;
+    while (due.size > 0 && this.#jobs.freeSlots > 0) {
+      const [first] = due;
+      this.#admit(this.#newcomer ?? (first as Job), false);
+      this.#newcomer = undefined;
+      this.#dueInARow += 1;
+    }
+  }
+
+  #giveBackSuspended(jobs: ReadonlySet<Job>): void {
+    for (const job of jobs) if (this.#suspended.delete(job)) this.#emit({ kind: "giveBack", job });
+  }
+
   #nextTurn(status: QueueStatus<Job>): Turn<Job> {
     const { isSingle, items: waiting } = this.#outbox;
-    const { needingPermits, freeSlots, due } = this.#jobs;
+    const { needingPermits, freeSlots, due, room } = this.#jobs;
     const items = waiting.slice(0, isSingle ? 1 : status.countFitting(waiting));
     const stalePosition = items.findIndex(({ isStale }) => isStale);
     if (stalePosition >= 0) items.length = stalePosition;
@@ -105,11 +154,9 @@ export class WorkerCore<Job> {
     const mayClaim = this.#mode === "working" && !status.isPaused && (status.hasWork || freedCount > 0);
     if (!mayClaim || (isSingle && permits.length > 0)) return { items, permits, claimLimit: 0 };
     const startsMax = status.permitCount - needingPermits.size;
-    return {
-      items,
-      permits,
-      claimLimit: Math.max(0, Math.min(CLAIM_MAX, freeSlots - due.size + freedCount, startsMax)),
-    };
+    const isNewJobsTurn = due.size > 0 && this.#dueInARow >= DUE_IN_A_ROW_MAX && this.#newcomer === undefined;
+    const wanted = Math.max(Number(isNewJobsTurn), freeSlots - due.size + freedCount);
+    return { items, permits, claimLimit: Math.max(0, Math.min(CLAIM_MAX, wanted, startsMax, room + freedCount)) };
   }
 
   /**
@@ -133,14 +180,19 @@ export class WorkerCore<Job> {
         return kind === "preparing" ? this.#onPrepared(job, event.past) : undefined;
       case "rested":
         return kind === "resting" ? jobs.move(job, { kind: "due" }) : undefined;
+      case "lent":
+        return kind === "due" ? this.#admit(job, false) : undefined;
+      case "lost":
+        return isLive ? this.#release(job) : undefined;
       case "handlerStarted":
+        this.#suspended.delete(job);
         if (kind === "starting") jobs.move(job, { kind: "running" });
         return jobs.noteHandlerStarted(job);
       case "handlerEnded":
         jobs.noteHandlerEnded(job);
         return kind === undefined ? this.#emit({ kind: "unstuck" }) : undefined;
       case "suspended":
-        return kind === "running" ? this.#onSuspended(job) : undefined;
+        return kind === "running" || kind === "starting" ? this.#onSuspended(job) : undefined;
       case "conflicted":
         return kind === "running" ? this.#repeat(job) : undefined;
       case "paused":
@@ -169,6 +221,8 @@ export class WorkerCore<Job> {
       case "exit":
         for (const [job] of this.#jobs.entries()) this.#release(job);
         return this.#dropItems();
+      case "notAwaited":
+        return this.#giveBackSuspended(this.#jobs.due);
       case "spaceAwaited":
         return this.#outbox.resumePostponed();
       case "guardFailed":
@@ -190,9 +244,10 @@ export class WorkerCore<Job> {
     // crash.
     if (past !== "suspect" && this.#jobs.freeSlots >= 0) return this.#admit(job, past === "clean");
     this.#jobs.move(job, { kind: "resting" });
-    if (past === "suspect") this.#emit({ kind: "awaitTrial", job });
+    if (past === "suspect") return this.#emit({ kind: "awaitTrial", job });
     // No slot is free, because a waiting job has taken it during the claim. So this job waits for the next one (QS3).
-    else this.#jobs.move(job, { kind: "due" });
+    this.#jobs.move(job, { kind: "due" });
+    this.#newcomer ??= job;
   }
 
   /**
@@ -211,8 +266,7 @@ export class WorkerCore<Job> {
 
   #onSuspended(job: Job): void {
     this.#jobs.move(job, { kind: "resting" });
-    if (this.#jobs.countWithoutSlot > PARKED_MAX) this.#jobs.keepSlot(job);
-    if (this.#mode !== "working") this.#emit({ kind: "giveBack", job });
+    this.#suspended.add(job);
   }
 
   #repeat(job: Job): void {
@@ -229,7 +283,9 @@ export class WorkerCore<Job> {
     const asked = new Set(this.#turnState.kind === "sending" ? this.#turnState.turn.permits : []);
     for (const [job, { kind }] of this.#jobs.entries()) {
       const isCharged = asked.has(job) || (kind === "starting" && this.#hasRateLimit);
-      const isKept = this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged);
+      const isResting = this.#suspended.has(job) && kind !== "needsPermit";
+      const isKept =
+        this.#mode === "stopping" && (kind === "running" || kind === "repeating" || isCharged || isResting);
       if (kind !== "ended" && !isKept) this.#emit({ kind: "giveBack", job });
     }
   }
@@ -245,7 +301,7 @@ export class WorkerCore<Job> {
     const { items, permits } = this.#endTurn();
     this.#outbox.removeFirst(items.length);
     for (const [position, { job, write }] of items.entries()) {
-      if (write !== undefined) this.#emit({ kind: "writeDone", write });
+      if (write !== undefined) this.#emit({ kind: "writeDone", write, isApplied: verdicts[position] !== "conflict" });
       else if (this.outcomeOf(job).kind === "committed" && verdicts[position] === "conflict") this.#repeat(job);
       else if (verdicts[position] === "stalePlan") this.#outbox.add({ job, isStale: true });
       else this.#noteRecorded(job, revision);
@@ -296,7 +352,7 @@ export class WorkerCore<Job> {
   #postpone(item: Item<Job>, outcome: Outcome): void {
     const { job } = item;
     const runsAgain = outcome.kind === "retried" || outcome.kind === "snoozed";
-    if (runsAgain && !this.#jobs.hasHandler(job) && this.#jobs.countWithoutSlot < PARKED_MAX) {
+    if (runsAgain && !this.#jobs.hasHandler(job)) {
       this.#jobs.move(job, { kind: "resting" });
       this.#emit({ kind: "announce", job, outcome, revision: Infinity });
       this.#emit({ kind: "park", job, outcome });
@@ -330,6 +386,7 @@ export class WorkerCore<Job> {
     const jobs = this.#jobs;
     this.#emit({ kind: "release", job, isCutShort: jobs.stateOf(job)?.kind !== "ended" });
     jobs.remove(job);
+    this.#suspended.delete(job);
     if (jobs.hasHandler(job) && jobs.size === 0 && jobs.freeSlots <= 0) this.#emit({ kind: "stuck" });
   }
 

@@ -1,0 +1,66 @@
+/**
+ * Reads the records of resting jobs. Such a job sleeps in the memory of its worker, so its key lies among the active
+ * ones. Its record under `rests/` makes every call treat it as delayed (QW7). Nothing here writes.
+ */
+import type { KeyValueEntry } from "@aspenjs/api";
+import type { WaitOptions } from "@aspenjs/coordination-core";
+import { entriesUnder, jsonOrNothing } from "@aspenjs/coordination-core/internal";
+import type { Subject } from "../queue-counts.ts";
+import type { QueueKeys } from "../queue-keys.ts";
+import type { JobHeader } from "../stored-job.ts";
+
+/** The value of a record, as JSON. It is stored, so a field never changes its meaning. */
+export interface Rest {
+  /** The header that the job would have in the line. */
+  readonly header: JobHeader;
+  /** The cluster's time at which the job is due after a crash. It is missing if the handler may be doing other work. */
+  readonly dueMs?: number | undefined;
+}
+
+interface Job {
+  readonly entry: KeyValueEntry;
+  readonly header: JobHeader;
+  readonly rest?: KeyValueEntry;
+}
+
+export function restsPrefix({ prefix }: QueueKeys): string {
+  return `${prefix}rests/`;
+}
+
+/** Returns the key of the record of an active job, or the prefix of the records for a prefix of such jobs. */
+export function restKeyOf(keys: QueueKeys, jobKey: string): string {
+  return restsPrefix(keys) + jobKey.slice(keys.active.length);
+}
+
+export function jobKeyOf(keys: QueueKeys, restKey: string): string {
+  return keys.active + restKey.slice(restsPrefix(keys).length);
+}
+
+export function restOf({ value }: KeyValueEntry): Partial<Rest> {
+  return { ...(jsonOrNothing(value) as object) };
+}
+
+/** Gives a job the header from its record, if it has one. The id stays, because it says whether an id is reserved. */
+export function withRest<Found extends Job>(found: Found, rest: KeyValueEntry | undefined): Found {
+  if (rest === undefined) return found;
+  return { ...found, rest, header: { ...(restOf(rest).header ?? found.header), id: found.header.id } };
+}
+
+export async function readRest<Found extends Job>(
+  { context, keys }: Subject,
+  found: Found,
+  options?: WaitOptions,
+): Promise<Found> {
+  if (!found.entry.key.startsWith(keys.active)) return found;
+  return withRest(found, (await context.store.get({ key: restKeyOf(keys, found.entry.key) }, options)).entry);
+}
+
+/** Returns the records of the active jobs under a prefix, by the keys of those jobs. */
+export async function readRests(
+  { context, keys }: Subject,
+  prefix: string,
+  options?: WaitOptions,
+): Promise<Map<string, KeyValueEntry>> {
+  const entries = await entriesUnder(context.store, restKeyOf(keys, prefix), options);
+  return new Map(entries.map((entry) => [jobKeyOf(keys, entry.key), entry]));
+}

@@ -1,0 +1,71 @@
+/** Decides which calls are made again after a run, or one attempt of a step, has not succeeded (QW6, QW9). */
+import type { Ending, Note } from "../records.ts";
+import type { Call } from "./open-calls.ts";
+import { rivalsOf } from "./waiters.ts";
+
+/** Why the code runs again. `errors` has what it has thrown, with all causes. */
+export type Setback = { readonly kind: "thrown"; readonly errors: readonly unknown[] } | { readonly kind: "snoozed" };
+
+export interface Past {
+  /** The calls that the code has made. */
+  readonly calls: readonly Call[];
+  /** How many calls had ended when the code gave up. */
+  readonly endedCount: number;
+  /** The notes of the journal that belong to that code. */
+  readonly notes: readonly Note[];
+  /** The finished steps and sleeps of the journal. */
+  readonly steps: ReadonlyMap<string, Ending>;
+}
+
+export interface NextRun {
+  /** The failed calls that have ended the code. */
+  readonly causes: readonly Call[];
+  readonly forgotten: readonly Note[];
+  /** The names of the sleeps that start anew. */
+  readonly restarted: readonly string[];
+}
+
+export function planNextRun(past: Past, setback: Setback, scope: "handler" | "step"): NextRun {
+  const { calls, notes, steps } = past;
+  const causes =
+    setback.kind === "snoozed"
+      ? answeredBySnooze(past)
+      : calls.filter(({ failure }) => failure !== undefined && setback.errors.includes(failure.error));
+  // A handler that calls a failed step again, as p-retry does, gets all those tries again.
+  const repeated = new Set(causes.map(({ name }) => name));
+  const lastOrder = Math.max(0, ...Array.from(steps.values(), ({ order = 0 }) => order));
+  // Release 0.6.0 does not store `isKept`, so a later step is the only sign that its handler has acted on a note.
+  const forgotten = notes.filter(
+    ({ kind, name, order, isKept = order < lastOrder }) => kind !== "late" && (!isKept || repeated.has(name)),
+  );
+  for (const { name } of forgotten) repeated.add(name);
+  const ownSteps = calls.filter(({ kind }) => kind === "step");
+  const repeats = ({ name, note }: Call): boolean => (note === undefined ? !steps.has(name) : repeated.has(name));
+  const startsAnew = (sleep: Call): boolean => {
+    const hasOvertaken = (): boolean => ownSteps.some((step) => endedDuring(sleep, step));
+    if (steps.get(sleep.name)?.isKept) return scope === "step" && !hasOvertaken();
+    // Code that gives up right after a sleep, while a step is under way, has raced them, even through another function.
+    if (scope === "step" || (sleep.endedAs === past.endedCount && hasOvertaken())) return true;
+    return rivalsOf(sleep).some((step) => step.kind === "step" && (repeats(step) || endedDuring(sleep, step)));
+  };
+  const restarted = calls.filter((call) => call.kind === "sleep" && startsAnew(call)).map(({ name }) => name);
+  return { causes, forgotten, restarted };
+}
+
+function endedDuring({ endedAs = 0 }: Call, step: Call): boolean {
+  return step.endedBefore.calls < endedAs && endedAs < (step.endedAs ?? Infinity);
+}
+
+/** Returns the last failure, unless the handler has got past it, which a sleep and a step since then show. */
+function answeredBySnooze({ calls, steps }: Past): Call[] {
+  const ended = calls
+    .filter(({ endedAs, parent }) => endedAs !== undefined && parent === undefined)
+    .sort((left, right) => Number(right.endedAs) - Number(left.endedAs));
+  const since = new Set<Call["kind"]>();
+  for (const call of ended) {
+    if (since.has("sleep") && since.has("step")) break;
+    if (call.failure !== undefined && !steps.has(call.name)) return [call];
+    since.add(call.kind);
+  }
+  return [];
+}

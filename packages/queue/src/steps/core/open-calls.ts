@@ -1,0 +1,121 @@
+/** The calls of `step`, `sleep` and `queue.result` that a handler has made and that have not ended. */
+import type { Note } from "../records.ts";
+
+/**
+ * What a call is doing. A `busy` one reads or writes the journal, or is about to end. The function of a `running` step
+ * has been called. A `waiting` call is a sleep or a step in its backoff, and an `outside` call waits for another job.
+ */
+type CallState = "busy" | "running" | "waiting" | "outside";
+
+/** A function that a combinator, such as `Promise.race`, has passed to `then` of these calls. */
+export interface Callback {
+  readonly calls: Set<Call>;
+  isCalled: boolean;
+}
+
+/** One way in which the handler waits for a call. `waiters.ts` says what follows from each. */
+export type Waiter = {
+  /** How many calls had ended when the handler began to wait. */
+  readonly endedBefore: number;
+  /** Whether a function of the handler runs first, as in `await sleep(…).then(remind)`. */
+  readonly isChained: boolean;
+} & (
+  | { readonly kind: "await" | "callback" }
+  | { readonly kind: "member"; readonly onDone: Callback; readonly onFailed: Callback }
+);
+
+export interface Call {
+  readonly kind: "step" | "sleep" | "result";
+  readonly name: string;
+  /** How many calls with this name the run has made before. */
+  readonly repeat: number;
+  /** The step in whose function the call was made. */
+  readonly parent: Call | undefined;
+  readonly children: Call[];
+  /** How many calls, and how many sleeps, had ended when this one began. */
+  readonly endedBefore: { readonly calls: number; readonly sleeps: number };
+  readonly waiters: Set<Waiter>;
+  state: CallState;
+  isParallel: true | undefined;
+  /** The position of this call among those that have ended, from 1. */
+  endedAs?: number;
+  /** The record of a failure or of an awaited result. */
+  note?: Note;
+  /** What the handler has received. `isFinal` means that the step has used up its own attempts. */
+  failure?: { readonly error: unknown; readonly isFinal: boolean; readonly isReplayed: boolean };
+}
+
+export class OpenCalls {
+  /** Whether two calls were ever open at the same time. */
+  hasOverlapped = false;
+  readonly #calls = new Set<Call>();
+  readonly #repeats = new Map<string, number>();
+  #ended = { calls: 0, sleeps: 0 };
+
+  get size(): number {
+    return this.#calls.size;
+  }
+
+  get endedCount(): number {
+    return this.#ended.calls;
+  }
+
+  get all(): Call[] {
+    return [...this.#calls];
+  }
+
+  /** @param step the step in whose function the call is made. It becomes the parent unless it has already ended. */
+  begin(kind: Call["kind"], name: string, step?: Call): Call {
+    const repeat = this.#repeats.get(name) ?? 0;
+    const parent = step && this.has(step) ? step : undefined;
+    const call: Call = {
+      kind,
+      name,
+      repeat,
+      parent,
+      children: [],
+      endedBefore: this.#ended,
+      waiters: new Set(),
+      state: "busy",
+      isParallel: undefined,
+    };
+    // Only the first open call can lack `isParallel`: if several calls are open, they all have it already.
+    const [other] = this.#calls;
+    if (other !== undefined) this.hasOverlapped = other.isParallel = call.isParallel = true;
+    parent?.children.push(call);
+    this.#repeats.set(name, repeat + 1);
+    this.#calls.add(call);
+    return call;
+  }
+
+  end(call: Call): void {
+    const { calls, sleeps } = this.#ended;
+    this.#calls.delete(call);
+    this.#ended = { calls: calls + 1, sleeps: sleeps + Number(call.kind === "sleep") };
+    call.endedAs = calls + 1;
+  }
+
+  /** Takes back a call inside a step that has failed, so that the next attempt makes it as if for the first time. */
+  withdraw(call: Call): void {
+    if (call.kind === "sleep" || call.state === "waiting") this.#calls.delete(call);
+    this.#repeats.delete(call.name);
+  }
+
+  has(call: Call): boolean {
+    return this.#calls.has(call);
+  }
+
+  hasBegun(name: string): boolean {
+    return this.#repeats.has(name);
+  }
+
+  some(test: (call: Call) => boolean): boolean {
+    for (const call of this.#calls) if (test(call)) return true;
+    return false;
+  }
+
+  /** Whether the call may have lost a race, because another call or a sleep has ended while the handler awaited it. */
+  isOvertaken({ waiters, endedBefore }: Call, by: "calls" | "sleeps"): boolean {
+    return waiters.size > 0 && this.#ended[by] > endedBefore[by];
+  }
+}

@@ -1,0 +1,206 @@
+/**
+ * Decides what happens to one run of a handler: when it is suspended, when it is over, and which endings it has acted
+ * on. It is a state machine with no clock, no store and no promises. `DurableRun` passes it events, and carries out the
+ * effects that it returns. "Steps and sleeps" in SPEC.md defines run, ending, wait, suspension and plain work.
+ */
+import { unreachable } from "@aspenjs/runtime/internal";
+import { endMsOf, type Wait } from "../records.ts";
+import { type Call, OpenCalls } from "./open-calls.ts";
+import { deafWaiters, isAwaited, isWorking, onlySleeps } from "./waiters.ts";
+
+/** What a suspended handler waits for. SPEC.md has a table of the kinds. */
+export interface Suspension {
+  readonly kind: "asleep" | "doubtful" | "pinned";
+  /** Its sleeps and the backoffs of its steps, the earliest first. */
+  readonly waits: readonly (Wait & { readonly name: string })[];
+  /** The cluster's time at which the first of them ends. */
+  readonly dueMs: number;
+}
+
+/** What the core must know when the handler has reacted to every ending so far. */
+export interface RunStatus {
+  readonly nowMs: number;
+  /** Whether the journal has changes that are not written yet. */
+  readonly hasStaged: boolean;
+  /** Whether the handler has a lock or a permit. */
+  readonly hasHolds: boolean;
+  /** Whether the attempt is over, or the handler has snoozed or was refused. Its waits then never end. */
+  readonly isInterrupted: boolean;
+  waitOf(name: string): Wait | undefined;
+}
+
+export type RunEvent =
+  | { readonly kind: "called" | "waitBegun" | "callEnded"; readonly call: Call }
+  /** An attempt of a step has failed, and its function had made these calls. */
+  | { readonly kind: "withdrawn"; readonly calls: readonly Call[] }
+  | { readonly kind: "quiet"; readonly status: RunStatus }
+  /** Something other than a deadline needs the run to go on: the handler's plain work, or an open call. */
+  | { readonly kind: "stirred"; readonly by: "plainWork" | "call" }
+  | { readonly kind: "handlerEnded"; readonly isDone: boolean }
+  /** `branchStopped` means that code which outlives the handler has reached a step or a sleep. */
+  | { readonly kind: "resumed" | "dropped" | "branchStopped" };
+
+export type RunEffect =
+  /** The handler has acted on the ending of this call, so a retry must not forget it (QW6). */
+  | { readonly kind: "keep"; readonly call: Call }
+  | { readonly kind: "suspend"; readonly suspension: Suspension }
+  /** `strand` ends a run that awaits a wait which never ends. `close` says that its last needed step has ended. */
+  | { readonly kind: "flush" | "strand" | "close" | "releaseHolds" | "askForSlot" | "reportPlainWork" };
+
+type Phase =
+  /** A `stirred` run is suspended, and has asked for a slot. The handler of a `dropped` run never goes on. */
+  | { readonly kind: "running" | "suspended" | "stirred" | "closed" | "dropped" }
+  /** The handler has ended, and the run waits for the steps that are still under way. */
+  | { readonly kind: "finishing"; readonly needed: readonly Call[] };
+
+export class RunCore {
+  readonly open: OpenCalls = new OpenCalls();
+  /** All calls that the handler has made while it ran. */
+  readonly calls: Set<Call> = new Set();
+  /** How many calls have ended while the handler ran. */
+  learnedCount = 0;
+  /** Whether a sleep has ended beside other calls, and so may belong to a branch that nobody awaits. */
+  hasSleptAside = false;
+  /** The ended calls that a retry could still make again. */
+  readonly #unkept = new Set<Call>();
+  /** The waits that have begun since the run was started or resumed. */
+  readonly #newWaits = new Set<Call>();
+  #phase: Phase = { kind: "running" };
+  #hasStoppedBranch = false;
+  #hasReportedPlainWork = false;
+
+  get phase(): Phase["kind"] {
+    return this.#phase.kind;
+  }
+
+  get isSuspended(): boolean {
+    return this.phase === "suspended" || this.phase === "stirred";
+  }
+
+  get isClosed(): boolean {
+    return this.phase === "closed" || this.phase === "dropped";
+  }
+
+  get hasWorkingCall(): boolean {
+    return this.open.some((call) => isWorking(this.open, call));
+  }
+
+  step(event: RunEvent): readonly RunEffect[] {
+    switch (event.kind) {
+      case "called":
+        return this.#onCalled(event.call);
+      case "quiet":
+        return this.#onQuiet(event.status);
+      case "stirred":
+        return this.#onStirred(event.by);
+      case "handlerEnded":
+        return this.#onHandlerEnded(event.isDone);
+      case "dropped":
+        this.#phase = { kind: "dropped" };
+        return [{ kind: "releaseHolds" }];
+      case "callEnded":
+        this.#onCallEnded(event.call);
+        return [];
+      case "waitBegun":
+        this.#newWaits.add(event.call);
+        return [];
+      case "withdrawn":
+        for (const call of event.calls) this.#withdraw(call);
+        return [];
+      case "resumed":
+        this.#phase = { kind: "running" };
+        this.#newWaits.clear();
+        return [];
+      case "branchStopped":
+        this.#hasStoppedBranch = true;
+        return [];
+      default:
+        return unreachable(event);
+    }
+  }
+
+  #onCalled(call: Call): RunEffect[] {
+    this.calls.add(call);
+    if (call.kind === "result") return [];
+    const learned = [...this.#unkept].filter(({ waiters }) => waiters.size > 0);
+    for (const each of learned) this.#unkept.delete(each);
+    return learned.map((each) => ({ kind: "keep", call: each }));
+  }
+
+  #onCallEnded(call: Call): void {
+    this.open.end(call);
+    if (this.phase === "running") this.learnedCount = this.open.endedCount;
+    // The second failure in a `Promise.all` reaches nobody, so the handler cannot act on it.
+    if (call.failure !== undefined) for (const waiter of deafWaiters(call)) call.waiters.delete(waiter);
+    const isAside = call.kind === "sleep" && call.isParallel === true;
+    this.hasSleptAside ||= isAside;
+    if (call.note !== undefined || isAside) this.#unkept.add(call);
+  }
+
+  #withdraw(call: Call): void {
+    this.open.withdraw(call);
+    this.calls.delete(call);
+    this.#unkept.delete(call);
+  }
+
+  #onStirred(by: "plainWork" | "call"): RunEffect[] {
+    const effects: RunEffect[] = [];
+    if (by === "plainWork" && (this.isSuspended || this.phase === "dropped") && !this.#hasReportedPlainWork) {
+      this.#hasReportedPlainWork = true;
+      effects.push({ kind: "reportPlainWork" });
+    }
+    if (this.phase !== "suspended") return effects;
+    this.#phase = { kind: "stirred" };
+    return [...effects, { kind: "askForSlot" }];
+  }
+
+  /**
+   * The run waits for the steps that are still under way, so that their results are stored. It skips a step that may
+   * have lost a race against a sleep. If the handler has succeeded, it skips one that may have lost against any call.
+   */
+  #onHandlerEnded(isDone: boolean): RunEffect[] {
+    const { open } = this;
+    const needed = open.all.filter(
+      (call) => call.kind === "step" && !open.isOvertaken(call, isDone ? "calls" : "sleeps"),
+    );
+    this.#phase = { kind: "finishing", needed };
+    return this.#closeAfter(needed);
+  }
+
+  #closeAfter(needed: readonly Call[]): RunEffect[] {
+    if (needed.some((call) => this.open.has(call) && isWorking(this.open, call))) return [];
+    this.#phase = { kind: "closed" };
+    return [{ kind: "close" }];
+  }
+
+  #onQuiet(status: RunStatus): RunEffect[] {
+    const phase = this.#phase;
+    if (phase.kind === "finishing") return this.#closeAfter(phase.needed);
+    if (phase.kind === "running" && status.hasStaged) return [{ kind: "flush" }];
+    if (this.hasWorkingCall) return [];
+    // A sleep that has lost a race still sets the deadline, because a chain such as `.then(remind)` may follow it.
+    const waiting = this.open.all.filter(({ state, waiters }) => state === "waiting" && waiters.size > 0);
+    if (phase.kind === "closed") {
+      return status.hasHolds && (this.#hasStoppedBranch || waiting.some(isAwaited)) ? [{ kind: "releaseHolds" }] : [];
+    }
+    if (phase.kind !== "running" || waiting.length === 0 || !this.open.some(isAwaited)) return [];
+    if (status.isInterrupted) return [{ kind: "strand" }];
+    return status.hasHolds ? [] : this.#suspendUnlessDue(waiting, status);
+  }
+
+  #suspendUnlessDue(waiting: readonly Call[], status: RunStatus): RunEffect[] {
+    const { nowMs } = status;
+    const waits = waiting
+      .map((call) => {
+        const wait = status.waitOf(call.name) ?? { dueMs: nowMs, untilMs: 0 };
+        return { ...wait, name: call.name, endMs: endMsOf(wait, nowMs), isNew: this.#newWaits.has(call) };
+      })
+      .sort((left, right) => left.endMs - right.endMs);
+    // A new wait suspends the run even if it is over already, so that a loop of short sleeps lets other jobs run.
+    if (waits.some(({ endMs, isNew }) => endMs <= nowMs && !isNew)) return [];
+    this.#phase = { kind: "suspended" };
+    const isPinned = this.open.some(({ state }) => state !== "waiting");
+    const kind = isPinned ? "pinned" : onlySleeps(this.open, waiting) ? "asleep" : "doubtful";
+    return [{ kind: "suspend", suspension: { kind, waits, dueMs: Math.min(...waits.map(({ endMs }) => endMs)) } }];
+  }
+}

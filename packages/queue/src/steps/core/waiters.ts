@@ -1,0 +1,54 @@
+/**
+ * What the way in which a handler waits for its calls says about that handler.
+ *
+ * A combinator shows itself by the functions that it passes to `then` of its members. `Promise.race` gives all members
+ * the same two functions, `Promise.all` the same one for a failure, and `Promise.any` the same one for a value. Once such
+ * a function has been called, the combinator is settled, and waits for no other member. A member that is wrapped in an
+ * async function shows only an `await`, and plain work, which is any work outside of steps, shows nothing.
+ */
+import type { Call, Callback, OpenCalls, Waiter } from "./open-calls.ts";
+
+function isSettled(waiter: Waiter): boolean {
+  return waiter.kind === "member" && (waiter.onDone.isCalled || waiter.onFailed.isCalled);
+}
+
+/** Whether some code still waits for the call. That excludes the loser of a race. */
+export function isAwaited({ waiters }: Call): boolean {
+  return ![...waiters].every(isSettled);
+}
+
+/** Returns the waiters through which the handler can no longer learn how the call ends. */
+export function deafWaiters({ waiters }: Call): Waiter[] {
+  return [...waiters].filter((waiter) => isSettled(waiter) && !waiter.isChained);
+}
+
+/** Returns the calls that are known to be in one race with this one, including itself. */
+export function rivalsOf({ waiters }: Call): Call[] {
+  return [...waiters].flatMap((waiter) => (waiter.kind === "member" ? [...waiter.onDone.calls] : []));
+}
+
+/** Whether the call is executing, which prevents a suspension. A step that awaits a nested step or sleep is not. */
+export function isWorking(open: OpenCalls, { state, children }: Call): boolean {
+  return state === "busy" || (state === "running" && !children.some((child) => open.has(child) && isAwaited(child)));
+}
+
+/**
+ * Whether the handler shows no sign of plain work beside these waits. Each must be awaited directly or in `Promise.all`.
+ * No other call may have ended since, because that call may have won a race, unless it only fills that `Promise.all`.
+ */
+export function onlySleeps(open: OpenCalls, waits: readonly Call[]): boolean {
+  const checked = new Set<Callback>();
+  const isSure = (waiter: Waiter): boolean => {
+    const endedCount = open.endedCount - waiter.endedBefore;
+    if (waiter.kind !== "member") return waiter.kind === "await" && endedCount === 0;
+    const { onDone, onFailed } = waiter;
+    if (isSettled(waiter) || checked.has(onFailed)) return true;
+    checked.add(onFailed);
+    const fillers = [...onFailed.calls].filter(
+      ({ endedAs = 0, waiters }) =>
+        endedAs > waiter.endedBefore && [...waiters].every(({ kind, isChained }) => kind === "member" && !isChained),
+    );
+    return onFailed.calls.size > onDone.calls.size && endedCount === fillers.length;
+  };
+  return waits.every(({ waiters }) => [...waiters].every(isSure));
+}

@@ -1,0 +1,40 @@
+import { AnySignal, type HandlerHold } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
+
+/** The locks and permits that a handler has, or is about to get. */
+export class RunHolds {
+  readonly #holds = new Set<Promise<HandlerHold | undefined>>();
+  readonly #released = new AnySignal();
+
+  get size(): number {
+    return this.#holds.size;
+  }
+
+  /** Aborts when the holds are released for the handler. */
+  get released(): AbortSignal {
+    return this.#released.signal;
+  }
+
+  add(acquiring: Promise<HandlerHold | undefined>, onGone: () => void): void {
+    const forget = (): void => {
+      this.#holds.delete(acquiring);
+      onGone();
+    };
+    this.#holds.add(acquiring);
+    acquiring.then((hold) => (hold === undefined ? forget() : (hold.onReleased = forget)), forget);
+  }
+
+  /** Releases the holds of code that waits for ever, and so cannot release them itself. */
+  release(report: (error: unknown) => void): void {
+    this.#released.abort();
+    const release = (hold: HandlerHold | undefined): void => {
+      // Other work may still run under the lock, so the release is reported to it as an ordinary loss of the lock.
+      const message = "the lock or permit was lost: the run of the job that held it has ended during a sleep";
+      hold?.lose(new AspenError("conflict", message, { details: { isLost: true } }));
+      hold?.release().catch(report);
+    };
+    // A failure to acquire is ignored here, because the handler's own call rejects with it.
+    for (const acquiring of this.#holds) acquiring.then(release, () => undefined);
+    this.#holds.clear();
+  }
+}

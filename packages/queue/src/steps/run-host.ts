@@ -1,0 +1,33 @@
+import type { AspenError } from "@aspenjs/runtime";
+import type { Suspension } from "./core/run-core.ts";
+import type { Journal } from "./journal.ts";
+import type { Ending } from "./records.ts";
+
+/** What the steps and sleeps of a run need of the worker. */
+export interface DurableHost {
+  readonly id: string;
+  readonly signal: AbortSignal;
+  /** Whether the attempt is over, or the handler has snoozed or was refused. */
+  readonly isInterrupted: boolean;
+  /** An estimate of the cluster's time, which may lag behind it. */
+  nowMs(): number;
+  /** An upper bound of the cluster's time. Deadlines count from it, so that a slow response cannot shorten a sleep. */
+  nowMsMax(): number;
+  readJournal(): Promise<Journal>;
+  untilOwnershipConfirmed(): Promise<void>;
+  report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void;
+  reportOtherPath(error: AspenError): void;
+  /** Makes the job dead when its handler ends. After a refusal, no further step runs (QW10). */
+  onFatal(error: unknown, kind: "failed" | "refused"): void;
+  /** Is called when the handler makes a call, and when it learns how one has ended. */
+  onProgress(kind: "called" | "learned"): void;
+  onStepEnded(name: string, ending: Ending): void;
+  onSuspended(suspension: Suspension): void;
+  /**
+   * Is called when a suspended handler continues because something other than a sleep has ended. The host must then
+   * call `resume` or `drop`.
+   */
+  onStirred(): void;
+  /** Is called when the handler awaits a sleep that will never end, because the run is interrupted. */
+  onStranded(): void;
+}

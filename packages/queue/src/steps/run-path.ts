@@ -1,0 +1,111 @@
+/** Compares one run with its job's journal: what it has left out (QW8), and what the next run repeats (QW6, QW9). */
+import { isError } from "@aspenjs/runtime/internal";
+import { leftOutOf, otherPathError } from "./core/left-out.ts";
+import { planNextRun, type Setback } from "./core/next-run.ts";
+import type { Call } from "./core/open-calls.ts";
+import type { RunCore } from "./core/run-core.ts";
+import type { Journal } from "./journal.ts";
+import { NOTES } from "./records.ts";
+import type { DurableHost } from "./run-host.ts";
+import { causesOf, lacksItsClass } from "./stored-error.ts";
+
+/** How many notes the transaction that makes a job dead can forget. */
+const LAST_NOTES_MAX = 500;
+const ERRORS_MAX = 5_000;
+
+/** How a run has ended without success. `errors` has what the handler and `fail` have thrown. */
+export type Unfinished =
+  | { readonly kind: "snooze" }
+  | { readonly kind: "thrown"; readonly error: unknown }
+  | { readonly kind: "fail"; readonly errors: readonly unknown[] };
+
+export type Sequel =
+  /** With `repeat`, the handler is called again in the same attempt. */
+  | { readonly kind: "retry" | "repeat" }
+  /** The records at these paths must be deleted with the outcome, so that only `dead.retry` repeats their steps. */
+  | { readonly kind: "dead"; readonly paths: readonly string[] };
+
+export class RunPath {
+  /** Whether the run has finished a new step or begun a new sleep. Until then it may only have stopped early. */
+  hasAdvanced = false;
+  readonly #core: RunCore;
+  readonly #host: DurableHost;
+  #reported: ReadonlySet<string> | undefined;
+
+  constructor(core: RunCore, host: DurableHost) {
+    this.#core = core;
+    this.#host = host;
+  }
+
+  /** Reports what the handler, or the function of this step, has left out. @returns whether it has left out anything */
+  check(journal: Journal, step?: string): boolean {
+    const names = leftOutOf(journal.finishedAt(this.#host.nowMs()), (name) => this.#core.open.hasBegun(name), step);
+    if (names.some((name) => !this.#reported?.has(name))) {
+      this.#reported = new Set(names);
+      this.#host.reportOtherPath(otherPathError(this.#host.id, names));
+    }
+    return names.length > 0;
+  }
+
+  /** Whether this error, or one of its causes, comes from a call. */
+  hasFailedWith(error: unknown): boolean {
+    return [...this.#core.calls].some(
+      ({ failure }) => failure !== undefined && causesOf(error).includes(failure.error),
+    );
+  }
+
+  /** Stages the changes of the journal after an attempt of a step has failed. @returns the calls inside that step */
+  forgetInside(journal: Journal, step: Call, error: unknown): Call[] {
+    const calls = step.children.splice(0);
+    if (calls.length === 0) return calls;
+    const notes = calls.flatMap(({ note }) => (note && journal.noteOf(note)) ?? []);
+    const { forgotten, restarted } = planNextRun(
+      { calls, notes, steps: journal.steps, endedCount: this.#core.learnedCount },
+      thrown([error]),
+      "step",
+    );
+    journal.forget(forgotten, restarted);
+    this.#core.step({ kind: "withdrawn", calls });
+    return calls;
+  }
+
+  /** Stages the changes of the journal after the run has ended without success. */
+  prepareNextRun(journal: Journal, end: Unfinished): Sequel {
+    const past = {
+      calls: [...this.#core.calls],
+      notes: journal.notes,
+      steps: journal.steps,
+      endedCount: this.#core.learnedCount,
+    };
+    const isSnoozed = end.kind === "snooze";
+    const { causes, forgotten, restarted } = planNextRun(
+      past,
+      isSnoozed ? { kind: "snoozed" } : thrown(end.kind === "fail" ? end.errors : [end.error]),
+      "handler",
+    );
+    const failures = isSnoozed ? [] : causes.flatMap(({ failure }) => failure ?? []);
+    const isDead = end.kind === "fail" || failures.some(({ isFinal }) => isFinal);
+    const hasLeftOut =
+      (isDead || this.hasAdvanced || failures.some(({ isReplayed }) => isReplayed)) && this.check(journal);
+    const last = new Set(isDead ? forgotten.filter(({ isKept }) => isKept).slice(0, LAST_NOTES_MAX) : []);
+    journal.forget(
+      forgotten.filter((note) => !last.has(note)),
+      restarted,
+    );
+    if (isDead) return { kind: "dead", paths: Array.from(last, ({ order }) => NOTES + order) };
+    // A replayed error fails `instanceof` in a process that does not know its class. That costs the job no attempt.
+    return {
+      kind: hasLeftOut && failures.some(({ error }) => causesOf(error).some(lacksItsClass)) ? "repeat" : "retry",
+    };
+  }
+}
+
+function thrown(given: readonly unknown[]): Setback {
+  const errors = new Set(given);
+  for (const each of errors) {
+    if (!isError(each) || errors.size > ERRORS_MAX) continue;
+    if (each.cause !== undefined) errors.add(each.cause);
+    if ("errors" in each && Array.isArray(each.errors)) for (const member of each.errors) errors.add(member);
+  }
+  return { kind: "thrown", errors: [...errors] };
+}

@@ -1,0 +1,85 @@
+/** Stores in the header of a claimed job what it has to do with crashes, and lines it up for its trial (QA1). */
+import type { TransactionOperation } from "@aspenjs/api";
+import { isFull } from "../full-store.ts";
+import { moveOne } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import type { JobHeader } from "../stored-job.ts";
+import type { ClaimedJob } from "./claimed-job.ts";
+import type { WorkerEvent } from "./core/messages.ts";
+import { type Claim, returned } from "./outcomes.ts";
+import type { CrashedJob, Trials } from "./trials.ts";
+
+interface CrashedAttempt {
+  readonly claimed: ClaimedJob;
+  readonly claim: Claim;
+  readonly startedAt: number | undefined;
+  readonly isOver: boolean;
+  write(steps: readonly TransactionOperation[]): Promise<unknown>;
+}
+
+interface Host<Attempt> {
+  readonly parts: { readonly queue: AnyQueue; readonly ttlMs: number };
+  readonly pool: { readonly trials: Trials };
+  readonly fail: (error: unknown) => void;
+  tell(event: WorkerEvent<Attempt>): void;
+}
+
+export class CrashRecords<Attempt extends CrashedAttempt> {
+  readonly #host: Host<Attempt>;
+  readonly #attempt: Attempt;
+  #crashedJob: CrashedJob | undefined;
+
+  constructor(host: Host<Attempt>, attempt: Attempt) {
+    this.#host = host;
+    this.#attempt = attempt;
+  }
+
+  awaitTrial(): void {
+    this.#host.pool.trials.lineUp(this.#asCrashedJob());
+  }
+
+  /**
+   * Stores that the job was in a crash, before its handler can cause the next one. The write also records whether this
+   * run is isolated from other such jobs, because only a crash in an isolated run can make a job dead (QA1).
+   */
+  async record(): Promise<void> {
+    const isSuspect = this.#attempt.claimed.past === "suspect";
+    const { isIsolated, ready } = this.#host.pool.trials.begin(this.#asCrashedJob(), isSuspect);
+    await Promise.all([ready, this.#rewrite(isIsolated)]);
+  }
+
+  /** Stores that the job has got past its crashes, as an outcome would. */
+  clear(): void {
+    this.#rewrite(false, { crashes: undefined }).catch(this.#host.fail);
+  }
+
+  leaveTrials(): void {
+    if (this.#crashedJob !== undefined) this.#host.pool.trials.leave(this.#crashedJob);
+    this.#crashedJob = undefined;
+  }
+
+  async #rewrite(isIsolated: boolean, change?: Partial<JobHeader>): Promise<void> {
+    const { queue } = this.#host.parts;
+    const { claimed, claim, startedAt = Math.floor(queue.context.clock.wallMs()) } = this.#attempt;
+    const header = { ...claim.header, ...change, startedAt };
+    const { steps, job } = returned(queue, { ...claim, header, unstored: [] }, isIsolated ? claimed.number : undefined);
+    try {
+      await this.#attempt.write([...steps, moveOne(claimed.place, claimed.key)]);
+      claimed.noteRewritten(job);
+    } catch (error) {
+      // In a full store the job runs without this record, because running it may be what frees space.
+      if (!isFull(error) && !this.#attempt.isOver) throw error;
+    }
+  }
+
+  #asCrashedJob(): CrashedJob {
+    const { claimed } = this.#attempt;
+    return (this.#crashedJob ??= {
+      crashCount: claimed.crashCount,
+      lastStartedAt: claimed.job.header.startedAt ?? 0,
+      ttlMs: this.#host.parts.ttlMs,
+      onTurn: () => this.#host.tell({ kind: "rested", job: this.#attempt }),
+      endIsolation: () => this.#rewrite(false).catch(this.#host.fail),
+    });
+  }
+}

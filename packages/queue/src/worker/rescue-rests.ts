@@ -1,0 +1,61 @@
+/** Clears up the records of resting jobs that their worker cannot clear up itself. See `jobs/rests.ts`. */
+import { entriesUnder, transaction } from "@aspenjs/coordination-core/internal";
+import { isFull } from "../full-store.ts";
+import { changeAll, writeAll } from "../jobs/bulk.ts";
+import { readRests, restKeyOf, restOf, withRest } from "../jobs/rests.ts";
+import { readLogTime } from "../queue-counts.ts";
+import { isAbsent, isUnchanged, NO_BYTES, prefixRange } from "../queue-keys.ts";
+import type { AnyQueue } from "../queue-parts.ts";
+import { snoozed } from "./outcomes.ts";
+
+/** Puts the resting jobs of a dead worker into the line, as it would have done itself. That uses no attempt (QW7). */
+export async function rescueRests(queue: AnyQueue, worker: string, signal: AbortSignal): Promise<void> {
+  const { context, keys } = queue;
+  const options = { signal };
+  const prefix = `${keys.active}${worker}/`;
+  const isDead = isAbsent(keys.workers + worker);
+  for (;;) {
+    const rests = await readRests(queue, prefix, options);
+    if (rests.size === 0 || (await context.store.get({ key: isDead.key }, options)).entry !== undefined) return;
+    const wakes = new Set((await entriesUnder(context.store, keys.wakes, options)).map(({ key }) => key));
+    const logOffsetMs = (await readLogTime(queue, options)) - context.clock.nowMs();
+    await changeAll(queue, prefixRange(prefix), options, (found) => {
+      const { id, entry, header, payload, rest } = withRest(found, rests.get(found.entry.key));
+      if (rest === undefined || payload === NO_BYTES) return undefined;
+      const { used = 0, earlyReturns = 0, isSnoozed, suspension } = header;
+      const { dueMs } = restOf(rest);
+      const notices = keys.wakesOf(entry.key);
+      const at = Math.floor(context.clock.wallMs());
+      const change =
+        dueMs === undefined || wakes.has(notices[1])
+          ? { delayMs: 0, asleep: undefined, earlyReturns: earlyReturns + 1 }
+          : {
+              delayMs: Math.max(0, Math.ceil(dueMs - logOffsetMs - context.clock.nowMs())),
+              isSnoozed,
+              suspension: suspension && { ...suspension, at },
+            };
+      const { steps } = snoozed(queue, { id, key: entry.key, header, payload, number: used + 1 }, change, at);
+      return transaction(
+        [...steps, ...[rest.key, ...notices].map((key) => ({ kind: "delete", key }) as const)],
+        [isDead, isUnchanged(entry.key, entry.modRevision), isUnchanged(rest.key, rest.modRevision)],
+      );
+    }).catch((error: unknown) => {
+      if (!isFull(error)) throw error;
+    });
+    // A record is left if its job is gone, or cannot be rewritten. Such a job is then moved like one that was running.
+    const deletions = Array.from(rests.values(), ({ key, modRevision }) =>
+      transaction([{ kind: "delete", key }], [isDead, isUnchanged(key, modRevision)]),
+    );
+    await writeAll(queue, deletions, options);
+  }
+}
+
+/** Deletes the records of jobs that are gone. A client or a worker of an earlier release leaves them behind. */
+export async function dropOrphanedRests(
+  queue: AnyQueue,
+  jobKeys: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const deletions = jobKeys.map((key) => transaction([{ kind: "delete", key: restKeyOf(queue.keys, key) }]));
+  await writeAll(queue, deletions, { signal });
+}

@@ -1,0 +1,165 @@
+/**
+ * A worker's side of the records that `jobs/rests.ts` describes.
+ *
+ * A call that wakes or removes a resting job does not change the worker's key, because the worker would then have to
+ * read thousands of jobs again. So whatever ends a rest requires that the job is still there, and that its record is as
+ * the worker has last read it (QW7). A watch of the records only makes the worker notice such calls sooner.
+ */
+import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/api";
+import { changedKey } from "@aspenjs/api/internal";
+import { retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import { follow } from "../follow.ts";
+import { isFull } from "../full-store.ts";
+import { lastUnder } from "../jobs/find.ts";
+import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/rests.ts";
+import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
+import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
+import { dropOrphanedRests } from "./rescue-rests.ts";
+
+/** The most bytes of jobs and journals that rest in one worker by choice (QW11). */
+const RESTING_BYTES_MAX = 128 * 2 ** 20;
+
+interface RestingJob {
+  readonly key: string;
+  readonly byteLength: number;
+  /** Sends steps with the worker's next transaction. @returns whether the job was there, and the conditions held */
+  write(steps: readonly TransactionOperation[], compares: readonly Compare[]): Promise<boolean>;
+  /** Receives the revisions of the job's keys below `wakes/`. */
+  onWakes(ofSnooze: number, ofWaits: number): void;
+  onLost(): void;
+}
+
+interface Host {
+  readonly parts: { readonly queue: AnyQueue };
+  readonly turns: { readonly prefix: string };
+  readonly leaving: AbortSignal;
+  readonly fail: (error: unknown) => void;
+}
+
+export class RestRecords {
+  readonly #host: Host;
+  readonly #records = new Map<string, RestRecord>();
+  #byteLength = 0;
+  #watching: Promise<void> | undefined;
+
+  constructor(host: Host) {
+    this.#host = host;
+  }
+
+  hasRoomFor(byteLength: number): boolean {
+    return this.#byteLength + byteLength <= RESTING_BYTES_MAX;
+  }
+
+  has(jobKey: string): boolean {
+    return this.#records.has(jobKey);
+  }
+
+  add(job: RestingJob): RestRecord {
+    const record = new RestRecord(this.#host, job);
+    this.#records.set(job.key, record);
+    this.#byteLength += job.byteLength;
+    this.#watching ??= this.#watch().catch(this.#host.fail);
+    return record;
+  }
+
+  delete({ job }: RestRecord): void {
+    if (this.#records.delete(job.key)) this.#byteLength -= job.byteLength;
+  }
+
+  #watch(): Promise<void> {
+    const { parts, turns, leaving: signal } = this.#host;
+    const { context, keys } = parts.queue;
+    const key = restKeyOf(keys, turns.prefix);
+    const noteVersion = (jobKey: string, version = 0) => this.#records.get(jobKey)?.noteVersion(version);
+    return follow(context, signal, {
+      read: async () => {
+        const { revision } = await context.store.scan({ range: prefixRange(key), limit: 0 }, { signal });
+        const known = [...this.#records.keys()];
+        const stored = await readRests(parts.queue, turns.prefix, { signal });
+        for (const jobKey of known) await noteVersion(jobKey, stored.get(jobKey)?.version);
+        return { key, revision };
+      },
+      onChanges: async (changes: readonly KeyChange[]) => {
+        const versionOf = (change: KeyChange): number => (change.kind === "put" ? change.entry.version : 0);
+        await Promise.all(
+          changes.flatMap((change) => noteVersion(jobKeyOf(keys, changedKey(change)), versionOf(change)) ?? []),
+        );
+      },
+    });
+  }
+}
+
+/** The record of one rest of one job. */
+export class RestRecord {
+  readonly job: RestingJob;
+  readonly #host: Host;
+  readonly #key: string;
+  #version = 1;
+  /** Whether the worker itself is deleting the record, so that the watch need not look into that. */
+  #isEnding = false;
+
+  constructor(host: Host, job: RestingJob) {
+    this.job = job;
+    this.#host = host;
+    this.#key = restKeyOf(host.parts.queue.keys, job.key);
+  }
+
+  async store(rest: Rest): Promise<void> {
+    const key = this.#key;
+    await this.job
+      .write([{ kind: "set", key, value: JSON_CODEC.encode(rest) }], [isAbsent(key)])
+      .catch((error: unknown) => {
+        if (!isFull(error)) throw error;
+        // In a full store the job rests without a record, and so counts as active.
+        this.#version = 0;
+      });
+  }
+
+  /** Deletes the record, so that the handler may go on. */
+  async end(obeysPause: boolean): Promise<"ended" | "paused" | "lost"> {
+    const unlessPaused = obeysPause ? [isAbsent(this.#host.parts.queue.keys.paused)] : [];
+    this.#isEnding = true;
+    for (;;) {
+      if (await this.job.write([{ kind: "delete", key: this.#key }], [this.#isAsRead, ...unlessPaused])) return "ended";
+      this.#isEnding = false;
+      const { isLost, isPaused } = await this.read();
+      if (isLost) return "lost";
+      if (isPaused && obeysPause) return "paused";
+    }
+  }
+
+  /** Wraps the steps of an outcome that ends the rest, in the form that `Outcome.replan` needs. */
+  endingWith(steps: readonly TransactionOperation[]): TransactionOperation[] {
+    this.#isEnding = true;
+    const own = transaction([...steps, { kind: "delete", key: this.#key }], [exists(this.job.key), this.#isAsRead]);
+    return [transaction([own])];
+  }
+
+  noteVersion(version: number): Promise<unknown> | undefined {
+    return version === this.#version || (this.#isEnding && version === 0) ? undefined : this.read();
+  }
+
+  /** Reads what other clients have done to the job, and tells the job. */
+  async read(): Promise<{ readonly isLost: boolean; readonly isPaused: boolean }> {
+    const { parts, leaving: signal } = this.#host;
+    const { context, keys } = parts.queue;
+    const [{ entries }, job] = await retryInOutage(context, signal, () =>
+      Promise.all([
+        context.store.getMulti({ keys: [this.#key, keys.paused, ...keys.wakesOf(this.job.key)] }, { signal }),
+        lastUnder(parts.queue, this.job.key, { signal }),
+      ]),
+    );
+    const [record, paused, ofSnooze, ofWaits] = entries;
+    if (job === undefined) {
+      if (record !== undefined)
+        await retryInOutage(context, signal, () => dropOrphanedRests(parts.queue, [this.job.key], signal));
+      this.job.onLost();
+    } else this.job.onWakes(ofSnooze?.modRevision ?? 0, ofWaits?.modRevision ?? 0);
+    this.#version = record?.version ?? 0;
+    return { isLost: job === undefined, isPaused: paused !== undefined };
+  }
+
+  get #isAsRead(): Compare {
+    return { key: this.#key, target: "version", operator: "=", number: this.#version };
+  }
+}
