@@ -246,8 +246,13 @@ export class AspenNode {
   }
 
   /** For tests that move `testClock`: how long until something expires, if that is within this time. @internal */
-  nextExpiryInMs(withinMs: number): number | undefined {
-    return this.#node.leases.nextExpiryInMs(withinMs);
+  nextExpiryInMs(withinMs: number, ignoredLeaseIds: ReadonlySet<number>): number | undefined {
+    return this.#node.leases.nextExpiryInMs(withinMs, ignoredLeaseIds);
+  }
+
+  /** Renews leases whose renewals a test has skipped by moving `testClock`. @internal */
+  renewLeases(leaseIds: ReadonlySet<number>): Promise<void> {
+    return this.#node.leases.renewAll(leaseIds);
   }
 
   /** Ends all leases and keys that are due. It is for tests that move `testClock`. @internal */

@@ -23,7 +23,8 @@ export interface MemoryConnectOptions {
 export interface MemoryClock extends Clock {
   /**
    * Moves the clock forward. Timers and expiries run in order, and the calls that each causes end before the next one
-   * runs. When it resolves, watches and mirrors have seen what has expired. With `realTime`, it waits for this long.
+   * runs. When it resolves, watches and mirrors have seen what has expired. It waits up to a second for the real I/O
+   * of each job handler or step. With `realTime`, it only waits for the duration.
    * @throws AspenError `invalid_request` if the duration is negative or no finite number
    */
   advance(durationMs: number): Promise<void>;

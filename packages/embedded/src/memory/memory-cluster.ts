@@ -3,13 +3,14 @@ import { AspenError, type Clock, type PeerGate } from "@aspenjs/api";
 import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { connectClient } from "@aspenjs/client";
 import type { AspenNode } from "@aspenjs/cluster";
+import { decodeClientTicket } from "@aspenjs/protocol";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
 import type { StartRealTimer } from "../system/real-timer.ts";
 import { BackgroundTime, TICK_MS } from "./background-time.ts";
 import type { MemoryClient, MemoryClock, MemoryConnectOptions, OpenMemoryOptions } from "./memory-client.ts";
-import { createMemoryNode, NODE_PEER_ID } from "./memory-node.ts";
-import { createRunningClock, createStillClock, type Expiries } from "./test-clock.ts";
+import { createMemoryNode, createStateMachine, NODE_PEER_ID } from "./memory-node.ts";
+import { createRunningClock, createStillClock, type ClockedStore } from "./test-clock.ts";
 
 const OPEN_GATE: PeerGate = { mayConnect: () => true, mayUse: () => true };
 /**
@@ -34,6 +35,7 @@ export class MemoryCluster {
   readonly #background: BackgroundTime;
   readonly #clock: MemoryClock;
   readonly #random = createSystemRandom();
+  readonly #stateMachine = createStateMachine();
   readonly #network: MemoryNetwork;
   readonly #peers = new Set<Peer>();
   #peerCount = 0;
@@ -55,7 +57,8 @@ export class MemoryCluster {
       isAwaited: () => [...this.#peers].some((peer) => this.#isWaiting(peer)),
       isInUse: () => [...this.#peers].some((peer) => realTime || peer.count().streams > 0),
     });
-    this.#clock = (realTime ? createRunningClock : createStillClock)(wallStartMs, this.#background, this.#expiries());
+    const parts = { wallStartMs, background: this.#background, store: this.#clockedStore(), startRealTimer };
+    this.#clock = realTime ? createRunningClock(parts) : createStillClock(parts);
     this.#network = createMemoryNetwork({ clock: this.#background.nodeClock, random: this.#random });
   }
 
@@ -64,6 +67,7 @@ export class MemoryCluster {
       network: this.#network,
       clock: this.#background.nodeClock,
       testClock: this.#clock,
+      stateMachine: this.#stateMachine,
       random: this.#random,
     });
     await node.start();
@@ -108,6 +112,7 @@ export class MemoryCluster {
       this.#peers.delete(peer);
       throw error;
     });
+    if (typeof ticket === "string" && !this.#isRealTime) this.#stopAtExpiry(ticket);
     const closeClient = client.close.bind(client);
     let closing: Promise<void> | undefined;
     peer.close = () => (closing ??= this.#closePeer(peer, closeClient));
@@ -118,6 +123,13 @@ export class MemoryCluster {
       reconnect: () => this.#reconnect(peer),
       close: peer.close,
     });
+  }
+
+  /** Makes the clock stop when the ticket expires, because it must not skip the renewals that fail from then on. */
+  #stopAtExpiry(ticket: string): void {
+    const decoded = decodeClientTicket(ticket.trim());
+    const expiresAtMs = decoded.kind === "refused" ? undefined : decoded.ticket.expiresAtMs;
+    if (expiresAtMs !== undefined) this.#clock.setTimer(expiresAtMs - this.#clock.wallMs(), () => undefined);
   }
 
   #disconnect(peer: Peer): void {
@@ -198,14 +210,17 @@ export class MemoryCluster {
     return { ...clock, setTimer };
   }
 
-  #expiries(): Expiries {
+  #clockedStore(): ClockedStore {
+    const unlessClosed = (error: unknown): void => {
+      // The error is ignored if the store was closed meanwhile, because its leases no longer matter then.
+      if (this.#node !== undefined) throw error;
+    };
     return {
-      nextExpiryInMs: (withinMs) => this.#node?.nextExpiryInMs(withinMs),
-      expireAllDue: async () =>
-        this.#node?.expireAllDue().catch((error: unknown) => {
-          // The error is ignored if the store was closed meanwhile, because nothing has to expire then.
-          if (this.#node !== undefined) throw error;
-        }),
+      revision: () => this.#stateMachine.revision,
+      waiterCount: () => [...this.#peers].reduce((sum, peer) => sum + peer.pauseCount + peer.count().calls, 0),
+      nextExpiryInMs: (withinMs, ignored) => this.#node?.nextExpiryInMs(withinMs, ignored),
+      expireAllDue: async () => this.#node?.expireAllDue().catch(unlessClosed),
+      renewLeases: async (leaseIds) => this.#node?.renewLeases(leaseIds).catch(unlessClosed),
     };
   }
 }

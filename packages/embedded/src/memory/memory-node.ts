@@ -15,6 +15,7 @@ export interface MemoryNodeParts {
   readonly network: MemoryNetwork;
   readonly clock: Clock;
   readonly testClock: Clock;
+  readonly stateMachine: KeyValueStateMachine;
   readonly random: Random;
 }
 
@@ -31,7 +32,6 @@ export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): 
     ...parts,
     transport: network.createTransport(NODE_PEER_ID, { gate: stored.directory }),
     logStore: log.store,
-    stateMachine: createStateMachine(),
     documentFiles: new RestorableDocumentFiles(),
     software: undefined,
     logger: SILENT_LOGGER,
@@ -41,7 +41,7 @@ export async function createMemoryNode({ network, ...parts }: MemoryNodeParts): 
 }
 
 /** Creates a state machine in memory that also answers SQL. SQLite is loaded only at the first query. */
-function createStateMachine(): KeyValueStateMachine {
+export function createStateMachine(): KeyValueStateMachine {
   const disk = new MemoryStateDisk();
   const machine = createMemoryStateMachine({ disk });
   const closeMachine = machine.close.bind(machine);

@@ -193,6 +193,8 @@ class Scheduler {
     const { store } = this.#parts.context;
     const { clock } = this.#timing;
     const { signal } = this.#stopping;
+    // The wall clock of a test moves only with its timers, so there is no need to look at it in between.
+    const sleepMsMax = clock.still === undefined ? TIMER_MS_MAX : Infinity;
     while (this.isRunning) {
       const sleeping = new AnySignal(this.#stopping.signal);
       this.#sleep = sleeping;
@@ -212,7 +214,7 @@ class Scheduler {
       // Even a schedule that is always due leaves a moment without a call, in which the process can end.
       if (this.#changed.size > 0) nextMs = Math.min(nextMs, nowMs() + REST_MS);
       if (nextMs === Infinity) await new Promise<void>((resolve) => void onAbort(sleeping.signal, resolve));
-      else await sleep(clock, Math.min(TIMER_MS_MAX, Math.max(0, nextMs - nowMs())), sleeping.signal);
+      else await sleep(clock, Math.min(sleepMsMax, Math.max(0, nextMs - nowMs())), sleeping.signal);
       sleeping.detach();
     }
   }

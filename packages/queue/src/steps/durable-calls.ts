@@ -62,7 +62,9 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     await untilStepMayStart(run);
     const attempt: StepAttempt = { call, signal: currentStep()?.signal, hasFailed: false };
     call.state = "running";
+    const endWork = run.context.clock.still?.beginWork();
     const [settled] = await Promise.allSettled([callFunction(attempt)]);
+    endWork?.();
     call.state = "busy";
     await run.untilRunning(attempt.signal?.aborted ? "call" : "plainWork");
     if (run.core.isClosed) return valueOf(settled);

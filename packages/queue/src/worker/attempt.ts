@@ -81,6 +81,8 @@ export class Attempt<Job> implements RunHost {
   #data: JobData | undefined;
   #controller: AbortController | undefined;
   #timers: CancelTimer[] = [];
+  /** Tells the clock of a test that it need not wait for the handler any more. */
+  #endWork: (() => void) | undefined;
 
   constructor(host: AttemptHost<Job>, entry: KeyValueEntry, logTimeMs: number | undefined) {
     this.#host = host;
@@ -297,6 +299,7 @@ export class Attempt<Job> implements RunHost {
     host.tell({ kind: "handlerStarted", job: this });
     if (this.#run === undefined) this.#noteStart();
     host.runningIds.add(this.claimed.id);
+    this.#endWork = host.parts.queue.context.clock.still?.beginWork();
     if (this.handler?.isSuspended === true) return this.handler.resume(this);
     this.handler = new HandlerRun(host.parts, this);
     return this.handler.start(this.#isKept);
@@ -304,6 +307,7 @@ export class Attempt<Job> implements RunHost {
 
   #noteHandlerEnded(): void {
     this.#host.runningIds.delete(this.claimed.id);
+    this.#endWork?.();
     this.#host.tell({ kind: "handlerEnded", job: this });
   }
 

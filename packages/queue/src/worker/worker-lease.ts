@@ -1,7 +1,7 @@
 import type { LeaseId } from "@aspenjs/api";
 import { elapsedMs, isOutage, type Moment, now } from "@aspenjs/api/internal";
 import { AnySignal, type Context, retryInOutage } from "@aspenjs/coordination-core/internal";
-import { AspenError } from "@aspenjs/runtime";
+import { AspenError, type Clock } from "@aspenjs/runtime";
 import { outsideContext, sleep, unlessAborted } from "@aspenjs/runtime/internal";
 import { isFull } from "../full-store.ts";
 
@@ -23,7 +23,7 @@ export class WorkerLease {
   readonly #ttlMs: number;
   readonly #closing = new AnySignal();
   #granting: Promise<LeaseId> | undefined;
-  #confirmed: { readonly calledAt: Moment; readonly tookMs: number } | undefined;
+  #confirmed: { readonly clock: Clock; readonly calledAt: Moment; readonly tookMs: number } | undefined;
   #sleep: AnySignal | undefined;
 
   constructor(context: Context, ttlMs: number) {
@@ -34,9 +34,9 @@ export class WorkerLease {
   /** Whether the lease was renewed recently enough to start a job. If not, a renewal starts now. */
   checkFresh(): boolean {
     if (this.#confirmed === undefined) return false;
-    const { calledAt, tookMs } = this.#confirmed;
+    const { clock, calledAt, tookMs } = this.#confirmed;
     const thirdMs = this.#ttlMs / 3;
-    const isFresh = elapsedMs(this.#context.clock, calledAt) < thirdMs + Math.min(thirdMs, tookMs);
+    const isFresh = elapsedMs(clock, calledAt) < thirdMs + Math.min(thirdMs, tookMs);
     if (!isFresh) this.#sleep?.abort();
     return isFresh;
   }
@@ -65,7 +65,7 @@ export class WorkerLease {
   }
 
   async #grant(): Promise<LeaseId> {
-    const { leaseId } = await this.#confirm(() =>
+    const { leaseId } = await this.#confirm(this.#context.clock, () =>
       this.#context.store.write({ kind: "leaseGrant", ttlMs: this.#ttlMs }),
     );
     this.id = leaseId;
@@ -77,30 +77,38 @@ export class WorkerLease {
   }
 
   async #renew(id: LeaseId): Promise<void> {
-    const { clock, store } = this.#context;
+    const { clock: ownClock, store } = this.#context;
     const { signal } = this.#closing;
     const intervalMs = Math.min(this.#ttlMs / RENEWALS_PER_TTL, RENEWAL_INTERVAL_MS_MAX);
     const options = { deadlineMs: Math.ceil(2 * intervalMs), signal };
-    for (let waitMs = intervalMs; this.id === id;) {
-      const sleeping = (this.#sleep = new AnySignal(signal));
-      await sleep(clock, waitMs, sleeping.signal);
-      sleeping.detach();
-      if (signal.aborted) return;
-      try {
-        await this.#confirm(() => store.keepLeaseAlive(id, options));
-        waitMs = Math.max(0, intervalMs - (this.#confirmed?.tookMs ?? 0));
-      } catch (error) {
-        if (!isOutage(error) && !isFull(error)) throw error;
-        waitMs = intervalMs / 8;
+    const renew = (): Promise<unknown> => store.keepLeaseAlive(id, options);
+    const kept = ownClock.still?.keepLease(id, ownClock, renew);
+    const clock = kept?.clock ?? ownClock;
+    // The age of the grant must also leave out the time that a test's clock skips.
+    this.#confirmed &&= { ...this.#confirmed, clock };
+    try {
+      for (let waitMs = intervalMs; this.id === id;) {
+        const sleeping = (this.#sleep = new AnySignal(signal));
+        await sleep(clock, waitMs, sleeping.signal);
+        sleeping.detach();
+        if (signal.aborted) return;
+        try {
+          await this.#confirm(clock, renew);
+          waitMs = Math.max(0, intervalMs - (this.#confirmed?.tookMs ?? 0));
+        } catch (error) {
+          if (!isOutage(error) && !isFull(error)) throw error;
+          waitMs = intervalMs / 8;
+        }
       }
+    } finally {
+      kept?.end();
     }
   }
 
-  async #confirm<Value>(call: () => Promise<Value>): Promise<Value> {
-    const { clock } = this.#context;
+  async #confirm<Value>(clock: Clock, call: () => Promise<Value>): Promise<Value> {
     const calledAt = now(clock);
     const value = await call();
-    this.#confirmed = { calledAt, tookMs: elapsedMs(clock, calledAt) };
+    this.#confirmed = { clock, calledAt, tookMs: elapsedMs(clock, calledAt) };
     return value;
   }
 }

@@ -20,4 +20,21 @@ export interface Clock {
    * @internal
    */
   readonly background?: Clock;
+  /**
+   * What the clock of `openMemory` must be told so that a test can advance it by weeks in a moment. No other clock has it.
+   * @internal
+   */
+  readonly still?:
+    | {
+        /** Declares that code of the user runs, which may do real I/O, until the returned function is called. */
+        beginWork(): () => void;
+        /**
+         * Declares that the caller keeps renewing a lease. While `renew` succeeds, the clock may skip those renewals and keep
+         * the lease alive by itself.
+         * @returns the clock for the renewals and the age of the lease, which is `clock` without the skipped time, and a
+         * function to call when the renewals have ended
+         */
+        keepLease(leaseId: number, clock: Clock, renew: () => Promise<unknown>): { readonly clock: Clock; end(): void };
+      }
+    | undefined;
 }

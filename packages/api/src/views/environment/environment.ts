@@ -79,8 +79,12 @@ export class WrapperEnvironment implements StoreEnvironment {
   }
 
   #clockOf(name: "clock" | "retryClock"): Clock {
+    const still = (): Clock["still"] => this.#inner[name].still;
     return {
       ...PLATFORM_CLOCK,
+      get still() {
+        return still();
+      },
       nowMs: () => this.#inner[name].nowMs() + this.#offsetsMs[name],
       wallMs: () => this.#inner[name].wallMs(),
       setTimer: (delayMs, callback) => this.#inner[name].setTimer(delayMs, callback),

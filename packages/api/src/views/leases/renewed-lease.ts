@@ -66,6 +66,7 @@ export class RenewedLease implements Lease {
   readonly ttlMs: number;
   readonly #store: KeyValueStore;
   readonly #environment: StoreEnvironment;
+  readonly #clock: Clock;
   readonly #grant: Grant;
   readonly #alive = new AbortController();
   /**
@@ -85,8 +86,11 @@ export class RenewedLease implements Lease {
     this.#environment = environmentOf(store);
     this.#grant = grant;
     this.#confirmedAt = grant.calledAt;
+    const { clock } = this.#environment;
+    const kept = clock.still?.keepLease(this.id, clock, () => this.#renew());
+    this.#clock = kept?.clock ?? clock;
     this.#watchForLoss();
-    void this.#keepRenewing();
+    void this.#keepRenewing().finally(() => kept?.end());
   }
 
   get signal(): AbortSignal {
@@ -142,7 +146,7 @@ export class RenewedLease implements Lease {
    * @returns how long the lease stays alive without another renewal
    */
   #checkClocks(): number {
-    const leftMs = (this.ttlMs * 2) / 3 - elapsedMs(this.#environment.clock, this.#confirmedAt);
+    const leftMs = (this.ttlMs * 2) / 3 - elapsedMs(this.#clock, this.#confirmedAt);
     if (leftMs <= 0 && this.#revocation === undefined) {
       void this.end(this.#error("timeout", "could not be renewed in time", this.#lastFailure));
     }
@@ -154,22 +158,28 @@ export class RenewedLease implements Lease {
     if (this.#revocation !== undefined) return;
     // The delay is at least 1 ms, because a delay that is rounded down to 0 would never advance a virtual clock.
     const delayMs = Math.max(1, Math.floor(leftMs));
-    this.#cancelLossTimer = this.#environment.clock.setTimer(delayMs, () => this.#watchForLoss());
+    this.#cancelLossTimer = this.#clock.setTimer(delayMs, () => this.#watchForLoss());
+  }
+
+  #renew(): Promise<unknown> {
+    const { signal } = this.#alive;
+    const deadlineMs = Math.ceil(Math.min(this.ttlMs / 3, CALL_DEADLINE_MS));
+    // The renewal takes no turn, because the lease must not end while it waits for other calls.
+    return this.#store.keepLeaseAlive(this.id, withDetails({ deadlineMs, signal }, { access: "none" }));
   }
 
   async #keepRenewing(): Promise<void> {
-    const { clock, random } = this.#environment;
+    const clock = this.#clock;
+    const { random } = this.#environment;
     const { signal } = this.#alive;
     const intervalMs = Math.min(this.ttlMs / RENEWALS_PER_TTL, RENEWAL_INTERVAL_MS_MAX);
-    const deadlineMs = Math.ceil(Math.min(this.ttlMs / 3, CALL_DEADLINE_MS));
     for (let failures = 0; ;) {
       const dueInMs = Math.max(0, intervalMs - elapsedMs(clock, this.#confirmedAt));
       await sleep(clock, failures === 0 ? dueInMs : Math.min(pauseMs(random, failures), intervalMs / 2), signal);
       if (!this.isAlive) return;
       const calledAt = now(clock);
       try {
-        // The renewal takes no turn, because the lease must not end while it waits for other calls.
-        await this.#store.keepLeaseAlive(this.id, withDetails({ deadlineMs, signal }, { access: "none" }));
+        await this.#renew();
         // A lease that has ended stays ended, even if this renewal succeeded (AVL2).
         if (!this.isAlive) return;
         this.#confirmedAt = calledAt;

@@ -143,14 +143,14 @@ export class LeaseKeeper {
     return { leaseId, ttlMs, remainingMs: Math.max(0, deadlineMs - this.#nowMs()) };
   }
 
-  /** How long until the next lease is due, if that is within this time. */
-  nextExpiryInMs(withinMs: number): number | undefined {
+  /** How long until the next lease is due, apart from the ignored ones, if that is within this time. */
+  nextExpiryInMs(withinMs: number, ignored: ReadonlySet<LeaseId> = new Set()): number | undefined {
     const { machine } = this.#deps.state;
     const nowMs = this.#nowMs();
     let earliestMs = Infinity;
     // Query again with an earlier bound while the batch is full, because one batch need not contain the earliest lease.
     for (let byMs = nowMs + withinMs; ; byMs = earliestMs - 1) {
-      const leaseIds = machine.leasesDueBy(byMs, limits.expiryBatchMax);
+      const leaseIds = machine.leasesDueBy(byMs, limits.expiryBatchMax + ignored.size).filter((id) => !ignored.has(id));
       for (const leaseId of leaseIds) earliestMs = Math.min(earliestMs, machine.lease(leaseId)?.deadlineMs ?? byMs);
       if (leaseIds.length < limits.expiryBatchMax) break;
     }
@@ -167,6 +167,17 @@ export class LeaseKeeper {
       if (leaseIds.length === 0) return;
       await this.#propose({ kind: "expireLeases", leaseIds });
     }
+  }
+
+  /**
+   * Renews leases even if they are overdue. All are proposed at once, so a poll that follows cannot end them (KL3).
+   * @throws AspenError as `RaftNode.propose`
+   */
+  async renewAll(leaseIds: Iterable<LeaseId>): Promise<void> {
+    const left = [...leaseIds].sort((one, other) => one - other);
+    const batches: LeaseId[][] = [];
+    while (left.length > 0) batches.push(left.splice(0, protocolLimits.leaseBatchMax));
+    await Promise.all(batches.map((batch) => this.#propose({ kind: "renewLeases", leaseIds: batch })));
   }
 
   /** The current log time, the clock on which leases run. A follower knows only the time of the last applied entry. */

@@ -1,0 +1,94 @@
+/**
+ * Lets the test's clock skip the renewals of leases, of which one worker makes 725,000 in two weeks.
+ *
+ * Nothing happens between two stops of the clock, so if one renewal succeeds, all up to the next stop would (ETC2). Each
+ * holder measures its lease on a clock of its own, which leaves out the skipped time. A lease whose renewal fails keeps
+ * its timers and its deadline, and so ends when it would in a cluster.
+ */
+import type { CancelTimer, Clock, LeaseId } from "@aspenjs/api";
+import { bindToContext, TimerQueue } from "@aspenjs/runtime/internal";
+
+/** Skipping costs about two renewals, so it does not pay for a shorter time than this. */
+export const SKIP_MS_MIN = 5_000;
+
+interface Time {
+  nowMs(): number;
+  setTimer(queue: TimerQueue, fromMs: number, delayMs: number, callback: () => void): CancelTimer;
+}
+
+interface KeptLease {
+  readonly id: LeaseId;
+  readonly renew: () => Promise<unknown>;
+  /** The timers of the holder. They are due by the time that leaves out `skippedMs`. */
+  readonly timers: TimerQueue;
+  skippedMs: number;
+  /** Until then the lease is not tried again, because its last trial has failed. */
+  doubtedUntilMs: number;
+}
+
+export class KeptLeases {
+  readonly #time: Time;
+  readonly #leases = new Set<KeptLease>();
+
+  constructor(time: Time) {
+    this.#time = time;
+  }
+
+  keep(id: LeaseId, clock: Clock, renew: () => Promise<unknown>): { readonly clock: Clock; end(): void } {
+    const time = this.#time;
+    const timers = new TimerQueue();
+    const lease = { id, renew: bindToContext(async () => renew()), timers, skippedMs: 0, doubtedUntilMs: 0 };
+    this.#leases.add(lease);
+    return {
+      clock: {
+        nowMs: () => clock.nowMs() - lease.skippedMs,
+        wallMs: () => clock.wallMs() - lease.skippedMs,
+        setTimer: (delayMs, callback) => time.setTimer(timers, time.nowMs() - lease.skippedMs, delayMs, callback),
+        defer: (callback) => clock.defer(callback),
+      },
+      end: () => void this.#leases.delete(lease),
+    };
+  }
+
+  /** Returns the leases that are worth a trial by `renewable`. */
+  candidates(): ReadonlySet<LeaseId> {
+    const nowMs = this.#time.nowMs();
+    return new Set([...this.#leases].filter(({ doubtedUntilMs }) => doubtedUntilMs <= nowMs).map(({ id }) => id));
+  }
+
+  /** Has each holder renew its lease, and returns the leases for which that succeeded before `settle` resolved. */
+  async renewable(candidates: ReadonlySet<LeaseId>, settle: () => Promise<void>): Promise<ReadonlySet<LeaseId>> {
+    const tried = [...this.#leases].filter(({ id }) => candidates.has(id));
+    const renewed = new Set<LeaseId>();
+    for (const { id, renew } of tried) {
+      // A failure is ignored, because the holder meets it again at its own next renewal.
+      renew().then(
+        () => renewed.add(id),
+        () => undefined,
+      );
+    }
+    await settle();
+    for (const lease of tried) if (!renewed.has(lease.id)) lease.doubtedUntilMs = this.#time.nowMs() + SKIP_MS_MIN;
+    return new Set(renewed);
+  }
+
+  skip(skipped: ReadonlySet<LeaseId>, durationMs: number): void {
+    for (const lease of this.#leases) if (skipped.has(lease.id)) lease.skippedMs += durationMs;
+  }
+
+  nextDueAtMs(skipped: ReadonlySet<LeaseId>): number {
+    let nextMs = Infinity;
+    for (const lease of this.#leases) if (!skipped.has(lease.id)) nextMs = Math.min(nextMs, dueAtMsOf(lease));
+    return nextMs;
+  }
+
+  takeDue(): { readonly callback: () => void } | undefined {
+    const nowMs = this.#time.nowMs();
+    for (const lease of this.#leases) if (dueAtMsOf(lease) <= nowMs) return lease.timers.takeDue(Infinity);
+    return undefined;
+  }
+}
+
+function dueAtMsOf({ timers, skippedMs }: KeptLease): number {
+  return timers.nextDueAtMs + skippedMs;
+}
