@@ -1,7 +1,7 @@
 /** Sleeps in code that runs beside the rest of its handler. Vitest fails the run for any unhandled rejection. */
 import { describe, expect, test } from "vitest";
 import { sleep as wait } from "./queue-world.ts";
-import { MINUTE_MS, withJob } from "./sleep-world.ts";
+import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 describe("an unawaited branch (QW2)", () => {
   test("does not go on if its sleep is over just after the handler has ended", async () => {
@@ -55,7 +55,7 @@ test("a branch that loses a race while it sleeps does not keep its lock", async 
   await world.settle(client.co.close(), 0);
 });
 
-test.for([0, 50])("a race keeps its winner if other work precedes it, and writes take %i ms (QW4)", async (writeMs) => {
+test.for([0, 50])("a race keeps its winner if other work precedes it, and writes take %i ms (QW3)", async (writeMs) => {
   const { world, client, work, result } = await withJob();
   client.intercept = ({ command }, apply) => (command ? wait(world, writeMs).then(apply) : apply());
   const winners = new Set();
@@ -63,27 +63,27 @@ test.for([0, 50])("a race keeps its winner if other work precedes it, and writes
     const limit = sleep("limit", MINUTE_MS);
     await wait(world, 10);
     winners.add(await Promise.race([step("quick", () => "step"), limit]));
-    await sleep("later", 2 * MINUTE_MS);
+    await sleep("later", LONG_MS);
   });
   await result();
   expect([...winners]).toEqual(["step"]);
 });
 
-test("a replay still waits for other work after the clock has jumped (QW4)", async () => {
+test("a replay still waits for other work after the clock has jumped (QW3)", async () => {
   const { world, client, work, pass, result, errors } = await withJob();
   let otherWork = wait(world, 10);
   work(async ({ sleep }) => {
     const winner = await Promise.race([otherWork.then(() => "work"), sleep("limit", MINUTE_MS)]);
-    await sleep("later", MINUTE_MS);
+    await sleep("later", LONG_MS);
     return winner;
   });
   await world.advance(100);
-  otherWork = wait(world, 2 * MINUTE_MS + 500);
-  await pass(1);
+  otherWork = wait(world, 4 * MINUTE_MS + 500);
+  await world.advance(LONG_MS + 100);
   client.pause();
   await pass(1);
   client.resume();
-  expect([await result(), errors]).toEqual(["work", []]);
+  expect([await result(), errors]).toEqual(["work", [expect.stringContaining("did not count")]]);
 });
 
 const WRAPPERS = {

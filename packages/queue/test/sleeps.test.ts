@@ -179,7 +179,7 @@ describe("other work beside a sleep (QW4)", () => {
     const { world, client, queue, work, pass } = await withJob();
     let signal;
     work(async ({ sleep, step }) => {
-      await Promise.race([step("quick", () => 1), sleep("limit", 60 * MINUTE_MS)]);
+      await Promise.race([step("quick", () => 1), (async () => sleep("limit", 60 * MINUTE_MS))()]);
       ({ signal } = await client.co.lock("l"));
       await never();
     });
@@ -205,7 +205,7 @@ describe("other work beside a sleep (QW4)", () => {
     const { world, work, wake, result } = await withJob();
     let isApproved = false;
     work(async ({ sleep, step, snooze }) => {
-      await Promise.race([step("quick", () => 1), sleep("limit", 60 * MINUTE_MS)]);
+      await Promise.race([step("quick", () => 1), (async () => sleep("limit", 60 * MINUTE_MS))()]);
       const wasApproved = isApproved;
       await wait(world, 500);
       if (!wasApproved) snooze(60 * MINUTE_MS);
@@ -297,7 +297,7 @@ describe("a job that rests in its worker (QW7)", () => {
     for (const _ of [1, 2, 3]) work(loop(1_000, counts), { timeoutMs: 500 });
     await result();
     expect([counts.effects, world.clock.nowMs()]).toEqual([1_000, 1_000_000]);
-    expect(counts.calls).toBeLessThan(1_500);
+    expect(counts.calls).toBe(1_000);
   });
 
   test("obeys a pause, and does not hold up a deploy", async () => {

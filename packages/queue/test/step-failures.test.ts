@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { MINUTE_MS, withJob } from "./sleep-world.ts";
+import { LONG_MS, MINUTE_MS, withJob } from "./sleep-world.ts";
 
 const EACH_MINUTE = { backoff: { delayMs: MINUTE_MS, delayMsMax: MINUTE_MS } };
 const fail = () => Promise.reject(new Error("no"));
@@ -72,7 +72,7 @@ describe("a caught failure (QW6)", () => {
           return await step(names === "one name" ? "try" : `try ${round}`, charge);
         } catch (error) {
           if (!(error instanceof Declined && error.status === 402 && error.cause === 7)) return "another error";
-          await sleep(`wait ${round}`, MINUTE_MS);
+          await sleep(`wait ${round}`, LONG_MS);
         }
       }
     });
@@ -83,17 +83,20 @@ describe("a caught failure (QW6)", () => {
     const { work, note, events, result } = await withJob();
     work(async ({ step, sleep, attempt }) => {
       await step("card", () => (note("card"), fail())).catch(() => step("invoice", () => note("invoice")));
-      await sleep("s", MINUTE_MS);
+      await sleep("s", LONG_MS);
       await step("ship", () => (note("ship"), attempt === 1 && fail()));
     });
     await result();
-    expect(events).toEqual(["card at 0", "invoice at 0", "ship at 1", "ship at 1"]);
+    expect(events).toEqual(["card at 0", "invoice at 0", "ship at 3", "ship at 3"]);
   });
 
   const REACTIONS = {
-    "throws another error": ({ step }) => step("log", () => 1).then(fail),
+    "throws another error": fail,
+    "logs and throws it as a cause": ({ step }, cause) =>
+      step("log", () => 1).then(() => Promise.reject(new Error("outer", { cause }))),
+    "logs and throws it among others": ({ step }, error) =>
+      step("log", () => 1).then(() => Promise.reject(new AggregateError([error]))),
     snoozes: ({ step, snooze }) => step("log", () => 1).then(() => snooze(MINUTE_MS)),
-    "sleeps and gives up": ({ sleep }) => sleep("s", MINUTE_MS).then(fail),
     "sleeps, logs and rethrows": ({ step, sleep }, error) =>
       sleep("s", 1)
         .then(() => step("log", () => 1))
@@ -114,12 +117,12 @@ describe("a caught failure (QW6)", () => {
     let calls = 0;
     work(({ step, sleep }) =>
       step("t", () => (calls++, Promise.reject(new Declined("no")))).catch((error) =>
-        error instanceof Declined ? sleep("s", MINUTE_MS) : Promise.reject(error),
+        error instanceof Declined ? sleep("s", LONG_MS) : Promise.reject(error),
       ),
     );
     await forgetClass(world);
     await result();
-    expect([calls, errors, world.clock.nowMs()]).toEqual([2, [], MINUTE_MS]);
+    expect([calls, errors, world.clock.nowMs()]).toEqual([2, [expect.stringContaining("another path")], LONG_MS]);
   });
 
   test.for(["it", "its cause"])(
@@ -130,14 +133,14 @@ describe("a caught failure (QW6)", () => {
       const charge = () => (calls++, Promise.reject(new Declined("no", { cause: new Declined("inner") })));
       work(({ step, sleep }) =>
         step("charge", charge, { attempts: 1 }).catch(async (error) => {
-          await sleep("grace", MINUTE_MS);
+          await sleep("grace", LONG_MS);
           await step("undo", () => 1);
           const thrown: Error = what === "it" ? error : error.cause;
           throw thrown;
         }),
       );
       await forgetClass(world);
-      await pass(2);
+      await pass(4);
       expect([calls, (await queue.get("a")).state]).toEqual([1, "dead"]);
     },
   );
@@ -154,7 +157,7 @@ describe("a caught failure (QW6)", () => {
       const error = await step("t", () => Promise.reject(new AggregateError([new Refused("no")]))).catch(
         (thrown) => thrown,
       );
-      await sleep("s", MINUTE_MS);
+      await sleep("s", LONG_MS);
       return error.errors.map(({ message, status }) => [message, status]);
     });
     expect([await result(), errors]).toEqual([[["no", 402]], []]);

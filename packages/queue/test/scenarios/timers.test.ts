@@ -1,7 +1,7 @@
 /** Faults of timers that are described in the issues and bug fixes of Restate, Inngest, DBOS and Temporal. */
 import { expect, test } from "vitest";
 import { sleep as wait } from "../queue-world.ts";
-import { MINUTE_MS, withJob } from "../sleep-world.ts";
+import { LONG_MS, MINUTE_MS, withJob } from "../sleep-world.ts";
 
 const DAY_MS = 86_400_000;
 const KEPT = /settings|completed|cancelled|ended-ids/;
@@ -51,7 +51,7 @@ test("inngest/inngest-js#1619: a sleep keeps its fractions of a second", async (
 test("inngest/inngest-js#220: a date that is computed anew in each run names the same sleep", async () => {
   const { world, work, result } = await withJob();
   work(({ sleep }) =>
-    Promise.all([sleep("date", new Date(world.clock.wallMs() + 3 * MINUTE_MS)), sleep("other", MINUTE_MS)]),
+    Promise.all([sleep("date", new Date(world.clock.wallMs() + 3 * MINUTE_MS)), sleep("other", 2 * MINUTE_MS)]),
   );
   await result();
   expect(world.clock.nowMs()).toBe(3 * MINUTE_MS);
@@ -63,7 +63,7 @@ test("inngest/inngest#609: the attempts of a step before a sleep do not count fo
   const flaky = () => (++calls % 3 === 0 ? calls : Promise.reject(new Error("no")));
   work(async ({ sleep, step }) => {
     await step("before", flaky, { attempts: 3 });
-    await sleep("s", MINUTE_MS);
+    await sleep("s", LONG_MS);
     return step("after", flaky, { attempts: 3 });
   });
   expect(await result()).toBe(6);
@@ -75,7 +75,7 @@ test("inngest/inngest-js#1295: a replay ends the members of a race in their firs
   work(async ({ sleep, step }) => {
     const slow = step("slow", () => wait(world, 2_000).then(() => "step"));
     winners.push(await Promise.race([slow, sleep("limit", 1_000).then(() => "sleep")]));
-    await sleep("later", MINUTE_MS);
+    await sleep("later", LONG_MS);
   });
   await result();
   expect(winners).toEqual(["sleep", "sleep"]);
@@ -134,8 +134,8 @@ test("temporalio/features#194: a sleep of no time ends at once, and stays over w
     for (const [index, time] of [0, -5, new Date(world.clock.wallMs() - 1)].entries()) {
       await sleep(`none ${index}`, world.clock.nowMs() === 0 ? time : DAY_MS);
     }
-    await sleep("last", MINUTE_MS);
+    await sleep("last", LONG_MS);
   });
   await result();
-  expect(world.clock.nowMs()).toBe(MINUTE_MS);
+  expect(world.clock.nowMs()).toBe(LONG_MS);
 });

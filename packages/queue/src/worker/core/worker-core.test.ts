@@ -97,3 +97,15 @@ test("an outcome for which a full store has no room steps aside for the others",
   tell({ kind: "spaceAwaited" });
   expect(next()).toEqual(["large"]);
 });
+
+test("QW11: with 10,000 retries that a full store has refused, the worker claims no more, and still runs those", () => {
+  const { tell, plan, claim, end } = setUp(2);
+  for (let job = 0; job < 10_002; job += 1) {
+    claim(job);
+    tell({ kind: "handlerStarted", job });
+    end(job, { kind: "retried", steps: [] });
+    plan({ isPaused: true });
+    expect(tell(FULL)).toContain(`park ${job}`);
+  }
+  expect([plan(), tell({ kind: "rested", job: 7 })]).toEqual(["wait", ["start 7"]]);
+});

@@ -1,0 +1,118 @@
+import { expect, test } from "vitest";
+import { WatchedPromise } from "../watched-promise.ts";
+import { RunCore } from "./run-core.ts";
+
+const STATUS = { nowMs: 0, hasStaged: false, hasHolds: false, isInterrupted: false, waitOf: () => ({ dueMs: 5 }) };
+const STATES = { sleep: "waiting", step: "running", result: "outside" };
+const turn = () => new Promise((resolve) => setImmediate(resolve));
+
+/** A core with the calls of a handler. `end` ends the first open step, and `tell` returns the effects as words. */
+function setUp() {
+  const core = new RunCore();
+  const tell = (event) => core.step(event).map(({ kind, suspension, call }) => suspension?.kind ?? call?.name ?? kind);
+  const ends = [];
+  const begin = (kind) => () => {
+    const call = Object.assign(core.open.begin(kind, kind), { state: STATES[kind] });
+    const { promise, resolve } = Promise.withResolvers();
+    if (kind === "step") ends.push(() => (tell({ kind: "callEnded", call }), resolve()));
+    return new WatchedPromise(promise, call, { open: core.open, onAwaited: () => undefined });
+  };
+  const calls = {
+    sleep: begin("sleep"),
+    step: begin("step"),
+    result: begin("result"),
+    plain: () => new Promise(() => undefined),
+  };
+  const quiet = (status) => tell({ kind: "quiet", status: { ...STATUS, ...status } });
+  return { core, tell, quiet, calls, end: () => turn().then(ends.shift()).then(turn) };
+}
+
+const awaiting = async (promise) => void (await promise);
+
+test.for([
+  ["a sleep", ({ sleep }) => sleep(), "asleep"],
+  ["a chain on a sleep", ({ sleep }) => sleep().then(Number).catch(Number).finally(Number), "asleep"],
+  [
+    "a sleep that began before a step",
+    ({ sleep, step }, early = sleep()) => step().then(() => awaiting(early)),
+    "asleep",
+  ],
+  ["all of a sleep and a step", ({ sleep, step }) => Promise.all([sleep(), step()]), "asleep"],
+  ["all of two sleeps", ({ sleep }) => Promise.all([sleep().then(Number), sleep()]), "asleep"],
+  [
+    "a sleep after a race",
+    ({ sleep, step }) => Promise.race([sleep(), step()]).then(() => awaiting(sleep())),
+    "asleep",
+  ],
+  [
+    "all of a sleep and a chain on a step",
+    ({ sleep, step, plain }) => Promise.all([sleep(), step().then(plain)]),
+    "doubtful",
+  ],
+  ["a race with plain work", ({ sleep, plain }) => Promise.race([sleep(), plain()]), "doubtful"],
+  ["a race of sleeps", ({ sleep }) => Promise.race([sleep(), sleep()]), "doubtful"],
+  ["a race through a function", ({ sleep, step }) => Promise.race([awaiting(sleep()), step()]), "doubtful"],
+  ["plain work beside a chain", ({ sleep, plain }) => plain(sleep().then(Number)), "doubtful"],
+  ["a sleep and a result", ({ sleep, result }) => Promise.race([sleep(), result()]), "pinned"],
+  ["a result after a race", ({ sleep, step, result }) => Promise.race([sleep(), step()]).then(result), "pinned"],
+  ["only a result", ({ result }) => result()],
+  ["plain work after a race", ({ sleep, step }) => Promise.race([sleep().then(Number), step()])],
+  ["plain work after Promise.any", ({ sleep, step }) => Promise.any([sleep(), step()])],
+  ["plain work beside an unawaited sleep", ({ sleep, plain }) => plain(sleep())],
+  ["a sleep and a step that still runs", ({ sleep, step }) => Promise.all([sleep(), step(), step()])],
+])("the suspension of a handler that awaits %s", async ([, handle, ...expected]) => {
+  const { calls, quiet, end } = setUp();
+  void awaiting(handle(calls));
+  await end();
+  expect(quiet()).toEqual(expected);
+});
+
+test.for([
+  [{ hasStaged: true }, ["flush"]],
+  [{ hasHolds: true }, []],
+  [{ isInterrupted: true, hasHolds: true }, ["strand"]],
+  [{ nowMs: 4 }, ["asleep"]],
+  [{ nowMs: 5 }, []],
+])("a handler that awaits a sleep, with %j, leads to %j", ([status, expected]) => {
+  const { calls, quiet } = setUp();
+  void awaiting(calls.sleep());
+  expect(quiet(status)).toEqual(expected);
+});
+
+const EVENTS = { call: { kind: "stirred", by: "call" }, plainWork: { kind: "stirred", by: "plainWork" } };
+
+test.for([
+  ["call call", "askForSlot", "stirred"],
+  ["plainWork plainWork", "reportPlainWork askForSlot", "stirred"],
+  ["call plainWork", "askForSlot reportPlainWork", "stirred"],
+  ["resumed plainWork", "", "running"],
+  ["dropped call plainWork", "releaseHolds reportPlainWork", "dropped"],
+  ["resumed handlerEnded plainWork", "close", "closed"],
+])("QW4: a suspended run answers the events %j with %j, and is then %s", ([events, effects, phase]) => {
+  const { core, calls, quiet, tell } = setUp();
+  void awaiting(calls.sleep());
+  quiet();
+  expect([
+    events
+      .split(" ")
+      .flatMap((kind) => tell(EVENTS[kind] ?? { kind }))
+      .join(" "),
+    core.phase,
+  ]).toEqual([effects, phase]);
+});
+
+test.for([
+  ["step", { note: {} }, true, "step", ["first"]],
+  ["step", { note: {} }, true, "sleep", ["first"]],
+  ["step", { note: {} }, true, "result", []],
+  ["step", { note: {} }, false, "step", []],
+  ["step", { isParallel: true }, true, "step", []],
+  ["sleep", { isParallel: true }, true, "step", ["first"]],
+  ["sleep", {}, true, "step", []],
+])("QW6: after a %s with %j (awaited: %s), a %s keeps %j", ([kind, facts, isAwaited, next, expected]) => {
+  const { core, tell } = setUp();
+  const call = Object.assign(core.open.begin(kind, "first"), facts);
+  if (isAwaited) call.waiters.add({ kind: "await" });
+  tell({ kind: "callEnded", call });
+  expect([1, 2].map(() => tell({ kind: "called", call: core.open.begin(next, "next") }))).toEqual([expected, []]);
+});

@@ -1,0 +1,283 @@
+/** Jobs whose handlers wait in the memory of their worker. */
+import pLimit from "p-limit";
+import { describe, expect, test } from "vitest";
+import { listJobs } from "../src/job-listing.ts";
+import { sleep as wait } from "./queue-world.ts";
+import { MINUTE_MS, withJob } from "./sleep-world.ts";
+
+const HOUR_MS = 60 * MINUTE_MS;
+const KEPT = /settings|completed|cancelled|ended-ids/;
+const nap = ({ sleep, attempt }) => sleep("s", 30_000).then(() => attempt);
+const numbers = (length) => Array.from({ length }, (_, number) => number);
+
+describe("a job in a short sleep (QW7)", () => {
+  test("is delayed for every read, and its handler is called once among three workers", async () => {
+    const { world, queue, workApart, result, note, events } = await withJob();
+    for (const _ of numbers(3)) workApart((context) => (note("run"), nap(context).finally(() => note("end"))));
+    await world.advance(1_000);
+    const untilMs = world.clock.wallMs() + 29_000;
+    const info = {
+      state: "delayed",
+      attempts: 0,
+      worker: undefined,
+      dueAtMs: untilMs,
+      waitsFor: { kind: "snooze", untilMs },
+      sleeps: [{ name: "s", untilMs }],
+    };
+    expect([await queue.get("a"), ...(await queue.list("delayed")).jobs]).toMatchObject([info, info]);
+    expect(await world.settle(queue.counts())).toEqual({ waiting: 0, delayed: 1, active: 0, dead: 0 });
+    expect([await queue.count("delayed"), await queue.count("active"), (await queue.list("active")).jobs]).toEqual([
+      1,
+      0,
+      [],
+    ]);
+    expect(await Array.fromAsync(listJobs(world.store, "q"))).toMatchObject([{ state: "delayed", attempts: 0 }]);
+    expect(await world.settle(queue.clear({ states: ["active", "waiting"] }))).toBe(0);
+    expect([await result(), events]).toEqual([1, ["run at 0", "end at 0"]]);
+  });
+
+  const REMOVALS = {
+    remove: (queue) => queue.remove("a"),
+    cancel: (queue) => queue.cancel("a"),
+    clear: (queue) => queue.clear(),
+  };
+
+  test.for(Object.keys(REMOVALS))("ends by %s, which leaves the key of its worker alone", async (call) => {
+    const { world, queue, work, pass, note, events } = await withJob();
+    const worker = work((context) => nap(context).finally(() => note("end")));
+    await world.advance(1_000);
+    expect(Number(await world.settle(REMOVALS[call](queue)))).toBe(1);
+    const [key] = await world.keys("coordination/queue/q/workers/");
+    await pass(1);
+    expect([(await world.store.get({ key })).entry.version, events]).toEqual([1, []]);
+    await world.settle(worker.close());
+    await world.expectClean(KEPT);
+  });
+
+  test.for([
+    ["cancel", "deadline"],
+    ["cancel", "close"],
+    ["wake", "close"],
+  ])("obeys a %s that comes just before its worker's write at the %s", async ([call, end]) => {
+    const { world, client, queue, work, note, events } = await withJob();
+    const worker = work((context) => nap(context).then(() => note("end")));
+    await world.advance(1_000);
+    const other = world.client().co.queue("q");
+    let called;
+    client.intercept = ({ command }, apply) =>
+      command?.kind === "transaction" ? (called ??= other[call]("a")).then(apply) : apply();
+    if (end === "deadline") await world.advance(30_000);
+    await world.settle(worker.close());
+    expect([await called, events, (await queue.get("a")).state]).toEqual([
+      true,
+      [],
+      call === "wake" ? "waiting" : "cancelled",
+    ]);
+    expect(await world.keys("coordination/queue/q/rests")).toEqual([]);
+  });
+
+  test("goes on in memory after a wake, and after a pause", async () => {
+    const { world, queue, work, wake, pass, result, note, events } = await withJob();
+    work(
+      (context) => (
+        note("run"),
+        nap(context)
+          .then(() => (note("woken"), context.sleep("t", 2_000)))
+          .then(() => note("end"))
+      ),
+    );
+    await world.advance(1_000);
+    await wake();
+    await world.advance(1_000);
+    await world.settle(queue.pause());
+    await pass(2);
+    await world.settle(queue.resume());
+    await result();
+    expect(events).toEqual(["run at 0", "woken at 0", "end at 2"]);
+  });
+
+  test.for(["crash", "close"])("keeps its attempt and its deadline through a %s", async (end) => {
+    const { world, queue, work, workApart, result } = await withJob();
+    const { client, kill } = workApart(nap);
+    await world.advance(1_000);
+    if (end === "crash") kill();
+    else await world.settle(client.co.close(), 0);
+    work(nap);
+    await world.advance(20_000);
+    expect(await queue.get("a")).toMatchObject({ state: "delayed", sleeps: [{ name: "s" }] });
+    expect([await result(), world.clock.nowMs(), await world.keys("coordination/queue/q/rests")]).toEqual([
+      1,
+      30_000,
+      [],
+    ]);
+  });
+
+  test("that is woken after its worker has died runs when the lease ends", async () => {
+    const { world, work, workApart, wake, result } = await withJob();
+    const { kill } = workApart(nap);
+    await world.advance(1_000);
+    kill();
+    await wake();
+    work(nap);
+    expect(await result()).toBe(1);
+    expect(world.clock.nowMs()).toBeLessThan(12_000);
+  });
+
+  test("does not starve the job for which it polls (QW11)", async () => {
+    const { world, queue, work } = await withJob();
+    let isDone = false;
+    await world.settle(queue.addMany(numbers(5)));
+    await world.settle(queue.add("last", { delayMs: 1_000 }));
+    work(async ({ step, sleep }, job) => {
+      isDone ||= job === "last";
+      for (let round = 0; !(await step(`poll ${round}`, () => wait(world, 100).then(() => isDone))); round += 1)
+        await sleep(`${round}`, 1);
+    });
+    await world.settle(queue.untilEmpty(), 10_000);
+    expect(isDone).toBe(true);
+  });
+});
+
+describe("a handler that may do plain work beside a sleep (QW4)", () => {
+  const SHAPES = {
+    "in a race": ({ sleep }, upload) => Promise.race([upload(), sleep("limit", HOUR_MS)]),
+    "after a wrapped race": ({ step, sleep }, upload) =>
+      Promise.race([step("quick", () => 1), (async () => void (await sleep("limit", HOUR_MS)))()]).then(upload),
+  };
+  const shapes = Object.keys(SHAPES);
+
+  test.for(
+    shapes.flatMap((shape) => [
+      [shape, 5_000],
+      [shape, 100_000],
+    ]),
+  )("%s for %i ms does it once, and is reported", async ([shape, workMs]) => {
+    const { world, work, result, note, events, errors } = await withJob();
+    work((context) => SHAPES[shape](context, () => (note("upload"), wait(world, workMs))));
+    await result();
+    expect([events, errors]).toEqual([["upload at 0"], [expect.stringContaining("put it into a step")]]);
+    expect(world.clock.nowMs()).toBeLessThan(workMs + 1_000);
+  });
+
+  test.for(shapes.flatMap((shape) => ["crash", "close", "cancel"].map((end) => [shape, end])))(
+    "%s is reached by a %s",
+    async ([shape, end]) => {
+      const { world, queue, work, workApart, pass } = await withJob();
+      let signal;
+      const { client, kill } = workApart((context) =>
+        SHAPES[shape](context, () => (({ signal } = context), wait(world, 50_000))),
+      );
+      await world.advance(1_000);
+      if (end === "crash") kill();
+      else await world.settle(end === "close" ? client.co.close() : queue.cancel("a"), 0);
+      work((context) => SHAPES[shape](context, () => context.attempt));
+      await pass(0.25);
+      expect(signal.aborted).toBe(end !== "crash");
+      expect(await queue.get("a")).toMatchObject(end === "cancel" ? { state: "cancelled" } : { result: 1 });
+    },
+  );
+
+  test("and crashes every worker waits for its deadline after the fourth", async () => {
+    const { workApart, world, pass, note, events } = await withJob();
+    for (const _ of numbers(6)) {
+      const { kill } = workApart((context) =>
+        SHAPES["in a race"](context, () => (note("upload"), wait(world, HOUR_MS))),
+      );
+      await pass(0.25);
+      kill();
+    }
+    expect(events).toHaveLength(4);
+  });
+});
+
+describe("a limiter that all jobs share (QW12)", () => {
+  const WAITS = {
+    backoff: ({ step }, failed) =>
+      step("send", () => failed.push(1) > 1 || Promise.reject(new Error("503")), { backoff: { delayMs: 50 } }),
+    sleep: ({ sleep }) => sleep("pace", 50),
+  };
+
+  async function withLimiter(kind, concurrency, jobCount) {
+    const job = await withJob();
+    const limit = pLimit(1);
+    await job.world.settle(job.queue.addMany(numbers(jobCount)));
+    const worker = job.work((context) => limit(() => WAITS[kind](context, [])), { concurrency });
+    return { ...job, worker, limit };
+  }
+
+  test.for([
+    ["backoff", 1],
+    ["backoff", 5],
+    ["sleep", 1],
+    ["sleep", 5],
+  ])("around a %s lets all jobs end, with a concurrency of %i", async ([kind, concurrency]) => {
+    const { world, queue, errors } = await withLimiter(kind, concurrency, 50);
+    await world.settle(queue.untilEmpty(), 10_000);
+    expect([await queue.count("completed"), errors.filter((error) => error !== "503")]).toEqual([51, []]);
+  });
+
+  test("does not keep a worker from closing", async () => {
+    const { world, queue, worker } = await withLimiter("backoff", 3, 10);
+    await world.advance(10);
+    await world.settle(worker.close(), 5_000);
+    expect(await queue.count("active")).toBe(0);
+  });
+
+  test("is freed when a job is cancelled in its backoff", async () => {
+    const { world, queue, limit } = await withLimiter("backoff", 1, 0);
+    await world.advance(10);
+    await world.settle(queue.cancel("a"));
+    await world.advance(10);
+    expect(limit.activeCount).toBe(0);
+  });
+
+  test("is freed when the handler gives up beside a backoff", async () => {
+    const { work, result } = await withJob();
+    const [limit, failed] = [pLimit(1), []];
+    work((context) =>
+      Promise.all([
+        limit(() => WAITS.backoff(context, failed)),
+        context.sleep("s", 10).then(() => context.attempt > 1 || Promise.reject(new Error("no"))),
+      ]),
+    );
+    expect(await result()).toEqual([true, true]);
+  });
+
+  test("is named in a report when a long sleep has taken it away", async () => {
+    const { world, queue, work, pass, errors } = await withJob();
+    const limit = pLimit(1);
+    await world.settle(queue.add(2));
+    work(({ sleep }) => limit(() => sleep("s", HOUR_MS)));
+    await pass(5);
+    expect(errors).toEqual([expect.stringContaining("limiter")]);
+  });
+
+  test.for(["in a step", "outside of steps"])("is not suspected behind long work %s after a sleep", async (place) => {
+    const { world, queue, work, errors } = await withJob();
+    await world.settle(queue.addMany(numbers(3)));
+    const upload = () => wait(world, 20_000);
+    work(({ sleep, step }) =>
+      sleep("s", 1_000).then(() => (place === "in a step" ? step("upload", upload) : upload())),
+    );
+    await world.settle(queue.untilEmpty());
+    expect([world.clock.nowMs(), errors]).toEqual([81_000, []]);
+  });
+
+  test("is suspected behind a plain job, which is reported", async () => {
+    const { world, queue, work, errors } = await withJob();
+    await world.settle(queue.add("plain"));
+    work(({ sleep }, job) => (job === "plain" ? wait(world, 20_000) : sleep("s", 1_000)));
+    await world.settle(queue.untilEmpty());
+    expect(errors).toEqual([expect.stringContaining("beyond its concurrency")]);
+  });
+});
+
+test.for(["only the job", "a step"])("parents that take %s and fill all slots are reported", async (kind) => {
+  const { world, queue, errors } = await withJob();
+  const parent = (job) => job === "child" || queue.add("child").then(({ id }) => queue.result(id));
+  queue.work(kind === "a step" ? (job, { step }) => step("s", () => parent(job)) : parent, {
+    onError: ({ message }) => errors.push(message),
+  });
+  await world.advance(5_000);
+  expect(errors).toEqual([expect.stringContaining("children in the same queue")]);
+});
