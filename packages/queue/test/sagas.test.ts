@@ -94,7 +94,48 @@ describe("a failure on which the handler has acted (QW6)", () => {
   );
 });
 
+describe("a step that still runs when its handler throws", () => {
+  test.for(["another failure", "a sleep in Promise.all", "an unawaited sleep"])(
+    "is stored, also after %s",
+    async (after) => {
+      const { world, work, result, service, effects } = await withServices();
+      work(({ step, sleep }) => {
+        const pause = after !== "another failure" && sleep("s", 1_000);
+        return Promise.all([
+          step("charge", () => wait(world, 14_000).then(service("charge"))),
+          step("reserve", () => wait(world, 9_000).then(service("reserve", 1))),
+          after === "a sleep in Promise.all" && pause,
+        ]);
+      });
+      await result();
+      expect(effects).toEqual(["charge", "reserve"]);
+    },
+  );
+
+  test("is reported if it has lost against a sleep, and ignores its signal", async () => {
+    const { world, work, pass, errors } = await withJob({ attempts: 1 });
+    work(({ step, sleep, fail }) =>
+      Promise.race([step("charge", () => wait(world, 9_000)), sleep("s", 1_000)]).then(() => fail("slow")),
+    );
+    await pass(1);
+    expect(errors).toEqual(["slow", expect.stringContaining('"charge" has succeeded after')]);
+  });
+});
+
 describe("another path (QW8)", () => {
+  test("is not reported while plain work still leads to the step", async () => {
+    const { world, work, result, errors } = await withJob();
+    work(({ step, sleep, attempt }) => {
+      const other = async () =>
+        void (await (attempt === 1
+          ? wait(world, 20_000).then(() => Promise.reject(new Error("no")))
+          : sleep("s", LONG_MS)));
+      return Promise.all([wait(world, 15_000).then(() => step("a", () => 1)), other()]);
+    });
+    await result();
+    expect(leftOut(errors)).toEqual([]);
+  });
+
   const before = async ({ step, sleep }) => {
     await step("charge", () => step("inner", () => 1));
     await sleep("trial", LONG_MS);

@@ -67,7 +67,7 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
     endWork?.();
     call.state = "busy";
     await run.untilRunning(attempt.signal?.aborted ? "call" : "plainWork");
-    if (run.core.isClosed) return valueOf(settled);
+    if (run.core.isClosed) return unstoredEnd(run, call, settled);
     if (settled.status === "fulfilled") return finishStep(run, call, settled.value);
     const error: unknown = settled.reason;
     if (isInterruption(run, error)) throw error;
@@ -271,6 +271,17 @@ async function waitOutBackoff(run: Run, call: Call, wait: Wait): Promise<void> {
 /** Whether a call has failed only because its run is ending. Such a failure is neither stored nor counted. */
 function isInterruption(run: Run, error: unknown): boolean {
   return run.isEnding || AspenError.isCode(error, "shutting_down");
+}
+
+/** Ends a step that has outlasted its run, as the loser of a race may. */
+function unstoredEnd({ host, path }: Run, { name }: Call, settled: Settled): Ending {
+  if (settled.status === "fulfilled" && path.hasSequel) {
+    const problem = `the step "${name}" has succeeded after its handler had given up, so a retry runs it again`;
+    host.report(
+      new AspenError("conflict", `${problem}; make it end with the signal`, { details: { id: host.id, step: name } }),
+    );
+  }
+  return valueOf(settled);
 }
 
 function valueOf(settled: Settled): Ending {

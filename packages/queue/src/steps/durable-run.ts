@@ -15,7 +15,7 @@ import {
 import { AspenError } from "@aspenjs/runtime";
 import { assert, throwIfAborted, unlessAborted, unreachable } from "@aspenjs/runtime/internal";
 import type { Call, OpenCalls } from "./core/open-calls.ts";
-import { RunCore, type RunEffect, type RunEvent } from "./core/run-core.ts";
+import { REST_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
 import { isAwaited } from "./core/waiters.ts";
 import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
 import type { Journal } from "./journal.ts";
@@ -235,7 +235,7 @@ export class DurableRun implements Watcher {
         return void sequencer.pausedDuring(this.journal.flush());
       case "suspend":
         sequencer.pause();
-        return host.onSuspended(effect.suspension);
+        return host.onSuspended(this.#withDoubt(effect.suspension));
       case "askForSlot":
         return host.onStirred();
       case "reportPlainWork":
@@ -249,6 +249,13 @@ export class DurableRun implements Watcher {
       default:
         return unreachable(effect);
     }
+  }
+
+  /** Plain work may still lead to a finished step that the run has not reached, so such a run does not leave at once. */
+  #withDoubt(suspension: Suspension): Suspension {
+    const wouldLeave = suspension.kind === "asleep" && suspension.dueMs > this.nowMs() + REST_MS_MAX;
+    const isDoubtful = wouldLeave && this.path.hasAdvanced && this.path.leftOut(this.journal).length > 0;
+    return isDoubtful ? { ...suspension, kind: "doubtful" } : suspension;
   }
 
   #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {

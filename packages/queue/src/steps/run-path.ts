@@ -28,6 +28,8 @@ export type Sequel =
 export class RunPath {
   /** Whether the run has finished a new step or begun a new sleep. Until then it may only have stopped early. */
   hasAdvanced = false;
+  /** Whether the run has ended without success, so that another one may follow. */
+  hasSequel = false;
   readonly #core: RunCore;
   readonly #host: DurableHost;
   #reported: ReadonlySet<string> | undefined;
@@ -37,9 +39,13 @@ export class RunPath {
     this.#host = host;
   }
 
+  leftOut(journal: Journal, step?: string): string[] {
+    return leftOutOf(journal.finishedAt(this.#host.nowMs()), (name) => this.#core.open.hasBegun(name), step);
+  }
+
   /** Reports what the handler, or the function of this step, has left out. @returns whether it has left out anything */
   check(journal: Journal, step?: string): boolean {
-    const names = leftOutOf(journal.finishedAt(this.#host.nowMs()), (name) => this.#core.open.hasBegun(name), step);
+    const names = this.leftOut(journal, step);
     if (names.some((name) => !this.#reported?.has(name))) {
       this.#reported = new Set(names);
       this.#host.reportOtherPath(otherPathError(this.#host.id, names));
@@ -77,6 +83,7 @@ export class RunPath {
       steps: journal.steps,
       endedCount: this.#core.learnedCount,
     };
+    this.hasSequel = true;
     const isSnoozed = end.kind === "snooze";
     const { causes, forgotten, restarted } = planNextRun(
       past,

@@ -32,7 +32,7 @@ export interface Call {
   /** The step in whose function the call was made. */
   readonly parent: Call | undefined;
   readonly children: Call[];
-  /** How many calls, and how many sleeps, had ended when this one began. */
+  /** How many calls, and how many sleeps that may have won a race, had ended when this one began. */
   readonly endedBefore: { readonly calls: number; readonly sleeps: number };
   readonly waiters: Set<Waiter>;
   state: CallState;
@@ -88,10 +88,10 @@ export class OpenCalls {
     return call;
   }
 
-  end(call: Call): void {
+  end(call: Call, isRacingSleep: boolean): void {
     const { calls, sleeps } = this.#ended;
     this.#calls.delete(call);
-    this.#ended = { calls: calls + 1, sleeps: sleeps + Number(call.kind === "sleep") };
+    this.#ended = { calls: calls + 1, sleeps: sleeps + Number(isRacingSleep) };
     call.endedAs = calls + 1;
   }
 

@@ -6,7 +6,10 @@
 import { unreachable } from "@aspenjs/runtime/internal";
 import { endMsOf, type Wait } from "../records.ts";
 import { type Call, OpenCalls } from "./open-calls.ts";
-import { deafWaiters, isAwaited, isWorking, onlySleeps } from "./waiters.ts";
+import { deafWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
+
+/** The longest wait during which a handler stays in memory in any case. */
+export const REST_MS_MAX = 60_000;
 
 /** What a suspended handler waits for. SPEC.md has a table of the kinds. */
 export interface Suspension {
@@ -128,7 +131,7 @@ export class RunCore {
   }
 
   #onCallEnded(call: Call): void {
-    this.open.end(call);
+    this.open.end(call, call.kind === "sleep" && mayWinRace(call));
     if (this.phase === "running") this.learnedCount = this.open.endedCount;
     // The second failure in a `Promise.all` reaches nobody, so the handler cannot act on it.
     if (call.failure !== undefined) for (const waiter of deafWaiters(call)) call.waiters.delete(waiter);

@@ -17,6 +17,15 @@ export function isAwaited({ waiters }: Call): boolean {
   return ![...waiters].every(isSettled);
 }
 
+/** Whether the end of this call may let the handler go on without its other calls. */
+export function mayWinRace({ waiters }: Call): boolean {
+  return [...waiters].some((waiter) => !isSettled(waiter) && (waiter.isChained || !isInAll(waiter)));
+}
+
+function isInAll(waiter: Waiter): boolean {
+  return waiter.kind === "member" && waiter.onFailed.calls.size > waiter.onDone.calls.size;
+}
+
 /** Returns the waiters through which the handler can no longer learn how the call ends. */
 export function deafWaiters({ waiters }: Call): Waiter[] {
   return [...waiters].filter((waiter) => isSettled(waiter) && !waiter.isChained);
@@ -41,14 +50,14 @@ export function onlySleeps(open: OpenCalls, waits: readonly Call[]): boolean {
   const isSure = (waiter: Waiter): boolean => {
     const endedCount = open.endedCount - waiter.endedBefore;
     if (waiter.kind !== "member") return waiter.kind === "await" && endedCount === 0;
-    const { onDone, onFailed } = waiter;
+    const { onFailed } = waiter;
     if (isSettled(waiter) || checked.has(onFailed)) return true;
     checked.add(onFailed);
     const fillers = [...onFailed.calls].filter(
       ({ endedAs = 0, waiters }) =>
         endedAs > waiter.endedBefore && [...waiters].every(({ kind, isChained }) => kind === "member" && !isChained),
     );
-    return onFailed.calls.size > onDone.calls.size && endedCount === fillers.length;
+    return isInAll(waiter) && endedCount === fillers.length;
   };
   return waits.every(({ waiters }) => [...waiters].every(isSure));
 }
