@@ -58,6 +58,18 @@ describe("a failure on which the handler has acted (QW6)", () => {
     expect([effects, leftOut(errors)]).toEqual([["second", "mail"], []]);
   });
 
+  test("stays when a later step snoozes, which repeats only the failure inside that step", async () => {
+    const { work, result, service, effects } = await withServices();
+    work(async ({ step, snooze }) => {
+      await step("first", service("first", 1)).catch(() => step("second", service("second")));
+      await step("approval", () =>
+        step("ask", service("ask", 1)).catch(() => step("log", () => 1).then(() => snooze(1_000))),
+      );
+    });
+    await result();
+    expect(effects).toEqual(["second", "ask"]);
+  });
+
   test("is not one that Promise.all has hidden from it", async () => {
     const { work, result, service, effects } = await withServices({ attempts: 2 });
     work(({ step }) =>

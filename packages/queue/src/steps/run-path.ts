@@ -15,7 +15,7 @@ const ERRORS_MAX = 5_000;
 
 /** How a run has ended without success. `errors` has what the handler and `fail` have thrown. */
 export type Unfinished =
-  | { readonly kind: "snooze" }
+  | Extract<Setback, { readonly kind: "snooze" }>
   | { readonly kind: "thrown"; readonly error: unknown }
   | { readonly kind: "fail"; readonly errors: readonly unknown[] };
 
@@ -87,7 +87,7 @@ export class RunPath {
     const isSnoozed = end.kind === "snooze";
     const { causes, forgotten, restarted } = planNextRun(
       past,
-      isSnoozed ? { kind: "snoozed" } : thrown(end.kind === "fail" ? end.errors : [end.error]),
+      isSnoozed ? end : thrown(end.kind === "fail" ? end.errors : [end.error]),
       "handler",
     );
     const failures = isSnoozed ? [] : causes.flatMap(({ failure }) => failure ?? []);

@@ -11,6 +11,7 @@ import {
   type ResultRequest,
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import type { Call } from "../steps/core/open-calls.ts";
 import type { Suspension } from "../steps/core/run-core.ts";
 import type { DurableHost } from "../steps/run-host.ts";
 import { callStepFunction, currentStep, type StepFunction } from "../steps/step-function.ts";
@@ -51,7 +52,7 @@ export interface RunHost {
 
 /** What `snooze` or `fail` has asked for. It holds even if the handler catches what they throw. */
 type Decision =
-  | { readonly kind: "snooze"; readonly delayMs: number }
+  | { readonly kind: "snooze"; readonly delayMs: number; readonly step: Call | undefined }
   /** `paths` are the records of the journal that the outcome must delete. */
   | { readonly kind: "fail"; readonly error: unknown; readonly paths?: readonly string[] };
 
@@ -330,7 +331,7 @@ export class HandlerRun<Job> implements DurableHost {
       snooze: (...given) => {
         assertNoSurplus<JobContext["snooze"]>("snooze", 1, given);
         const error = new AspenError("conflict", "the job is snoozed; let this error end the handler");
-        this.#decision ??= { kind: "snooze", delayMs: delayOf(context, "snooze", given[0]) };
+        this.#decision ??= { kind: "snooze", delayMs: delayOf(context, "snooze", given[0]), step: currentStep()?.call };
         this.#isStopped = true;
         throw error;
       },

@@ -3,8 +3,10 @@ import type { Ending, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rivalsOf } from "./waiters.ts";
 
-/** Why the code runs again. `errors` has what it has thrown, with all causes. */
-export type Setback = { readonly kind: "thrown"; readonly errors: readonly unknown[] } | { readonly kind: "snoozed" };
+/** Why the code runs again. `errors` has what it has thrown, with all causes. `step` has called `snooze`. */
+export type Setback =
+  | { readonly kind: "thrown"; readonly errors: readonly unknown[] }
+  | { readonly kind: "snooze"; readonly step: Call | undefined };
 
 export interface Past {
   /** The calls that the code has made. */
@@ -28,8 +30,8 @@ export interface NextRun {
 export function planNextRun(past: Past, setback: Setback, scope: "handler" | "step"): NextRun {
   const { calls, notes, steps } = past;
   const causes =
-    setback.kind === "snoozed"
-      ? answeredBySnooze(past)
+    setback.kind === "snooze"
+      ? answeredBySnooze(past, setback.step)
       : calls.filter(({ failure }) => failure !== undefined && setback.errors.includes(failure.error));
   // A handler that calls a failed step again, as p-retry does, gets all those tries again.
   const repeated = new Set(causes.map(({ name }) => name));
@@ -56,10 +58,10 @@ function endedDuring({ endedAs = 0 }: Call, step: Call): boolean {
   return step.endedBefore.calls < endedAs && endedAs < (step.endedAs ?? Infinity);
 }
 
-/** Returns the last failure, unless the handler has got past it, which a sleep and a step since then show. */
-function answeredBySnooze({ calls, steps }: Past): Call[] {
+/** Returns the last failure of the code that snoozes, unless a sleep and a step since then show that it got past it. */
+function answeredBySnooze({ calls, steps }: Past, step: Call | undefined): Call[] {
   const ended = calls
-    .filter(({ endedAs, parent }) => endedAs !== undefined && parent === undefined)
+    .filter(({ endedAs, parent }) => endedAs !== undefined && parent === step)
     .sort((left, right) => Number(right.endedAs) - Number(left.endedAs));
   const since = new Set<Call["kind"]>();
   for (const call of ended) {
