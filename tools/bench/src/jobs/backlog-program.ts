@@ -12,6 +12,8 @@ import { MIB } from "../statistics.ts";
 export type Order =
   | { readonly kind: "fill"; readonly count: number; readonly hasIds: boolean }
   | { readonly kind: "start" }
+  | { readonly kind: "fillWaiting"; readonly count: number }
+  | { readonly kind: "runSleepers"; readonly count: number; readonly sleepMs: number; readonly hasStep: boolean }
   | { readonly kind: "define" | "runSchedules"; readonly count: number };
 
 export interface Figures {
@@ -22,6 +24,7 @@ export interface Figures {
 }
 
 const WORKERS = 4;
+const SLEEPERS_CONCURRENCY = 256;
 const BATCH_JOBS = 10_000;
 const BATCH_SCHEDULES = 100;
 const DAY_MS = 86_400_000;
@@ -45,6 +48,8 @@ answerOrders<Order, Figures>(async (order) => {
   const seconds = await secondsOf(() => {
     if (order.kind === "fill") return fill(aspen, order.count, order.hasIds);
     if (order.kind === "start") return start(aspen);
+    if (order.kind === "fillWaiting") return fillWaiting(aspen, order.count);
+    if (order.kind === "runSleepers") return runSleepers(aspen, order);
     return (order.kind === "define" ? define : runSchedules)(aspen, order.count);
   });
   clearInterval(sampling);
@@ -99,4 +104,25 @@ function runSchedules(aspen: AspenClient, count: number): Promise<void> {
     };
     repeat(WORKERS, () => aspen.queue("q").work(handler, { concurrency: 64 }));
   });
+}
+
+async function fillWaiting(aspen: AspenClient, count: number): Promise<void> {
+  for (let added = 0; added < count; added += BATCH_JOBS) {
+    await aspen.queue("q").addMany(repeat(Math.min(BATCH_JOBS, count - added), () => JOB));
+  }
+}
+
+async function runSleepers(aspen: AspenClient, order: Extract<Order, { kind: "runSleepers" }>): Promise<void> {
+  const queue = aspen.queue("q");
+  let endedCount = 0;
+  queue.work(
+    async (_, context) => {
+      const pause = context.sleep("pause", order.sleepMs);
+      await (order.hasStep ? Promise.all([pause, context.step("work", () => 1)]) : pause);
+      endedCount += 1;
+    },
+    { concurrency: SLEEPERS_CONCURRENCY },
+  );
+  await queue.untilEmpty();
+  if (endedCount !== order.count) throw new Error(`${endedCount} handlers have ended for ${order.count} jobs`);
 }

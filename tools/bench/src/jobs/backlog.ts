@@ -1,4 +1,4 @@
-/** Measures what workers cost when they start before many delayed jobs, or before many schedules that are due. */
+/** Measures what workers cost when they start before many delayed jobs, due schedules, or jobs that will sleep. */
 import { cpSync } from "node:fs";
 import { ChildWorker } from "../child-worker.ts";
 import { TemporaryDirectory } from "../clean-up.ts";
@@ -27,6 +27,24 @@ export async function measureSchedules(projects: readonly string[], counts: read
     }
   }
   printTable(["due schedules", "project", "s until all have run", "CPU ms", "MiB before", "most MiB"], lines);
+}
+
+export async function measureSleepers(
+  projects: readonly string[],
+  counts: readonly number[],
+  handler: { readonly sleepMs: number; readonly hasStep: boolean },
+): Promise<void> {
+  const lines: Cell[][] = [];
+  for (const count of counts) {
+    for (const row of await measure(
+      projects,
+      { kind: "fillWaiting", count },
+      { kind: "runSleepers", count, ...handler },
+    )) {
+      lines.push([count, row.project, formatFigure(row.seconds), row.cpuMs, row.beforeMib, row.mostMib]);
+    }
+  }
+  printTable(["sleeping jobs", "project", "s until all have ended", "CPU ms", "MiB before", "most MiB"], lines);
 }
 
 /**

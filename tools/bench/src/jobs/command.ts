@@ -15,7 +15,7 @@ import { requireRedis } from "../redis-server.ts";
 import { HOST } from "../servers.ts";
 import { MIB, quantile, sum } from "../statistics.ts";
 import { formatRatio, printTable } from "../table.ts";
-import { measureBacklogs, measureSchedules } from "./backlog.ts";
+import { measureBacklogs, measureSchedules, measureSleepers } from "./backlog.ts";
 
 interface JobsFlags {
   readonly installed?: readonly string[];
@@ -23,6 +23,9 @@ interface JobsFlags {
   readonly retained?: number;
   readonly backlog?: readonly number[];
   readonly schedules?: readonly number[];
+  readonly sleepers?: readonly number[];
+  readonly sleepMs: number;
+  readonly withStep?: boolean;
 }
 
 /** Pairs of a worker's concurrency and the number of jobs that are queued before it is measured. */
@@ -42,27 +45,35 @@ export const jobsCommand = new Command("jobs")
   .option("--retained <n>", "instead, show memory and disk over this many jobs with retention", wholeNumber)
   .option("--backlog <counts>", "instead, start workers on one node with this many delayed jobs", wholeNumbers)
   .option("--schedules <counts>", "instead, start workers on one node with this many due schedules", wholeNumbers)
-  .action(async ({ installed, nodes, retained, backlog, schedules }: JobsFlags) => {
-    const measuresStart = backlog !== undefined || schedules !== undefined;
-    if (measuresStart && (nodes > 1 || retained !== undefined)) {
-      program.error("--backlog and --schedules exclude --nodes and --retained");
-    }
-    if (retained === undefined && !measuresStart) requireRedis();
-    const directory = new TemporaryDirectory().path;
-    const projects = installed ?? [(await installFromGit(directory)) ?? program.error("aspen could not be installed")];
-    if (backlog !== undefined) await measureBacklogs(projects, backlog);
-    if (schedules !== undefined) await measureSchedules(projects, schedules);
-    if (measuresStart) return;
-    const data = (position: number): string => join(directory, `data-${position}`);
-    const clusters: AspenClient[][] = [];
-    for (const [position, project] of projects.entries()) {
-      clusters.push(await openNodes(project, data(position), nodes));
-    }
-    const clients = clusters.flatMap((cluster) => cluster.slice(0, 1));
-    if (retained === undefined) await compare(clients);
-    else for (const [position, aspen] of clients.entries()) await retain(aspen, data(position), retained);
-    await Promise.all(clusters.flat().map((aspen) => aspen.close()));
-  });
+  .option("--sleepers <counts>", "instead, run this many jobs that sleep once, on one node", wholeNumbers)
+  .option("--sleep-ms <n>", "how long each of the sleepers sleeps", wholeNumber, 30_000)
+  .option("--with-step", "each of the sleepers runs a step beside its sleep, in Promise.all")
+  .action(
+    async ({ installed, nodes, retained, backlog, schedules, sleepers, sleepMs, withStep = false }: JobsFlags) => {
+      const usesLoneNodes = backlog !== undefined || schedules !== undefined || sleepers !== undefined;
+      if (usesLoneNodes && (nodes > 1 || retained !== undefined)) {
+        program.error("--backlog, --schedules and --sleepers exclude --nodes and --retained");
+      }
+      if (retained === undefined && !usesLoneNodes) requireRedis();
+      const directory = new TemporaryDirectory().path;
+      const projects = installed ?? [
+        (await installFromGit(directory)) ?? program.error("aspen could not be installed"),
+      ];
+      if (backlog !== undefined) await measureBacklogs(projects, backlog);
+      if (schedules !== undefined) await measureSchedules(projects, schedules);
+      if (sleepers !== undefined) await measureSleepers(projects, sleepers, { sleepMs, hasStep: withStep });
+      if (usesLoneNodes) return;
+      const data = (position: number): string => join(directory, `data-${position}`);
+      const clusters: AspenClient[][] = [];
+      for (const [position, project] of projects.entries()) {
+        clusters.push(await openNodes(project, data(position), nodes));
+      }
+      const clients = clusters.flatMap((cluster) => cluster.slice(0, 1));
+      if (retained === undefined) await compare(clients);
+      else for (const [position, aspen] of clients.entries()) await retain(aspen, data(position), retained);
+      await Promise.all(clusters.flat().map((aspen) => aspen.close()));
+    },
+  );
 
 /** Opens embedded nodes in this process, and returns their clients, with the leader's first. */
 async function openNodes(project: string, root: string, count: number): Promise<AspenClient[]> {
