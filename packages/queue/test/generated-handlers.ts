@@ -1,22 +1,26 @@
 /** Generates handlers from steps, failures, sleeps, results, `all`, `race`, `try` and loops, and runs them on plain timers. */
 import { createVirtualClock } from "@aspenjs/runtime/deterministic";
 
-const DURATION_MS_MAX = 20_000;
+export const DURATION_MS_MAX = 20_000;
+/** A worker keeps a handler in memory during a short wait, so only waits of many minutes force replays. */
+export const LONG_WAIT_MS_MAX = 1_200_000;
 
 /** Returns a program as a tree, the names of its sleeps, and the times at which its child jobs end. */
-export function generate(random) {
+export function generate(random, hasLongWaits) {
   const [sleeps, children] = [[], []];
   let count = 0;
   const durationMs = () => 1 + random.below(DURATION_MS_MAX);
+  const waitMs = () => (hasLongWaits && random.below(2) === 0 ? 1 + random.below(LONG_WAIT_MS_MAX) : durationMs());
   const leaf = () => {
     const name = `n${count++}`;
     const kind = ["step", "step", "failure", "retried", "sleep", "sleep", "sleep", "result", "unawaited"][
       random.below(9)
     ];
     if (kind === "sleep") sleeps.push(name);
-    if (kind === "result") children.push({ name, endMs: 3 * durationMs() });
+    if (kind === "result") children.push({ name, endMs: 3 * waitMs() });
     const failures = { failure: 1, retried: random.below(4) }[kind] ?? 0;
-    return { kind, name, failures, ms: durationMs(), backoffMs: durationMs(), hops: random.below(3) * 7 };
+    const ms = kind === "sleep" ? waitMs() : durationMs();
+    return { kind, name, failures, ms, backoffMs: waitMs(), hops: random.below(3) * 7 };
   };
   const tree = (depth) => {
     if (depth === 0 || (depth < 3 && random.below(4) === 0)) return leaf();
@@ -152,6 +156,6 @@ function describe(error) {
   return `${error instanceof RangeError ? "expected" : "unexpected"}: ${error.message} ${error.status}`;
 }
 
-function wait(clock, ms) {
+export function wait(clock, ms) {
   return new Promise((resolve) => clock.setTimer(ms, resolve));
 }

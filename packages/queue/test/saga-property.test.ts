@@ -1,0 +1,21 @@
+import { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { amount } from "@aspenjs/workspace/amount";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { generateSaga } from "./generated-sagas.ts";
+import { faultsOf, recordSaga } from "./saga-judge.ts";
+
+test.for([
+  ["a deterministic handler keeps to one path", "steady"],
+  ["a deterministic handler keeps to one path when its job is retried", "retried"],
+  ["a handler that takes two exclusive branches is reported", "unsteady"],
+])("with kills and deploys, a job ends, no finished step repeats, and %s", { timeout: 600_000 }, async ([, family]) => {
+  const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
+    const random = new SeededRandom(seed);
+    const program = generateSaga(random, family);
+    const events = await recordSaga(program, random);
+    const history = [JSON.stringify(program), ...events.map((event) => Object.values(event).join(" "))].join("\n");
+    expect(faultsOf(events, family === "unsteady"), history).toEqual([]);
+  });
+  await fc.assert(property, { numRuns: amount({ small: 100, large: 2_000 }) });
+});
