@@ -270,10 +270,10 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
       );
       await child.call("work", ticket(), end);
       const addedMs = Date.now();
-      // Each job has one attempt, so it would be dead if the kill counted.
+      // The old worker counts the kill as a crash, which must not end a job that has only one attempt.
       await queue.add(KEPT_MS, { id: "woken" });
       await queue.add(3 * SHORT_MS, { id: "timed" });
-      await untilDelayed(queue, 2);
+      await untilDelayed(queuesOf(end).new, 2);
       await (end === "killed" ? child.stop() : child.call("close"));
       await using _worker = queue.work(orderHandler(effects));
       expect(await queue.result("timed")).toBeGreaterThanOrEqual(addedMs + 3 * SHORT_MS);
@@ -290,11 +290,12 @@ function testKeptSleepers({ queuesOf, ticket }: Cluster): void {
     const addedMs = Date.now();
     for (const id of ["all", "named"]) await queues.old.add(KEPT_MS, { id });
     await queues.old.add(3 * SHORT_MS, { id: "cancelled" });
-    await untilDelayed(queues.old, 3);
+    await untilDelayed(queues.new, 3);
     expect(await queues.old.cancel("cancelled")).toBe(true);
     // This job ends after the time at which the cancelled one would have shipped.
     await queues.old.add(3 * SHORT_MS, { id: "timed" });
-    expect(await queues.old.get("all")).toMatchObject({ state: "delayed", sleeps: [{ name: "cool-off" }] });
+    // The old client does not read the records of rests, so it sees a job that a worker has.
+    expect(await queues.old.get("all")).toMatchObject({ state: "active", sleeps: [{ name: "cool-off" }] });
     expect([await queues.old.wake("all"), await queues.old.wake("named", { sleep: "cool-off" })]).toEqual([true, true]);
     const ids = ["all", "named", "timed"];
     for (const id of ids) expect(await queues.old.result(id)).toBeLessThan(addedMs + KEPT_MS);
