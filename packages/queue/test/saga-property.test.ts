@@ -5,6 +5,15 @@ import { expect, test } from "vitest";
 import { generateSaga } from "./generated-sagas.ts";
 import { faultsOf, recordSaga } from "./saga-judge.ts";
 
+const FOUND_SEEDS = {
+  // A long sleep begins while another branch is still in a plain await before its finished step.
+  steady: [[60], [1_020], [1_410]],
+  // A step loses a race, and succeeds after the handler has thrown.
+  retried: [[802], [838]],
+  // A step is still running when another branch throws or snoozes.
+  unsteady: [[92], [176]],
+};
+
 test.for([
   ["a deterministic handler keeps to one path", "steady"],
   ["a deterministic handler keeps to one path when its job is retried", "retried"],
@@ -17,5 +26,5 @@ test.for([
     const history = [JSON.stringify(program), ...events.map((event) => Object.values(event).join(" "))].join("\n");
     expect(faultsOf(events, family === "unsteady"), history).toEqual([]);
   });
-  await fc.assert(property, { numRuns: amount({ small: 100, large: 2_000 }) });
+  await fc.assert(property, { numRuns: amount({ small: 100, large: 2_000 }), examples: FOUND_SEEDS[family] });
 });
