@@ -22,14 +22,19 @@ export async function recordSaga(program, random) {
     const sharedLimit = pLimit(1);
     const handler = (_, { step, sleep, snooze }) => {
       note(client, "run");
+      let hasEnded = false;
       const notedStep = async (name, run, ...options) => {
         await step(name, () => (note(client, "called", name), run()), ...options);
-        note(client, "finished", name);
+        note(client, hasEnded ? "outlived" : "finished", name);
       };
-      return runSaga(program, { step: notedStep, sleep, snooze, clock: client.clock, sharedLimit, countCall });
+      const tools = { step: notedStep, sleep, snooze, clock: client.clock, sharedLimit, countCall };
+      return runSaga(program, tools).finally(() => (hasEnded = true));
     };
-    const onError = ({ code, details, message }) =>
-      code === "conflict" && details.leftOut ? note(client, "report", details.leftOut) : note(client, "error", message);
+    const onError = ({ code, details, message }) => {
+      if (code === "conflict" && details.leftOut) note(client, "report", details.leftOut);
+      else if (code === "conflict" && details.step) note(client, "unstored", details.step);
+      else note(client, "error", message);
+    };
     return client.co.queue("q", OPTIONS).work(handler, { ttlMs: TTL_MS, concurrency: 2, onError });
   };
   const owner = world.client();
@@ -55,7 +60,9 @@ export function faultsOf(events, mayDiverge) {
   const finished = new Set<string>();
   for (const [position, { kind, name }] of events.entries()) {
     if (kind === "called" && finished.has(name)) faults.push(`the finished step "${name}" has repeated`);
-    if (kind === "finished" && !isCutShort(events, position)) finished.add(name);
+    // A step that succeeds after its handler has given up on it may repeat, but only if the owner is told.
+    const isFinished = kind === "finished" || (kind === "outlived" && !namesOf("unstored").includes(name));
+    if (isFinished && !isCutShort(events, position)) finished.add(name);
   }
   // No worker can report a step whose result was lost, but a deterministic handler must not even begin both branches.
   const effects = mayDiverge ? finished : new Set<string>(namesOf("called"));

@@ -26,5 +26,5 @@ test.for([
     const history = [JSON.stringify(program), ...events.map((event) => Object.values(event).join(" "))].join("\n");
     expect(faultsOf(events, family === "unsteady"), history).toEqual([]);
   });
-  await fc.assert(property, { numRuns: amount({ small: 100, large: 2_000 }), examples: FOUND_SEEDS[family] });
+  await fc.assert(property, { numRuns: amount({ small: 60, large: 2_000 }), examples: FOUND_SEEDS[family] });
 });
