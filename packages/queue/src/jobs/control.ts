@@ -61,8 +61,10 @@ export async function guarded(
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;
+  // A rest that begins meanwhile changes neither the job nor the worker's key.
+  const stillRuns = [isAsRead, isAbsent(restKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
-  if (alive === undefined) return transaction(steps, [isAsRead, isAbsent(key)]);
+  if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);
   if ((jsonOrNothing(alive.value) as { level?: number } | undefined)?.level === undefined) {
     throw new AspenError(
       "unsupported",
@@ -70,7 +72,10 @@ export async function guarded(
       { details: { id } },
     );
   }
-  return transaction([...steps, { kind: "set", key, value: alive.value, keepLifetime: true }], [isAsRead, exists(key)]);
+  return transaction(
+    [...steps, { kind: "set", key, value: alive.value, keepLifetime: true }],
+    [...stillRuns, exists(key)],
+  );
 }
 
 /**
@@ -124,11 +129,12 @@ export async function removeJob(queue: AnyQueue, id: string, options?: WaitOptio
       active = found.entry.key.startsWith(keys.active) && found.rest === undefined ? found : undefined;
       return active === undefined && removalOf(queue, found);
     });
-    if (active?.header.id === undefined) return isRemoved ?? false;
+    if (active === undefined) return isRemoved ?? false;
     // An active job stays, but its successor waits, and so can be removed (QJ1).
-    const { entry } = await searchSuccessor(queue, id, options);
+    const entry = active.header.id === undefined ? undefined : (await searchSuccessor(queue, id, options)).entry;
     if (entry === undefined) {
-      // If the active job has ended meanwhile, its successor may be in the line by now.
+      // If the active job has ended meanwhile, its successor may be in the line by now. So may the job itself, if it
+      // only seemed active because it left its rest before the record was read.
       if ((await lastUnder(queue, active.entry.key, options)) === undefined) continue;
       return false;
     }

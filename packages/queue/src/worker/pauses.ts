@@ -8,6 +8,7 @@ import type { Compare, TransactionOperation } from "@aspenjs/api";
 import { retryInOutage } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { isPaused } from "../jobs/inspection.ts";
+import { moveOne } from "../queue-keys.ts";
 import type { Suspension } from "../steps/core/run-core.ts";
 import { isSleep } from "../steps/records.ts";
 import { TIMER_MS_MAX } from "../steps/sequencer.ts";
@@ -159,7 +160,9 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
       if (!(await record.read()).isLost) return { ...outcome, replan };
       this.#forgetRecord();
       this.#state = { kind: "none" };
-      return { kind: "returned", steps: [] };
+      // The move does nothing, unless the job was only rescued and the worker takes it back before its next turn (QS2).
+      const { key, place } = this.#attempt.claimed;
+      return { kind: "returned", steps: [moveOne(key, place)] };
     };
     return { ...outcome, replan };
   }

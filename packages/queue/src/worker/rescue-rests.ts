@@ -19,9 +19,11 @@ export async function rescueRests(queue: AnyQueue, worker: string, signal: Abort
     if (rests.size === 0 || (await context.store.get({ key: isDead.key }, options)).entry !== undefined) return;
     const wakes = new Set((await entriesUnder(context.store, keys.wakes, options)).map(({ key }) => key));
     const logOffsetMs = (await readLogTime(queue, options)) - context.clock.nowMs();
+    const rewritable = new Set<string>();
     await changeAll(queue, prefixRange(prefix), options, (found) => {
       const { id, entry, header, payload, rest } = withRest(found, rests.get(found.entry.key));
       if (rest === undefined || payload === NO_BYTES) return undefined;
+      rewritable.add(rest.key);
       const { used = 0, earlyReturns = 0, isSnoozed, suspension } = header;
       const { dueMs } = restOf(rest);
       const notices = keys.wakesOf(entry.key);
@@ -41,9 +43,12 @@ export async function rescueRests(queue: AnyQueue, worker: string, signal: Abort
       );
     }).catch((error: unknown) => {
       if (!isFull(error)) throw error;
+      rewritable.clear();
     });
     // A record is left if its job is gone, or cannot be rewritten. Such a job is then moved like one that was running.
-    const deletions = Array.from(rests.values(), ({ key, modRevision }) =>
+    // Any other record stays for the next round, because its worker may have been back for a moment.
+    const left = [...rests.values()].filter(({ key }) => !rewritable.has(key));
+    const deletions = left.map(({ key, modRevision }) =>
       transaction([{ kind: "delete", key }], [isDead, isUnchanged(key, modRevision)]),
     );
     await writeAll(queue, deletions, options);
@@ -56,6 +61,9 @@ export async function dropOrphanedRests(
   jobKeys: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const deletions = jobKeys.map((key) => transaction([{ kind: "delete", key: restKeyOf(queue.keys, key) }]));
+  // By the time a deletion arrives, the same worker may have the job again, with a new record.
+  const deletions = jobKeys.map((key) =>
+    transaction([{ kind: "delete", key: restKeyOf(queue.keys, key) }], [isAbsent(key)]),
+  );
   await writeAll(queue, deletions, { signal });
 }

@@ -8,9 +8,11 @@
 import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
 import { retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import { AspenError } from "@aspenjs/runtime";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
+import { emptyMove } from "../jobs/job-steps.ts";
 import { jobKeyOf, readRests, type Rest, restKeyOf } from "../jobs/rests.ts";
 import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
@@ -40,7 +42,7 @@ export class RestRecords {
   readonly #host: Host;
   readonly #records = new Map<string, RestRecord>();
   #byteLength = 0;
-  #watching: Promise<void> | undefined;
+  #isWatching = false;
 
   constructor(host: Host) {
     this.#host = host;
@@ -58,7 +60,8 @@ export class RestRecords {
     const record = new RestRecord(this.#host, job);
     this.#records.set(job.key, record);
     this.#byteLength += job.byteLength;
-    this.#watching ??= this.#watch().catch(this.#host.fail);
+    if (!this.#isWatching) this.#watch().catch(this.#host.fail);
+    this.#isWatching = true;
     return record;
   }
 
@@ -123,7 +126,7 @@ export class RestRecord {
       if (await this.job.write([{ kind: "delete", key: this.#key }], [this.#isAsRead, ...unlessPaused])) return "ended";
       this.#isEnding = false;
       const { isLost, isPaused } = await this.read();
-      if (isLost) return "lost";
+      if (isLost && (await this.#confirmLoss())) return "lost";
       if (isPaused && obeysPause) return "paused";
     }
   }
@@ -136,10 +139,12 @@ export class RestRecord {
   }
 
   noteVersion(version: number): Promise<unknown> | undefined {
-    return version === this.#version || (this.#isEnding && version === 0) ? undefined : this.read();
+    if (version === this.#version || (this.#isEnding && version === 0)) return undefined;
+    // The watch does not wait for the confirmation, so that one turn can confirm the loss of many jobs.
+    return this.read().then(({ isLost }) => isLost && void this.#confirmLoss().catch(this.#host.fail));
   }
 
-  /** Reads what other clients have done to the job, and tells the job. */
+  /** Reads what other clients have done to the job, and tells the job of its wakes. */
   async read(): Promise<{ readonly isLost: boolean; readonly isPaused: boolean }> {
     const { parts, leaving: signal } = this.#host;
     const { context, keys } = parts.queue;
@@ -150,13 +155,28 @@ export class RestRecord {
       ]),
     );
     const [record, paused, ofSnooze, ofWaits] = entries;
-    if (job === undefined) {
-      if (record !== undefined)
-        await retryInOutage(context, signal, () => dropOrphanedRests(parts.queue, [this.job.key], signal));
-      this.job.onLost();
-    } else this.job.onWakes(ofSnooze?.modRevision ?? 0, ofWaits?.modRevision ?? 0);
+    if (job !== undefined) this.job.onWakes(ofSnooze?.modRevision ?? 0, ofWaits?.modRevision ?? 0);
+    else if (record !== undefined) {
+      await retryInOutage(context, signal, () => dropOrphanedRests(parts.queue, [this.job.key], signal));
+    }
     this.#version = record?.version ?? 0;
     return { isLost: job === undefined, isPaused: paused !== undefined };
+  }
+
+  /**
+   * Gives the job up if a turn finds it gone. A read is no proof of that: a job that is rescued while it has no record
+   * is only moved, and the worker takes it back before its next turn (QS2).
+   */
+  async #confirmLoss(): Promise<boolean> {
+    const { job } = this;
+    try {
+      if (await job.write([emptyMove(this.#host.parts.queue.keys)], [exists(job.key)])) return false;
+      job.onLost();
+    } catch (error) {
+      // A conflict means that the attempt is already over.
+      if (!AspenError.isCode(error, "conflict")) throw error;
+    }
+    return true;
   }
 
   get #isAsRead(): Compare {

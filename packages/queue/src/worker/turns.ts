@@ -3,15 +3,17 @@
  * transaction. When the transaction's conditions fail, it reads which jobs the worker still has.
  */
 import type { KeyValueEntry, OperationResult, TransactionOperation, TransactionResult } from "@aspenjs/api";
-import { countFitting, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
+import { countFitting, jsonOrNothing, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
 import { assert, throwIfAborted } from "@aspenjs/runtime/internal";
 import { isFull, retryUntilStored } from "../full-store.ts";
 import { follow } from "../follow.ts";
+import { dataPrefix, emptyMove } from "../jobs/job-steps.ts";
 import { QueueSettings } from "../jobs/settings.ts";
 import { readLogTime } from "../queue-counts.ts";
-import { isAbsent, stampIn, WOKEN_WAITS } from "../queue-keys.ts";
+import { exists, isAbsent, stampIn, WOKEN_WAITS } from "../queue-keys.ts";
+import { type Wait, WAITS } from "../steps/records.ts";
 import type { Attempt } from "./attempt.ts";
-import type { Item, QueueStatus, Turn, Verdict, WorkerEvent } from "./core/messages.ts";
+import type { Item, QueueStatus, Turn, Verdict, WorkerEvent, Write } from "./core/messages.ts";
 import type { WorkerCore } from "./core/worker-core.ts";
 import { JobNotifier } from "./job-notifier.ts";
 import { dropOrphanedRests } from "./rescue-rests.ts";
@@ -51,6 +53,10 @@ export class Turns<Job> {
   readonly #host: TurnsHost<Job>;
   readonly #notifier: JobNotifier;
   readonly #throttle: Throttle | undefined;
+  /** The writes that may have taken effect without an answer, and so will be repeated. */
+  readonly #unanswered = new Map<Write, Attempt<Job>>();
+  /** Those of them that must not be repeated, because that would undo a wake. */
+  readonly #overtaken = new WeakSet<Write>();
   /** Is set while the queue is known to be paused. */
   #resumed: Promise<void> | undefined;
   #logOffsetMs = -Infinity;
@@ -116,6 +122,11 @@ export class Turns<Job> {
       return host.tell({ kind: "refused", error, isFull: isFull(error) });
     }
     const { results, revision, succeeded } = result;
+    for (const { job, write } of items) {
+      if (write === undefined) continue;
+      if (succeeded) this.#unanswered.delete(write);
+      else this.#unanswered.set(write, job);
+    }
     if (!succeeded) return host.tell({ kind: "guardFailed" });
     const last = results.at(-1);
     assert(last?.kind === "move", "a turn ends with a move");
@@ -157,6 +168,7 @@ export class Turns<Job> {
     const isTouched = sent.size > 0 && (await withRetries(readOwn)).entry?.modRevision !== revision;
     const orphans = wanted.map(({ key }) => key).filter((key) => !active.has(key) && host.rests.has(key));
     await withRetries(() => dropOrphanedRests(queue, orphans, signal));
+    await withRetries(() => this.#findOvertaken(woken, signal));
     const present = new Set<Attempt<Job>>();
     for (const [key, attempt] of host.attempts) {
       const entry = active.get(key);
@@ -164,6 +176,7 @@ export class Turns<Job> {
       attempt.claimed.version = entry.version;
       present.add(attempt);
     }
+    for (const [write, job] of this.#unanswered) if (!present.has(job)) this.#unanswered.delete(write);
     host.tell({ kind: "caughtUp", present, sent, isTouched });
     if (isPaused) this.untilResumed().catch(host.fail);
     this.#notifier.notify();
@@ -206,8 +219,33 @@ export class Turns<Job> {
     return hasPlan && planned?.kind === "transaction" && !planned.succeeded ? "stalePlan" : "stored";
   }
 
-  readonly #stepsOf = ({ job, write }: Item<Attempt<Job>>): readonly TransactionOperation[] =>
-    write?.steps ?? job.stepsOf(this.#host.core.outcomeOf(job));
+  readonly #stepsOf = ({ job, write }: Item<Attempt<Job>>): readonly TransactionOperation[] => {
+    const { core, parts, rests } = this.#host;
+    if (write === undefined) return job.stepsOf(core.outcomeOf(job));
+    if (this.#overtaken.has(write)) return [transaction([emptyMove(parts.queue.keys)])];
+    const { key } = job.claimed;
+    if (!this.#unanswered.has(write) || !rests.has(key)) return write.steps;
+    // The write may be older than the job's rest, during which the job can be removed without failing the guard (QW7).
+    return write.steps.map((step) =>
+      step.kind === "transaction" ? { ...step, compares: [...step.compares, exists(key)] } : step,
+    );
+  };
+
+  /**
+   * Finds the unanswered writes of waits that were stored after all, and that a wake has marked since (QW5). A later
+   * wake fails the guard and leads here again, because a job does not rest before its waits are known to be stored.
+   */
+  async #findOvertaken(woken: ReadonlyMap<string, number>, signal: AbortSignal): Promise<void> {
+    const { context, keys } = this.#host.parts.queue;
+    for (const [write, job] of this.#unanswered) {
+      if (!woken.has(stampIn(job.claimed.key) + WOKEN_WAITS)) continue;
+      const [step] = write.steps.flatMap((each) => (each.kind === "transaction" ? each.success : []));
+      if (step?.kind !== "set" || !step.key.startsWith(dataPrefix(keys, job.data.origin) + WAITS)) continue;
+      const { entry } = await context.store.get({ key: step.key }, { signal });
+      const [sent, stored] = [step, entry].map((each) => each && (jsonOrNothing(each.value) as Wait | undefined));
+      if (stored?.wokenMs !== undefined && stored.dueMs === sent?.dueMs) this.#overtaken.add(write);
+    }
+  }
 
   readonly #countFitting = (items: readonly Item<Attempt<Job>>[]): number => {
     const count = countFitting(items, this.#stepsOf, OWN_ITEMS + (this.#throttle?.permitCount ?? 0));
