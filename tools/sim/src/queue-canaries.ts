@@ -51,7 +51,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     name: "queue-step-returns-unstored",
     why: "a step resolves before its result is stored",
     file: `${SOURCES}/worker/job-data.ts`,
-    find: "return await this.#host.write([step]);",
+    find: "return void (await this.#host.write([step]));",
     replace: "return void this.#host.write([step]).catch(() => {});",
   },
   {
@@ -186,5 +186,19 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
     file: `${SOURCES}/worker/job-data.ts`,
     find: "; ; isLastTry = true)",
     replace: "; ; isLastTry = false)",
+  },
+  {
+    name: "queue-ends-a-rest-unchecked",
+    why: "a handler goes on although its resting job was removed, or its queue is paused",
+    file: `${SOURCES}/worker/rest-records.ts`,
+    find: '...unlessPaused])) return "ended";',
+    replace: '...unlessPaused]) || true) return "ended";',
+  },
+  {
+    name: "queue-rescue-of-a-rest-uses-an-attempt",
+    why: "a crash counts against a job that only slept",
+    file: `${SOURCES}/worker/rescue-rests.ts`,
+    find: "number: used + 1",
+    replace: "number: used + 2",
   },
 ];

@@ -8,7 +8,7 @@ import type { SeededRandom } from "@aspenjs/runtime/deterministic";
 import type { ModelTools } from "../../model.ts";
 import { isNotApplied, type Program } from "../../program.ts";
 import type { Call, JobHistory } from "./history.ts";
-import { ATTEMPTS, isLive, type Job, type Life, type State } from "./life.ts";
+import { ATTEMPTS, isLive, LONG_SLEEPS_MS, type Job, type Life, type State } from "./life.ts";
 
 const PAUSE_MS_MAX = 200;
 const IDS: readonly AddOptions[] = [
@@ -19,11 +19,12 @@ const IDS: readonly AddOptions[] = [
 ];
 
 export function drawJob(random: SeededRandom, number: number): Job {
+  const longMs = random.pick(LONG_SLEEPS_MS);
   return {
     number,
     failures: random.pick([0, 0, 0, 0, 1, 1, ATTEMPTS, "fatal"] as const),
     steps: random.pick([[], [], ["a"], ["a", "b"]]),
-    sleepsMs: random.below(5) === 0 ? random.pick([[100], [400, 100]]) : [],
+    sleepsMs: random.below(4) === 0 ? random.pick([[100], [400, 100], [longMs], [longMs, 100]]) : [],
     snoozes: random.pick(["never", "never", "never", "never", "briefly", "until woken"] as const),
     tx: random.below(20) === 0 ? "reads in a step" : random.pick(["unused", "writes", "reads", "debounces"] as const),
     hasHugeStep: random.below(12) === 0,
@@ -41,7 +42,7 @@ export function drawJob(random: SeededRandom, number: number): Job {
 export class Calls {
   static readonly situations = [
     ...["id is taken", "replaced", "cancel: true", "cancel: false", "remove: true", "remove: false", "cleared"],
-    ...["woken while it is active", "paused", "read", "result: not_found"],
+    ...["woken while it is active", "wake by name: true", "paused", "read", "result: not_found"],
   ];
   static readonly situationsIfKept = ["result: completed", "result: cancelled", "result: dead"];
   /** The numbers of jobs that were reported as not added. */
@@ -121,6 +122,8 @@ export class Calls {
     const rare = [() => this.#remove("remove", id), () => this.#pause(), () => this.#clear()];
     // A job that has lost its worker before often loses it again here, because only a third crash makes a job dead.
     if (state === "active" && life.crashCount > 0 && random.below(2) === 0) return revoke();
+    // The calls that are rare otherwise treat a resting job in a way of their own.
+    if (life.claim?.rest === "stored" && random.below(3) === 0) return random.pick(rare)();
     const ofDead = [
       () => this.#call({ kind: "retry", id }, (how) => this.queue.dead.retry(id, how)),
       () => this.#call({ kind: "retry", id: undefined }, (how) => this.queue.dead.retryAll(how)),
@@ -145,6 +148,15 @@ export class Calls {
       `wake of ${name} answers ${isFound}`,
     );
     if (life.stateAt(since) === "active" && life.state === "active") count("woken while it is active", name);
+  }
+
+  /** Ends a sleep by its name. The answer is `false` if the sleep is not stored yet. */
+  async wakeSleep(life: Life, sleep: string): Promise<void> {
+    const { id = "", name } = life;
+    if (life.isSleepWoken) return;
+    const isWoken = await this.#call({ kind: "wake", id }, (how) => this.queue.wake(id, { sleep, ...how }));
+    this.#tools.count(`wake by name: ${isWoken}`, name);
+    life.isSleepWoken ||= isWoken;
   }
 
   async #remove(kind: "cancel" | "remove", id: string): Promise<void> {
@@ -186,7 +198,7 @@ export class Calls {
     const isRight =
       info === undefined
         ? this.#wasUnknown(id, since)
-        : life?.id === id && ledger.heldSince(since, (revision) => life.stateAt(revision) === state);
+        : life?.id === id && ledger.heldSince(since, (revision) => life.shownAt(revision) === state);
     expect(isRight, `get of ${id} answers ${state} since revision ${since}`);
     expect(state !== "completed" || info?.result === life?.end?.run?.number, `get of ${id} has a wrong result`);
     count("read", id);
@@ -229,6 +241,6 @@ export class Calls {
 
   #held(id: string | undefined, since: Revision, isTrue: (states: readonly State[]) => boolean): boolean {
     const lives = this.#history.where((life) => life.id === id);
-    return this.#tools.ledger.heldSince(since, (revision) => isTrue(lives.map((life) => life.stateAt(revision))));
+    return this.#tools.ledger.heldSince(since, (revision) => isTrue(lives.map((life) => life.shownAt(revision))));
   }
 }

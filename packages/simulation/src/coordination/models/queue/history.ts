@@ -20,6 +20,7 @@ import {
   type Run,
   type State,
 } from "./life.ts";
+import { RestCheck } from "./rests.ts";
 import type { RetentionCheck } from "./retention.ts";
 
 /** A call that changes jobs. Without an answer, it may take effect at any later time. */
@@ -50,7 +51,8 @@ export class JobHistory {
     ...["claimed", "completed", "dead", "dead without a retry", "dead of a crash", "retried by hand", "timed out"],
     ...["snoozed", "woken early", "step stored", "removed while it waits", "removed while it is active"],
     ...["removed with stored steps", "taken back by its worker", "completed after its lease had ended"],
-    ...["isolated trial", "permit taken", "suspended"],
+    ...["isolated trial", "permit taken", "suspended", "queued from its rest", "rescued from its rest"],
+    ...["removed while it rests", ...RestCheck.situations],
   ];
   readonly prefix: string;
   readonly effects: string;
@@ -60,14 +62,18 @@ export class JobHistory {
   readonly calls: Call[] = [];
   /** For each worker, the number of rate-limit permits that it has taken and no handler has used yet. */
   readonly permits = new Map<string | undefined, number>();
+  /** For each worker, how many resting jobs were removed. It may ask for one permit for each before it notices that. */
+  readonly #removedRests = new Map<string | undefined, number>();
   readonly #tools: ModelTools;
   readonly #retention: RetentionCheck;
+  readonly #rests: RestCheck;
 
   constructor(tools: ModelTools, name: string, retention: RetentionCheck) {
     this.prefix = `queue/${name}/`;
     this.effects = `effects/${name}/`;
     this.#tools = tools;
     this.#retention = retention;
+    this.#rests = new RestCheck(tools, this);
   }
 
   get isPaused(): boolean {
@@ -91,6 +97,7 @@ export class JobHistory {
     for (const { after } of steps) if (after !== undefined) this.#storeStep(after);
     for (const { life, after } of moves) life.enter(this.#stateOf(after), ledger.revision);
     for (const move of moves) this.#explain(move, writer);
+    this.#rests.onCommit(changes, writer);
     for (const { life, after } of moves) if (life.state === "active") this.#claim(life, after);
     for (const { key, before, after } of steps) {
       const { life } = this.#runIn(before ?? after);
@@ -129,7 +136,9 @@ export class JobHistory {
     const emptyAtUs = Math.max(Number(textOf(before)), Math.floor(ledger.logTimeMs) * 1_000);
     const taken = Math.round((Number(textOf(after)) - emptyAtUs) / ((1_000 * RATE.perMs) / RATE.limit));
     const held = this.where(({ state, claim }) => state === "active" && claim?.worker === worker).length;
-    expect(taken <= held, `worker ${worker} takes ${taken} permits for the ${held} jobs that it has claimed`);
+    const removedLeft = (this.#removedRests.get(worker) ?? 0) - Math.max(0, taken - held);
+    this.#removedRests.set(worker, removedLeft);
+    expect(removedLeft >= 0, `worker ${worker} takes ${taken} permits for the ${held} jobs that it has claimed`);
     expect(
       Number(textOf(after)) <= 1_000 * (ledger.logTimeMs + (RATE.burst * RATE.perMs) / RATE.limit),
       "the rate is exceeded",
@@ -173,8 +182,18 @@ export class JobHistory {
     } else if (!isLive(to)) this.#remove(life, from);
     else if (worker !== undefined) {
       expect(!ledger.entries.has(`${this.prefix}workers/${worker}`), `${life.name} is taken from a worker that lives`);
-      life.crashCount += 1;
+      if (life.claim?.rest === "stored") this.#rescueFromRest(life, life.claim);
+      else life.crashCount += 1;
     }
+  }
+
+  /** The job's next run must be in the same attempt, and its worker cannot take it back (QW7). */
+  #rescueFromRest(life: Life, { lastRun }: Claim): void {
+    assert(lastRun !== undefined, "a resting job has a handler");
+    [life.usedAttempts, life.crashCount] = [lastRun.attempt - 1, 0];
+    life.claim = undefined;
+    life.due.atMs = 0;
+    this.#tools.count("rescued from its rest", life.name);
   }
 
   #add(life: Life, { delayMs = 0, once = false }: Job["options"]): void {
@@ -201,7 +220,7 @@ export class JobHistory {
       // If no handler has run, the worker may have missed the answer to its own claim. It then cannot tell the job from
       // that of a crashed worker, and may count one more attempt.
       if (claim.lastRun === undefined) claim.attemptMax = attemptMax;
-      else count("taken back by its worker", name);
+      else if (claim.rest !== "stored") count("taken back by its worker", name);
       return;
     }
     life.claim = { worker, revision: ledger.revision, attemptMin: life.usedAttempts + 1, attemptMax };
@@ -237,7 +256,7 @@ export class JobHistory {
       this.#complete(life, claim);
     } else if (run !== undefined && !hasKeptPlace) {
       const isPause = end === "snoozed" || end === "asleep";
-      if (end === "asleep") count("suspended", name);
+      if (end === "asleep") count(claim.rest === "stored" ? "queued from its rest" : "suspended", name);
       expect(isPause || (end === "threw" && run.attempt < ATTEMPTS), problem);
       [life.usedAttempts, life.crashCount] = [run.attempt - Number(isPause), 0];
       life.due.atMs = 0;
@@ -259,7 +278,9 @@ export class JobHistory {
 
   #remove(life: Life, from: State): void {
     const { expect, count } = this.#tools;
-    const isSpared = (kind: Call["kind"]): boolean => (kind === "replace" ? life.hasStarted : from === "active");
+    const isResting = life.claim?.rest === "stored";
+    const isActive = from === "active" && !isResting;
+    const isSpared = (kind: Call["kind"]): boolean => (kind === "replace" ? life.hasStarted : isActive);
     const isCause = ({ kind, takesActive }: Call): boolean =>
       kind === "cancel"
         ? life.state === this.#retention.stateAfter("cancelled")
@@ -267,7 +288,9 @@ export class JobHistory {
           life.state === "gone" &&
           (takesActive === true || !isSpared(kind));
     expect(this.#callsFor(life).some(isCause), `${life.name} was ${from}, and is ${life.state} without a cause`);
-    count(from === "active" ? "removed while it is active" : "removed while it waits", life.name);
+    count(`removed while it ${isActive ? "is active" : isResting ? "rests" : "waits"}`, life.name);
+    const worker = life.claim?.worker;
+    if (isResting) this.#removedRests.set(worker, (this.#removedRests.get(worker) ?? 0) + 1);
     if (life.steps.size > 0) count("removed with stored steps", life.name);
     life.claim = undefined;
     this.#end(life);

@@ -8,6 +8,8 @@ import { textOf } from "../../ledger.ts";
 export const ATTEMPTS = 2;
 export const HUGE_STEP = "huge";
 export const SLEEP_PREFIX = "sleep-";
+/** The sleeps that only a wake may end. A job rests in its worker during the first, and is queued for the second. */
+export const LONG_SLEEPS_MS = [59_000, 3_600_000];
 export const RATE = { limit: 40, perMs: 1_000, burst: 2 };
 export const SNOOZE_MS = { briefly: 150, "until woken": 3_600_000 };
 
@@ -32,7 +34,7 @@ export interface Job {
   readonly options: AddOptions;
 }
 
-/** `waiting` includes delayed jobs, and those that wait for their group. */
+/** `waiting` includes delayed jobs, and those that wait for their group. `active` includes those that rest. */
 export type State = "waiting" | "active" | "completed" | "cancelled" | "dead" | "gone";
 
 /** One call of a job's handler. It uses its `number` as its result, its written effect and the result of its steps. */
@@ -53,6 +55,11 @@ export interface Claim {
   lastRun?: Run;
   isTimedOut?: boolean;
   hasLostLease?: boolean;
+  /**
+   * The state of the job's rest, until its handler goes on. Only the worker's own deletion of the record makes it
+   * `ended`, so it stays `stored` if the job is removed, rescued or queued.
+   */
+  rest?: "stored" | "ended";
 }
 
 export class Life {
@@ -65,6 +72,8 @@ export class Life {
   readonly steps = new Map<string, Run>();
   /** When a handler has first reached the job's sleeps, in the simulation's time. */
   asleepSince: { readonly atMs: number; readonly revision: Revision } | undefined;
+  /** Whether a wake has reached the job's long sleep. The model then stops repeating it, so that its loss shows. */
+  isSleepWoken = false;
   usedAttempts = 0;
   /** How often the job was taken back from a worker that had lost its lease, since `usedAttempts` was last set. */
   crashCount = 0;
@@ -74,7 +83,7 @@ export class Life {
   /** Whether `wake` was called (`given`) or also answered (`told`). A job that snoozes until woken then goes on. */
   approval: "given" | "told" | undefined;
   end: { readonly revision: Revision; readonly atMs: number; readonly run: Run | undefined } | undefined;
-  readonly #states: { readonly revision: Revision; readonly state: State }[] = [];
+  readonly #states: { readonly revision: Revision; readonly state: State; readonly isResting: boolean }[] = [];
 
   constructor(job: Job) {
     this.job = job;
@@ -94,13 +103,29 @@ export class Life {
     return this.#states.findLast((change) => change.revision <= revision)?.state ?? "gone";
   }
 
+  /** Returns the state that calls must see, for which a resting job is delayed (QW7). */
+  shownAt(revision: Revision): State {
+    const { state = "gone", isResting } = this.#states.findLast((change) => change.revision <= revision) ?? {};
+    return isResting ? "waiting" : state;
+  }
+
   enter(state: State, revision: Revision): void {
-    this.#states.push({ state, revision });
+    this.#states.push({ state, revision, isResting: state === "active" && this.claim?.rest === "stored" });
   }
 }
 
 export function isLive(state: State): boolean {
   return state === "waiting" || state === "active";
+}
+
+export function sleepName({ number }: Job, delayMs: number): string {
+  return `${SLEEP_PREFIX}${delayMs}-of-${number}`;
+}
+
+/** Returns the name of the job's sleep that needs a wake, if it has one. */
+export function longSleepOf(job: Job): string | undefined {
+  const delayMs = job.sleepsMs.find((each) => LONG_SLEEPS_MS.includes(each));
+  return delayMs === undefined ? undefined : sleepName(job, delayMs);
 }
 
 export function jobOf(entry: KeyValueEntry): Job {

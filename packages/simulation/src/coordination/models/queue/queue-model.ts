@@ -6,11 +6,12 @@ import type { Model, ModelTools } from "../../model.ts";
 import type { Program } from "../../program.ts";
 import { Calls, drawJob } from "./calls.ts";
 import { JobHistory } from "./history.ts";
-import { ATTEMPTS, HUGE_STEP, isLive, type Job, type Life } from "./life.ts";
+import { ATTEMPTS, HUGE_STEP, isLive, longSleepOf, type Job, type Life } from "./life.ts";
 import { RetentionCheck } from "./retention.ts";
 import { Workers } from "./workers.ts";
 
 const CALL_DELAY_MS_MAX = 80;
+const WAKE_DELAY_MS_MAX = 400;
 const LATE_ACKNOWLEDGEMENT = "acknowledgement refused after the job has ended";
 
 /** The model of a job queue. Each program adds jobs, runs a worker, and makes random calls such as `cancel` on them. */
@@ -35,7 +36,10 @@ export class QueueModel implements Model {
     this.#keep = keep;
     this.#retention = new RetentionCheck(tools, keep);
     this.#history = new JobHistory(tools, name, this.#retention);
-    this.#workers = new Workers(tools, this.#history, (program, life) => this.#onRun(program, life));
+    this.#workers = new Workers(tools, this.#history, {
+      onRun: (program, life) => this.#onRun(program, life),
+      onSleep: (program, life) => this.#onSleep(program, life),
+    });
     this.prefixes = [this.#history.prefix, this.#history.effects];
     this.situations = [
       ...[JobHistory, Workers, Calls, this.#retention].flatMap(({ situations }) => situations),
@@ -79,6 +83,7 @@ export class QueueModel implements Model {
     // One program repeats the `resume` and `wake` calls that faults have interrupted.
     if (history.isPaused) this.#spawn(helper, "resume", ({ queue }) => queue.resume());
     for (const life of live) if (life.hasSnoozed) this.#approve(helper, life);
+    for (const life of live) if (life.asleepSince !== undefined) this.#wakeSleep(helper, life, 1);
     if (live.length > 0) return `these never end: ${live.map(({ name, state }) => `${name} (${state})`).join(", ")}`;
     const task = [...this.#tasks].find(({ program }) => programs.includes(program));
     if (task !== undefined) return `${task.name} gets no answer`;
@@ -109,6 +114,20 @@ export class QueueModel implements Model {
   #onRun(program: Program, life: Life): void {
     this.#approve(program, life);
     if (life.crashCount > 0 || program.random.below(3) === 0) this.#interfere(program, life);
+  }
+
+  #onSleep(program: Program, life: Life): void {
+    this.#wakeSleep(program, life, program.random.pick([1, WAKE_DELAY_MS_MAX]));
+    if (program.random.below(3) > 0) this.#interfere(program, life);
+  }
+
+  #wakeSleep(program: Program, life: Life, delayMsMax: number): void {
+    const sleep = longSleepOf(life.job);
+    if (sleep === undefined || life.isSleepWoken) return;
+    this.#spawn(program, `wake of ${sleep}`, async (calls) => {
+      await program.idle(delayMsMax);
+      await calls.wakeSleep(life, sleep);
+    });
   }
 
   #approve(program: Program, life: Life): void {

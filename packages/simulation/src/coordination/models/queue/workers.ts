@@ -7,7 +7,18 @@ import type { Coordination, JobContext, JobInfo, Queue, Worker } from "@aspenjs/
 import type { ModelTools } from "../../model.ts";
 import { FULL, type Program } from "../../program.ts";
 import type { JobHistory } from "./history.ts";
-import { ATTEMPTS, HUGE_STEP, isLive, RATE, SLEEP_PREFIX, SNOOZE_MS, type Job, type Life, type Run } from "./life.ts";
+import {
+  ATTEMPTS,
+  HUGE_STEP,
+  isLive,
+  LONG_SLEEPS_MS,
+  RATE,
+  sleepName,
+  SNOOZE_MS,
+  type Job,
+  type Life,
+  type Run,
+} from "./life.ts";
 
 const CONCURRENCY = 2;
 const WORK_MS_MAX = 60;
@@ -28,23 +39,29 @@ interface Seat {
   workerId?: string | undefined;
 }
 
+interface Listener {
+  onRun(program: Program, life: Life): void;
+  /** Is called when a handler of the job first reaches its sleeps. */
+  onSleep(program: Program, life: Life): void;
+}
+
 export class Workers {
   static readonly situations = [
     ...["runs while an earlier handler of it still runs", "runs again after a conflict", "told of its cancellation"],
     ...["step skipped", "step skipped after a lost lease", "step refused"],
-    ...["read in a step refused", "step kept in memory", "slept", "sleep ended by a wake"],
+    ...["read in a step refused", "step kept in memory", "slept", "sleep ended by a wake", "goes on after a rest"],
   ];
   readonly #tools: ModelTools;
   readonly #history: JobHistory;
-  readonly #onRun: (program: Program, life: Life) => void;
+  readonly #listener: Listener;
   readonly #hasRateLimit: boolean;
   readonly #seats: Seat[] = [];
   readonly #announced = new Set<number | undefined>();
 
-  constructor(tools: ModelTools, history: JobHistory, onRun: (program: Program, life: Life) => void) {
+  constructor(tools: ModelTools, history: JobHistory, listener: Listener) {
     this.#tools = tools;
     this.#history = history;
-    this.#onRun = onRun;
+    this.#listener = listener;
     this.#hasRateLimit = tools.random.below(3) === 0;
   }
 
@@ -96,7 +113,7 @@ export class Workers {
     claim.lastRun = run;
     seat.running.add(run);
     context.signal.addEventListener("abort", () => this.#checkAbort(run, context.signal.reason));
-    this.#onRun(seat.program, life);
+    this.#listener.onRun(seat.program, life);
     try {
       await this.#act(seat, run, context);
       run.end = "returned";
@@ -109,17 +126,14 @@ export class Workers {
     }
   }
 
-  #checkStart({ running, workerId }: Seat, { life, claim, attempt }: Run, { id, isLastAttempt }: JobContext): void {
+  #checkStart(seat: Seat, { life, claim, attempt }: Run, { id, isLastAttempt }: JobContext): void {
     const { expect, count } = this.#tools;
     const { name } = life;
     const { attemptMin, attemptMax, lastRun } = claim;
     count("started", `${name}, attempt ${attempt}, worker ${claim.worker}`);
-    const { permits } = this.#history;
-    permits.set(workerId, (permits.get(workerId) ?? 0) - 1);
-    expect(!this.#hasRateLimit || (permits.get(workerId) ?? 0) >= 0, `${name} starts without a permit`);
     expect(id === life.id, `${name} had the id ${life.id}, and has ${id}`);
-    expect(running.size < CONCURRENCY, `${name} starts beyond the concurrency of its worker`);
-    expect(![...running].some((other) => other.life.id === id), `one worker runs ${name} twice at once`);
+    this.#usePermit(seat, life);
+    this.#checkSlot(seat, life);
     const isCounted = attempt >= attemptMin && attempt <= attemptMax && isLastAttempt === (attempt === ATTEMPTS);
     expect(isCounted, `${name} is in attempt ${attempt}, not in ${attemptMin} to ${attemptMax}`);
     if (life.claims.some((earlier) => earlier.lastRun !== undefined && earlier.lastRun.end === undefined)) {
@@ -128,6 +142,32 @@ export class Workers {
     if (lastRun === undefined) return;
     expect(life.job.tx === "reads" && attempt === lastRun.attempt, `${name} runs again, but no other worker had it`);
     count("runs again after a conflict", name);
+  }
+
+  #usePermit({ workerId }: Seat, { name }: Life): void {
+    const { permits } = this.#history;
+    permits.set(workerId, (permits.get(workerId) ?? 0) - 1);
+    this.#tools.expect(!this.#hasRateLimit || (permits.get(workerId) ?? 0) >= 0, `${name} runs without a permit`);
+  }
+
+  #checkSlot({ running }: Seat, { id, name }: Life): void {
+    const { expect } = this.#tools;
+    expect(running.size < CONCURRENCY, `${name} runs beyond the concurrency of its worker`);
+    expect(![...running].some((other) => other.life.id === id), `one worker runs ${name} twice at once`);
+  }
+
+  /** Checks that a handler may learn of the end of a sleep. */
+  #checkGoingOn(seat: Seat, { life, claim }: Run): void {
+    const { expect, count } = this.#tools;
+    expect(
+      claim.rest !== "stored",
+      `${life.name} is ${life.state}, and goes on although its worker has not ended its rest`,
+    );
+    this.#checkSlot(seat, life);
+    if (claim.rest === undefined) return;
+    delete claim.rest;
+    this.#usePermit(seat, life);
+    count("goes on after a rest", life.name);
   }
 
   #checkAbort({ life, claim }: Run, reason: unknown): void {
@@ -139,13 +179,14 @@ export class Workers {
 
   async #act(seat: Seat, run: Run, context: JobContext): Promise<void> {
     const { program, co } = seat;
-    const { count, riskFault } = this.#tools;
+    const { count, ledger, riskFault } = this.#tools;
     const { effects } = this.#history;
     const { life, attempt } = run;
     const { number, failures, steps, snoozes, tx, isSlow, hasHugeStep } = life.job;
     const { signal } = context;
     // Whether to snooze is decided first, so that a wake-up can arrive between the decision and the snooze.
-    const isReady = snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined;
+    const checkReady = (): boolean => (snoozes === "briefly" ? life.hasSnoozed : life.approval !== undefined);
+    let isReady = checkReady();
     if (tx === "reads in a step") return this.#readInStep(run, context);
     if (tx === "reads") await context.tx.get(TOTAL);
     if (tx === "reads") context.tx.add(TOTAL, 1);
@@ -154,7 +195,13 @@ export class Workers {
     if (tx === "debounces") context.tx.enqueue(co.queue("debounced"), number, { id: "all", replace: "next" });
     if (life.steps.size > 0) await program.idle(WORK_MS_MAX);
     await Promise.all(steps.map((step) => this.#step(program, run, context, step)));
-    if (life.job.sleepsMs.length > 0) await this.#sleep(seat, run, context);
+    if (life.job.sleepsMs.length > 0) {
+      const since = ledger.revision;
+      await this.#sleep(seat, run, context);
+      // A wake during a rest ends the sleep, and no later snooze, so the handler has to decide again.
+      const hasRested = ledger.heldSince(since, (revision) => life.shownAt(revision) !== life.stateAt(revision));
+      if (hasRested && this.#history.wasWokenSince(life, since)) isReady = checkReady();
+    }
     if (program.random.below(6) === 0) riskFault(program, ["pause", "kill"]);
     await program.idle(WORK_MS_MAX);
     await co
@@ -186,17 +233,22 @@ export class Workers {
     riskFault(program, ["cut"]);
   }
 
-  /** Awaits the job's sleeps. The run counts as ended meanwhile, because a suspended handler never learns of its end. */
-  async #sleep({ running }: Seat, run: Run, { sleep }: JobContext): Promise<void> {
-    const { expect, count, ledger, nowMs } = this.#tools;
+  /** Awaits the job's sleeps. The run counts as ended meanwhile, because its handler may never go on. */
+  async #sleep(seat: Seat, run: Run, { sleep }: JobContext): Promise<void> {
+    const { expect, count, ledger, nowMs, riskFault } = this.#tools;
     const { life } = run;
+    const { program, running } = seat;
+    if (life.asleepSince === undefined) this.#listener.onSleep(program, life);
+    if (program.random.below(4) === 0) riskFault(program, ["cut", "lose-answers"]);
     const since = (life.asleepSince ??= { atMs: nowMs(), revision: ledger.revision });
     const sleepFor = async (delayMs: number): Promise<void> => {
       const name = `the sleep of ${delayMs} ms of ${life.name}`;
-      await sleep(SLEEP_PREFIX + delayMs, delayMs).catch((error: unknown) =>
+      await sleep(sleepName(life.job, delayMs), delayMs).catch((error: unknown) =>
         expect(false, `${name} throws ${String(error)}`),
       );
+      this.#checkGoingOn(seat, run);
       const earlyMs = since.atMs + delayMs - nowMs();
+      expect(earlyMs > ROUNDING_MS || !LONG_SLEEPS_MS.includes(delayMs), `${name} has missed its wake`);
       if (earlyMs <= ROUNDING_MS) return count("slept", name);
       expect(this.#history.wasWokenSince(life, since.revision), `${name} ends ${earlyMs} ms early`);
       count("sleep ended by a wake", name);

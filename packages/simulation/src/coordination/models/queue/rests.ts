@@ -1,0 +1,67 @@
+/**
+ * Checks the records of jobs that rest in their workers (QW7), and notes which sleeps a wake has ended. The model's
+ * handlers do no plain work beside their sleeps, so none of them may end its rest in a paused queue.
+ */
+import { textOf, type Change } from "../../ledger.ts";
+import type { ModelTools } from "../../model.ts";
+import { jobOf, longSleepOf, type Life } from "./life.ts";
+
+interface History {
+  readonly prefix: string;
+  readonly isPaused: boolean;
+  readonly lives: ReadonlyMap<number, Life>;
+  wasWokenSince(life: Life, revision: number): boolean;
+}
+
+export class RestCheck {
+  static readonly situations = ["rests", "woken while it rests", "rest ended"];
+  readonly #tools: ModelTools;
+  readonly #history: History;
+
+  constructor(tools: ModelTools, history: History) {
+    this.#tools = tools;
+    this.#history = history;
+  }
+
+  /** @param writer the worker whose turn the commit is */
+  onCommit(changes: readonly Change[], writer: string | undefined): void {
+    const { expect, ledger } = this.#tools;
+    const { prefix, lives } = this.#history;
+    const [active, rests] = [`${prefix}jobs/active/`, `${prefix}rests/`];
+    for (const change of changes) {
+      const { key, after } = change;
+      if (key.includes("/waits/") && textOf(after).includes('"wokenMs"')) this.#noteMarked(key);
+      const folder = [active, rests].find((each) => key.startsWith(each));
+      if (folder === undefined) continue;
+      const name = key.slice(folder.length);
+      const job = ledger.entries.get(active + name);
+      expect(job !== undefined || !ledger.entries.has(rests + name), `the record ${rests + name} has no job`);
+      const life = job && folder === rests ? lives.get(jobOf(job).number) : undefined;
+      if (life !== undefined) this.#explain(life, change, writer);
+    }
+  }
+
+  /** Checks a change of the record of a job that stays with its worker. */
+  #explain(life: Life, { before, after }: Change, writer: string | undefined): void {
+    const { expect, count, ledger } = this.#tools;
+    const { name, claim } = life;
+    if (before !== undefined && after !== undefined) {
+      expect(this.#history.wasWokenSince(life, ledger.revision), `the record of ${name} changes without a wake`);
+      return count("woken while it rests", name);
+    }
+    if (claim === undefined || claim.worker !== writer) {
+      return expect(false, `a rest of ${name} begins or ends without its worker`);
+    }
+    expect(claim.lastRun?.end === "asleep", `${name} rests, but its handler does not sleep`);
+    expect(after !== undefined || !this.#history.isPaused, `${name} ends its rest while the queue is paused`);
+    claim.rest = after === undefined ? "ended" : "stored";
+    life.enter("active", ledger.revision);
+    count(after === undefined ? "rest ended" : "rests", name);
+  }
+
+  #noteMarked(key: string): void {
+    for (const life of this.#history.lives.values()) {
+      if (key.endsWith(`/${longSleepOf(life.job)}`)) life.isSleepWoken = true;
+    }
+  }
+}
