@@ -185,3 +185,17 @@ describe("a worker that loses its lease", () => {
     expect(attempts).toEqual([1]);
   });
 });
+
+test("a job that is woken in a paused queue is due at once, although its worker closes", async () => {
+  const { world, queue, nap, attempts, wake } = await withNap();
+  const worker = queue.work(nap);
+  await world.advance(100);
+  await world.settle(queue.pause());
+  await wake();
+  await world.advance(100);
+  await world.settle(worker.close());
+  await world.settle(queue.resume());
+  queue.work(nap);
+  await world.advance(100);
+  expect(attempts).toEqual([1]);
+});

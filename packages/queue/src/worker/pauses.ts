@@ -26,7 +26,8 @@ type State =
   | { readonly kind: "none" }
   /** A full store has refused the job's retry or snooze. */
   | { readonly kind: "parked"; readonly cancelTimer: CancelTimer }
-  | { readonly kind: "resting"; readonly suspension: Suspension; cancelTimer?: CancelTimer }
+  /** `isOverdue` means that the wait has ended, perhaps by a wake, and that only a paused queue holds the job. */
+  | { readonly kind: "resting"; readonly suspension: Suspension; readonly isOverdue?: true; cancelTimer?: CancelTimer }
   /** The rest is over, and the job needs a slot. `isStirred` means that the handler has gone on by itself. */
   | { readonly kind: "due"; readonly suspension: Suspension; readonly isStirred: boolean }
   /** The suspension is on its way into the line. */
@@ -115,7 +116,7 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
         this.#state = { kind: "none" };
         return goOn();
       }
-      const resting: State = (this.#state = { kind: "resting", suspension });
+      const resting: State = (this.#state = { kind: "resting", suspension, isOverdue: true });
       this.#host.tell({ kind: "suspended", job: this.#attempt });
       this.#attempt.continueAfter(this.#host.turns.untilResumed(), () => this.#state === resting && this.#endRest());
     });
@@ -126,10 +127,11 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     const state = this.#state;
     if (state.kind !== "resting" || this.#record === undefined) return undefined;
     const { queue, ttlMs } = this.#host.parts;
+    const asleepMsMax = state.isOverdue ? 0 : Infinity;
     // A doubtful handler may still be at work, and gets as long to stop as that of a silent worker.
     const outcome = this.#leaving(
       state.suspension,
-      state.suspension.kind === "asleep" ? Infinity : Math.min(ttlMs, REST_MS_MAX),
+      state.suspension.kind === "asleep" ? asleepMsMax : Math.min(ttlMs, REST_MS_MAX),
     );
     const { steps, fallbacks = [] } = returned(queue, this.#attempt.claim);
     return { ...outcome, fallbacks: [steps, ...fallbacks] };
