@@ -74,6 +74,8 @@ export class Life {
   asleepSince: { readonly atMs: number; readonly revision: Revision } | undefined;
   /** Whether a wake has reached the job's long sleep. The model then stops repeating it, so that its loss shows. */
   isSleepWoken = false;
+  /** The lengths of the sleeps that a wake has marked. No other may end early (QW5). */
+  readonly markedSleepsMs = new Set<number>();
   usedAttempts = 0;
   /** How often the job was taken back from a worker that had lost its lease, since `usedAttempts` was last set. */
   crashCount = 0;

@@ -4,7 +4,7 @@
  */
 import { textOf, type Change } from "../../ledger.ts";
 import type { ModelTools } from "../../model.ts";
-import { jobOf, longSleepOf, type Life } from "./life.ts";
+import { jobOf, LONG_SLEEPS_MS, sleepName, type Life } from "./life.ts";
 
 interface History {
   readonly prefix: string;
@@ -30,7 +30,7 @@ export class RestCheck {
     const [active, rests] = [`${prefix}jobs/active/`, `${prefix}rests/`];
     for (const change of changes) {
       const { key, after } = change;
-      if (key.includes("/waits/") && textOf(after).includes('"wokenMs"')) this.#noteMarked(key);
+      if (writer === undefined && key.includes("/waits/") && textOf(after).includes('"wokenMs"')) this.#noteMarked(key);
       const folder = [active, rests].find((each) => key.startsWith(each));
       if (folder === undefined) continue;
       const name = key.slice(folder.length);
@@ -61,7 +61,10 @@ export class RestCheck {
 
   #noteMarked(key: string): void {
     for (const life of this.#history.lives.values()) {
-      if (key.endsWith(`/${longSleepOf(life.job)}`)) life.isSleepWoken = true;
+      const delayMs = life.job.sleepsMs.find((each) => key.endsWith(`/${sleepName(life.job, each)}`));
+      if (delayMs === undefined) continue;
+      life.markedSleepsMs.add(delayMs);
+      life.isSleepWoken ||= LONG_SLEEPS_MS.includes(delayMs);
     }
   }
 }

@@ -250,7 +250,8 @@ export class Workers {
       const earlyMs = since.atMs + delayMs - nowMs();
       expect(earlyMs > ROUNDING_MS || !LONG_SLEEPS_MS.includes(delayMs), `${name} has missed its wake`);
       if (earlyMs <= ROUNDING_MS) return count("slept", name);
-      expect(this.#history.wasWokenSince(life, since.revision), `${name} ends ${earlyMs} ms early`);
+      const isWoken = life.markedSleepsMs.has(delayMs) && this.#history.wasWokenSince(life, since.revision);
+      expect(isWoken, `${name} ends ${earlyMs} ms early`);
       count("sleep ended by a wake", name);
     };
     run.end = "asleep";
