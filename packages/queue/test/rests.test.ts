@@ -68,7 +68,7 @@ describe("a job in a short sleep (QW7)", () => {
       command?.kind === "transaction" ? (called ??= other[call]("a")).then(apply) : apply();
     if (end === "deadline") await world.advance(30_000);
     await world.settle(worker.close());
-    expect([await called, events, (await queue.get("a")).state]).toEqual([
+    expect([await Promise.resolve(called), events, (await queue.get("a")).state]).toEqual([
       true,
       [],
       call === "wake" ? "waiting" : "cancelled",
@@ -112,6 +112,20 @@ describe("a job in a short sleep (QW7)", () => {
     ]);
   });
 
+  test("reads fresh values through tx afterwards, however often it polls", async () => {
+    const { world, work, result } = await withJob();
+    work(async ({ tx, sleep, step }) => {
+      for (let round = 0; round < 1_100 && (await tx.get("paid")) === undefined; round += 1) {
+        await sleep(`${round}`, 10);
+      }
+      const isPaid = (await tx.get("paid")) !== undefined;
+      return step("decide", () => isPaid);
+    });
+    await world.advance(10_500);
+    await world.store.write({ kind: "set", key: "paid", value: Buffer.from("1") });
+    expect(await result()).toBe(true);
+  });
+
   test("that is woken after its worker has died runs when the lease ends", async () => {
     const { world, work, workApart, wake, result } = await withJob();
     const { kill } = workApart(nap);
@@ -130,8 +144,9 @@ describe("a job in a short sleep (QW7)", () => {
     await world.settle(queue.add("last", { delayMs: 1_000 }));
     work(async ({ step, sleep }, job) => {
       isDone ||= job === "last";
-      for (let round = 0; !(await step(`poll ${round}`, () => wait(world, 100).then(() => isDone))); round += 1)
+      for (let round = 0; !(await step(`poll ${round}`, () => wait(world, 100).then(() => isDone))); round += 1) {
         await sleep(`${round}`, 1);
+      }
     });
     await world.settle(queue.untilEmpty(), 10_000);
     expect(isDone).toBe(true);
@@ -223,13 +238,19 @@ describe("a limiter that all jobs share (QW12)", () => {
     expect(await queue.count("active")).toBe(0);
   });
 
-  test("is freed when a job is cancelled in its backoff", async () => {
-    const { world, queue, limit } = await withLimiter("backoff", 1, 0);
-    await world.advance(10);
-    await world.settle(queue.cancel("a"));
-    await world.advance(10);
-    expect(limit.activeCount).toBe(0);
-  });
+  test.for(Object.keys(WAITS))(
+    "is freed after a job is cancelled in its %s, once another job waits for it",
+    async (kind) => {
+      const { world, queue, limit, pass } = await withLimiter(kind, 3, 0);
+      await world.advance(10);
+      await world.settle(queue.cancel("a"));
+      await pass(1);
+      expect(limit.activeCount).toBe(1);
+      await world.settle(queue.add("next"));
+      await world.settle(queue.untilEmpty(), 5_000);
+      expect(limit.activeCount).toBe(0);
+    },
+  );
 
   test("is freed when the handler gives up beside a backoff", async () => {
     const { work, result } = await withJob();

@@ -85,7 +85,7 @@ export const QUEUE_CANARIES: readonly (Canary & { readonly why: string })[] = [
   {
     name: "queue-snooze-ends-early",
     why: "a job snoozes for half of its time",
-    file: `${SOURCES}/worker/handler-run.ts`,
+    file: `${SOURCES}/worker/job-context.ts`,
     find: 'delayOf(context, "snooze", given[0])',
     replace: 'delayOf(context, "snooze", given[0]) / 2',
   },

@@ -179,7 +179,10 @@ export async function searchJob(queue: Subject, id: string, options?: WaitOption
 
 export async function findLive(queue: Subject, id: string, options?: WaitOptions): Promise<Found | undefined> {
   const { entry } = await searchJob(queue, id, options);
-  return entry && readRest(queue, await foundAt(queue, entry, options), options);
+  const found = entry && (await readRest(queue, await foundAt(queue, entry, options), options));
+  if (found === undefined || found.rest !== undefined || !found.entry.key.startsWith(queue.keys.active)) return found;
+  // A job that has gone from its rest into the line between the two reads was never active.
+  return (await lastUnder(queue, found.entry.key, options)) === undefined ? findLive(queue, id, options) : found;
 }
 
 /**

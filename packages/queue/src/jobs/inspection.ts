@@ -133,8 +133,9 @@ export async function listState<Job, Result>(
   for (const entry of entries.slice(0, limit)) {
     const rest = entry.key.startsWith(restsPrefix(keys)) ? entry : undefined;
     const own = rest === undefined ? entry : await lastUnder(queue, jobKeyOf(keys, rest.key), call);
-    if (own !== undefined)
+    if (own !== undefined) {
       jobs.push(await describe(queue, withRest(await foundAt(queue, own, call), rest), state, call));
+    }
   }
   return { jobs, next: entries.length > limit ? entries[limit - 1]?.key : undefined };
 }

@@ -4,8 +4,7 @@
  */
 import type { KeyValueEntry } from "@aspenjs/api";
 import type { WaitOptions } from "@aspenjs/coordination-core";
-import { entriesUnder, jsonOrNothing } from "@aspenjs/coordination-core/internal";
-import type { Subject } from "../queue-counts.ts";
+import { entriesUnder, jsonOrNothing, type Context } from "@aspenjs/coordination-core/internal";
 import type { QueueKeys } from "../queue-keys.ts";
 import type { JobHeader } from "../stored-job.ts";
 
@@ -15,6 +14,11 @@ export interface Rest {
   readonly header: JobHeader;
   /** The cluster's time at which the job is due after a crash. It is missing if the handler may be doing other work. */
   readonly dueMs?: number | undefined;
+}
+
+interface Subject {
+  readonly context: Pick<Context, "store">;
+  readonly keys: QueueKeys;
 }
 
 interface Job {

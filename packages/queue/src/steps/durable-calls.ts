@@ -31,9 +31,10 @@ interface Run {
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
   readonly journal: Journal;
-  readonly backoffs: Map<Call, (reason: unknown) => void>;
+  readonly waiting: Map<Call, (reason: unknown) => void>;
   readonly isEnding: boolean;
   untilRunning(by: "plainWork" | "call"): Promise<void> | undefined;
+  untilSiblingsEnd(step: Call, error: unknown): Promise<unknown>;
   noteAttemptFailed(call: Call, error: unknown): void;
 }
 
@@ -56,15 +57,21 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
   const known = (isOverruled ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
   if (known !== undefined) return replay(run, call, known, retry !== undefined);
   run.journal.admit(name, "step");
+  // The handler may rethrow a replayed failure at once, and be called again. Each such run would call this step.
+  if (call.isParallel && run.journal.hasFailureBefore(run.host.attempt)) {
+    await run.sequencer.inOrder(run.journal.nextOrder(), true);
+    if (run.core.isGivingUp) throw noLongerAwaited();
+  }
   for (;;) {
     const backoff = run.journal.waitOf(name);
-    if (backoff !== undefined) await waitOutBackoff(run, call, backoff);
+    if (backoff !== undefined) await waitOut(run, call, backoff);
     await untilStepMayStart(run);
-    const attempt: StepAttempt = { call, signal: currentStep()?.signal, hasFailed: false };
+    const attempt: StepAttempt = { call, signal: currentStep(run.host.link)?.signal, hasFailed: false };
     call.state = "running";
     const endWork = run.context.clock.still?.beginWork();
     const [settled] = await Promise.allSettled([callFunction(attempt)]);
     endWork?.();
+    if (settled.status === "rejected" && call.children.length > 0) await run.untilSiblingsEnd(call, settled.reason);
     call.state = "busy";
     await run.untilRunning(attempt.signal?.aborted ? "call" : "plainWork");
     if (run.core.isClosed) return unstoredEnd(run, call, settled);
@@ -96,7 +103,10 @@ export async function runSleep(run: Run, call: Call, delayMs: number): Promise<E
   if (run.core.isClosed || !run.core.open.has(call)) return never();
   run.journal.admit(name, "sleep");
   if (run.journal.waitOf(name) === undefined) run.path.hasAdvanced = true;
+  const { fatalError } = run.host;
   const order = await waitOut(run, call, run.journal.waitOf(name) ?? (await beginWait(run, call, delayMs)));
+  // A sleep that began before `fail` belongs to the work that has failed, and must not lead to further steps (QW10).
+  if (run.host.fatalError !== fatalError) throw run.host.fatalError;
   run.journal.stageSleepOver(name, { order, ...placeOf(call), isSleep: true });
   await deliver(run, call, order);
   return {};
@@ -204,8 +214,8 @@ async function saveResult(run: Run, call: Call, value: Ending): Promise<Ending> 
   return value;
 }
 
-function placeOf({ isParallel, parent }: Call): Pick<Ending, "isParallel" | "parent"> {
-  return { isParallel, parent: isParallel && (parent?.name ?? null) };
+function placeOf({ isParallel, isUnplaced, parent }: Call): Pick<Ending, "isParallel" | "parent"> {
+  return { isParallel, parent: isParallel && !isUnplaced ? (parent?.name ?? null) : undefined };
 }
 
 function stageNote(
@@ -224,6 +234,7 @@ function stageNote(
     repeat,
     isParallel,
     isKept: false,
+    attempt: run.host.attempt,
     ...facts,
   };
   if (settled.status === "rejected") call.failure = { error: settled.reason, isFinal, isReplayed: false };
@@ -244,7 +255,7 @@ async function beginWait(run: Run, call: Call, delayMs: number, facts?: Partial<
     ...facts,
     dueMs: Math.floor(run.host.nowMsMax()) + delayMs,
     untilMs,
-    parent: call.parent?.name ?? null,
+    parent: call.isUnplaced ? undefined : (call.parent?.name ?? null),
   };
   run.core.step({ kind: "waitBegun", call });
   run.journal.stageWait(call.name, wait);
@@ -255,17 +266,15 @@ async function beginWait(run: Run, call: Call, delayMs: number, facts?: Partial<
 /** Waits until the deadline passes or `wake` ends the wait. @returns the sequence number of this ending */
 async function waitOut(run: Run, call: Call, wait: Wait): Promise<number> {
   call.state = "waiting";
-  const order = await run.sequencer.alarm(() => run.journal.waitOf(call.name) ?? wait);
-  if (run.isEnding || !run.core.open.has(call)) return never();
+  const order = await new Promise<number>((resolve, reject) => {
+    run.waiting.set(call, reject);
+    void run.sequencer
+      .alarm(() => run.journal.waitOf(call.name) ?? wait)
+      .then((given) => run.isEnding || !run.core.open.has(call) || resolve(given));
+  });
+  run.waiting.delete(call);
   call.state = "busy";
   return order;
-}
-
-async function waitOutBackoff(run: Run, call: Call, wait: Wait): Promise<void> {
-  await new Promise((resolve, reject) => {
-    run.backoffs.set(call, reject);
-    waitOut(run, call, wait).then(resolve, reject);
-  }).finally(() => run.backoffs.delete(call));
 }
 
 /** Whether a call has failed only because its run is ending. Such a failure is neither stored nor counted. */
@@ -292,4 +301,8 @@ function valueOf(settled: Settled): Ending {
 /** Copies a value of the journal, because the handler may change it, and may be called again with the same journal. */
 export function copyOf<Value>(value: Value): Value {
   return typeof value === "object" ? (JSON_CODEC.decode(JSON_CODEC.encode(value)) as Value) : value;
+}
+
+export function noLongerAwaited(): AspenError {
+  return new AspenError("conflict", "the handler has ended, and no longer waits for this step");
 }

@@ -7,8 +7,9 @@
  */
 import {
   AnySignal,
-  type Context,
   escapeName,
+  HANDLER_SCOPE,
+  type Context,
   type HandlerHold,
   type ResultRequest,
 } from "@aspenjs/coordination-core/internal";
@@ -17,7 +18,7 @@ import { assert, throwIfAborted, unlessAborted, unreachable } from "@aspenjs/run
 import type { Call, OpenCalls } from "./core/open-calls.ts";
 import { REST_MS_MAX, RunCore, type RunEffect, type RunEvent, type Suspension } from "./core/run-core.ts";
 import { isAwaited } from "./core/waiters.ts";
-import { copyOf, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
+import { copyOf, noLongerAwaited, runResult, runSleep, runStep, type StepWork } from "./durable-calls.ts";
 import type { Journal } from "./journal.ts";
 import { LateCalls } from "./late-calls.ts";
 import type { Ending } from "./records.ts";
@@ -26,7 +27,11 @@ import type { DurableHost } from "./run-host.ts";
 import { RunPath, type Sequel, type Unfinished } from "./run-path.ts";
 import { Sequencer } from "./sequencer.ts";
 import { currentStep } from "./step-function.ts";
+import { causesOf } from "./stored-error.ts";
 import { never, WatchedPromise, type Watcher } from "./watched-promise.ts";
+
+/** The promises of the calls inside steps. */
+const NESTED_ENDINGS = new WeakMap<Call, Promise<unknown>>();
 
 export class DurableRun implements Watcher {
   readonly context: Context;
@@ -35,8 +40,8 @@ export class DurableRun implements Watcher {
   readonly path: RunPath;
   readonly sequencer: Sequencer;
   readonly lateCalls: LateCalls;
-  /** The steps that are in a backoff, each with the function that makes it reject. */
-  readonly backoffs: Map<Call, (reason: unknown) => void> = new Map();
+  /** The sleeps and the steps in a backoff, each with the function that makes it reject. */
+  readonly waiting: Map<Call, (reason: unknown) => void> = new Map();
   readonly #lastCalls = new Map<string, Call>();
   #holds: RunHolds | undefined;
   #unawaitedErrors: Map<object, unknown> | undefined;
@@ -44,7 +49,7 @@ export class DurableRun implements Watcher {
   #journal: Journal | undefined;
   #resumed: PromiseWithResolvers<void> | undefined;
   #onClosed: (() => void) | undefined;
-  /** Whether the handler of a dropped run goes on after all, because its steps in a backoff have rejected. */
+  /** Whether the handler of a dropped run goes on after all, because its waits have rejected. */
   #isUnwinding = false;
 
   constructor(context: Context, host: DurableHost) {
@@ -91,7 +96,7 @@ export class DurableRun implements Watcher {
 
   result(request: ResultRequest): Promise<unknown> {
     // A result that is awaited inside a step needs no record, because the step's own result is stored.
-    if (this.isEnding || currentStep() !== undefined) return request.wait();
+    if (this.isEnding || currentStep(this.host.link) !== undefined) return request.wait();
     const resumed = this.untilRunning("call");
     // The call must settle even if the run is dropped, because its caller may outlive the run. An example is a listener
     // on a socket that the handler has opened.
@@ -119,10 +124,7 @@ export class DurableRun implements Watcher {
     this.#resumed = undefined;
   }
 
-  /**
-   * Gives up a run whose handler waits, and releases its locks and permits. A step in its backoff rejects as a running
-   * one would, which frees a limiter around it. It does not when the worker closes, because a deploy is no failure.
-   */
+  /** Gives up a run whose handler waits, and releases its locks and permits. */
   drop(): void {
     if (this.core.isClosed) return;
     this.tell({ kind: "dropped" });
@@ -130,9 +132,9 @@ export class DurableRun implements Watcher {
     this.lateCalls.close();
     this.#unneeded?.abort();
     const { signal } = this.host;
+    // A deploy is no failure, so the handler of a worker that closes never learns of it.
     if (!signal.aborted || AspenError.isCode(signal.reason, "shutting_down")) return;
-    this.#isUnwinding = this.backoffs.size > 0;
-    for (const reject of this.backoffs.values()) reject(signal.reason);
+    this.#leaveWaits(signal.reason, isAwaited);
   }
 
   /** Stops a branch of the handler's code that calls `sleep` or `step` after the handler has ended. */
@@ -165,14 +167,13 @@ export class DurableRun implements Watcher {
     if (isDone && this.#journal !== undefined) this.path.check(this.#journal);
     const hasLosers = open.some((call) => call.kind !== "sleep" && open.isOvertaken(call, "sleeps"));
     if (hasLosers) this.#unneeded?.abort();
+    this.#leaveWaits(undefined, ({ kind }) => kind === "step");
     return hasLosers;
   }
 
   async prepareNextRun(end: Unfinished): Promise<Sequel> {
     if (this.#journal === undefined) return { kind: "retry" };
     const sequel = this.path.prepareNextRun(this.#journal, end);
-    // A step in its backoff rejects, so that a limiter around it is free for the next run.
-    if (this.core.phase === "closed") for (const reject of this.backoffs.values()) reject(noLongerAwaited());
     await this.#journal.flush();
     return sequel;
   }
@@ -196,6 +197,19 @@ export class DurableRun implements Watcher {
   /** Prepares the next attempt of a step, which repeats the calls inside it under the same names. */
   noteAttemptFailed(call: Call, error: unknown): void {
     for (const { name } of this.path.forgetInside(this.journal, call, error)) this.#lastCalls.delete(name);
+    for (const [name, { isUnplaced }] of this.#lastCalls) if (isUnplaced) this.#lastCalls.delete(name);
+  }
+
+  /** If a step fails with the error of a step inside it, this waits for the others, so that a retry finds them stored. */
+  untilSiblingsEnd({ children }: Call, error: unknown): Promise<unknown> {
+    const isFromChild = children.some(
+      ({ failure }) => failure !== undefined && causesOf(error).includes(failure.error),
+    );
+    const running = children.filter(
+      (call) =>
+        isFromChild && call.kind === "step" && call.state !== "waiting" && !this.open.isOvertaken(call, "sleeps"),
+    );
+    return Promise.allSettled(running.flatMap((call) => NESTED_ENDINGS.get(call) ?? []));
   }
 
   onQuiet(): void {
@@ -224,6 +238,19 @@ export class DurableRun implements Watcher {
 
   tell(event: RunEvent): void {
     for (const effect of this.core.step(event)) this.#perform(effect);
+  }
+
+  /**
+   * Lets the worker reject pending waits, if other handlers then stall. It does not do so at once, because that would
+   * run `catch` blocks without need, and ends the process if nobody awaits the branch yet (QW2).
+   */
+  #leaveWaits(reason: unknown, test: (call: Call) => boolean): void {
+    const left = [...this.waiting].filter(([call]) => test(call));
+    if (left.length === 0) return;
+    this.host.onWaitsLeft(() => {
+      this.#isUnwinding = this.core.phase === "dropped";
+      for (const [, reject] of left) reject(reason ?? noLongerAwaited());
+    });
   }
 
   #perform(effect: RunEffect): void {
@@ -260,11 +287,15 @@ export class DurableRun implements Watcher {
 
   #call(kind: Call["kind"], name: string, prepare: () => (call: Call) => Promise<Ending>): Promise<unknown> {
     const isLate = this.lateCalls.noteCall(name);
-    const call = this.open.begin(kind, name, currentStep()?.call);
-    this.host.onProgress("called");
+    const call = this.open.begin(kind, name, currentStep(this.host.link)?.call);
+    const hasContext = HANDLER_SCOPE.getStore()?.link === this.host.link;
+    if (!hasContext && this.open.some(({ state }) => state === "running")) call.isUnplaced = true;
+    if (kind !== "result") this.host.onProgress("called");
     // The sequencer must notice if the handler now awaits work outside any step. See `late-calls.ts`.
     if (kind === "sleep") this.sequencer.check();
-    return new WatchedPromise(this.#carryOut(call, isLate, prepare), call, this);
+    const ending = this.#carryOut(call, isLate, prepare);
+    if (call.parent !== undefined) NESTED_ENDINGS.set(call, ending);
+    return new WatchedPromise(ending, call, this);
   }
 
   /** Leaves a sleep pending for ever once its attempt is over, so that no later code or `catch` block runs (QW2). */
@@ -278,7 +309,7 @@ export class DurableRun implements Watcher {
     const { kind, name } = call;
     try {
       const work = prepare();
-      throwIfAborted(this.#isUnwinding ? this.host.signal : currentStep()?.signal);
+      throwIfAborted(this.#isUnwinding ? this.host.signal : currentStep(this.host.link)?.signal);
       if (kind !== "result") this.#takeName(call);
       await this.untilRunning("plainWork");
       this.#journal ??= await this.host.readJournal();
@@ -293,13 +324,15 @@ export class DurableRun implements Watcher {
       return copyOf(ending.result);
     } catch (error) {
       // The attempt has ended while the journal was read, which the handler's `catch` must not take for a failure.
-      if (kind === "sleep" && this.host.signal.aborted) return await this.#leaveWaiting(call);
+      if (kind === "sleep" && this.host.signal.aborted && !this.waiting.has(call)) {
+        return await this.#leaveWaiting(call);
+      }
       // The handler may call a failed step again under the same name.
       if (this.#lastCalls.get(name) === call && call.note?.fatal === undefined) this.#lastCalls.delete(name);
       throw error;
     } finally {
       this.tell({ kind: "callEnded", call });
-      this.host.onProgress("learned");
+      if (kind !== "result") this.host.onProgress("learned");
       // If the handler still runs in the next turn of the event loop, it has caught the failure, which is then stored.
       if (this.open.size > 0 || call.failure !== undefined || this.core.phase !== "running") this.sequencer.check();
     }
@@ -311,21 +344,19 @@ export class DurableRun implements Watcher {
     const last = this.#lastCalls.get(name);
     // A loop of retries in the handler must not repeat a step that has called `fail`.
     if (last?.failure !== undefined) throw last.failure.error;
-    if (last !== undefined)
+    if (last !== undefined) {
       throw new AspenError("invalid_request", `the step "${name}" has run already; give each its own name`);
+    }
     this.#lastCalls.set(name, call);
   }
-}
-
-export function noLongerAwaited(): AspenError {
-  return new AspenError("conflict", "the handler has ended, and no longer waits for this step");
 }
 
 function plainWorkError(id: string): AspenError {
   return new AspenError(
     "invalid_request",
     `job ${JSON.stringify(id)} has awaited other work beside a sleep or a backoff, so concurrency and timeoutMs ` +
-      "did not count that work; put it into a step of its own, and limit its time with step(name, run, { timeoutMs }) instead of a race",
+      "did not count that work; put it into a step of its own, and limit its time with step(name, run, { timeoutMs }) instead of a race; " +
+      "use a limiter inside steps",
     { details: { id } },
   );
 }

@@ -10,7 +10,17 @@
 import { escapeName, unescapeName } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { JSON_CODEC } from "../queue-parts.ts";
-import { endMsOf, isSleep, NOTES, STEPS, WAITS, type Ending, type Note, type Wait } from "./records.ts";
+import {
+  endMsOf,
+  isEarlierFailure,
+  isSleep,
+  NOTES,
+  STEPS,
+  WAITS,
+  type Ending,
+  type Note,
+  type Wait,
+} from "./records.ts";
 
 /**
  * These limits exist because the transaction that ends a job must delete all its records, and can delete 10,000 keys.
@@ -79,6 +89,10 @@ export class Journal {
   finishedAt(nowMs: number): (readonly [name: string, record: Ending])[] {
     const over = [...this.#waits].filter(([, wait]) => isSleep(wait) && endMsOf(wait, nowMs) <= nowMs);
     return [...this.#steps, ...over.map(([name, { parent }]) => [name, { parent, isParallel: true }] as const)];
+  }
+
+  hasFailureBefore(attempt: number): boolean {
+    return this.notes.some((note) => isEarlierFailure(note, attempt));
   }
 
   hasCallsInside(step: string): boolean {

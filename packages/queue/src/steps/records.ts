@@ -29,7 +29,7 @@ export interface Ending {
   /** What the handler has read through `tx` while this and other steps ran. */
   readonly reads?: readonly string[] | undefined;
   readonly isSleep?: true;
-  /** The step in whose function a parallel call was made, or `null` if there is none. Release 0.6.0 stores neither. */
+  /** The step in whose function a parallel call was made, or `null` if there is none. It is missing if that is unknown. */
   readonly parent?: string | null | undefined;
   /** Whether the handler has acted on this note or sleep (QW6). Release 0.6.0 does not store that. */
   readonly isKept?: boolean;
@@ -46,6 +46,8 @@ export interface Note extends Ending {
   readonly order: number;
   /** Marks a result of an earlier attempt. It keeps its place in the order, but its value is read again. */
   readonly isStale?: true;
+  /** The attempt of the job in which the call has ended. */
+  readonly attempt?: number;
   /** Is set if the failure makes the job dead, because the step has called `fail` or its result was refused (QW10). */
   readonly fatal?: "failed" | "refused" | undefined;
 }
@@ -80,6 +82,11 @@ export interface Deadline {
  */
 export function endMsOf({ dueMs, wokenMs }: Deadline, nowMs: number): number {
   return wokenMs === undefined ? dueMs : Math.min(dueMs, wokenMs, nowMs);
+}
+
+/** Whether a step has failed beside other calls in another attempt, and so has not been tried in this one. */
+export function isEarlierFailure({ kind, isParallel, attempt }: Note, current: number): boolean {
+  return kind === "failure" && isParallel === true && (attempt ?? current) !== current;
 }
 
 export function isSleep({ failedCount }: Wait): boolean {

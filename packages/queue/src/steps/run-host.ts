@@ -1,3 +1,4 @@
+import type { HandlerScope } from "@aspenjs/coordination-core/internal";
 import type { AspenError } from "@aspenjs/runtime";
 import type { Suspension } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
@@ -6,6 +7,10 @@ import type { Ending } from "./records.ts";
 /** What the steps and sleeps of a run need of the worker. */
 export interface DurableHost {
   readonly id: string;
+  readonly attempt: number;
+  readonly link: HandlerScope["link"];
+  /** The first error that `fail` has thrown. */
+  readonly fatalError: unknown;
   readonly signal: AbortSignal;
   /** Whether the attempt is over, or the handler has snoozed or was refused. */
   readonly isInterrupted: boolean;
@@ -21,6 +26,8 @@ export interface DurableHost {
   onFatal(error: unknown, kind: "failed" | "refused"): void;
   /** Is called when the handler makes a call, and when it learns how one has ended. */
   onProgress(kind: "called" | "learned"): void;
+  /** Receives a function that rejects the waits which an ended run has left pending, and so frees their limiters. */
+  onWaitsLeft(reject: () => void): void;
   onStepEnded(name: string, ending: Ending): void;
   onSuspended(suspension: Suspension): void;
   /**

@@ -1,11 +1,12 @@
 /** Compares one run with its job's journal: what it has left out (QW8), and what the next run repeats (QW6, QW9). */
+import { AspenError } from "@aspenjs/runtime";
 import { isError } from "@aspenjs/runtime/internal";
 import { leftOutOf, otherPathError } from "./core/left-out.ts";
 import { planNextRun, type Setback } from "./core/next-run.ts";
 import type { Call } from "./core/open-calls.ts";
 import type { RunCore } from "./core/run-core.ts";
 import type { Journal } from "./journal.ts";
-import { NOTES } from "./records.ts";
+import { isEarlierFailure, NOTES } from "./records.ts";
 import type { DurableHost } from "./run-host.ts";
 import { causesOf, lacksItsClass } from "./stored-error.ts";
 
@@ -92,8 +93,13 @@ export class RunPath {
     );
     const failures = isSnoozed ? [] : causes.flatMap(({ failure }) => failure ?? []);
     const isDead = end.kind === "fail" || failures.some(({ isFinal }) => isFinal);
-    const hasLeftOut =
-      (isDead || this.hasAdvanced || failures.some(({ isReplayed }) => isReplayed)) && this.check(journal);
+    // `Promise.all` shows only one of several rethrown failures. The others come up in later runs, which use no attempt.
+    const isUntried =
+      !isDead && failures.length > 0 && causes.every(({ note }) => note && isEarlierFailure(note, this.#host.attempt));
+    const isReplayed = !isUntried && failures.some((failure) => failure.isReplayed);
+    const hasLeftOut = (isDead || this.hasAdvanced || isReplayed) && this.check(journal);
+    const isMisjudged = causes.some(({ failure }) => causesOf(failure?.error).some(lacksItsClass));
+    if (!isSnoozed && causes.length === 0 && !this.hasAdvanced) this.#reportKeptFailure();
     const last = new Set(isDead ? forgotten.filter(({ isKept }) => isKept).slice(0, LAST_NOTES_MAX) : []);
     journal.forget(
       forgotten.filter((note) => !last.has(note)),
@@ -101,9 +107,17 @@ export class RunPath {
     );
     if (isDead) return { kind: "dead", paths: Array.from(last, ({ order }) => NOTES + order) };
     // A replayed error fails `instanceof` in a process that does not know its class. That costs the job no attempt.
-    return {
-      kind: hasLeftOut && failures.some(({ error }) => causesOf(error).some(lacksItsClass)) ? "repeat" : "retry",
-    };
+    return { kind: isUntried || (isReplayed && hasLeftOut && isMisjudged) ? "repeat" : "retry" };
+  }
+
+  /** Says why the retries of a job may get nowhere: its handler throws an error of its own after a replayed failure. */
+  #reportKeptFailure(): void {
+    const step = [...this.#core.calls].findLast(({ failure, note }) => failure?.isReplayed && note?.isKept)?.name;
+    if (step === undefined) return;
+    const { id } = this.#host;
+    const problem = `job ${JSON.stringify(id)} does not retry the failed step "${step}", because later steps have begun`;
+    const remedy = "to retry it, throw its error, also as a cause or in an AggregateError";
+    this.#host.report(new AspenError("conflict", `${problem}; ${remedy}`, { details: { id } }));
   }
 }
 

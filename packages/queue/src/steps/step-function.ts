@@ -11,6 +11,7 @@ export interface StepAttempt {
   signal: AbortSignal | undefined;
   /** Whether the function has called `fail`. */
   hasFailed: boolean;
+  isTimedOut?: true;
 }
 
 export interface StepFunction {
@@ -18,9 +19,13 @@ export interface StepFunction {
   readonly timeoutMs: number | undefined;
 }
 
-/** Returns the attempt of the step from whose function this is called. */
-export function currentStep(): StepAttempt | undefined {
-  return HANDLER_SCOPE.getStore()?.step as StepAttempt | undefined;
+/**
+ * Returns the attempt of the step from whose function this is called, if that belongs to the run with this link. Some
+ * limiters, such as p-queue, call a task in the asynchronous context of the task before it, which may be another job's.
+ */
+export function currentStep(link: HandlerScope["link"]): StepAttempt | undefined {
+  const scope = HANDLER_SCOPE.getStore();
+  return scope?.link === link ? (scope.step as StepAttempt | undefined) : undefined;
 }
 
 export function callStepFunction(
@@ -39,6 +44,7 @@ export function callStepFunction(
     const error = new AspenError("timeout", `the step "${name}" took longer than ${timeoutMs} ms`, {
       details: { step: name },
     });
+    step.isTimedOut = true;
     expiry.reject(error);
     controller.abort(error);
   });

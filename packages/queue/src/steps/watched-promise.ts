@@ -20,7 +20,7 @@ const callbacks = new WeakMap<object, Callback>();
 
 export class WatchedPromise<Value> extends Promise<Value> {
   static {
-    Object.defineProperty(this.prototype, "constructor", {
+    void Object.defineProperty(this.prototype, "constructor", {
       get(this: object) {
         if (#call in this && this.#isBuilt) this.#lastRead = this.#add({ kind: "await", ...this.#place });
         return Promise;

@@ -45,6 +45,7 @@ export class Draft {
   readonly #revisions = new Set<number>();
   readonly #changes = new Map<string, Change>();
   #scanned: Set<string> | undefined;
+  #hasForgotten = false;
   #isEnded = false;
 
   /** @param signal returns the signal that aborts the transaction's reads */
@@ -97,6 +98,12 @@ export class Draft {
       if (amount !== undefined) steps.push({ kind: "add", key, amount });
     }
     return this.needsPlan ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
+  }
+
+  /** Makes later calls of `get` ask the store again. The commit still requires that all reads hold. */
+  forgetValues(): void {
+    this.#hasForgotten = true;
+    this.#reads.clear();
   }
 
   async get(key: string): Promise<Uint8Array | undefined> {
@@ -169,7 +176,10 @@ export class Draft {
 
   async #read(key: string): Promise<Uint8Array | undefined> {
     const { entry, revision } = await this.context.store.get({ key }, { signal: this.#signal() });
-    this.#noteRead(revision, { key, target: "modRevision", operator: "=", number: entry?.modRevision ?? 0 });
+    const compare = { key, target: "modRevision", operator: "=", number: entry?.modRevision ?? 0 } as const;
+    // The condition of the first read suffices, and a loop that polls a key must not fill the transaction.
+    const isRepeated = this.#hasForgotten && this.compares.some((each) => "key" in each && each.key === key);
+    this.#noteRead(revision, ...(isRepeated ? [] : [compare]));
     return entry?.value;
   }
 

@@ -9,7 +9,7 @@ import type { Compare, KeyValueEntry, TransactionOperation } from "@aspenjs/api"
 import { stampOf } from "@aspenjs/api/internal";
 import { backOff, retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
-import { noLongerAwaited } from "../steps/durable-run.ts";
+import { noLongerAwaited } from "../steps/durable-calls.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { hasStaleReads } from "../transactions/stale-reads.ts";
 import { infoOf, workerOf } from "../jobs/find.ts";
@@ -104,6 +104,14 @@ export class Attempt<Job> implements RunHost {
 
   get pauses(): Pauses<Job, Attempt<Job>> {
     return (this.#pauses ??= new Pauses<Job, Attempt<Job>>(this.#host, this));
+  }
+
+  get mayHaveJournal(): boolean {
+    return this.#data !== undefined || this.claimed.origin !== undefined;
+  }
+
+  get stalls(): Stalls<Attempt<Job>> {
+    return this.#host.stalls;
   }
 
   get logTimeMs(): number {

@@ -1,11 +1,6 @@
 import type { TransactionOperation } from "@aspenjs/api";
-import { assertNoSurplus, durationUntil } from "@aspenjs/api/internal";
 import {
-  assertFunction,
-  assertOptions,
   HANDLER_SCOPE,
-  wholeMs,
-  type Context,
   type HandlerHold,
   type HandlerScope,
   type ResultRequest,
@@ -14,31 +9,28 @@ import { AspenError } from "@aspenjs/runtime";
 import type { Call } from "../steps/core/open-calls.ts";
 import type { Suspension } from "../steps/core/run-core.ts";
 import type { DurableHost } from "../steps/run-host.ts";
-import { callStepFunction, currentStep, type StepFunction } from "../steps/step-function.ts";
+import { callStepFunction, currentStep } from "../steps/step-function.ts";
 import { causesOf } from "../steps/stored-error.ts";
 import type { Draft } from "../transactions/draft.ts";
 import { viewOf } from "../transactions/transaction-view.ts";
-import type { RetryOptions } from "../job-options.ts";
 import { asError } from "../problems.ts";
-import { retryOf } from "../queue-parts.ts";
 import type { JobContext } from "../queue.ts";
-import { ATTEMPTS_DEFAULT } from "../steps/backoff.ts";
 import type { StepWork } from "../steps/durable-calls.ts";
 import { DurableRun } from "../steps/durable-run.ts";
 import type { Journal } from "../steps/journal.ts";
 import type { Ending } from "../steps/records.ts";
 import type { ClaimedJob } from "./claimed-job.ts";
 import { HandlerDraft, StepGuard } from "./handler-draft.ts";
+import { type CheckedStep, jobContextOf } from "./job-context.ts";
 import type { JobData } from "./job-data.ts";
 import type { WorkerParts } from "./worker-parts.ts";
-
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 /** The attempt in which a handler runs. */
 export interface RunHost {
   readonly signal: AbortSignal;
   readonly data: JobData;
   readonly claimed: ClaimedJob;
+  readonly mayHaveJournal: boolean;
   readonly logTimeMs: number;
   readonly logTimeMsMax: number;
   untilOwnershipConfirmed(): Promise<void>;
@@ -46,6 +38,7 @@ export interface RunHost {
   onSuspended(suspension: Suspension): void;
   onStirred(): void;
   onProgress(kind: "called" | "learned"): void;
+  readonly stalls: { watch(): void; noteWaitsLeft(reject: () => void): void };
   /** Aborts the handler's signal, and gives a later run of this attempt a new one. */
   abortLosers(): void;
 }
@@ -75,7 +68,7 @@ export type RunEnd =
 export class HandlerRun<Job> implements DurableHost {
   draft: Draft | undefined;
   readonly #parts: WorkerParts<Job>;
-  readonly #link: HandlerScope["link"] = { handler: this };
+  readonly link: HandlerScope["link"] = { handler: this };
   #host: RunHost;
   #decision: Decision | undefined;
   /** Whether the handler has snoozed or was refused, so that no further step may run. */
@@ -101,6 +94,14 @@ export class HandlerRun<Job> implements DurableHost {
     return this.#host.claimed.id;
   }
 
+  get attempt(): number {
+    return this.#host.claimed.number;
+  }
+
+  get fatalError(): unknown {
+    return this.#fatalErrors?.values().next().value;
+  }
+
   get isInterrupted(): boolean {
     return this.#isStopped || this.signal.aborted;
   }
@@ -124,13 +125,14 @@ export class HandlerRun<Job> implements DurableHost {
     // A handler that takes only the job cannot sleep. It runs without the `AsyncLocalStorage` if possible, because that
     // slows down all promises in Node.js 22.
     if (this.#parts.takesOnlyJob && !mayHaveChildren) return this.#runJobHandler();
-    return HANDLER_SCOPE.run({ link: this.#link }, () => this.#runJobHandler());
+    return HANDLER_SCOPE.run({ link: this.link }, () => this.#runJobHandler());
   }
 
   /** Lets a suspended handler go on where it is. */
   async resume(host: RunHost): Promise<void> {
     this.#host = host;
     this.#state = "running";
+    this.draft?.forgetValues();
     try {
       await this.#steps.resume();
     } catch (error) {
@@ -140,6 +142,7 @@ export class HandlerRun<Job> implements DurableHost {
 
   /** Call it when the attempt is over, or when a suspended handler cannot go on. */
   noteOver(): void {
+    if (this.#state !== "ended" && !AspenError.isCode(this.signal.reason, "shutting_down")) this.checkPath();
     if (this.isSuspended) this.#durable?.drop();
     else this.#durable?.sequencer.check();
   }
@@ -148,16 +151,64 @@ export class HandlerRun<Job> implements DurableHost {
     this.#durable?.sequencer.noteDeadlinesChanged();
   }
 
-  /** The method is named as in `WeakRef`, because `#link` holds either. */
+  /** The method is named as in `WeakRef`, because `link` holds either. */
   deref(): this {
     return this;
+  }
+
+  /** The signal of the step's attempt inside a step with a time limit, and otherwise that of the job's attempt. */
+  get currentSignal(): AbortSignal {
+    return currentStep(this.link)?.signal ?? this.signal;
+  }
+
+  get tx(): JobContext["tx"] {
+    this.draft ??= new HandlerDraft(this.#parts.queue.context, () => this.signal, this.#stepGuard);
+    if (this.#state === "ended") this.draft.end();
+    return viewOf(this.draft);
+  }
+
+  progress(value: unknown): Promise<void> {
+    return this.#state === "ended" ? Promise.resolve() : this.#host.data.report(value);
+  }
+
+  step(name: string, check: () => CheckedStep): Promise<unknown> {
+    const steps = this.#steps;
+    if (this.#state !== "ended" || !steps.core.hasSleptAside) return steps.step(name, () => this.#workOf(check()));
+    // The call may come from an unawaited chain such as `sleep().then(…)`. A rejection would end the process.
+    this.report(
+      new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
+    );
+    return steps.stopBranch();
+  }
+
+  sleep(name: string, check: () => number): Promise<unknown> {
+    return this.#state === "ended" ? this.#steps.stopBranch() : this.#steps.sleep(name, check);
+  }
+
+  snooze(delayMs: number): never {
+    const step = currentStep(this.link);
+    if (step?.isTimedOut !== true) {
+      this.#decision ??= { kind: "snooze", delayMs, step: step?.call };
+      this.#isStopped = true;
+    }
+    throw new AspenError("conflict", "the job is snoozed; let this error end the handler");
+  }
+
+  fail(reason: unknown): never {
+    const [error, step] = [asError(reason), currentStep(this.link)];
+    // The job has gone on without a step's attempt that has timed out, so that attempt must not end the job.
+    if (step?.isTimedOut) throw error;
+    if (step !== undefined) step.hasFailed = true;
+    this.#decision ??= { kind: "fail", error: reason };
+    this.onFatal(error, "failed");
+    throw error;
   }
 
   result(request: ResultRequest): Promise<unknown> {
     const count = Number(request.name.startsWith(this.#parts.queue.keys.prefix));
     const wait = (signal?: AbortSignal): Promise<unknown> => {
       this.#awaitedChildren += count;
-      this.onProgress("called");
+      this.#host.stalls.watch();
       return request.wait(signal).finally(() => (this.#awaitedChildren -= count));
     };
     return this.#parts.takesOnlyJob ? wait() : this.#steps.result({ ...request, wait });
@@ -171,10 +222,9 @@ export class HandlerRun<Job> implements DurableHost {
     return this.#durable?.open.hasBegun(name) === true;
   }
 
-  /** Reports another path before the job leaves for a long sleep, because its next run may be weeks away. */
+  /** Reports another path now, because the job's next run may be weeks away, or may never come. */
   checkPath(): void {
-    const { path, journal } = this.#steps;
-    if (path.hasAdvanced) path.check(journal);
+    if (this.#durable?.path.hasAdvanced === true) this.#durable.path.check(this.#durable.journal);
   }
 
   nowMs(): number {
@@ -213,13 +263,17 @@ export class HandlerRun<Job> implements DurableHost {
     this.#host.onProgress(kind);
   }
 
+  onWaitsLeft(reject: () => void): void {
+    this.#host.stalls.noteWaitsLeft(reject);
+  }
+
   onStepEnded(name: string, { reads }: Ending): void {
     if (reads !== undefined) this.#stepGuard.noteNeeded(name, reads);
   }
 
   onSuspended(suspension: Suspension): void {
     this.#state = "suspended";
-    this.#link.handler = new WeakRef(this);
+    this.link.handler = new WeakRef(this);
     // A later run might not call `fail` again, so such a handler stays in memory.
     this.#host.onSuspended(this.#decision === undefined ? suspension : { ...suspension, kind: "pinned" });
   }
@@ -240,12 +294,12 @@ export class HandlerRun<Job> implements DurableHost {
     let thrown: Thrown | undefined;
     try {
       // A job that cannot be decoded fails like any other: its next attempt may reach a worker with a newer codec.
-      result = await handler(queue.decode(job.payload, id), this.#jobContext());
+      result = await handler(queue.decode(job.payload, id), jobContextOf(this, queue, this.#host.claimed));
     } catch (error) {
       thrown = { kind: "thrown", error };
     }
     // A run that makes no call at all has left out whatever earlier runs have finished (QW8).
-    const hasPast = this.#host.claimed.origin !== undefined && !this.#parts.takesOnlyJob;
+    const hasPast = this.#host.mayHaveJournal && !this.#parts.takesOnlyJob;
     const durable = hasPast ? this.#steps : this.#durable;
     if (durable !== undefined) await durable.untilRunning("plainWork");
     if (durable?.core.phase === "dropped") return;
@@ -291,7 +345,7 @@ export class HandlerRun<Job> implements DurableHost {
   #end(): TransactionOperation[] {
     const { draft } = this;
     this.#state = "ended";
-    this.#link.handler = undefined;
+    this.link.handler = undefined;
     if (draft === undefined) return [];
     draft.ending = this.#parts.queue.keys.idPrefix(this.#host.claimed.id);
     const changes = draft.end();
@@ -300,97 +354,18 @@ export class HandlerRun<Job> implements DurableHost {
     return changes;
   }
 
-  #jobContext(): JobContext {
-    const { context } = this.#parts.queue;
-    const { id, number, isLast, job } = this.#host.claimed;
-    const signal = (): AbortSignal => this.signal;
-    const tx = () => {
-      this.draft ??= new HandlerDraft(context, signal, this.#stepGuard);
-      if (this.#state === "ended") this.draft.end();
-      return viewOf(this.draft);
-    };
-    return {
-      id,
-      attempt: number,
-      isLastAttempt: isLast,
-      addedAtMs: job.header.addedAt ?? job.header.at,
-      group: job.header.group,
-      scheduledAtMs: job.header.scheduledAt,
-      step: (...given: unknown[]) => this.#step(given[0] as string, () => this.#workOf(given as never)) as never,
-      progress: (...given) => {
-        assertNoSurplus<JobContext["progress"]>("progress", 1, given);
-        return this.#state === "ended" ? Promise.resolve() : this.#host.data.report(given[0]);
-      },
-      sleep: (...given) => {
-        if (this.#state === "ended") return this.#steps.stopBranch();
-        return this.#steps.sleep(given[0], () => {
-          assertNoSurplus<JobContext["sleep"]>("sleep", 2, given);
-          return delayOf(context, "sleep", given[1]);
-        }) as Promise<void>;
-      },
-      snooze: (...given) => {
-        assertNoSurplus<JobContext["snooze"]>("snooze", 1, given);
-        const error = new AspenError("conflict", "the job is snoozed; let this error end the handler");
-        this.#decision ??= { kind: "snooze", delayMs: delayOf(context, "snooze", given[0]), step: currentStep()?.call };
-        this.#isStopped = true;
-        throw error;
-      },
-      fail: (...given) => {
-        assertNoSurplus<JobContext["fail"]>("fail", 1, given);
-        const [error, step] = [asError(given[0]), currentStep()];
-        if (step !== undefined) step.hasFailed = true;
-        this.#decision ??= { kind: "fail", error: given[0] };
-        this.onFatal(error, "failed");
-        throw error;
-      },
-      get signal() {
-        return currentStep()?.signal ?? signal();
-      },
-      get tx() {
-        return tx();
-      },
-    };
-  }
-
-  #step(name: string, prepare: () => StepWork): Promise<unknown> {
-    const durable = this.#steps;
-    if (this.#state !== "ended" || !durable.core.hasSleptAside) return durable.step(name, prepare);
-    // The call may come from an unawaited chain such as `sleep().then(…)`. A rejection would end the process.
-    this.report(
-      new AspenError("invalid_request", `the handler has ended, so the step "${name}" does not run; await it`),
-    );
-    return durable.stopBranch();
-  }
-
-  #workOf(
-    given: [
-      name: string,
-      run: StepFunction["run"],
-      options?: (RetryOptions & { readonly timeoutMs?: number }) | undefined,
-    ],
-  ): StepWork {
-    const [, run, options] = given;
-    assertNoSurplus<JobContext["step"]>("step", 3, given);
-    assertFunction("the second argument of step(name, run)", run);
-    assertOptions(options, ["attempts", "backoff", "timeoutMs"]);
+  #workOf(checked: CheckedStep): StepWork {
     if (this.#state === "ended" || this.#isStopped) {
       throw new AspenError("invalid_request", "the handler has ended; await each step");
     }
-    const { attempts = ATTEMPTS_DEFAULT, backoff } = {
-      ...this.#parts.queue.defaults,
-      ...this.#host.claimed.job.header,
-      ...retryOf(options ?? {}),
-    };
-    const timeoutMs =
-      options?.timeoutMs === undefined ? undefined : wholeMs("timeoutMs", options.timeoutMs, 1, TIMEOUT_MS_MAX);
     const { clock } = this.#parts.queue.context;
     return {
       callFunction: (step) =>
         this.#stepGuard.during(step.call.name, () =>
-          callStepFunction({ run, timeoutMs }, step, { clock, link: this.#link, signal: this.signal }),
+          callStepFunction(checked, step, { clock, link: this.link, signal: this.signal }),
         ),
       isFromFail: (error) => this.#isFromFail(error),
-      retry: options ? { attempts, backoff } : undefined,
+      retry: checked.retry,
     };
   }
 
@@ -411,9 +386,4 @@ export class HandlerRun<Job> implements DurableHost {
     this.onFatal(error, "refused");
     throw error;
   }
-}
-
-function delayOf({ clock }: Context, call: string, until: number | Date): number {
-  const delayMs = typeof until === "object" ? durationUntil("the date", until, clock.wallMs()) : until;
-  return wholeMs(`the time of ${call}, unless it is a Date,`, delayMs);
 }

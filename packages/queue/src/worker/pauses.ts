@@ -9,7 +9,7 @@ import { retryInOutage } from "@aspenjs/coordination-core/internal";
 import type { CancelTimer } from "@aspenjs/runtime";
 import { isPaused } from "../jobs/inspection.ts";
 import { moveOne } from "../queue-keys.ts";
-import type { Suspension } from "../steps/core/run-core.ts";
+import { REST_MS_MAX, type Suspension } from "../steps/core/run-core.ts";
 import { isSleep } from "../steps/records.ts";
 import { TIMER_MS_MAX } from "../steps/sequencer.ts";
 import type { WorkerEvent } from "./core/messages.ts";
@@ -18,7 +18,6 @@ import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader
 import type { RestRecord, RestRecords } from "./rest-records.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-const REST_MS_MAX = 60_000;
 /** After this many crashes in a row, a doubtful job waits for its deadline, because it may be causing them (QW4). */
 const EARLY_RETURNS_MAX = 3;
 

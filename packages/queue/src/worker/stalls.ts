@@ -3,9 +3,11 @@
  *
  * A handler that rests inside a limiter, such as p-limit, keeps its place there. If the handlers in all slots wait for
  * that place, it never gets a slot again. From outside that looks like long work outside of steps, which `concurrency`
- * must still limit. So the worker waits some seconds, and then lends one extra slot. If another handler makes a call in
- * the very turn of the event loop in which the borrower goes on, the handlers do wait for each other. From then on the
+ * must still limit. So the worker waits some seconds, and then lends one extra slot. If another handler makes a call
+ * right after the borrower has gone on, for two loans in a row, the handlers do wait for each other. From then on the
  * worker lends that slot almost at once, and further ones after the same seconds.
+ *
+ * A run that has ended during a wait keeps its place too. The worker rejects such waits before it lends a slot.
  */
 import { AspenError, type CancelTimer } from "@aspenjs/runtime";
 import type { Suspension } from "../steps/core/run-core.ts";
@@ -16,6 +18,10 @@ import type { WorkerParts } from "./worker-parts.ts";
 
 const STALL_MS = 4_000;
 const KNOWN_STALL_MS = 20;
+/** A call within this time after the borrower has gone on counts as caused by that. */
+const REACTION_MS = 500;
+const PROOFS_MIN = 2;
+const LEFT_WAITS_MAX = 100;
 const SILENCE_MS_MAX = 60_000;
 
 const PROBLEMS = {
@@ -52,33 +58,38 @@ export class Stalls<Job extends StalledJob> {
   readonly #reported = new Set<keyof typeof PROBLEMS>();
   #movedAtMs = 0;
   #timer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
-  #borrower: Job | undefined;
-  #isBorrowersTurn = false;
-  #areDependent = false;
+  readonly #leftWaits: (() => void)[] = [];
+  /** The last loan, until another handler has reacted to it. */
+  #loan: { readonly job: Job; movedAtMs: number } | undefined;
+  /** To how many loans in a row another handler has reacted. */
+  #proofCount = 0;
 
   constructor(host: Host<Job>) {
     this.#host = host;
   }
 
   noteProgress(job: Job, kind: "called" | "learned" | "started" | "ended"): void {
-    const { clock, retryClock } = this.#host.parts.queue.context;
-    this.#movedAtMs = clock.nowMs();
-    if (job !== this.#borrower) this.#areDependent ||= this.#isBorrowersTurn && kind === "called";
-    else if (kind !== "started") {
-      this.#isBorrowersTurn = true;
-      if (kind === "ended") this.#borrower = undefined;
-      retryClock.defer(() => {
-        this.#isBorrowersTurn = false;
-        if (kind === "ended" && !this.#areDependent && !this.#host.core.isStopping) this.#report("lent");
-      });
-    }
+    const loan = this.#loan;
+    this.#movedAtMs = this.#host.parts.queue.context.clock.nowMs();
+    if (loan?.job === job) loan.movedAtMs = this.#movedAtMs;
+    else if (loan !== undefined && kind === "called" && this.#movedAtMs <= loan.movedAtMs + REACTION_MS) {
+      // A call in the same moment is no coincidence.
+      this.#proofCount += this.#movedAtMs <= loan.movedAtMs + KNOWN_STALL_MS ? PROOFS_MIN : 1;
+      this.#loan = undefined;
+    } else if (kind === "ended") this.#noteNoReaction();
     this.watch();
+  }
+
+  noteWaitsLeft(reject: () => void): void {
+    this.hasLeftHandlers = true;
+    if (this.#leftWaits.push(reject) > LEFT_WAITS_MAX) this.#leftWaits.shift();
   }
 
   /** Call it when the state of the worker has changed. */
   watch(): void {
     const { core, parts, leaving } = this.#host;
-    if (!core.isOutOfSlots || leaving.aborted) return this.close();
+    const mayStall = core.isOutOfSlots || (this.hasLeftHandlers && core.hasAnyHandler);
+    if (!mayStall || leaving.aborted) return this.close();
     const { clock } = parts.queue.context;
     const delayMs = this.#areDependent && core.dueJobs.size > 0 ? KNOWN_STALL_MS : STALL_MS;
     if (this.#timer === undefined) this.#movedAtMs = clock.nowMs();
@@ -88,6 +99,17 @@ export class Stalls<Job extends StalledJob> {
   close(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+  }
+
+  get #areDependent(): boolean {
+    return this.#proofCount >= PROOFS_MIN;
+  }
+
+  #noteNoReaction(): void {
+    if (this.#loan === undefined || this.#areDependent) return;
+    this.#loan = undefined;
+    this.#proofCount = 0;
+    if (!this.#host.core.isStopping) this.#report("lent");
   }
 
   #checkAfter(delayMs: number): void {
@@ -107,17 +129,30 @@ export class Stalls<Job extends StalledJob> {
     const holders = core.slotHolders;
     const activities = new Set(holders.map((job) => (core.hasHandler(job) ? job.handler?.activity : "step")));
     if (holders.length === 0) return this.#report("full");
-    if (activities.size === 1 && activities.has("children") && stillMs >= STALL_MS && !core.isStopping)
+    if (
+      activities.size === 1 &&
+      activities.has("children") &&
+      stillMs >= STALL_MS &&
+      core.isOutOfSlots &&
+      !core.isStopping
+    ) {
       this.#report("parents");
+    }
+    if (activities.has("unknown") && this.#leftWaits.length > 0) {
+      for (const reject of this.#leftWaits.splice(0)) reject();
+      return;
+    }
     const due = [...core.dueJobs].filter(({ pauses }) => pauses.suspension !== undefined);
     const borrower =
       activities.has("step") || (isLent && !this.#areDependent) ? undefined : this.#chooseAmong(due, holders);
     if (borrower !== undefined) {
-      this.#borrower = borrower;
+      this.#noteNoReaction();
+      this.#loan = { job: borrower, movedAtMs: -Infinity };
       this.#host.tell({ kind: "lent", job: borrower });
     } else if (core.isStopping && stillMs >= STALL_MS) this.#host.tell({ kind: "notAwaited" });
-    else if (stillMs >= SILENCE_MS_MAX && (due.length > 0 || (this.hasLeftHandlers && !activities.has("step"))))
+    else if (stillMs >= SILENCE_MS_MAX && (due.length > 0 || (this.hasLeftHandlers && activities.has("unknown")))) {
       this.#report("silent");
+    }
   }
 
   /** Returns a job for which the others may wait. That is unlikely for one in a sleep that they have all passed. */

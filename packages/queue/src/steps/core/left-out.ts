@@ -13,10 +13,10 @@ export function leftOutOf(
   hasBegun: (name: string) => boolean,
   step?: string,
 ): string[] {
-  // Release 0.6.0 does not store `parent`. A parallel call of that release may lie inside any parallel step that has
-  // ended later, and whose function a replay does not call.
+  // A parallel call without `parent`, such as one of release 0.6.0, may lie inside any parallel step that has ended
+  // later, and whose function a replay does not call.
   const mayBeNested = ({ isParallel, parent }: Ending): boolean => isParallel === true && parent === undefined;
-  const outer = finished.filter(([name, record]) => hasBegun(name) && mayBeNested(record) && !record.isSleep);
+  const outer = finished.filter(([name, record]) => hasBegun(name) && record.isParallel && !record.isSleep);
   const outerOrder = Math.max(0, ...outer.map(([, { order = 0 }]) => order));
   return finished
     .filter(([name, { parent }]) => !hasBegun(name) && (parent ?? undefined) === step)

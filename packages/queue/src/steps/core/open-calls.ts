@@ -37,6 +37,8 @@ export interface Call {
   readonly waiters: Set<Waiter>;
   state: CallState;
   isParallel: true | undefined;
+  /** Marks a call that may lie inside any step that was running, because a library has lost its asynchronous context. */
+  isUnplaced?: true;
   /** The position of this call among those that have ended, from 1. */
   endedAs?: number;
   /** The record of a failure or of an awaited result. */

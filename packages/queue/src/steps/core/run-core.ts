@@ -64,6 +64,8 @@ export class RunCore {
   learnedCount = 0;
   /** Whether a sleep has ended beside other calls, and so may belong to a branch that nobody awaits. */
   hasSleptAside = false;
+  /** Whether the handler has ended without success. */
+  isGivingUp = false;
   /** The ended calls that a retry could still make again. */
   readonly #unkept = new Set<Call>();
   /** The waits that have begun since the run was started or resumed. */
@@ -163,6 +165,7 @@ export class RunCore {
    */
   #onHandlerEnded(isDone: boolean): RunEffect[] {
     const { open } = this;
+    this.isGivingUp = !isDone;
     const needed = open.all.filter(
       (call) => call.kind === "step" && !open.isOvertaken(call, isDone ? "calls" : "sleeps"),
     );

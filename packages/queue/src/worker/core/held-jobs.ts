@@ -98,6 +98,10 @@ export class HeldJobs<Job> {
     return this.#states.get(job);
   }
 
+  get hasAnyHandler(): boolean {
+    return this.#handlers.size > 0;
+  }
+
   hasHandler(job: Job): boolean {
     return this.#handlers.has(job);
   }

@@ -80,6 +80,10 @@ export class WorkerCore<Job> {
     return this.#jobs.due;
   }
 
+  get hasAnyHandler(): boolean {
+    return this.#jobs.hasAnyHandler;
+  }
+
   hasHandler(job: Job): boolean {
     return this.#jobs.hasHandler(job);
   }
