@@ -167,7 +167,8 @@ export class DurableRun implements Watcher {
     if (isDone && this.#journal !== undefined) this.path.check(this.#journal);
     const hasLosers = open.some((call) => call.kind !== "sleep" && open.isOvertaken(call, "sleeps"));
     if (hasLosers) this.#unneeded?.abort();
-    this.#leaveWaits(undefined, ({ kind }) => kind === "step");
+    const isBrief = ({ name }: Call): boolean => Number(this.journal.waitOf(name)?.dueMs) <= this.nowMs() + REST_MS_MAX;
+    this.#leaveWaits(undefined, (call) => call.kind === "step" || (!isDone && isAwaited(call) && isBrief(call)));
     return hasLosers;
   }
 

@@ -173,7 +173,7 @@ export class Attempt<Job> implements RunHost {
 
   release(isCutShort: boolean): void {
     this.#crashRecords?.leaveTrials();
-    if (this.handler?.isSuspended === true) this.#host.stalls.hasLeftHandlers = true;
+    if (this.handler?.isSuspended === true) this.#host.stalls.noteHandlerLeft();
     this.#pauses?.noteReleased();
     if (!isCutShort) return;
     this.#clearTimers();

@@ -44,16 +44,15 @@ interface StalledJob {
 
 interface Host<Job> {
   readonly parts: Pick<WorkerParts<unknown>, "report"> & {
-    readonly queue: Pick<WorkerParts<unknown>["queue"], "context">;
+    readonly queue: Pick<WorkerParts<unknown>["queue"], "context" | "keys">;
   };
   readonly core: WorkerCore<Job>;
+  readonly pool: { readonly withLeftHandlers: Set<string> };
   readonly leaving: AbortSignal;
   tell(event: WorkerEvent<Job>): void;
 }
 
 export class Stalls<Job extends StalledJob> {
-  /** Whether a suspended handler has lost its job or has left with it, and so never frees what it holds. */
-  hasLeftHandlers = false;
   readonly #host: Host<Job>;
   readonly #reported = new Set<keyof typeof PROBLEMS>();
   #movedAtMs = 0;
@@ -80,15 +79,19 @@ export class Stalls<Job extends StalledJob> {
     this.watch();
   }
 
+  noteHandlerLeft(): void {
+    this.#host.pool.withLeftHandlers.add(this.#host.parts.queue.keys.prefix);
+  }
+
   noteWaitsLeft(reject: () => void): void {
-    this.hasLeftHandlers = true;
+    this.noteHandlerLeft();
     if (this.#leftWaits.push(reject) > LEFT_WAITS_MAX) this.#leftWaits.shift();
   }
 
   /** Call it when the state of the worker has changed. */
   watch(): void {
     const { core, parts, leaving } = this.#host;
-    const mayStall = core.isOutOfSlots || (this.hasLeftHandlers && core.hasAnyHandler);
+    const mayStall = core.isOutOfSlots || (this.#hasLeftHandlers && core.hasAnyHandler);
     if (!mayStall || leaving.aborted) return this.close();
     const { clock } = parts.queue.context;
     const delayMs = this.#areDependent && core.dueJobs.size > 0 ? KNOWN_STALL_MS : STALL_MS;
@@ -99,6 +102,10 @@ export class Stalls<Job extends StalledJob> {
   close(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+  }
+
+  get #hasLeftHandlers(): boolean {
+    return this.#host.pool.withLeftHandlers.has(this.#host.parts.queue.keys.prefix);
   }
 
   get #areDependent(): boolean {
@@ -150,7 +157,7 @@ export class Stalls<Job extends StalledJob> {
       this.#loan = { job: borrower, movedAtMs: -Infinity };
       this.#host.tell({ kind: "lent", job: borrower });
     } else if (core.isStopping && stillMs >= STALL_MS) this.#host.tell({ kind: "notAwaited" });
-    else if (stillMs >= SILENCE_MS_MAX && (due.length > 0 || (this.hasLeftHandlers && activities.has("unknown")))) {
+    else if (stillMs >= SILENCE_MS_MAX && (due.length > 0 || (this.#hasLeftHandlers && activities.has("unknown")))) {
       this.#report("silent");
     }
   }

@@ -58,6 +58,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     this.signals = signals;
     this.core = new WorkerCore(parts.concurrency, parts.rate !== undefined);
     this.pool = poolOf(parts.queue.context);
+    if (this.pool.withLeftHandlers.has(parts.queue.keys.prefix)) this.#stalls = new Stalls(this);
     this.#ending = new AnySignal(signals.ending);
     this.turns = new Turns(this);
     this.#sweeper = new Sweeper(parts.queue, this.turns.settings, parts.report);
