@@ -2,7 +2,7 @@ import { connectClient } from "@aspenjs/client";
 import { decodeClientCall } from "@aspenjs/protocol";
 import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
 import { createMemoryNetwork } from "@aspenjs/transport/memory";
-import { createMemoryNode } from "../src/memory/memory-node.ts";
+import { createMemoryNode, createStateMachine } from "../src/memory/memory-node.ts";
 
 export const ROUND_TRIP_MS = 10;
 
@@ -11,7 +11,7 @@ export async function startVirtualClient(seed = 1) {
   const [clock, random] = [createVirtualClock(), new SeededRandom(seed)];
   const network = createMemoryNetwork({ clock, random });
   network.setDelay({ kind: "fixed", ms: ROUND_TRIP_MS / 2 });
-  const node = await createMemoryNode({ network, clock, testClock: clock, random });
+  const node = await createMemoryNode({ network, clock, testClock: clock, stateMachine: createStateMachine(), random });
   await clock.settle(node.start());
   await clock.settle(node.controller.init([node.record]));
   const transport = network.createTransport("client", { gate: { mayConnect: () => true, mayUse: () => true } });
