@@ -55,3 +55,9 @@ export function changedJob({ header, payload }: StoredJob, wallMs: number, chang
     payload,
   };
 }
+
+/** Returns when the wait of a job ends, for listings. A closing worker may have made it due before the end of its sleep (QW4). */
+export function waitEndOf({ at, delayMs = 0, isSnoozed, asleep, suspension }: JobHeader): number {
+  const isEarly = isSnoozed && asleep === undefined && suspension?.at === at;
+  return (isEarly ? suspension.sleeps[0]?.untilMs : undefined) ?? at + delayMs;
+}

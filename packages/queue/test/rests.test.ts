@@ -191,6 +191,22 @@ describe("a handler that may do plain work beside a sleep (QW4)", () => {
     },
   );
 
+  test.for([
+    ["returns its sleep", "delayed"],
+    ["races it", "waiting"],
+  ])("and %s shows the real deadline after a close, and is later %s", async ([shape, state]) => {
+    const { world, queue, work, pass } = await withJob();
+    const untilMs = world.clock.wallMs() + HOUR_MS;
+    const worker = work(async ({ sleep }) =>
+      shape === "races it" ? Promise.race([sleep("s", HOUR_MS), wait(world, HOUR_MS)]) : sleep("s", HOUR_MS),
+    );
+    await world.advance(1_000);
+    await world.settle(worker.close(), 0);
+    expect(await queue.get("a")).toMatchObject({ state: "delayed", dueAtMs: untilMs, waitsFor: { untilMs } });
+    await pass(2);
+    expect((await queue.get("a")).state).toBe(state);
+  });
+
   test("and crashes every worker waits for its deadline after the fourth", async () => {
     const { workApart, world, pass, note, events } = await withJob();
     for (const _ of numbers(6)) {

@@ -23,7 +23,7 @@ import {
   UNSORTED_LANE,
 } from "../queue-keys.ts";
 import type { QueueParts } from "../queue-parts.ts";
-import { isLost, jobOf } from "../read-job.ts";
+import { isLost, jobOf, waitEndOf } from "../read-job.ts";
 import type { JobHeader, StoredJob } from "../stored-job.ts";
 import { successorsPrefix } from "./job-steps.ts";
 import { readRest } from "./rests.ts";
@@ -276,7 +276,7 @@ export function infoOf<Job, Result>(
   state: JobState,
   { header, payload }: StoredJob,
 ): JobInfo<Job, Result> {
-  const { at, addedAt = at, delayMs = 0, priority = 0, group, used = 0, progress } = header;
+  const { at, addedAt = at, priority = 0, group, used = 0, progress } = header;
   const isInLine = state === "waiting" || state === "delayed";
   let job: Job | undefined;
   let error = errorOf(header);
@@ -293,7 +293,7 @@ export function infoOf<Job, Result>(
     group,
     attempts: used,
     addedAtMs: addedAt,
-    dueAtMs: isInLine ? at + delayMs : undefined,
+    dueAtMs: isInLine ? waitEndOf(header) : undefined,
     startedAtMs: header.startedAt,
     endedAtMs: isInLine || state === "active" ? undefined : at,
     progress,

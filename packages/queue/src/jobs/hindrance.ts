@@ -6,7 +6,7 @@ import { entriesUnder, jsonOrNothing, unescapeName } from "@aspenjs/coordination
 import type { JobHindrance, JobStep } from "../job-info.ts";
 import { spanOf, type Subject } from "../queue-counts.ts";
 import { nearStamp, originOf, prefixRange } from "../queue-keys.ts";
-import { jobOf } from "../read-job.ts";
+import { jobOf, waitEndOf } from "../read-job.ts";
 import { STEPS } from "../steps/records.ts";
 import type { JobHeader } from "../stored-job.ts";
 import type { Bucket } from "../worker/throttle.ts";
@@ -51,8 +51,9 @@ export async function hindranceOf(
 }
 
 /** Returns what a delayed job waits for. */
-export function delayOf({ at, delayMs = 0, startedAt, isSnoozed }: JobHeader): JobHindrance {
-  return { kind: startedAt === undefined ? "delay" : isSnoozed ? "snooze" : "backoff", untilMs: at + delayMs };
+export function delayOf(header: JobHeader): JobHindrance {
+  const { startedAt, isSnoozed } = header;
+  return { kind: startedAt === undefined ? "delay" : isSnoozed ? "snooze" : "backoff", untilMs: waitEndOf(header) };
 }
 
 /**

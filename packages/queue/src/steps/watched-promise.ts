@@ -2,7 +2,8 @@
  * The promise of a step, a sleep or an awaited result. It records how the handler waits for it (see `core/waiters.ts`).
  *
  * The language reads `constructor` of a promise before it awaits it or adds it to a combinator. If that is `Promise`,
- * `await` does nothing else that can be seen, and a combinator at once calls `then` with two nameless functions.
+ * `await` does nothing else that can be seen, and a combinator at once calls `then` with two nameless functions. An async
+ * function that returns the promise calls `then` with such functions too, but does not read `constructor`.
  */
 import type { Call, Callback, OpenCalls, Waiter } from "./core/open-calls.ts";
 
@@ -53,8 +54,10 @@ export class WatchedPromise<Value> extends Promise<Value> {
   ): Promise<Done | Failed> {
     const read = this.#lastRead;
     this.#lastRead = undefined;
-    if (read === undefined || onDone?.name !== "" || onFailed?.name !== "") {
-      return this.#chain(this.#source.then(onDone, onFailed));
+    if (!isFromLanguage(onDone) || !isFromLanguage(onFailed)) return this.#chain(this.#source.then(onDone, onFailed));
+    if (read === undefined) {
+      this.#add({ kind: "await", ...this.#place });
+      return this.#source.then(onDone, onFailed);
     }
     const member = { kind: "member", onDone: this.#join(onDone), onFailed: this.#join(onFailed) } as const;
     this.#call.waiters.delete(read);
@@ -93,6 +96,11 @@ export class WatchedPromise<Value> extends Promise<Value> {
     waiters.add(waiter);
     return waiter;
   }
+}
+
+/** Whether the engine has made this function, as it does for a combinator. A bound function has a name. */
+function isFromLanguage(reaction: unknown): reaction is object {
+  return typeof reaction === "function" && reaction.name === "" && String(reaction).includes("[native code]");
 }
 
 /** Returns a promise that never settles. Each is new, because a shared one would keep all its waiters in memory. */
