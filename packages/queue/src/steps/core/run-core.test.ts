@@ -55,6 +55,22 @@ test.for([
   ["plain work beside a chain", ({ sleep, plain }) => plain(sleep().then(Number)), "doubtful"],
   ["a sleep and a result", ({ sleep, result }) => Promise.race([sleep(), result()]), "pinned"],
   ["a result after a race", ({ sleep, step, result }) => Promise.race([sleep(), step()]).then(result), "pinned"],
+  [
+    "a sleep that has lost a race",
+    ({ sleep, step }, nap = sleep()) => Promise.race([nap, step()]).then(() => awaiting(nap)),
+    "asleep",
+  ],
+  [
+    "a sleep that also races plain work",
+    ({ sleep, plain }, nap = sleep()) => Promise.race([awaiting(nap), nap, plain()]),
+    "doubtful",
+  ],
+  [
+    "all of a sleep and a step that leads to plain work",
+    ({ sleep, step, plain }, work = step()) => Promise.all([sleep(), work, awaiting(work).then(plain)]),
+    "doubtful",
+  ],
+  ["a result beside an unawaited sleep", ({ sleep, result }) => result(sleep())],
   ["only a result", ({ result }) => result()],
   ["plain work after a race", ({ sleep, step }) => Promise.race([sleep().then(Number), step()])],
   ["plain work after Promise.any", ({ sleep, step }) => Promise.any([sleep(), step()])],
@@ -115,4 +131,50 @@ test.for([
   if (isAwaited) call.waiters.add({ kind: "await" });
   tell({ kind: "callEnded", call });
   expect([1, 2].map(() => tell({ kind: "called", call: core.open.begin(next, "next") }))).toEqual([expected, []]);
+});
+
+test.for([
+  ["a step that has lost a race", true, ({ step }) => Promise.race([step(), step()]), ["close"]],
+  ["a step that has lost a race", false, ({ step }) => Promise.race([step(), step()]), []],
+  ["an unawaited step", true, ({ step }) => [step(), step()], []],
+])("a handler that leaves %s behind (success: %s)", async ([, isDone, handle, expected]) => {
+  const { calls, tell, end } = setUp();
+  void awaiting(handle(calls));
+  await end();
+  expect(tell({ kind: "handlerEnded", isDone })).toEqual(expected);
+});
+
+test.for([
+  ["nothing", () => undefined, []],
+  ["the loser of a race", ({ sleep, step }) => Promise.race([sleep(), step()]), []],
+  ["a sleep", ({ sleep, step }) => Promise.race([sleep(), step()]).then(sleep), ["releaseHolds"]],
+])("QW2: the locks of an ended handler whose branch awaits %s", async ([, handle, expected]) => {
+  const { calls, tell, quiet, end } = setUp();
+  void awaiting(handle(calls));
+  await end();
+  tell({ kind: "handlerEnded", isDone: true });
+  expect([quiet({ hasStaged: true }), quiet({ hasHolds: true })]).toEqual([[], expected]);
+  tell({ kind: "branchStopped" });
+  expect(quiet({ hasHolds: true })).toEqual(["releaseHolds"]);
+});
+
+test("a dropped run is closed, is never suspended, and learns of no further ending", async () => {
+  const { core, calls, tell, quiet, end } = setUp();
+  void Promise.all([calls.sleep(), calls.step()]);
+  tell({ kind: "dropped" });
+  await end();
+  expect([core.isClosed, quiet(), core.learnedCount]).toEqual([true, [], 0]);
+});
+
+test.for([
+  [true, false, false],
+  [false, false, true],
+  [true, true, true],
+])("a step with a sleep inside (awaited: %s, over: %s) is working: %s", ([isAwaited, isOver, expected]) => {
+  const { core, tell } = setUp();
+  const step = Object.assign(core.open.begin("step", "outer"), { state: "running" });
+  const call = Object.assign(core.open.begin("sleep", "inner", step), { state: "waiting" });
+  if (isAwaited) call.waiters.add({ kind: "await" });
+  if (isOver) tell({ kind: "callEnded", call });
+  expect([core.hasWorkingCall, core.hasSleptAside]).toEqual([expected, isOver]);
 });
