@@ -40,7 +40,7 @@ export { onAbort, throwIfAborted, unlessAborted } from "./timers/signals.ts";
 export { sleep, TIMER_MS_MAX, waitAtMost, waitFor } from "./timers/waiting.ts";
 export { Ticker } from "./timers/ticker.ts";
 export { TimerQueue } from "./timers/timer-queue.ts";
-export { SYSTEM_RANDOMS, thisProcess } from "./process.ts";
+export { heapBytesMax, SYSTEM_RANDOMS, thisProcess } from "./process.ts";
 export { keepUnproxied } from "./keep-unproxied.ts";
 export { holdsTicket, secretsIn, shownAddress, withoutOwnSecrets, withoutSecrets } from "./errors/without-secrets.ts";
 export { withoutToken } from "./errors/without-token.ts";

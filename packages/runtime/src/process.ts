@@ -11,3 +11,8 @@ export const SYSTEM_RANDOMS: WeakSet<Random> = /* @__PURE__ */ new WeakSet();
 export function thisProcess(): { readonly host?: string; readonly pid?: number } {
   return platform.thisProcess();
 }
+
+/** Returns the size to which the JavaScript heap may grow, or `Infinity` if that is unknown, as in a browser. */
+export function heapBytesMax(): number {
+  return platform.heapBytesMax();
+}

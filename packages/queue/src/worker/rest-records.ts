@@ -9,6 +9,7 @@ import type { Compare, KeyChange, TransactionOperation } from "@aspenjs/api";
 import { changedKey } from "@aspenjs/api/internal";
 import { retryInOutage, transaction } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
+import { heapBytesMax } from "@aspenjs/runtime/internal";
 import { follow } from "../follow.ts";
 import { isFull } from "../full-store.ts";
 import { lastUnder } from "../jobs/find.ts";
@@ -18,8 +19,11 @@ import { exists, isAbsent, prefixRange } from "../queue-keys.ts";
 import { type AnyQueue, JSON_CODEC } from "../queue-parts.ts";
 import { dropOrphanedRests } from "./rescue-rests.ts";
 
-/** The most bytes of jobs and journals that rest in one worker by choice (QW11). */
-const RESTING_BYTES_MAX = 128 * 2 ** 20;
+/** The jobs that rest in the workers of one client take at most this share of the heap, and this many bytes (QW11). */
+const HEAP_SHARE = 1 / 8;
+const RESTING_BYTES_MAX = 256 * 2 ** 20;
+/** The measured memory of a resting job, without its payload and its journal. */
+const OVERHEAD_BYTES = 12 * 1_024;
 
 interface RestingJob {
   readonly key: string;
@@ -34,6 +38,7 @@ interface RestingJob {
 interface Host {
   readonly parts: { readonly queue: AnyQueue };
   readonly turns: { readonly prefix: string };
+  readonly pool: { restingBytes: number };
   readonly leaving: AbortSignal;
   readonly fail: (error: unknown) => void;
 }
@@ -41,7 +46,7 @@ interface Host {
 export class RestRecords {
   readonly #host: Host;
   readonly #records = new Map<string, RestRecord>();
-  #byteLength = 0;
+  #bytesMax: number | undefined;
   #isWatching = false;
 
   constructor(host: Host) {
@@ -49,7 +54,8 @@ export class RestRecords {
   }
 
   hasRoomFor(byteLength: number): boolean {
-    return this.#byteLength + byteLength <= RESTING_BYTES_MAX;
+    this.#bytesMax ??= Math.min(RESTING_BYTES_MAX, HEAP_SHARE * heapBytesMax());
+    return this.#host.pool.restingBytes + byteLength <= this.#bytesMax;
   }
 
   has(jobKey: string): boolean {
@@ -59,14 +65,14 @@ export class RestRecords {
   add(job: RestingJob): RestRecord {
     const record = new RestRecord(this.#host, job);
     this.#records.set(job.key, record);
-    this.#byteLength += job.byteLength;
+    this.#host.pool.restingBytes += OVERHEAD_BYTES + job.byteLength;
     if (!this.#isWatching) this.#watch().catch(this.#host.fail);
     this.#isWatching = true;
     return record;
   }
 
   delete({ job }: RestRecord): void {
-    if (this.#records.delete(job.key)) this.#byteLength -= job.byteLength;
+    if (this.#records.delete(job.key)) this.#host.pool.restingBytes -= OVERHEAD_BYTES + job.byteLength;
   }
 
   #watch(): Promise<void> {

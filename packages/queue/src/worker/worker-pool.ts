@@ -19,6 +19,8 @@ export class WorkerPool {
   /** The leases of the workers, by their time to live. Workers with the same `ttlMs` share one. */
   readonly leases: Map<number, WorkerLease> = new Map();
   readonly trials: Trials;
+  /** An estimate of the memory of the jobs that sleep in these workers. */
+  restingBytes = 0;
   /** The prefixes of the queues with a handler that was left in a wait, and so never frees what it holds. */
   readonly withLeftHandlers: Set<string> = new Set();
   readonly #context: Context;

@@ -7,3 +7,7 @@ export function thisProcess(): { readonly host?: string; readonly pid?: number }
   // milliseconds to each start.
   return { host: (host ??= hostname()), pid: process.pid };
 }
+
+export function heapBytesMax(): number {
+  return process.getBuiltinModule("node:v8").getHeapStatistics().heap_size_limit;
+}

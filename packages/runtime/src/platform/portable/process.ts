@@ -2,3 +2,7 @@
 export function thisProcess(): { readonly host?: string; readonly pid?: number } {
   return {};
 }
+
+export function heapBytesMax(): number {
+  return Infinity;
+}
