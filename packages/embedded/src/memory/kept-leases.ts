@@ -1,14 +1,15 @@
 /**
- * Lets the test's clock skip the renewals of leases, of which one worker makes 725,000 in two weeks.
+ * Lets the test clock skip the renewals of leases, of which one worker makes 725,000 in two weeks.
  *
- * Nothing happens between two stops of the clock, so if one renewal succeeds, all up to the next stop would (ETC2). Each
- * holder measures its lease on a clock of its own, which leaves out the skipped time. A lease whose renewal fails keeps
- * its timers and its deadline, and so ends when it would in a cluster.
+ * The clock jumps from one timer or expiry to the next, and nothing can change during a jump. So if a renewal succeeds
+ * before the jump, all renewals during it would succeed too (ETC2). The holder of each lease gets a clock that leaves
+ * out the skipped time, so it does not take its lease for overdue. A lease whose renewal fails is not skipped, and
+ * expires as it would in a cluster.
  */
 import type { CancelTimer, Clock, LeaseId } from "@aspenjs/api";
 import { bindToContext, TimerQueue } from "@aspenjs/runtime/internal";
 
-/** Skipping costs about two renewals, so it does not pay for a shorter time than this. */
+/** Renewals are skipped only in jumps of at least this length, because skipping itself costs about two renewals. */
 export const SKIP_MS_MIN = 5_000;
 
 interface Time {
@@ -19,10 +20,10 @@ interface Time {
 interface KeptLease {
   readonly id: LeaseId;
   readonly renew: () => Promise<unknown>;
-  /** The timers of the holder. They are due by the time that leaves out `skippedMs`. */
+  /** The timers of the lease's holder. They run on the test's time minus `skippedMs`. */
   readonly timers: TimerQueue;
   skippedMs: number;
-  /** Until then the lease is not tried again, because its last trial has failed. */
+  /** The renewals of this lease are not skipped before this time, because its last test renewal has failed. */
   doubtedUntilMs: number;
 }
 
@@ -50,7 +51,7 @@ export class KeptLeases {
     };
   }
 
-  /** Returns the leases that are worth a trial by `renewable`. */
+  /** Returns the leases whose renewals may be skipped, if `renewable` confirms that. */
   candidates(): ReadonlySet<LeaseId> {
     const nowMs = this.#time.nowMs();
     return new Set([...this.#leases].filter(({ doubtedUntilMs }) => doubtedUntilMs <= nowMs).map(({ id }) => id));

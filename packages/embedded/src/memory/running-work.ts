@@ -34,7 +34,7 @@ export class RunningWork {
   /** The running work that has not been left behind. */
   #awaited = new Set<object>();
   #patience = { ...PATIENCE_TICKS };
-  /** This much I/O has outlasted a wait, such as the timer of a test runner, and is no sign of work any more. */
+  /** The amount of I/O that was still pending after an earlier wait, such as a test runner's timer. It is ignored. */
   #lastingIoCount = 0;
   #isEndless = false;
   #tickCount = 0;
@@ -48,7 +48,8 @@ export class RunningWork {
 
   /** @returns the function to call when the work has ended */
   begin(): () => void {
-    // I/O that has ended is noted now, because this work's I/O would be mistaken for it.
+    // The amount of ignored I/O is lowered now if some has ended. Otherwise the new work's I/O would be ignored
+    // instead.
     if (this.#lastingIoCount > 0) this.#hasNewIo(this.#parts.readActivity());
     const work = {};
     this.#running.add(work);

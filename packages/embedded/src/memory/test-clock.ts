@@ -51,7 +51,7 @@ class StillTime {
   #sequence = 0;
   /** When the test or a timer last gave the store something new to do. */
   #changedAtMs = 0;
-  /** The revision before the last stop of the previous `advance` and the waiters after it, to tell what is new since. */
+  /** The store's state at the end of the previous `advance`. A difference shows that the test has made calls since. */
   #lastSeen = { revision: 0, waiterCount: 0 };
   /** How much time the background clock has yet to make up. */
   #lagMs = 0;

@@ -61,7 +61,7 @@ export async function guarded(
   const worker = workerOf(keys, entry.key);
   if (worker === undefined) return transaction(steps, [isAsRead]);
   const key = keys.workers + worker;
-  // A rest that begins meanwhile changes neither the job nor the worker's key.
+  // The job may begin to sleep in its worker meanwhile. Only its key under `rests/` shows that, so it is checked too.
   const stillRuns = [isAsRead, isAbsent(restKeyOf(keys, entry.key))];
   const { entry: alive } = await context.store.get({ key }, options);
   if (alive === undefined) return transaction(steps, [...stillRuns, isAbsent(key)]);

@@ -181,7 +181,7 @@ export async function findLive(queue: Subject, id: string, options?: WaitOptions
   const { entry } = await searchJob(queue, id, options);
   const found = entry && (await readRest(queue, await foundAt(queue, entry, options), options));
   if (found === undefined || found.rest !== undefined || !found.entry.key.startsWith(queue.keys.active)) return found;
-  // A job that has gone from its rest into the line between the two reads was never active.
+  // A worker may have queued a sleeping job between the two reads. The job would then seem active, so it is read again.
   return (await lastUnder(queue, found.entry.key, options)) === undefined ? findLive(queue, id, options) : found;
 }
 

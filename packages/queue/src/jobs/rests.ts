@@ -10,7 +10,7 @@ import type { JobHeader } from "../stored-job.ts";
 
 /** The value of a record, as JSON. It is stored, so a field never changes its meaning. */
 export interface Rest {
-  /** The header that the job would have in the line. */
+  /** The header that the job would have if its worker had queued it as a delayed job. */
   readonly header: JobHeader;
   /** The cluster's time at which the job is due after a crash. It is missing if the handler may be doing other work. */
   readonly dueMs?: number | undefined;
@@ -44,7 +44,10 @@ export function restOf({ value }: KeyValueEntry): Partial<Rest> {
   return { ...(jsonOrNothing(value) as object) };
 }
 
-/** Gives a job the header from its record, if it has one. The id stays, because it says whether an id is reserved. */
+/**
+ * Returns the job with the header from its record, if it has one. The job's own `id` field is kept, because callers
+ * learn from it whether the job has a key under `job-ids/`.
+ */
 export function withRest<Found extends Job>(found: Found, rest: KeyValueEntry | undefined): Found {
   if (rest === undefined) return found;
   return { ...found, rest, header: { ...(restOf(rest).header ?? found.header), id: found.header.id } };

@@ -57,7 +57,8 @@ export async function runStep(run: Run, call: Call, { callFunction, isFromFail, 
   const known = (isOverruled ? undefined : run.journal.noteOf({ kind: "failure", name, repeat })) ?? done;
   if (known !== undefined) return replay(run, call, known, retry !== undefined);
   run.journal.admit(name, "step");
-  // The handler may rethrow a replayed failure at once, and be called again. Each such run would call this step.
+  // The step starts only after the stored failures have been replayed. The handler may rethrow one of them and be
+  // called again at once, and the step would otherwise run in each of those calls.
   if (call.isParallel && run.journal.hasFailureBefore(run.host.attempt)) {
     await run.sequencer.inOrder(run.journal.nextOrder(), true);
     if (run.core.isGivingUp) throw noLongerAwaited();

@@ -242,8 +242,9 @@ export class DurableRun implements Watcher {
   }
 
   /**
-   * Lets the worker reject pending waits, if other handlers then stall. It does not do so at once, because that would
-   * run `catch` blocks without need, and ends the process if nobody awaits the branch yet (QW2).
+   * Gives the worker a function that rejects the pending sleeps and backoffs, which frees any limiter around them. The
+   * worker calls it only if other handlers stall, because a rejection runs `catch` blocks, and ends the process if
+   * nothing handles it (QW2).
    */
   #leaveWaits(reason: unknown, test: (call: Call) => boolean): void {
     const left = [...this.waiting].filter(([call]) => test(call));
@@ -279,7 +280,10 @@ export class DurableRun implements Watcher {
     }
   }
 
-  /** Plain work may still lead to a finished step that the run has not reached, so such a run does not leave at once. */
+  /**
+   * Keeps a run in memory for a while if it has not reached a step that an earlier run has finished. Work outside of
+   * steps may still lead there, so a report of a left-out step could be wrong.
+   */
   #withDoubt(suspension: Suspension): Suspension {
     const wouldLeave = suspension.kind === "asleep" && suspension.dueMs > this.nowMs() + REST_MS_MAX;
     const isDoubtful = wouldLeave && this.path.hasAdvanced && this.path.leftOut(this.journal).length > 0;

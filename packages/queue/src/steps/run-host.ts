@@ -26,7 +26,9 @@ export interface DurableHost {
   onFatal(error: unknown, kind: "failed" | "refused"): void;
   /** Is called when the handler makes a call, and when it learns how one has ended. */
   onProgress(kind: "called" | "learned"): void;
-  /** Receives a function that rejects the waits which an ended run has left pending, and so frees their limiters. */
+  /**
+   * Receives a function that rejects the pending sleeps and backoffs of an ended run, to free any limiter around them.
+   */
   onWaitsLeft(reject: () => void): void;
   onStepEnded(name: string, ending: Ending): void;
   onSuspended(suspension: Suspension): void;

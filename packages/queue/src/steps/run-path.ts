@@ -10,7 +10,7 @@ import { isEarlierFailure, NOTES } from "./records.ts";
 import type { DurableHost } from "./run-host.ts";
 import { causesOf, lacksItsClass } from "./stored-error.ts";
 
-/** How many notes the transaction that makes a job dead can forget. */
+/** The most stored failures that are deleted in the transaction that makes a job dead, whose size is limited. */
 const LAST_NOTES_MAX = 500;
 const ERRORS_MAX = 5_000;
 
@@ -27,7 +27,10 @@ export type Sequel =
   | { readonly kind: "dead"; readonly paths: readonly string[] };
 
 export class RunPath {
-  /** Whether the run has finished a new step or begun a new sleep. Until then it may only have stopped early. */
+  /**
+   * Whether the run has finished a new step or begun a new sleep. A run that fails before that has not taken another
+   * path, even if it has not reached all finished steps.
+   */
   hasAdvanced = false;
   /** Whether the run has ended without success, so that another one may follow. */
   hasSequel = false;
@@ -93,7 +96,8 @@ export class RunPath {
     );
     const failures = isSnoozed ? [] : causes.flatMap(({ failure }) => failure ?? []);
     const isDead = end.kind === "fail" || failures.some(({ isFinal }) => isFinal);
-    // `Promise.all` shows only one of several rethrown failures. The others come up in later runs, which use no attempt.
+    // If several branches rethrow, `Promise.all` passes on only the first error. A later run replays the next failure
+    // without having tried its step again, so that run must not use up an attempt.
     const isUntried =
       !isDead && failures.length > 0 && causes.every(({ note }) => note && isEarlierFailure(note, this.#host.attempt));
     const isReplayed = !isUntried && failures.some((failure) => failure.isReplayed);
@@ -106,7 +110,8 @@ export class RunPath {
       restarted,
     );
     if (isDead) return { kind: "dead", paths: Array.from(last, ({ order }) => NOTES + order) };
-    // A replayed error fails `instanceof` in a process that does not know its class. That costs the job no attempt.
+    // A handler may have rethrown a replayed error only because this process lacks its class, so that `instanceof`
+    // fails. The handler is then called again in the same attempt, and gets a real error from the step.
     return { kind: isUntried || (isReplayed && hasLeftOut && isMisjudged) ? "repeat" : "retry" };
   }
 

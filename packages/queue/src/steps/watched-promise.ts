@@ -32,7 +32,10 @@ export class WatchedPromise<Value> extends Promise<Value> {
   readonly #source: Promise<Value>;
   readonly #call: Call;
   readonly #watcher: Watcher;
-  /** The waiter that stands for the `then` from which this promise comes, until the handler waits for this promise. */
+  /**
+   * For a promise that `then` has returned, this is the record of that `then`. It is replaced once the promise is
+   * awaited.
+   */
   readonly #origin: Waiter | undefined;
   readonly #isBuilt: boolean = false;
   #lastRead: Waiter | undefined;

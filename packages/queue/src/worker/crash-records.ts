@@ -1,4 +1,7 @@
-/** Stores in the header of a claimed job what it has to do with crashes, and lines it up for its trial (QA1). */
+/**
+ * Keeps the count of crashes in the header of a claimed job. After repeated crashes, it schedules a trial, which is a
+ * run with no other such job beside it (QA1).
+ */
 import type { TransactionOperation } from "@aspenjs/api";
 import { isFull } from "../full-store.ts";
 import { moveOne } from "../queue-keys.ts";
@@ -48,7 +51,7 @@ export class CrashRecords<Attempt extends CrashedAttempt> {
     await Promise.all([ready, this.#rewrite(isIsolated)]);
   }
 
-  /** Stores that the job has got past its crashes, as an outcome would. */
+  /** Resets the job's count of crashes, because its handler has reached a sleep without causing another one. */
   clear(): void {
     this.#rewrite(false, { crashes: undefined }).catch(this.#host.fail);
   }

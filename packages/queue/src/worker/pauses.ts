@@ -18,7 +18,10 @@ import { type Claim, type Outcome, returned, snoozed, suspended, suspendedHeader
 import type { RestRecord, RestRecords } from "./rest-records.ts";
 import type { WorkerParts } from "./worker-parts.ts";
 
-/** After this many crashes in a row, a doubtful job waits for its deadline, because it may be causing them (QW4). */
+/**
+ * After a crash, a job that may have worked beside its sleep is due at once. After this many crashes in a row it waits
+ * for its deadline instead, because that work may be causing them (QW4).
+ */
 const EARLY_RETURNS_MAX = 3;
 
 type State =
@@ -127,7 +130,8 @@ export class Pauses<Job, Attempt extends PausedAttempt> {
     if (state.kind !== "resting" || this.#record === undefined) return undefined;
     const { queue, ttlMs } = this.#host.parts;
     const asleepMsMax = state.isOverdue ? 0 : Infinity;
-    // A doubtful handler may still be at work, and gets as long to stop as that of a silent worker.
+    // The handler may be working instead of sleeping. Its job then becomes due after `ttlMs`, which gives that work
+    // time to stop, and does not make the job wait for a sleep that has lost a race.
     const outcome = this.#leaving(
       state.suspension,
       state.suspension.kind === "asleep" ? asleepMsMax : Math.min(ttlMs, REST_MS_MAX),

@@ -58,9 +58,12 @@ export class Stalls<Job extends StalledJob> {
   #movedAtMs = 0;
   #timer: { readonly atMs: number; readonly cancel: CancelTimer } | undefined;
   readonly #leftWaits: (() => void)[] = [];
-  /** The last loan, until another handler has reacted to it. */
+  /**
+   * The job that last got an extra slot, and when its handler last made progress. It is cleared when another one
+   * reacts.
+   */
   #loan: { readonly job: Job; movedAtMs: number } | undefined;
-  /** To how many loans in a row another handler has reacted. */
+  /** How many times in a row an extra slot for one handler has unblocked another. */
   #proofCount = 0;
 
   constructor(host: Host<Job>) {
@@ -72,7 +75,7 @@ export class Stalls<Job extends StalledJob> {
     this.#movedAtMs = this.#host.parts.queue.context.clock.nowMs();
     if (loan?.job === job) loan.movedAtMs = this.#movedAtMs;
     else if (loan !== undefined && kind === "called" && this.#movedAtMs <= loan.movedAtMs + REACTION_MS) {
-      // A call in the same moment is no coincidence.
+      // A call that follows within milliseconds is very unlikely to be a coincidence, so one such loan is proof enough.
       this.#proofCount += this.#movedAtMs <= loan.movedAtMs + KNOWN_STALL_MS ? PROOFS_MIN : 1;
       this.#loan = undefined;
     } else if (kind === "ended") this.#noteNoReaction();
@@ -162,7 +165,10 @@ export class Stalls<Job extends StalledJob> {
     }
   }
 
-  /** Returns a job for which the others may wait. That is unlikely for one in a sleep that they have all passed. */
+  /**
+   * Chooses the job that most likely holds a limiter for which the running handlers wait. It skips a job in a sleep
+   * that all of them have already passed, because that sleep is probably not inside a limiter.
+   */
   #chooseAmong(due: readonly Job[], holders: readonly Job[]): Job | undefined {
     const waitsOf = ({ pauses }: Job) => pauses.suspension?.waits ?? [];
     const isAhead = ({ name }: { readonly name: string }): boolean =>

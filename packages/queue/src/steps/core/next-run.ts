@@ -1,9 +1,15 @@
-/** Decides which calls are made again after a run, or one attempt of a step, has not succeeded (QW6, QW9). */
+/**
+ * Decides which calls a retry makes again (QW6, QW9). The same rules apply to a handler and to the function of a step,
+ * and "the code" below means either. A note is the stored failure of a step, or a stored result of `queue.result`.
+ */
 import type { Ending, Note } from "../records.ts";
 import type { Call } from "./open-calls.ts";
 import { rivalsOf } from "./waiters.ts";
 
-/** Why the code runs again. `errors` has what it has thrown, with all causes. `step` has called `snooze`. */
+/**
+ * Why the code runs again. `errors` has the thrown error and its causes. `step` is the step that called `snooze`, if
+ * any.
+ */
 export type Setback =
   | { readonly kind: "thrown"; readonly errors: readonly unknown[] }
   | { readonly kind: "snooze"; readonly step: Call | undefined };
@@ -46,7 +52,8 @@ export function planNextRun(past: Past, setback: Setback, scope: "handler" | "st
   const startsAnew = (sleep: Call): boolean => {
     const hasOvertaken = (): boolean => ownSteps.some((step) => endedDuring(sleep, step));
     if (steps.get(sleep.name)?.isKept) return scope === "step" && !hasOvertaken();
-    // Code that gives up right after a sleep, while a step is under way, has raced them, even through another function.
+    // If the code fails right after a sleep has ended during a step, that sleep was a time limit for the step. This
+    // also finds a race that an async helper function hides from `rivalsOf`.
     if (scope === "step" || (sleep.endedAs === past.endedCount && hasOvertaken())) return true;
     return rivalsOf(sleep).some((step) => step.kind === "step" && (repeats(step) || endedDuring(sleep, step)));
   };
@@ -58,7 +65,10 @@ function endedDuring({ endedAs = 0 }: Call, step: Call): boolean {
   return step.endedBefore.calls < endedAs && endedAs < (step.endedAs ?? Infinity);
 }
 
-/** Returns the last failure of the code that snoozes, unless a sleep and a step since then show that it got past it. */
+/**
+ * Returns the failed call that has probably led to a snooze, which is the last one. It returns none if both a sleep and
+ * a step have ended since, because the code has then moved on.
+ */
 function answeredBySnooze({ calls, steps }: Past, step: Call | undefined): Call[] {
   const ended = calls
     .filter(({ endedAs, parent }) => endedAs !== undefined && parent === step)

@@ -8,10 +8,13 @@ import { endMsOf, type Wait } from "../records.ts";
 import { type Call, OpenCalls } from "./open-calls.ts";
 import { deafWaiters, isAwaited, isWorking, mayWinRace, onlySleeps } from "./waiters.ts";
 
-/** The longest wait during which a handler stays in memory in any case. */
+/** A handler stays in memory during a sleep or a backoff of up to this length, if its worker has room. */
 export const REST_MS_MAX = 60_000;
 
-/** What a suspended handler waits for. SPEC.md has a table of the kinds. */
+/**
+ * What a suspended handler waits for. An `asleep` handler only awaits sleeps and backoffs. A `doubtful` one may also do
+ * work that the worker cannot see. A `pinned` one must stay in memory, for example because it sleeps inside a step.
+ */
 export interface Suspension {
   readonly kind: "asleep" | "doubtful" | "pinned";
   /** Its sleeps and the backoffs of its steps, the earliest first. */
@@ -47,7 +50,10 @@ export type RunEffect =
   /** The handler has acted on the ending of this call, so a retry must not forget it (QW6). */
   | { readonly kind: "keep"; readonly call: Call }
   | { readonly kind: "suspend"; readonly suspension: Suspension }
-  /** `strand` ends a run that awaits a wait which never ends. `close` says that its last needed step has ended. */
+  /**
+   * `strand` gives up a run whose handler awaits a sleep that can no longer end. `close` says that the handler has
+   * ended, and that all steps whose results must be stored have ended too.
+   */
   | { readonly kind: "flush" | "strand" | "close" | "releaseHolds" | "askForSlot" | "reportPlainWork" };
 
 type Phase =

@@ -42,8 +42,9 @@ export function isWorking(open: OpenCalls, { state, children }: Call): boolean {
 }
 
 /**
- * Whether the handler shows no sign of plain work beside these waits. Each must be awaited directly or in `Promise.all`.
- * No other call may have ended since, because that call may have won a race, unless it only fills that `Promise.all`.
+ * Whether the handler seems to wait for nothing but these sleeps and backoffs. It must await each directly or through
+ * `Promise.all`. If another call has ended meanwhile, that call may have won a race, and the handler may be working.
+ * The only exception is another member of the same `Promise.all`.
  */
 export function onlySleeps(open: OpenCalls, waits: readonly Call[]): boolean {
   const checked = new Set<Callback>();

@@ -81,7 +81,10 @@ export type WorkerEvent<Job> =
    * `exit`: drop all jobs without recording anything.
    */
   | { readonly kind: "stop" | "abandon" | "exit" | "spaceAwaited" | "guardFailed" }
-  /** The last handlers of a worker that stops do not wait for those that are due, so other workers can have their jobs. */
+  /**
+   * The worker is closing, and its running handlers do not depend on the jobs whose sleeps are over. Those are
+   * returned.
+   */
   | { readonly kind: "notAwaited" }
   | {
       readonly kind: "answered";
