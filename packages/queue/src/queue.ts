@@ -38,16 +38,14 @@ export interface JobContext {
    * With `options`, the step is retried by itself, which uses no attempt of the job. What they leave out comes from the
    * job's options. If the handler throws the error of the step's last attempt, the job is dead.
    *
-   * With `timeoutMs`, each attempt fails after that time, and the function gets a `signal` that aborts then.
+   * With `timeoutMs`, each attempt fails after that time, and the function gets a `signal` that aborts then. Without
+   * that option, it gets no argument.
    */
-  readonly step: {
-    <Value>(
-      name: string,
-      run: (attempt: { readonly signal: AbortSignal }) => Value,
-      options: RetryOptions & { readonly timeoutMs: number },
-    ): Promise<AsJson<Awaited<Value>>>;
-    <Value>(name: string, run: () => Value, options?: RetryOptions): Promise<AsJson<Awaited<Value>>>;
-  };
+  readonly step: <Value>(
+    name: string,
+    run: (() => Value) | ((...attempt: { readonly signal: AbortSignal }[]) => Value),
+    options?: RetryOptions & { readonly timeoutMs?: number },
+  ) => Promise<AsJson<Awaited<Value>>>;
   /**
    * A timer that outlasts the process. It resolves after this many milliseconds, at this date, or when it is woken. After
    * a sleep of over a minute, or a restart, the handler runs again from its first line. Put other asynchronous work that

@@ -246,7 +246,7 @@ export class AspenNode {
   }
 
   /** For tests that move `testClock`: how long until something expires, if that is within this time. @internal */
-  nextExpiryInMs(withinMs: number, ignoredLeaseIds: ReadonlySet<number>): number | undefined {
+  nextExpiryInMs(withinMs: number, ignoredLeaseIds?: ReadonlySet<number>): number | undefined {
     return this.#node.leases.nextExpiryInMs(withinMs, ignoredLeaseIds);
   }
 
