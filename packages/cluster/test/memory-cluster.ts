@@ -163,8 +163,9 @@ export class MemoryCluster {
   }
 
   /**
-   * Starts all nodes again on what their logs and states hold at the instant of the call. The old nodes stop on disks
-   * that nobody reads again. With `losesState`, it is a power cut before the state's first flush.
+   * Simulates a crash: it restarts all nodes from what their logs and states hold at the instant of the call. Whatever
+   * the old nodes write while they stop is discarded. `losesState` simulates a power cut before the state's first
+   * flush.
    */
   async crash(overrides: NodeOverrides = {}): Promise<void> {
     const nodeIds = [...this.nodes.keys()];

@@ -56,7 +56,10 @@ export function changedJob({ header, payload }: StoredJob, wallMs: number, chang
   };
 }
 
-/** Returns when the wait of a job ends, for listings. A closing worker may have made it due before the end of its sleep (QW4). */
+/**
+ * Returns the due time that listings show, in milliseconds since 1970. A closing worker may queue a sleeping job with a
+ * shorter delay than its sleep (QW4). Listings then show the end of the sleep.
+ */
 export function waitEndOf({ at, delayMs = 0, isSnoozed, asleep, suspension }: JobHeader): number {
   const isEarly = isSnoozed && asleep === undefined && suspension?.at === at;
   return (isEarly ? suspension.sleeps[0]?.untilMs : undefined) ?? at + delayMs;

@@ -33,7 +33,7 @@ export function thrownJson(value: unknown, lengthMax = Infinity, name = ""): str
       }) as string | undefined;
       if (text === undefined || text.length <= lengthMax) return text;
     } catch {
-      // The value is circular, or a getter has thrown. The next round may leave that part out.
+      // The value is circular, or a getter has thrown. The loop tries again with fewer fields of each HTTP response.
     }
   }
   return undefined;

@@ -130,7 +130,7 @@ describe("a handler that has ended", () => {
     expect([branch.state, losses, told.reports]).toEqual(["pending", [{ isLost: true }], ["no"]]);
   });
 
-  test("reports the later failure of a chain that nobody awaits", async () => {
+  test("reports the later failure of an unawaited chain", async () => {
     const { clock, run, step, delay, told } = loneRun();
     void step("s").then(() => delay(5).then(refuse));
     await clock.settle(run.finish(true, false));

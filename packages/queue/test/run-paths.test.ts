@@ -128,7 +128,7 @@ test("a call works outside of the handler's asynchronous context", async () => {
 });
 
 test.for([
-  ["reaches nobody", (second) => second, false],
+  ["is discarded", (second) => second, false],
   ["reaches a catch", (second) => second.catch(refuse), true],
 ])("QW6: the second failure in Promise.all is kept only if it is seen: it %s", async ([, wrap, expected]) => {
   const { clock, run, step, delay } = loneRun();

@@ -101,8 +101,9 @@ export class CallTable {
    * before.
    */
   run<Answer>(options: RunOptions, body: (call: PendingCall) => Promise<Answer>, turn?: CallTurn): Promise<Answer> {
-    // A read that was sent as a transaction and refused is repeated without a slot. The writes behind it may hold all
-    // slots while they wait for it, which would be a deadlock.
+    // A slot is one of the limited places for concurrent requests. If a read was sent in a batch of writes and refused,
+    // its retry needs no slot. Later writes may hold all slots while they wait for that read, which would be a
+    // deadlock.
     const needsSlot =
       options.isInternal !== true && options.lane !== "fallback" && detailsOf(options).parent?.turn?.isSent !== true;
     const start = (call: PendingCall<Answer>): void => {

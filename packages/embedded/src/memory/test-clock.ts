@@ -11,7 +11,9 @@ import { RunningWork } from "./running-work.ts";
 /** What the test's clock needs of the node and its clients. */
 export interface ClockedStore {
   revision(): number;
-  /** How many calls and back-offs of the clients are pending, which the background clock may end. */
+  /**
+   * Returns how many client requests and retry delays are pending. Their timers fire only when background time moves.
+   */
   waiterCount(): number;
   nextExpiryInMs(withinMs: number, ignored: ReadonlySet<LeaseId>): number | undefined;
   expireAllDue(): Promise<void>;

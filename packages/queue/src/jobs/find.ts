@@ -181,7 +181,9 @@ export async function findLive(queue: Subject, id: string, options?: WaitOptions
   const { entry } = await searchJob(queue, id, options);
   const found = entry && (await readRest(queue, await foundAt(queue, entry, options), options));
   if (found === undefined || found.rest !== undefined || !found.entry.key.startsWith(queue.keys.active)) return found;
-  // A worker may have queued a sleeping job between the two reads. The job would then seem active, so it is read again.
+  // The job's key and its record under `rests/` were read separately. If a worker has put the job back into the queue
+  // in between, the missing record would make it look active. Its old key is gone in that case, so the search is
+  // repeated.
   return (await lastUnder(queue, found.entry.key, options)) === undefined ? findLive(queue, id, options) : found;
 }
 

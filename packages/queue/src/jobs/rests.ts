@@ -10,7 +10,7 @@ import type { JobHeader } from "../stored-job.ts";
 
 /** The value of a record, as JSON. It is stored, so a field never changes its meaning. */
 export interface Rest {
-  /** The header that the job would have if its worker had queued it as a delayed job. */
+  /** The job's metadata as a delayed job. Listings show it, and another worker queues the job with it after a crash. */
   readonly header: JobHeader;
   /** The cluster's time at which the job is due after a crash. It is missing if the handler may be doing other work. */
   readonly dueMs?: number | undefined;

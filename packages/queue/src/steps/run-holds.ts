@@ -10,7 +10,7 @@ export class RunHolds {
     return this.#holds.size;
   }
 
-  /** Aborts when the holds are released for the handler. */
+  /** Aborts when `release` frees the locks and permits on behalf of the handler. */
   get released(): AbortSignal {
     return this.#released.signal;
   }
@@ -24,7 +24,9 @@ export class RunHolds {
     acquiring.then((hold) => (hold === undefined ? forget() : (hold.onReleased = forget)), forget);
   }
 
-  /** Releases the holds of code that waits for ever, and so cannot release them itself. */
+  /**
+   * Releases the locks and permits of a handler that was abandoned during a sleep, and so never releases them itself.
+   */
   release(report: (error: unknown) => void): void {
     this.#released.abort();
     const release = (hold: HandlerHold | undefined): void => {

@@ -12,7 +12,7 @@ export interface DurableHost {
   /** The first error that `fail` has thrown. */
   readonly fatalError: unknown;
   readonly signal: AbortSignal;
-  /** Whether the attempt is over, or the handler has snoozed or was refused. */
+  /** Whether the attempt is over, or the handler has called `snooze` or misused a step. */
   readonly isInterrupted: boolean;
   /** An estimate of the cluster's time, which may lag behind it. */
   nowMs(): number;
@@ -22,7 +22,10 @@ export interface DurableHost {
   untilOwnershipConfirmed(): Promise<void>;
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void;
   reportOtherPath(error: AspenError): void;
-  /** Makes the job dead when its handler ends. After a refusal, no further step runs (QW10). */
+  /**
+   * Makes the job a dead letter when its handler ends (QW10). `failed` means that the handler has called `fail`.
+   * `refused` means that it has misused a step, as with a result that has no JSON form, and then no further step runs.
+   */
   onFatal(error: unknown, kind: "failed" | "refused"): void;
   /** Is called when the handler makes a call, and when it learns how one has ended. */
   onProgress(kind: "called" | "learned"): void;

@@ -11,7 +11,7 @@ export interface Watcher {
   readonly open: OpenCalls;
   /** Is called whenever the handler begins to wait for the call, through this promise. */
   onAwaited(call: Call, promise: object): void;
-  /** Receives the failure of a promise that nobody awaits, which would otherwise end the process. */
+  /** Receives the error of an unawaited promise, which would otherwise be an unhandled rejection. */
   onUnawaitedError(promise: object, error: unknown): void;
 }
 

@@ -100,7 +100,10 @@ export class Draft {
     return this.needsPlan ? steps : [...steps, ...this.jobs.flatMap((job) => job.steps)];
   }
 
-  /** Makes later calls of `get` ask the store again. The commit still requires that all reads hold. */
+  /**
+   * Clears the cache of `get`, so that a handler sees current values after a sleep. The commit still fails if a key has
+   * changed since it was first read.
+   */
   forgetValues(): void {
     this.#hasForgotten = true;
     this.#reads.clear();

@@ -71,7 +71,7 @@ export class HandlerRun<Job> implements DurableHost {
   readonly link: HandlerScope["link"] = { handler: this };
   #host: RunHost;
   #decision: Decision | undefined;
-  /** Whether the handler has snoozed or was refused, so that no further step may run. */
+  /** Whether the handler has called `snooze` or misused a step, so that no further step may run. */
   #isStopped = false;
   /** The errors that `fail` has thrown. */
   #fatalErrors: Set<unknown> | undefined;

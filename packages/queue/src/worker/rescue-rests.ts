@@ -45,8 +45,9 @@ export async function rescueRests(queue: AnyQueue, worker: string, signal: Abort
       if (!isFull(error)) throw error;
       rewritable.clear();
     });
-    // A record is left if its job is gone, or cannot be rewritten. Such a job is then moved like one that was running.
-    // Any other record stays for the next round, because its worker may have been back for a moment.
+    // This deletes the records whose jobs are gone or cannot be rewritten, and the caller then treats those jobs as
+    // crashed. If a job's transaction has only failed its conditions, for example because its worker briefly registered
+    // again, the record stays and the loop tries again.
     const left = [...rests.values()].filter(({ key }) => !rewritable.has(key));
     const deletions = left.map(({ key, modRevision }) =>
       transaction([{ kind: "delete", key }], [isDead, isUnchanged(key, modRevision)]),

@@ -9,7 +9,7 @@ import type { TransactionOperation, TransactionResult } from "../../writes/trans
 /** A call that may need several requests, its parts. It has one turn for all of them. */
 export interface Call extends Reach, ReadOptions {
   readonly access: Access;
-  /** The lease under which the call sets its keys. */
+  /** The id of the lease to which this call attaches the keys that it writes. */
   readonly leaseId?: number | undefined;
   /** Whether the call reads its key's time to live, and so must keep its order with renewals of the key's lease. */
   readonly readsTimeLeft?: boolean;

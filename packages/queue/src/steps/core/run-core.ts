@@ -30,14 +30,16 @@ export interface RunStatus {
   readonly hasStaged: boolean;
   /** Whether the handler has a lock or a permit. */
   readonly hasHolds: boolean;
-  /** Whether the attempt is over, or the handler has snoozed or was refused. Its waits then never end. */
+  /** Whether the attempt is over, or the handler has called `snooze` or misused a step. Its sleeps then never end. */
   readonly isInterrupted: boolean;
   waitOf(name: string): Wait | undefined;
 }
 
 export type RunEvent =
   | { readonly kind: "called" | "waitBegun" | "callEnded"; readonly call: Call }
-  /** An attempt of a step has failed, and its function had made these calls. */
+  /**
+   * An attempt of a step has failed. `calls` are the steps and sleeps nested in it, which the next attempt makes again.
+   */
   | { readonly kind: "withdrawn"; readonly calls: readonly Call[] }
   | { readonly kind: "quiet"; readonly status: RunStatus }
   /** Something other than a deadline needs the run to go on: the handler's plain work, or an open call. */
@@ -68,7 +70,9 @@ export class RunCore {
   readonly calls: Set<Call> = new Set();
   /** How many calls have ended while the handler ran. */
   learnedCount = 0;
-  /** Whether a sleep has ended beside other calls, and so may belong to a branch that nobody awaits. */
+  /**
+   * Whether a sleep has ended while other calls were pending. Such a sleep may be part of an unawaited promise chain.
+   */
   hasSleptAside = false;
   /** Whether the handler has ended without success. */
   isGivingUp = false;
@@ -141,7 +145,7 @@ export class RunCore {
   #onCallEnded(call: Call): void {
     this.open.end(call, call.kind === "sleep" && mayWinRace(call));
     if (this.phase === "running") this.learnedCount = this.open.endedCount;
-    // The second failure in a `Promise.all` reaches nobody, so the handler cannot act on it.
+    // `Promise.all` discards every failure after the first, so the handler cannot have acted on those.
     if (call.failure !== undefined) for (const waiter of deafWaiters(call)) call.waiters.delete(waiter);
     const isAside = call.kind === "sleep" && call.isParallel === true;
     this.hasSleptAside ||= isAside;
