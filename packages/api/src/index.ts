@@ -195,6 +195,7 @@ export {
   type LogVerifyOutcome,
   type LogWriteBatch,
 } from "./ports/log-store.ts";
+export type { BackupDestination, DestinationFile } from "./ports/backup-destination.ts";
 export type { FoundPeer, PeerDiscovery } from "./ports/peer-discovery.ts";
 export type {
   SnapshotContents,
