@@ -104,3 +104,4 @@ export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { isBorrowing } from "./views/codecs/borrowed-values.ts";
 export { isOutage, isUnreachable, notApplied, pauseMs } from "./views/environment/retries.ts";
 export { changedKey } from "./watches/watch.ts";
+export { assertDestinationName, chunksUntilAborted, isDestinationName, raceSignal } from "./ports/destination-calls.ts";

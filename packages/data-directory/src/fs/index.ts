@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { compactDataDirectory } from "./compaction/compact-data-directory.ts";
+export { openBackupDestination } from "./destinations/open-destination.ts";
 export { asOwnerOfDataDirectory } from "./directory/file-owners.ts";
 export { examineDataDirectory, type ExamineDataDirectoryOptions } from "./examination/examine-data-directory.ts";
 export { prepareRecovery } from "./recovery/recover-directory.ts";
