@@ -9,3 +9,4 @@ export { assertLogStore, currentVersion, readLogStore, upgradeDirectory } from "
 export { FileOwners } from "./directory/file-owners.ts";
 export { closeToGroup, hideFromGit } from "./directory/own-files.ts";
 export { assertBuiltInMayOpen, recordPart } from "./directory/foreign-parts.ts";
+export { stageRestore } from "./recovery/staged-restore.ts";

@@ -51,7 +51,7 @@ export interface OldState extends Omit<FoundingState, "membership"> {
 }
 
 export class FoundedNode {
-  /** The builder of the new state. The caller adds the entries to it before `commit`. */
+  /** The builder of the new state. The caller adds the entries to it before `complete`. */
   readonly state: SqliteStateBuilder;
   readonly #options: FoundedNodeOptions;
   readonly #identity: IdentityFile;
@@ -74,13 +74,8 @@ export class FoundedNode {
     return new FoundedNode(options, identity, await SqliteStateBuilder.create(dataPaths(staging).state));
   }
 
-  /**
-   * Completes the new state and log, and commits by replacing the identity. The data directory is unchanged until then
-   * (KFN3).
-   * @param choose gets the files of the new log, and returns which staged paths replace those in the data directory,
-   * and which paths are removed
-   */
-  async commit(old: OldState, choose: (newLog: readonly string[]) => Promise<PendingChanges>): Promise<Founded> {
+  /** Completes the new state and log in the staging directory. */
+  async complete(old: OldState): Promise<Founded> {
     const { directory, random, logger } = this.#options;
     const { nodeId, peerId, clusterId, storeId } = this.#identity.identity;
     const staging = dataPaths(dataPaths(directory).staging);
@@ -93,12 +88,22 @@ export class FoundedNode {
     const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes };
     await this.state.finish({ ...old, lastApplied, revision, membership });
     await createLog({ directory: staging.log, logStore: this.#identity.logStore, storeId }, lastApplied);
-    const newLog = (await logFileNames(staging.log)).map((name) => `log/${name}`);
     await this.#identity.recordLogMade();
+    return { nodeId, clusterId, revision };
+  }
+
+  /**
+   * Commits the completed node by replacing the identity. The data directory is unchanged until then (KFN3).
+   * @param choose gets the files of the new log, and returns which staged paths replace those in the data directory,
+   * and which paths are removed
+   */
+  async commit(choose: (newLog: readonly string[]) => Promise<PendingChanges>): Promise<void> {
+    const { directory } = this.#options;
+    const staging = dataPaths(dataPaths(directory).staging);
+    const newLog = (await logFileNames(staging.log)).map((name) => `log/${name}`);
     const { fields } = parseDirectoryRecord(staging.identity, await readFile(staging.identity, "utf8"));
     const { replaced, removed } = await choose(newLog);
     await commitStaged(directory, currentVersion(), { fields, replaced, removed });
-    return { nodeId, clusterId, revision };
   }
 }
 

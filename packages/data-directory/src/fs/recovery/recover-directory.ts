@@ -161,7 +161,8 @@ async function prepare(
   const { old, preview, files } = await takeOldState(task, node).catch(fail);
   const commit = async (): Promise<RecoveredNode> => {
     let oldFiles = "";
-    const founded = await node.commit(old, async (newLog) => {
+    const founded = await node.complete(old);
+    await node.commit(async (newLog) => {
       const changes = await keepCurrentFiles(
         directory,
         "before-recovery",

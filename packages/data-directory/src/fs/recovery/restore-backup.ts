@@ -1,35 +1,15 @@
-import { rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { AspenError, SILENT_LOGGER, type Logger, type NodeId, type ValueBlob } from "@aspenjs/api";
-import type { BlobStore } from "@aspenjs/blobs";
-import { openBlobStore } from "@aspenjs/blobs/fs";
-import {
-  clusterIdOf,
-  ClusterSecret,
-  readBackup,
-  type BackupDocument,
-  type BackupHead,
-  type BackupItem,
-  type BackupLease,
-} from "@aspenjs/protocol";
-import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
-import {
-  createFile,
-  isPresent,
-  makeDirectory,
-  PRIVATE_FILE_MODE,
-  renameOver,
-  syncDirectory,
-  syncFile,
-} from "@aspenjs/runtime/internal/fs";
+import { rm } from "node:fs/promises";
+import { AspenError, SILENT_LOGGER, type Logger, type NodeId } from "@aspenjs/api";
+import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
+import { createFile, isPresent, renameOver } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
-import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { dataPaths } from "../../data-paths.ts";
 import type { LogStoreKind } from "../../log-store-kind.ts";
-import { assertRoom } from "../directory/disk-room.ts";
 import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
-import { FoundedNode, randomId, type Founded } from "./founded-node.ts";
+import { randomId, type Founded } from "./founded-node.ts";
+import { unpackBackup } from "./unpack-backup.ts";
 
 /** Which backup to restore, and into which directory. */
 export interface RestoreBackupOptions {
@@ -61,15 +41,6 @@ export interface RestoredNode extends Founded {
   /** Whether other nodes can derive the cluster's id from its secret. If not, they learn the id from a member. */
   readonly isClusterIdOfSecret: boolean;
 }
-
-type Items = AsyncGenerator<BackupItem, void>;
-
-/**
- * For estimating the size of the state file: SQLite's pages are not full, and each row also stores revisions and a
- * checksum.
- */
-const PAGE_FACTOR = 1.2;
-const ROW_BYTES = 40;
 
 /**
  * Makes the first node of a new cluster from a backup. If anything fails, the directory stays as it was. The files belong to
@@ -109,47 +80,20 @@ async function assertWithoutNode(directory: string): Promise<void> {
   }
 }
 
-const WITHOUT_DOCUMENTS =
-  "the backup lacks the content of its documents, which release 0.3.0 left out once a document had a ticket. They are " +
-  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead, which first lists what is lost';
-
 async function restore(options: RestoreBackupOptions): Promise<RestoredNode> {
-  const { directory, source, nodeId, logStore, logger = SILENT_LOGGER, onBegun } = options;
+  const { directory, nodeId, logger = SILENT_LOGGER } = options;
   const random = createSystemRandom();
-  const items = readBackup(source);
-  const first = await items.next();
-  if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
-  const { head } = first.value;
-  onBegun?.(head);
-  const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
-  await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
-  const { ownSecret, staging } = dataPaths(directory);
+  const { ownSecret } = dataPaths(directory);
   const hasSecret = options.secret !== undefined || (await isPresent(ownSecret));
   const secret = hasSecret ? undefined : ClusterSecret.generate(random);
   // The id is derived only from a newly generated secret. The id of a given secret may be that of the old cluster, or
   // of another restore of the same backup.
   const clusterId = secret === undefined ? randomId(random) : clusterIdOf(secret);
-  const node = await FoundedNode.begin({ directory, clusterId, nodeId, logStore, random, logger });
-  try {
-    const staged = dataPaths(staging);
-    if (head.documentCount > 0) await makeDirectory(staged.documents);
-    const { leases, digest, listedCount } = await takeItems(items, node, staged);
-    if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
-    if (head.documentCount > 0) await syncDirectory(staged.documents);
-    if (secret !== undefined) await placeSecret(directory, secret);
-    const replaced = [
-      ...["state", "log"],
-      ...(head.blobCount > 0 ? ["blobs"] : []),
-      ...(head.documentCount > 0 ? ["documents"] : []),
-    ];
-    const old = { ...head, leases, wallMs: head.createdMs };
-    const founded = await node.commit(old, async () => ({ replaced, removed: [] }));
-    await upgradeDirectory(directory, logger);
-    return { ...founded, head, digest, isClusterIdOfSecret: secret !== undefined };
-  } catch (error) {
-    await node.state.discard();
-    throw error;
-  }
+  const { node, contentFolders, restored } = await unpackBackup({ ...options, nodeId, clusterId, random, logger });
+  if (secret !== undefined) await placeSecret(directory, secret);
+  await node.commit(async () => ({ replaced: ["state", "log", ...contentFolders], removed: [] }));
+  await upgradeDirectory(directory, logger);
+  return { ...restored, isClusterIdOfSecret: secret !== undefined };
 }
 
 /**
@@ -162,63 +106,4 @@ async function placeSecret(directory: string, secret: ClusterSecret): Promise<vo
   await createFile(staged, `${secret.format()}\n`);
   await (await FileOwners.note(directory)).giveNew(staged);
   await renameOver(staged, ownSecret);
-}
-
-/**
- * Stores the entries, blobs and documents of the backup.
- * @returns the leases, which are stored last, the backup's digest, and how many documents its catalog lists
- */
-async function takeItems(
-  items: Items,
-  node: FoundedNode,
-  staging: DataPaths,
-): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
-  const leases: BackupLease[] = [];
-  let blobs: BlobStore | undefined;
-  let digest = "";
-  let listedCount = 0;
-  try {
-    for await (const item of items) {
-      if (item.kind === "entries") {
-        const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
-        if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
-        await node.state.add(item.entries);
-      } else if (item.kind === "leases") leases.push(...item.leases);
-      else if (item.kind === "blob") {
-        blobs ??= await openBlobStore({ directory: staging.blobs });
-        await takeBlob(items, item.blob, blobs);
-      } else if (item.kind === "document") await takeDocument(items, item.document, staging.documents);
-      else if (item.kind === "end") digest = item.digest;
-    }
-  } finally {
-    await blobs?.close();
-  }
-  return { leases, digest, listedCount };
-}
-
-async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: BlobStore): Promise<void> {
-  const added = await blobs.add(contentFrom(items, byteLength));
-  if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);
-}
-
-async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {
-  // A document that was never used has no file.
-  if (document.byteLength === 0) return;
-  const path = join(directory, `${document.documentId}.sqlite`);
-  await writeFile(path, contentFrom(items, document.byteLength), { mode: PRIVATE_FILE_MODE });
-  await syncFile(path);
-}
-
-/**
- * Yields the next `byteLength` bytes of a blob or a document. `readBackup` ensures that the content follows its header.
- */
-async function* contentFrom(items: Items, byteLength: number): AsyncGenerator<Uint8Array, void> {
-  for (let missingBytes = byteLength; missingBytes > 0;) {
-    const next = await items.next();
-    if (next.done === true || next.value.kind !== "content") {
-      throw new AspenError("corrupt", "a blob or a document is incomplete");
-    }
-    missingBytes -= next.value.bytes.byteLength;
-    yield next.value.bytes;
-  }
 }

@@ -262,6 +262,8 @@ async function putInPlace(directory: string, { replaced, removed }: PendingChang
  * Moves a staged file into place. It is copied if the target is on another file system, as the log or the state may be.
  */
 async function move(directory: string, staged: string, target: string): Promise<void> {
+  // A rename replaces a file, but not a folder.
+  if ((await stat(staged)).isDirectory()) await rm(target, { recursive: true, force: true });
   try {
     await renameOver(staged, target);
   } catch (error) {

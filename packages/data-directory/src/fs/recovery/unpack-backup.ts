@@ -1,0 +1,120 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { AspenError, type KeyValueEntry, type ValueBlob } from "@aspenjs/api";
+import type { BlobStore } from "@aspenjs/blobs";
+import { openBlobStore } from "@aspenjs/blobs/fs";
+import { readBackup, type BackupDocument, type BackupHead, type BackupItem, type BackupLease } from "@aspenjs/protocol";
+import { decodeDocumentCatalog, DOCUMENT_CATALOG_KEY } from "@aspenjs/protocol/internal";
+import { makeDirectory, PRIVATE_FILE_MODE, syncDirectory, syncFile } from "@aspenjs/runtime/internal/fs";
+import { dataPaths, type DataPaths } from "../../data-paths.ts";
+import { assertRoom } from "../directory/disk-room.ts";
+import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
+
+export interface UnpackOptions extends FoundedNodeOptions {
+  readonly source: AsyncIterable<Uint8Array>;
+  readonly onBegun?: (head: BackupHead) => void;
+  /** Changes each page of entries on its way into the new state. */
+  readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
+}
+
+type Items = AsyncGenerator<BackupItem, void>;
+
+/**
+ * For estimating the size of the state file: SQLite's pages are not full, and each row also stores revisions and a
+ * checksum.
+ */
+const PAGE_FACTOR = 1.2;
+const ROW_BYTES = 40;
+
+const WITHOUT_DOCUMENTS =
+  "the backup lacks the content of its documents, which release 0.3.0 left out once a document had a ticket. They are " +
+  'empty. If the directory of an old node is left, use "aspen-node recover" on it instead, which first lists what is lost';
+
+/**
+ * Builds a node from a backup in the staging directory, which the caller then commits or removes.
+ * @throws AspenError as `restoreBackup`
+ */
+export async function unpackBackup(options: UnpackOptions) {
+  const { directory, source, logger, onBegun } = options;
+  const items = readBackup(source);
+  const first = await items.next();
+  if (first.done === true || first.value.kind !== "head") throw new AspenError("corrupt", "the backup has no head");
+  const { head } = first.value;
+  onBegun?.(head);
+  const stateBytes = PAGE_FACTOR * (head.entryBytes + head.entryCount * ROW_BYTES);
+  await assertRoom(directory, "the restore", stateBytes + head.blobBytes + head.documentBytes);
+  const node = await FoundedNode.begin(options);
+  try {
+    const staged = dataPaths(dataPaths(directory).staging);
+    if (head.documentCount > 0) await makeDirectory(staged.documents);
+    const { leases, digest, listedCount } = await takeItems(items, node, staged, options.amend);
+    if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
+    if (head.documentCount > 0) await syncDirectory(staged.documents);
+    const contentFolders = [...(head.blobCount > 0 ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
+    const founded = await node.complete({ ...head, leases, wallMs: head.createdMs });
+    return { node, contentFolders, restored: { ...founded, head, digest } };
+  } catch (error) {
+    await node.state.discard();
+    throw error;
+  }
+}
+
+/**
+ * Stores the entries, blobs and documents of the backup.
+ * @returns the leases, which are stored last, the backup's digest, and how many documents its catalog lists
+ */
+async function takeItems(
+  items: Items,
+  node: FoundedNode,
+  staging: DataPaths,
+  amend: UnpackOptions["amend"],
+): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
+  const leases: BackupLease[] = [];
+  let blobs: BlobStore | undefined;
+  let digest = "";
+  let listedCount = 0;
+  try {
+    for await (const item of items) {
+      if (item.kind === "entries") {
+        const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
+        if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
+        await node.state.add(amend?.(item.entries) ?? item.entries);
+      } else if (item.kind === "leases") leases.push(...item.leases);
+      else if (item.kind === "blob") {
+        blobs ??= await openBlobStore({ directory: staging.blobs });
+        await takeBlob(items, item.blob, blobs);
+      } else if (item.kind === "document") await takeDocument(items, item.document, staging.documents);
+      else if (item.kind === "end") digest = item.digest;
+    }
+  } finally {
+    await blobs?.close();
+  }
+  return { leases, digest, listedCount };
+}
+
+async function takeBlob(items: Items, { hash, byteLength }: ValueBlob, blobs: BlobStore): Promise<void> {
+  const added = await blobs.add(contentFrom(items, byteLength));
+  if (added.hash !== hash) throw new AspenError("corrupt", `the backup has wrong content for the blob ${hash}`);
+}
+
+async function takeDocument(items: Items, document: BackupDocument, directory: string): Promise<void> {
+  // A document that was never used has no file.
+  if (document.byteLength === 0) return;
+  const path = join(directory, `${document.documentId}.sqlite`);
+  await writeFile(path, contentFrom(items, document.byteLength), { mode: PRIVATE_FILE_MODE });
+  await syncFile(path);
+}
+
+/**
+ * Yields the next `byteLength` bytes of a blob or a document. `readBackup` ensures that the content follows its header.
+ */
+async function* contentFrom(items: Items, byteLength: number): AsyncGenerator<Uint8Array, void> {
+  for (let missingBytes = byteLength; missingBytes > 0;) {
+    const next = await items.next();
+    if (next.done === true || next.value.kind !== "content") {
+      throw new AspenError("corrupt", "a blob or a document is incomplete");
+    }
+    missingBytes -= next.value.bytes.byteLength;
+    yield next.value.bytes;
+  }
+}
