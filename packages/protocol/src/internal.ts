@@ -19,6 +19,13 @@ export {
   KEYS_WITHOUT_BACKUP,
 } from "./backup/backup-contents.ts";
 export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";
+export {
+  BACKUP_LEDGER_KEY,
+  decodeBackupLedger,
+  encodeBackupLedger,
+  type BackupLedger,
+  type LedgerBackup,
+} from "./backup/backup-ledger.ts";
 export { decodeBackupOmissions, encodeBackupOmissions } from "./backup/backup-omissions.ts";
 export { BackupParts, BackupWriter } from "./backup/backup-parts.ts";
 export { BACKUP_STREAM, BACKUP_WORKING, decodeBackupStreamEvent, encodeBackupBytes } from "./backup/backup-stream.ts";
@@ -190,3 +197,4 @@ export { actionBytesIn } from "./log-commands/log-command.ts";
 export { encodeWriteCall, writeCells } from "./requests/client-request.ts";
 export { PIPELINED_WRITES, WRITE_BATCH_MAX } from "./limits.ts";
 export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";
+export { backupLimits, backupOptionsShape } from "./text/backup-options.ts";

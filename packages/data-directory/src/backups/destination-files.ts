@@ -1,0 +1,104 @@
+/**
+ * The names and contents of the files at a destination of backups. The backups of one cluster are a series. A series
+ * also has one record, which says where it comes from, and one marker for each running node. BACKUPS.md of
+ * `@aspenjs/cluster` describes the format.
+ */
+import type { BackupDestination } from "@aspenjs/api";
+
+export const FILE_PREFIX = "aspen-";
+
+/** What the name of a backup says. */
+export interface BackupName {
+  readonly name: string;
+  readonly seriesId: string;
+  /** Orders the backups of a series. Their times do not, because a clock may be wrong. */
+  readonly number: number;
+  /** The backup has every write that was acknowledged before this time. */
+  readonly createdMs: number;
+}
+
+export interface SeriesRecord {
+  /** The public name of the cluster's secret, which tells services apart that share a destination by mistake. */
+  readonly secretName: string;
+  /** The backup of another series that the cluster continues. */
+  readonly origin: string | undefined;
+  /** The newest backup of each series whose place the cluster has taken. */
+  readonly replaces: readonly string[];
+}
+
+/** What the node that writes a marker is doing. */
+export type MarkerState = "serving" | "leaderless" | "restoring";
+
+const FORMAT = 1;
+const NUMBER_DIGITS = 10;
+const DATE_MS_MAX = Date.UTC(9999, 0);
+const BACKUP_NAME = /^aspen-([\da-f]{16})-(\d{10})-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)(\d\d)(\d{3})z\.backup$/;
+
+export function backupName(seriesId: string, number: number, createdMs: number): string {
+  const date = new Date(Math.min(Math.max(0, createdMs), DATE_MS_MAX)).toISOString();
+  const time = date.replaceAll(/[-:.]/g, "").toLowerCase();
+  return `${backupPrefix(seriesId)}${String(number).padStart(NUMBER_DIGITS, "0")}-${time}.backup`;
+}
+
+/** Returns the start of the names of a series' backups. The names of its record and markers start differently. */
+export function backupPrefix(seriesId: string): string {
+  return `${FILE_PREFIX}${seriesId}-`;
+}
+
+export function recordName(seriesId: string): string {
+  return `${FILE_PREFIX}${seriesId}.json`;
+}
+
+export function markerName(seriesId: string, nodeId: number): string {
+  return `${FILE_PREFIX}${seriesId}.${nodeId}.marker`;
+}
+
+/** Returns `undefined` for a name that `backupName` does not make. */
+export function backupOfName(name = ""): BackupName | undefined {
+  const [, seriesId, number] = BACKUP_NAME.exec(name) ?? [];
+  if (seriesId === undefined) return undefined;
+  const createdMs = Date.parse(name.replace(BACKUP_NAME, "$3-$4-$5T$6:$7:$8.$9Z"));
+  return Number.isNaN(createdMs) ? undefined : { name, seriesId, number: Number(number), createdMs };
+}
+
+/** Returns the series to which a record or a marker belongs, and `undefined` for any other file. */
+export function seriesOfSmallFile(name: string): string | undefined {
+  return /^aspen-([\da-f]{16})\.(?:json|\d+\.marker)$/.exec(name)?.[1];
+}
+
+/** Writes a record or a marker. @throws AspenError as the destination */
+export function writeSmallFile(
+  destination: BackupDestination,
+  name: string,
+  fields: SeriesRecord | { readonly state: MarkerState; readonly renewal: string },
+  signal: AbortSignal,
+): Promise<void> {
+  async function* content(): AsyncGenerator<Uint8Array, void> {
+    yield new TextEncoder().encode(`${JSON.stringify({ format: FORMAT, ...fields })}\n`);
+  }
+  return destination.write(name, content(), signal);
+}
+
+/** Returns `undefined` if the text is no record. The series then replaces no other, so a restore does not guess. */
+export function recordOfText(text: string): SeriesRecord | undefined {
+  const { secretName, origin, replaces } = fieldsOf(text);
+  if (typeof secretName !== "string" || !(origin === undefined || typeof origin === "string")) return undefined;
+  const areNames = Array.isArray(replaces) && replaces.every((name) => typeof name === "string");
+  return areNames ? { secretName, origin, replaces } : undefined;
+}
+
+/** A marker that cannot be understood counts as `serving`, which is the state that prevents the most. */
+export function markerStateOfText(text: string): MarkerState {
+  const { state } = fieldsOf(text);
+  return state === "leaderless" || state === "restoring" ? state : "serving";
+}
+
+function fieldsOf(text: string): Readonly<Record<string, unknown>> {
+  try {
+    const fields = Object(JSON.parse(text)) as Record<string, unknown>;
+    return fields["format"] === FORMAT ? fields : {};
+  } catch (error) {
+    if (error instanceof SyntaxError) return {};
+    throw error;
+  }
+}

@@ -1,0 +1,106 @@
+/**
+ * Decides which backup at a destination is the latest, and which ones a cluster may remove. No decision reads a clock.
+ *
+ * The backups of one cluster are a series, in which numbers give the order. Two links order the series themselves. A
+ * restored cluster names its origin, which is the backup that it continues. A cluster that takes the place of others
+ * also names the newest backup of each, and they count as replaced until they make a newer one. A series that has
+ * backups and is not replaced is current. Usually exactly one is.
+ *
+ * Invariants
+ * KBL1  If several current series could be meant, none of their backups is the latest.
+ * KBL2  A cluster removes only backups of its own history, and neither its origin nor one in the history of a rival.
+ */
+import { backupOfName, type BackupName, type MarkerState, type SeriesRecord } from "./destination-files.ts";
+
+export interface StoredBackup extends BackupName {
+  readonly byteLength: number;
+}
+
+/** A file that a running node rewrites regularly, each time with another text. */
+export interface Marker {
+  readonly name: string;
+  readonly text: string;
+  readonly state: MarkerState;
+}
+
+export interface Series {
+  readonly id: string;
+  readonly record: SeriesRecord | undefined;
+  /** The newest comes first. */
+  readonly backups: readonly StoredBackup[];
+  readonly markers: readonly Marker[];
+}
+
+/** Returns the backups of a series, and those of its ancestors up to each restore, with the newest first. */
+export function historyOf(all: readonly Series[], series: Series): readonly StoredBackup[] {
+  const unvisited = new Map(all.flatMap((each) => (each.id === series.id ? [] : [[each.id, each] as const])));
+  const history = [series.backups];
+  for (let child = series; ;) {
+    const origin = backupOfName(child.record?.origin);
+    const parent = origin && unvisited.get(origin.seriesId);
+    if (origin === undefined || parent === undefined) return history.flat();
+    unvisited.delete(parent.id);
+    history.push(parent.backups.filter(({ number }) => number <= origin.number));
+    child = parent;
+  }
+}
+
+/**
+ * Returns the series that have backups and are not replaced. A series without backups replaces none, because nothing
+ * would be left to restore.
+ * @param own counts even without backups
+ */
+export function currentSeries(all: readonly Series[], own?: Series): readonly Series[] {
+  const withBackups = all.filter(({ backups }) => backups.length > 0);
+  const replacedNumbers = new Map<string, number>();
+  for (const name of new Set([...withBackups, own].flatMap((series) => series?.record?.replaces ?? []))) {
+    const { seriesId = "", number = 0 } = backupOfName(name) ?? {};
+    replacedNumbers.set(seriesId, Math.max(number, replacedNumbers.get(seriesId) ?? 0));
+  }
+  const current = withBackups.filter(({ id, backups }) => (backups[0]?.number ?? 0) > (replacedNumbers.get(id) ?? -1));
+  // Records that were edited could replace each other in a circle. The destination must not look empty then.
+  return current.length === 0 && own === undefined ? withBackups : current;
+}
+
+/**
+ * Returns the series from which a service with this secret could be restored: the current ones with its secret, or all
+ * current ones if none has it. Only a single one has a latest backup (KBL1).
+ */
+export function restorableSeries(all: readonly Series[], secretName: string | undefined): readonly Series[] {
+  const current = currentSeries(all);
+  if (!current.some(({ record }) => record !== undefined && record.secretName === secretName)) return current;
+  return current.filter((series) => mayHaveSecret(series, secretName));
+}
+
+export function mayHaveSecret({ record }: Series, secretName: string | undefined): boolean {
+  return record === undefined || record.secretName === secretName;
+}
+
+/** Returns the markers of all nodes that may run the data of this series. The others belong to another service. */
+export function markersAround(all: readonly Series[], series: Series | undefined): readonly Marker[] {
+  const isRelated = (other: Series): boolean =>
+    series?.record === undefined ||
+    mayHaveSecret(other, series.record.secretName) ||
+    historyOf(all, other).some(({ seriesId }) => seriesId === series.id);
+  return all.flatMap((other) => (other.markers.length > 0 && isRelated(other) ? other.markers : []));
+}
+
+/** Returns the field `replaces` for a cluster that takes the place of all series except those of other services. */
+export function replacedBy(all: readonly Series[], secretName: string, origin: string | undefined): readonly string[] {
+  const parentId = backupOfName(origin)?.seriesId;
+  const foreign = currentSeries(all).filter((series) => series.id !== parentId && !mayHaveSecret(series, secretName));
+  return all.flatMap((series) => (foreign.includes(series) ? [] : (series.backups[0]?.name ?? [])));
+}
+
+/** Returns the rivals of a series: the other ones that are current, or whose nodes may still run. */
+export function rivalsOf(all: readonly Series[], own: Series): readonly Series[] {
+  const current = currentSeries(all, own);
+  return all.filter((series) => series.id !== own.id && (series.markers.length > 0 || current.includes(series)));
+}
+
+/** Returns the backups that a cluster removes so that `keep` remain (KBL2), with the oldest first. */
+export function surplusBackups(all: readonly Series[], own: Series, keep: number): readonly StoredBackup[] {
+  const needed = new Set(rivalsOf(all, own).flatMap((rival) => historyOf(all, rival).map(({ name }) => name)));
+  const old = historyOf(all, own).slice(keep);
+  return old.filter(({ name }) => name !== own.record?.origin && !needed.has(name)).reverse();
+}
