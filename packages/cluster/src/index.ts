@@ -11,6 +11,7 @@ export { PeerDirectory } from "./core/network/peer-directory.ts";
 export { MemorySecretStore } from "./core/secrets/secret-store.ts";
 
 export type { AspenNodeParts } from "./foundation/node-parts.ts";
+export type { BackupSettings } from "./foundation/backup-parts.ts";
 export type { DriftBounds } from "./core/observation/clock-estimate.ts";
 export type { BootstrapOptions, IssueTicketOptions } from "./node/aspen-node.ts";
 export type { CreateAspenNodeOutcome } from "./node/add-consensus.ts";

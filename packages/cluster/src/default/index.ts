@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { NodeBuilder, openDefaultNode } from "./open-parts.ts";
+export type { NodeBackupOptions } from "./open-backups.ts";
 export type { DiscoveryOptions } from "./discovery.ts";
 export type {
   CreateTransport,

@@ -11,7 +11,6 @@ import {
   type NodeId,
   type PeerGate,
   type Random,
-  type StorageFault,
   type Transport,
 } from "@aspenjs/api";
 import { openBlobStore } from "@aspenjs/blobs/fs";
@@ -32,20 +31,13 @@ import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import type { RaftFailure } from "@aspenjs/raft";
 import { DirectoryGuard, isShortage } from "@aspenjs/runtime/internal/fs";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { withIpAddress } from "@aspenjs/transport/internal/system";
 import { createLibp2pTransport, relaysAmong, type Libp2pTransportOptions } from "@aspenjs/transport/libp2p";
 import { PeerDirectory } from "../core/network/peer-directory.ts";
 import { DRIFT_BOUNDS_DEFAULT, type DriftBounds } from "../core/observation/clock-estimate.ts";
 import type { ObservationParts } from "../core/observation/node-observer.ts";
 import type { TraceStep } from "../core/replication/trace-step.ts";
-import {
-  cacheBytesOf,
-  clientProblem,
-  memoryProblem,
-  NODE_CONFIG_DEFAULTS,
-  type NodeConfig,
-} from "../foundation/node-config.ts";
+import { clientProblem, memoryProblem, NODE_CONFIG_DEFAULTS, type NodeConfig } from "../foundation/node-config.ts";
 import { limits } from "../limits.ts";
 import type { InstanceSearch, DiscoveryWithSettings } from "../membership/peers/known-peers.ts";
 import { createAspenNode } from "../node/add-consensus.ts";
@@ -54,6 +46,8 @@ import { openDiscovery, ownSettingsOf, type DiscoveryContext, type DiscoveryOpti
 import { measureDataDirectory } from "./disk-usage.ts";
 import { DocumentDirectory } from "./documents/document-directory.ts";
 import { clientsWithin, readFilesMax } from "./file-limit.ts";
+import { openBackups, type NodeBackupOptions } from "./open-backups.ts";
+import { openSqliteState } from "./open-state.ts";
 import manifest from "@aspenjs/cluster/package.json" with { type: "json" };
 
 /** Where a node keeps its data, which cluster it belongs to, and how it reaches other nodes. */
@@ -103,6 +97,8 @@ export interface DefaultNodeOptions {
    * recorded.
    */
   readonly discovery?: DiscoveryOptions;
+  /** Makes backups regularly, and keeps empty nodes from replacing a cluster that has some. */
+  readonly backups?: NodeBackupOptions | undefined;
   /** The differences between wall clocks that cause a warning and an error in the log. */
   readonly driftBounds?: DriftBounds;
   readonly onFailed?: (failure: RaftFailure) => void;
@@ -231,6 +227,8 @@ export class NodeBuilder {
     await assertLogStore(dataDirectory, logStore);
     await upgradeDirectory(dataDirectory, logger);
     const identityStore = await IdentityFile.open({ directory: dataDirectory, clusterId, random, nodeId, logStore });
+    const backups = await this.#openBackups(identityStore, random);
+    closers.push(async () => backups?.destination.close());
     const secrets = await SecretStoreFile.open({ directory: dataDirectory, secret, logger });
     const stores = await this.#openStores(identityStore, closers);
     if (this.#options.discovery?.members !== undefined) {
@@ -261,6 +259,7 @@ export class NodeBuilder {
         documentFiles,
         identityStore,
         secrets,
+        backups,
         discovery,
         observation: this.#observationParts(),
         measureDisk: () => measureDataDirectory(dataDirectory),
@@ -289,6 +288,12 @@ export class NodeBuilder {
     if (problem !== undefined) throw new AspenError("invalid_request", problem);
     const wanted = config.clientsMax ?? limits.clientsMax;
     return { ...config, clientsMax: clientsWithin(await readFilesMax(), wanted, this.#logger) };
+  }
+
+  async #openBackups({ identity: { nodeId }, logStore }: IdentityFile, random: Random) {
+    const { backups, dataDirectory: directory } = this.#options;
+    const hasOwnStores = (this.#openLogStore ?? this.#openStateMachine) !== undefined;
+    return backups && openBackups(backups, { directory, nodeId, logStore, hasOwnStores, random, logger: this.#logger });
   }
 
   async #openStores(identityStore: IdentityFile, closers: Closer[]) {
@@ -410,57 +415,4 @@ async function createDefaultTransport(context: TransportContext): Promise<Transp
   const listen = await Promise.all(context.listen.map(withIpAddress));
   if (listen.length > 0) return createLibp2pTransport({ ...context, listen });
   throw new AspenError("invalid_request", "a node needs an address in `listen`, such as /ip4/0.0.0.0/tcp/7600");
-}
-
-/** How many processes for SQL queries are started in advance. Concurrent queries rarely need more. */
-const PREPARED_SQL_PROCESSES = 2;
-/**
- * The processes for SQL queries are started after this delay. By then the node has answered its first calls, but cannot
- * have grown large yet.
- */
-const SQL_PREPARATION_DELAY_MS = 500;
-
-interface StateSettings {
-  readonly version: number;
-  readonly config: Partial<NodeConfig>;
-  readonly storageGuard: DirectoryGuard;
-}
-
-async function openSqliteState(
-  { version, config, storageGuard }: StateSettings,
-  log: LogStore,
-  { dataDirectory, logger }: StateMachineContext,
-): Promise<KeyValueStateMachine> {
-  const directory = dataPaths(dataDirectory).state;
-  // Release 0.1.0 must still be able to read the state in a directory of its format.
-  const format = version === 1 ? 3 : 6;
-  const cacheBytesMax = cacheBytesOf(config);
-  const cache = cacheBytesMax === undefined ? {} : { cacheBytesMax };
-  const outcome = await openSqliteStateMachine({
-    directory,
-    logger,
-    log,
-    format,
-    ...cache,
-    mayOutgrowCache: config.memoryBytesMax === undefined,
-    findLoss: storageGuard.findLoss,
-    sqlProcessesPrepared: PREPARED_SQL_PROCESSES,
-    sqlPreparationDelayMs: SQL_PREPARATION_DELAY_MS,
-  });
-  if (outcome.kind === "fault") throw faultError(await namedDiskFull(outcome.fault, dataDirectory));
-  return outcome.machine;
-}
-
-/**
- * With less free space than this, the disk counts as full. SQLite needs this much for the shared-memory file of its
- * readers.
- */
-const STATE_BYTES_MIN = 65_536;
-
-/** SQLite reports some failed writes on a full disk as I/O errors. The free space shows whether the disk is full. */
-async function namedDiskFull(fault: StorageFault, dataDirectory: string): Promise<StorageFault> {
-  const leftBytes = await availableBytes(dataDirectory).catch(() => undefined);
-  if (fault.code !== "io_failed" || leftBytes === undefined || leftBytes >= STATE_BYTES_MIN) return fault;
-  const problem = `the disk is full, ${leftBytes} bytes are available in ${dataDirectory}: ${fault.message}`;
-  return { ...fault, code: "disk_full", message: `${problem}; free disk space, and keep the directory` };
 }

@@ -30,6 +30,7 @@ import type { DiskUsage } from "../core/space/space-budget.ts";
 import type { SpaceGuard } from "../core/space/space-guard.ts";
 import type { StorageGuard, StorageWatch } from "../core/space/storage-watch.ts";
 import type { BackgroundFaults } from "../tasks/background-faults.ts";
+import type { BackupParts } from "./backup-parts.ts";
 import type { DocumentFiles } from "./document-files.ts";
 import type { NodeConfig } from "./node-config.ts";
 import type { NodeDiscovery } from "./node-discovery.ts";
@@ -52,6 +53,8 @@ export interface AspenNodeParts {
   readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
   /** Notices that the data directory is gone. @internal */
   readonly storageGuard?: StorageGuard | undefined;
+  /** Without it the node makes no automatic backups. @internal */
+  readonly backups?: BackupParts | undefined;
   readonly identityStore: IdentityStore;
   readonly secrets: SecretStore;
   readonly clock: Clock;

@@ -1,7 +1,9 @@
 /** A warning that the program which runs a node must get even if it reads no log. */
 export interface NodeWarning {
-  readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER";
+  readonly code: "ASPEN_HAND_OVER" | "ASPEN_OTHER_CLUSTER" | "ASPEN_BACKUP" | "ASPEN_RESTORED";
   readonly message: string;
+  /** The fact that a program needs from the message, in a form that it can parse. */
+  readonly detail?: string;
 }
 
 export class NodeWarnings {

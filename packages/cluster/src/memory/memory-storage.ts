@@ -12,7 +12,7 @@ import type { AspenNodeParts } from "../foundation/node-parts.ts";
 import { MemoryDocumentFiles } from "./memory-document-files.ts";
 
 /** The parts that `MemoryStorage` does not provide, because their own packages have in-memory implementations. */
-type Ports = "transport" | "logStore" | "stateMachine" | "random" | "logger";
+type Ports = "backups" | "transport" | "logStore" | "stateMachine" | "random" | "logger";
 type Hooks =
   | "testClock"
   | "isTakeover"

@@ -2,6 +2,7 @@
 // `add-consensus.ts`, and fixes the order in which they start and stop. `AspenNode` is the public face of the result.
 import { createClientEntrance } from "../clients/client-entrance.ts";
 import { ticketsFeature } from "../clients/tickets-feature.ts";
+import type { AutomaticBackups } from "../content/backup/automatic/automatic-backups.ts";
 import { backupFeature } from "../content/backup/backup-feature.ts";
 import { blobsFeature } from "../content/blobs/blobs-feature.ts";
 import type { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
@@ -56,14 +57,17 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { controller, founding, content } = membership;
   const standings = new MemberStandings({ ...node, registry });
   const warnings = new NodeWarnings();
-  const shared = { registry, content, standings, warnings };
+  const isForming = (): boolean => formation.isWaiting;
+  const backupUses = { clients, largeValues, documents, warnings, isForming, wallMs: time.wallMs };
+  const { automaticBackups, ...backingUp } = backupFeature(node, backupUses);
+  const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation });
 
   // The services start from top to bottom, and stop from bottom to top.
   const list = [
-    { name: "stores", stop: () => closeStores(node) },
+    { name: "stores", stop: () => closeStores(node, automaticBackups) },
     ticketsFeature(node, { clients, onRevoked: () => documents?.applyRevocations() }),
     serviceOf("peer connections", node.connections),
     serviceOf("transport", transport),
@@ -85,7 +89,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     blobs,
     sharing,
     membership,
-    backupFeature(node, { clients, largeValues, documents }),
+    backingUp,
     secretsFeature(node),
     forming,
     // Departure stops before formation, which must still notice a successor that appears during the hand-over.
@@ -102,14 +106,19 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   clients.serve(merge(list, "handlers"));
   servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
-  return { ...node, ...reached, depart, warnings, features, leaderTerms, onApplied };
+  return { ...node, ...reached, automaticBackups, depart, warnings, features, leaderTerms, onApplied };
 }
 
 /** Closes the stores. It calls `onClosed` only if all have closed, because another process may then open them. */
 async function closeStores(
   node: Needs<"stateMachine" | "logStore" | "blobStore" | "keyring" | "onClosed">,
+  backups: AutomaticBackups | undefined,
 ): Promise<void> {
   const { stateMachine, logStore, blobStore, keyring, onClosed } = node;
   await settled([stateMachine.close(), logStore.close(), keyring.close(), Promise.resolve(blobStore?.close())]);
-  onClosed?.();
+  try {
+    await backups?.commitRestore();
+  } finally {
+    onClosed?.();
+  }
 }

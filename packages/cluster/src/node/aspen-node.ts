@@ -183,6 +183,7 @@ export class AspenNode {
    */
   async formCluster(onWaiting: (reason: string) => void = () => {}): Promise<void> {
     await this.#node.formation.run(onWaiting);
+    this.#node.automaticBackups?.noteReady();
     await this.#node.time.awaitExpiry(onWaiting);
   }
 

@@ -1,25 +1,49 @@
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
-import type { Needs } from "../../foundation/feature.ts";
-import type { Service } from "../../tasks/service.ts";
+import type { Feature, Needs } from "../../foundation/feature.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
-import { serveBackups } from "./backup-service.ts";
+import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automatic-backups.ts";
+import { logOmissions, serveBackups } from "./backup-service.ts";
+import { backupBytes } from "./backup-source.ts";
 
-export function backupFeature(
-  node: Needs<"identity" | "software" | "state" | "clock" | "peerLogger">,
-  uses: { clients: ClientEntrance; largeValues: LargeValues | undefined; documents: NodeDocuments | undefined },
-): Service {
+type BackupNeeds = Needs<"nodeId" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"> &
+  Needs<"transport" | "directory" | "faults" | "clock" | "random" | "logger" | "peerLogger">;
+
+interface Uses extends Pick<AutomaticBackupsDeps, "warnings" | "isForming" | "wallMs"> {
+  readonly clients: ClientEntrance;
+  readonly largeValues: LargeValues | undefined;
+  readonly documents: NodeDocuments | undefined;
+}
+
+/** Adds backups to a node: those that clients ask for, and automatic ones if the node has a destination. */
+export function backupFeature(node: BackupNeeds, uses: Uses) {
+  const { backups, identity, state, clock } = node;
+  const { clients, largeValues, documents } = uses;
+  const source = { state, documents, blobs: largeValues, release: node.software?.release ?? "unknown" };
   serveBackups({
-    ...node,
-    transport: uses.clients.local,
-    access: uses.clients.access,
-    blobs: uses.largeValues,
-    documents: uses.documents,
+    ...source,
+    clock,
+    transport: clients.local,
+    access: clients.access,
     get clusterId() {
-      return node.identity.clusterId;
+      return identity.clusterId;
     },
-    release: node.software?.release ?? "unknown",
     logger: node.peerLogger.child({ part: "backup" }),
   });
-  return { name: "backup" };
+  const logger = node.logger.child({ part: "backup" });
+  const takeBackup = (createdMs: number) =>
+    backupBytes({
+      ...source,
+      clusterId: identity.clusterId,
+      wallMs: () => createdMs,
+      isSkippingLostValues: false,
+      onOmitted: (omissions) => logOmissions(logger, omissions),
+    });
+  const automatic = backups && new AutomaticBackups({ ...node, ...uses, backups, takeBackup, logger });
+  const tasks: Omit<Feature, "name"> | undefined = automatic && {
+    start: () => automatic.start(),
+    stop: (reason) => automatic.stop(reason),
+    leaderDuty: (term) => automatic.lead(term),
+  };
+  return { name: "backup", ...tasks, automaticBackups: automatic };
 }

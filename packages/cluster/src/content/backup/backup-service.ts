@@ -53,11 +53,7 @@ export function serveBackups(deps: BackupServiceDeps): void {
           deps,
         );
         if (omissions !== undefined) {
-          const fields = {
-            keyCount: omissions.keyCount,
-            keys: JSON.stringify(omissions.keys.slice(0, LOGGED_KEYS_MAX)),
-          };
-          logger.log("warn", "a backup lacks content of documents that no reachable member has", fields);
+          logOmissions(logger, omissions);
           if ((flags & REPORT_OMISSIONS) !== 0) await stream.write(encodeBackupOmissions(omissions));
         }
         await stream.end();
@@ -70,6 +66,11 @@ export function serveBackups(deps: BackupServiceDeps): void {
       }
     },
   });
+}
+
+export function logOmissions(logger: Logger, { keyCount, keys }: BackupOmissions): void {
+  const fields = { keyCount, keys: JSON.stringify(keys.slice(0, LOGGED_KEYS_MAX)) };
+  logger.log("warn", "a backup lacks content of documents that no reachable member has", fields);
 }
 
 /**

@@ -15,7 +15,7 @@ export class LeaderTerm {
   readonly #clock: Pick<Clock, "setTimer">;
   readonly #pollScheduler: Pick<Clock, "setTimer">;
   readonly #timers = new Set<CancelTimer>();
-  #isOver = false;
+  readonly #ending = new AbortController();
 
   constructor(clock: Pick<Clock, "setTimer">, pollScheduler = clock) {
     this.#pollScheduler = pollScheduler;
@@ -23,7 +23,12 @@ export class LeaderTerm {
   }
 
   get isOver(): boolean {
-    return this.#isOver;
+    return this.signal.aborted;
+  }
+
+  /** Aborts when the term is over. */
+  get signal(): AbortSignal {
+    return this.#ending.signal;
   }
 
   /** Calls back after the delay, unless the term is over by then. */
@@ -37,7 +42,7 @@ export class LeaderTerm {
   }
 
   #set(timers: Pick<Clock, "setTimer">, delayMs: number, callback: () => void): void {
-    if (this.#isOver) return;
+    if (this.isOver) return;
     const cancel = timers.setTimer(delayMs, () => {
       this.#timers.delete(cancel);
       callback();
@@ -46,7 +51,7 @@ export class LeaderTerm {
   }
 
   end(): void {
-    this.#isOver = true;
+    this.#ending.abort(new AspenError("not_leader", "this node no longer leads"));
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
   }

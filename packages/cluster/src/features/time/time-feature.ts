@@ -84,7 +84,8 @@ export function timeFeature(node: TimeNeeds) {
     peerHandlers: { awaitLeader: () => gate.asLeader(() => undefined) },
   } satisfies Feature;
   const awaitExpiry = (onWaiting: (reason: string) => void) => untilExpired(node, timeSet.promise, onWaiting);
-  return { ...feature, time: { noteRole, awaitExpiry, outage: () => current?.outage } };
+  const wallMs = (): number => current?.keeper.wallMs() ?? clock.wallMs();
+  return { ...feature, time: { noteRole, wallMs, awaitExpiry, outage: () => current?.outage } };
 }
 
 /**

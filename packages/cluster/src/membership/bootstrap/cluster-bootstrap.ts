@@ -13,11 +13,13 @@ import { RepeatingTask } from "../../tasks/repeating-task.ts";
 import type { KnownPeers } from "../peers/known-peers.ts";
 import { explainOwnAddresses } from "../peers/own-addresses.ts";
 import { planBootstrap, type BootstrapPlan } from "./bootstrap-plan.ts";
+import type { FoundingGuard, FoundingPart } from "./founding-guard.ts";
 
 export interface ClusterBootstrapDeps {
   readonly discoveredPeers: () => readonly PeerAddress[];
   /** Returns a reason to believe that a cluster exists although discovery has found no member, if there is one. */
   readonly obstacle?: () => string | undefined;
+  readonly guard?: FoundingGuard | undefined;
   readonly knownPeers?: Pick<KnownPeers, "own"> | undefined;
   readonly peers: Pick<PeerClient, "describe" | "joinAsLearner">;
   readonly controller: Pick<ClusterController, "init">;
@@ -42,6 +44,7 @@ export class ClusterBootstrap {
   readonly #deps: ClusterBootstrapDeps;
   readonly #rounds = new RepeatingTask();
   #hasStarted = false;
+  #part: FoundingPart = "undecided";
   /** The current plan as text, and since when it has been the same. */
   #plan = { text: "", sinceMs: 0 };
   #failingSinceMs: number | undefined;
@@ -57,6 +60,7 @@ export class ClusterBootstrap {
   start(foundingNodeCount: number | undefined): void {
     if (this.#hasStarted) return;
     this.#hasStarted = true;
+    if (foundingNodeCount !== undefined) this.#deps.guard?.start(() => this.#part);
     this.#rounds.start(this.#deps.clock, limits.bootstrapPeriodMs, () => this.#try(foundingNodeCount));
   }
 
@@ -70,13 +74,16 @@ export class ClusterBootstrap {
     const descriptions = await Promise.all(discoveredPeers().map((peer) => this.#describe(peer)));
     const others = descriptions.filter((description) => typeof description === "object");
     const refusals = descriptions.filter((description) => typeof description === "string");
-    const plan = planBootstrap({
+    const unguarded = planBootstrap({
       self: self(),
       others,
       refusals,
       obstacle: this.#deps.obstacle?.(),
       foundingNodeCount,
     });
+    this.#part = ({ found: "founder", join: "none", wait: "undecided" } as const)[unguarded.kind];
+    const reason = unguarded.kind === "found" ? this.#deps.guard?.obstacle : undefined;
+    const plan: BootstrapPlan = reason === undefined ? unguarded : { kind: "wait", reason };
     const settledMs = this.#note(plan);
     try {
       await this.#follow(plan, settledMs);

@@ -3,6 +3,7 @@ import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { FoundingGuard } from "../bootstrap/founding-guard.ts";
 import { ListAgreement } from "../bootstrap/list-agreement.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
@@ -10,11 +11,11 @@ import { ContentFetch, type ContentState } from "./content-fetch.ts";
 import {
   foundingPeers,
   memberCount,
-  planFormation,
   unlistedMembers,
   type FormationPlan,
   type FormationView,
 } from "./formation-plan.ts";
+import { foundingPartOf, planGuardedFormation } from "./guarded-plan.ts";
 import { instanceStateOf, type InstanceState } from "./instance-state.ts";
 import type { LeaderAnswer, LeaderCalls } from "./leader-calls.ts";
 import type { MemberSurvey } from "./member-survey.ts";
@@ -27,6 +28,7 @@ export interface ClusterFormationDeps extends Needs<"raft" | "nextApply" | "conf
   readonly calls: Pick<LeaderCalls, "announce">;
   readonly controller: Pick<LocalController, "init">;
   readonly founding: FoundingAgreement;
+  readonly guard?: FoundingGuard | undefined;
   readonly content: Pick<MemberContent, "fetch">;
   readonly otherClusters: Pick<OtherClusters, "askStrangers" | "watch">;
 }
@@ -75,6 +77,11 @@ export class ClusterFormation {
     return this.#isForming ? this.state?.kind === "ready" : this.#deps.raft.metrics().role !== "learner";
   }
 
+  /** Whether `run` was called, and the node is not ready yet. */
+  get isWaiting(): boolean {
+    return this.#isForming && this.state?.kind !== "ready";
+  }
+
   /** Resolves when the node can be used. Only the first call starts anything. */
   run(onWaiting: (reason: string) => void): Promise<void> {
     this.#isForming = true;
@@ -107,13 +114,15 @@ export class ClusterFormation {
   }
 
   async #becomeReady(onWaiting: (reason: string) => void): Promise<void> {
-    const { view, survey, founding, raft, nextApply, clock, logger } = this.#deps;
+    const { view, survey, founding, guard, raft, nextApply, clock, logger } = this.#deps;
     const { signal } = this.#stopping;
     survey.isUrgent = true;
     this.isNew = view().membership === undefined;
     // A node that has voted in an election agrees to no founding, because it belongs to that cluster even before it has
     // a log entry.
-    founding.list = new ListAgreement(clock, () => (raft.view.hardState.term > 0 ? undefined : foundingPeers(view())));
+    const mayAgree = (): boolean => raft.view.hardState.term === 0 && guard?.obstacle === undefined;
+    founding.list = new ListAgreement(clock, () => (mayAgree() ? foundingPeers(view()) : undefined));
+    guard?.start(() => (raft.view.hardState.term > 0 ? "none" : foundingPartOf(view())));
     for (let lastReason: string | undefined; !signal.aborted;) {
       const state = await this.#step();
       if (signal.aborted) break;
@@ -144,7 +153,7 @@ export class ClusterFormation {
     const { otherClusters } = this.#deps;
     if (this.isInstance) await otherClusters.askStrangers();
     const view = this.#deps.view();
-    const plan = planFormation(view);
+    const plan = planGuardedFormation(view, this.#deps.guard?.obstacle);
     // Read the state of the content before asking the leader, because its answer holds for what was announced. Content
     // that completes meanwhile must not make the instance ready while a voter is missing (MF5).
     const content: ContentState = this.isInstance ? this.#fetch.state : { kind: "complete" };

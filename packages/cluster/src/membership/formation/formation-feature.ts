@@ -8,6 +8,7 @@ import type { NodeWarnings } from "../../foundation/node-warnings.ts";
 import { limits } from "../../limits.ts";
 import { ClusterBootstrap } from "../bootstrap/cluster-bootstrap.ts";
 import type { FoundingAgreement } from "../bootstrap/founding-agreement.ts";
+import type { FoundingGuard } from "../bootstrap/founding-guard.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
@@ -35,6 +36,7 @@ interface Uses {
   readonly founding: FoundingAgreement;
   readonly standings: { readonly hasJustLostMember: boolean; noteClosing(peerId: PeerId): void };
   readonly warnings: NodeWarnings;
+  readonly guard?: FoundingGuard | undefined;
 }
 
 /** Adds formation to a node: it founds or joins a cluster, and stays a member. */
@@ -57,7 +59,7 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
   });
   const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
   const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
-  const bootstrap = createBootstrap(node, controller);
+  const bootstrap = createBootstrap(node, uses);
   const feature = {
     name: "formation",
     start() {
@@ -157,7 +159,7 @@ async function assertNoClone(node: FormationNeeds, { registry }: Uses, survey: M
   if (address !== undefined) throw cloneError(address);
 }
 
-function createBootstrap(node: FormationNeeds, controller: LocalController): ClusterBootstrap | undefined {
+function createBootstrap(node: FormationNeeds, { controller, guard }: Uses): ClusterBootstrap | undefined {
   const { knownPeers } = node;
   if (knownPeers === undefined) return undefined;
   return new ClusterBootstrap({
@@ -165,6 +167,7 @@ function createBootstrap(node: FormationNeeds, controller: LocalController): Clu
     discoveredPeers: () => knownPeers.discovered,
     obstacle: () => knownPeers.foundingObstacle,
     controller,
+    guard,
     self: () => recordOf(node),
     isInitialized: () => isInitialized(node),
     logger: node.logger.child({ part: "bootstrap" }),

@@ -1,0 +1,196 @@
+import { AspenError } from "@aspenjs/api";
+import {
+  backupName,
+  backupOfName,
+  backupPrefix,
+  findDamage,
+  listSeries,
+  markerName,
+  recordName,
+  surplusBackups,
+  writeSmallFile,
+  type Series,
+} from "@aspenjs/data-directory/internal";
+import { backupLimits, type BackupLedger, type LedgerBackup } from "@aspenjs/protocol/internal";
+import { freeBytes } from "@aspenjs/runtime/internal";
+import type { SystemValue } from "../../../core/replication/system-value.ts";
+import type { BackupParts } from "../../../foundation/backup-parts.ts";
+import type { Needs } from "../../../foundation/feature.ts";
+import { asAspenError } from "../../../tasks/background-faults.ts";
+import { planBackup, rivalProblem, type BackupView, type Upload } from "./backup-plan.ts";
+import type { BackupReports } from "./backup-reports.ts";
+import { MarkerWatch } from "./marker-watch.ts";
+import { timing } from "./timing.ts";
+
+export interface BackupMakerDeps extends Needs<
+  "identity" | "directory" | "keyring" | "logClock" | "clock" | "random" | "logger"
+> {
+  readonly backups: BackupParts;
+  readonly ledger: SystemValue<BackupLedger>;
+  readonly reports: BackupReports;
+  readonly takeBackup: (createdMs: number) => AsyncGenerator<Uint8Array, void>;
+  /** Returns the date on which a majority of the voters' clocks agree. */
+  readonly wallMs: () => number;
+}
+
+/** A round has fewer steps than this, unless the destination forgets what it was given. */
+const STEPS_MAX = 8;
+
+/** Carries out the steps of `planBackup` on the leader. */
+export class BackupMaker {
+  readonly #deps: BackupMakerDeps;
+  readonly #watch = new MarkerWatch();
+  /** The verified backup after which this node has last cleaned up. */
+  #prunedAfter: string | undefined;
+
+  constructor(deps: BackupMakerDeps) {
+    this.#deps = deps;
+  }
+
+  /** Reads the destination, and reports other clusters there. @throws AspenError */
+  async look(signal: AbortSignal): Promise<BackupView> {
+    const { backups, ledger, reports, identity, keyring, logClock, clock } = this.#deps;
+    const all = await listSeries(backups.destination, signal).catch((error: unknown) => {
+      this.#watch.noteOutage();
+      throw error;
+    });
+    signal.throwIfAborted();
+    this.#watch.note(all, clock.nowMs());
+    ledger.refresh();
+    const view = {
+      ledger: ledger.value,
+      all,
+      livenessOf: this.#watch.livenessOf,
+      clusterId: identity.clusterId,
+      secretName: keyring.preferred.name,
+      isStartedEmpty: backups.restore === "none",
+      logTimeMs: logClock.nowMs(),
+      everyMs: backups.everyMs ?? backupLimits.everyMsDefault,
+    };
+    reports.show("rival", rivalProblem(view, backups.destination.location));
+    return view;
+  }
+
+  /**
+   * Makes a backup if one is due.
+   * @returns the time in milliseconds until the next one is due
+   * @throws AspenError
+   */
+  async runRound(signal: AbortSignal): Promise<number> {
+    const {
+      backups: { destination },
+      random,
+    } = this.#deps;
+    let hasUploaded = false;
+    for (let step = 0; step < STEPS_MAX; step += 1) {
+      const view = await this.look(signal);
+      const plan = planBackup(view, random);
+      if (plan.kind === "watch") return timing.emptyPollMs;
+      if (plan.kind === "drill") {
+        const problem = "this cluster was restored while the original still ran, so it writes nothing there";
+        throw new AspenError("conflict", `${problem}; give it an empty destination of its own`);
+      }
+      if (plan.kind === "storeLedger") await this.#store(plan.ledger);
+      else if (plan.kind === "storeRecord")
+        await writeSmallFile(destination, recordName(plan.own.id), plan.own.record, signal);
+      else if (plan.kind === "verify") await this.#verify(plan.ledger, plan.backup, signal);
+      else {
+        if (plan.kind === "prune") await this.#cleanUp(() => this.#prune(view, plan.own, signal), signal);
+        if (plan.kind === "prune" && (plan.dueInMs > 0 || hasUploaded)) return plan.dueInMs;
+        if (hasUploaded) break;
+        await this.#upload(plan.kind === "prune" ? plan.upload : plan, signal);
+        hasUploaded = true;
+      }
+    }
+    throw new AspenError("unavailable", "the destination does not list a file that it has just accepted");
+  }
+
+  async #upload({ ledger, number }: Upload, signal: AbortSignal): Promise<void> {
+    const {
+      backups: { destination },
+      takeBackup,
+      wallMs,
+      logClock,
+      logger,
+    } = this.#deps;
+    if (ledger.begun?.name !== ledger.verified?.name) {
+      // What the failed attempt has left may take the room that this one needs.
+      await this.#cleanUp(() => destination.removeUnfinished(backupPrefix(ledger.seriesId), signal), signal);
+    }
+    const createdMs = Math.floor(wallMs());
+    const name = backupName(ledger.seriesId, number, createdMs);
+    await this.#store({ ...ledger, begun: { name, logTimeMs: logClock.nowMs() } });
+    logger.log("info", "an automatic backup begins", { name });
+    const content = freedAfterUse(takeBackup(createdMs));
+    try {
+      await destination.write(name, content, signal);
+    } finally {
+      await content.return();
+    }
+  }
+
+  async #verify(ledger: BackupLedger, backup: LedgerBackup, signal: AbortSignal): Promise<void> {
+    const {
+      backups: { destination },
+      logClock,
+      logger,
+    } = this.#deps;
+    const damage = await findDamage(destination, backup.name, signal);
+    if (damage !== undefined) {
+      await destination.remove(backup.name, signal);
+      throw new AspenError("corrupt", `${backup.name} was read back, and ${damage}`);
+    }
+    signal.throwIfAborted();
+    await this.#store({ ...ledger, verified: backup });
+    logger.log("info", "an automatic backup is verified", {
+      name: backup.name,
+      durationMs: logClock.nowMs() - backup.logTimeMs,
+    });
+  }
+
+  /** Removes old backups (KAB2), and the files that ended nodes and clusters have left. */
+  async #prune({ all, ledger }: BackupView, own: Series, signal: AbortSignal): Promise<void> {
+    const {
+      backups: { destination, keep = backupLimits.keepDefault },
+      directory,
+    } = this.#deps;
+    const ofMembers = directory.membership.nodes.map(({ nodeId }) => markerName(own.id, nodeId));
+    const markers = [...this.#watch.endedAmong(all), ...own.markers.filter(({ name }) => !ofMembers.includes(name))];
+    for (const { name } of markers) await destination.remove(name, signal);
+    if (this.#prunedAfter === ledger?.verified?.name) return;
+    // A restored cluster removes nothing until it has a backup of its own.
+    const surplus = own.backups.length === 0 ? [] : surplusBackups(all, own, keep);
+    for (const { name } of surplus) await destination.remove(name, signal);
+    for (const { id, backups, markers } of all) {
+      const isUsedUp = backups.length === 0;
+      if (id === own.id || markers.length > 0 || !(isUsedUp || id === backupOfName(ledger?.origin)?.seriesId)) continue;
+      await destination.removeUnfinished(backupPrefix(id), signal);
+      if (isUsedUp) await destination.remove(recordName(id), signal);
+    }
+    this.#prunedAfter = ledger?.verified?.name;
+  }
+
+  /** Reports a failure instead of throwing it, because a destination that forbids removals must still get backups. */
+  async #cleanUp(work: () => Promise<void>, signal: AbortSignal): Promise<void> {
+    const { backups, reports } = this.#deps;
+    const failure = await work().then(() => undefined, asAspenError);
+    signal.throwIfAborted();
+    reports.show(
+      "cleanUp",
+      failure && `old files in ${backups.destination.location} cannot be removed: ${failure.message}`,
+    );
+  }
+
+  async #store(ledger: BackupLedger): Promise<void> {
+    if (await this.#deps.ledger.replace(ledger)) return;
+    throw new AspenError("unavailable", "another leader has begun a backup meanwhile");
+  }
+}
+
+/** Frees each chunk at once, because the garbage collector would let many megabytes of them pile up. */
+async function* freedAfterUse(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+  for await (const chunk of chunks) {
+    yield chunk;
+    freeBytes(chunk);
+  }
+}

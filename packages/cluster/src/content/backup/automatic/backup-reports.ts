@@ -1,0 +1,60 @@
+import { backupOfName } from "@aspenjs/data-directory/internal";
+import type { BackupLedger } from "@aspenjs/protocol/internal";
+import type { Needs } from "../../../foundation/feature.ts";
+import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
+import { dateOf } from "./restore-plan.ts";
+
+/** The name under which the health check lists each kind of problem. */
+const TASKS = {
+  backup: "the automatic backup",
+  overdue: "the schedule of backups",
+  marker: "the renewal of the backup marker",
+  cleanUp: "the removal of old backups",
+  rival: "the check of the backup destination",
+} as const;
+
+const REMINDER_MS = 3_600_000;
+
+/** Tells the program, the log and the health check about backups and restores. */
+export class BackupReports {
+  readonly #deps: Needs<"faults" | "clock" | "logger">;
+  readonly #warnings: NodeWarnings;
+  readonly #warnedMs = new Map<keyof typeof TASKS, number>();
+
+  constructor(deps: Needs<"faults" | "clock" | "logger">, warnings: NodeWarnings) {
+    this.#deps = deps;
+    this.#warnings = warnings;
+  }
+
+  /** Reports a problem when it begins, and once an hour while it lasts. A message of `undefined` ends it. */
+  show(kind: keyof typeof TASKS, message: string | undefined): void {
+    const { faults, clock } = this.#deps;
+    faults.show(TASKS[kind], message);
+    if (message === undefined) this.#warnedMs.delete(kind);
+    else if (clock.nowMs() - (this.#warnedMs.get(kind) ?? -Infinity) >= REMINDER_MS) {
+      this.#warnedMs.set(kind, clock.nowMs());
+      this.#warn({ code: kind === "rival" ? "ASPEN_OTHER_CLUSTER" : "ASPEN_BACKUP", message });
+    }
+  }
+
+  /** Reports the moment to which the cluster of this ledger has gone back, if it was restored. */
+  showRestore({ origin, damaged }: BackupLedger): void {
+    const backup = backupOfName(origin);
+    if (backup === undefined) return;
+    if (damaged.length > 0) {
+      this.#warn({
+        code: "ASPEN_BACKUP",
+        message: `an older backup was restored, because these are damaged: ${damaged.join(", ")}`,
+      });
+    }
+    const message =
+      `no instance had data, so the cluster was restored from the backup ${backup.name}. ` +
+      `It has gone back to ${dateOf(backup)}: later writes are lost, and jobs may run again`;
+    this.#warn({ code: "ASPEN_RESTORED", message, detail: dateOf(backup) });
+  }
+
+  #warn(warning: NodeWarning): void {
+    this.#deps.logger.log("warn", warning.message);
+    this.#warnings.emit(warning);
+  }
+}

@@ -1,0 +1,230 @@
+/**
+ * Watches the destination while this node is empty, and restores a backup in place of founding a cluster.
+ *
+ * Formation chooses one founder among nodes that reach each other. Groups that do not reach each other meet only at the
+ * destination. So a founder first claims the restore by writing a marker, and then reads all markers again. If two do
+ * so at once, at least one sees the other's claim, and withdraws. It looks once more before it commits.
+ *
+ * Invariant
+ * KAR4  A restore is committed only after the node has stopped, and only if its log is still empty then.
+ */
+import { AspenError, type KeyValueEntry } from "@aspenjs/api";
+import { mustDecode } from "@aspenjs/codec/internal";
+import {
+  findDamage,
+  isDamageError,
+  listSeries,
+  replacedBy,
+  type Series,
+  type StoredBackup,
+} from "@aspenjs/data-directory/internal";
+import {
+  BACKUP_LEDGER_KEY,
+  decodeBackupLedger,
+  encodeBackupLedger,
+  type BackupLedger,
+} from "@aspenjs/protocol/internal";
+import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
+import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
+import type { Needs } from "../../../foundation/feature.ts";
+import { isInitialized } from "../../../foundation/node-parts.ts";
+import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/founding-guard.ts";
+import { asAspenError } from "../../../tasks/background-faults.ts";
+import { newLedger } from "./backup-plan.ts";
+import { MarkerWatch } from "./marker-watch.ts";
+import type { MarkerContent, OwnMarker } from "./own-marker.ts";
+import { dateOf, planRestore } from "./restore-plan.ts";
+import { retryMsAfter, timing } from "./timing.ts";
+
+export interface RestorerDeps extends Needs<"raft" | "transport" | "keyring" | "clock" | "random" | "logger"> {
+  readonly backups: BackupParts;
+  readonly marker: OwnMarker;
+  readonly signal: AbortSignal;
+}
+
+/** `ledger` is that of the cluster which the restore makes. */
+type Attempt = { readonly ledger: BackupLedger } & (
+  | { readonly kind: "claimed" }
+  | { readonly kind: "staged" | "decided"; readonly staged: StagedRestore }
+);
+
+const CLUSTER_ID_BYTES = 16;
+const PERCENT_STEP = 10;
+
+export class Restorer implements FoundingGuard {
+  obstacle: string | undefined;
+  /** Whether this node was among empty nodes that would have founded a cluster. */
+  hasWaitedForRestore = false;
+  /** Resolves when the checks have ended. */
+  ended: Promise<void> | undefined;
+  readonly #deps: RestorerDeps;
+  readonly #watch = new MarkerWatch();
+  readonly #damage = new Map<string, string>();
+  #attempt: Attempt | undefined;
+  #failedRestoreCount = 0;
+  #startMs = 0;
+
+  constructor(deps: RestorerDeps) {
+    this.#deps = deps;
+    this.obstacle = `this instance looks for backups in ${deps.backups.destination.location}`;
+  }
+
+  /** The marker that this node must renew, if it has claimed a restore. */
+  get claim(): MarkerContent | undefined {
+    return this.#attempt && { seriesId: this.#attempt.ledger.seriesId, state: "restoring" };
+  }
+
+  get isDecided(): boolean {
+    return this.#attempt?.kind === "decided";
+  }
+
+  start(part: () => FoundingPart): void {
+    this.#startMs = this.#deps.clock.nowMs();
+    this.ended ??= this.#run(part);
+  }
+
+  /** Commits a decided restore (KAR4). @returns the ledger of the new cluster, or `undefined` if there is none */
+  async commit(): Promise<BackupLedger | undefined> {
+    const attempt = this.#attempt;
+    if (attempt?.kind !== "decided") return undefined;
+    const isEmpty = !isInitialized(this.#deps) && this.#deps.raft.view.hardState.term === 0;
+    await (isEmpty ? attempt.staged.commit() : attempt.staged.discard());
+    return isEmpty ? attempt.ledger : undefined;
+  }
+
+  async #run(part: () => FoundingPart): Promise<void> {
+    const { backups, clock, logger, signal } = this.#deps;
+    while (!signal.aborted && !isInitialized(this.#deps)) {
+      const pauseMs = await this.#step(part).catch((error: unknown) => {
+        this.#watch.noteOutage();
+        this.obstacle =
+          `no instance has data, and the backups in ${backups.destination.location} cannot be used: ` +
+          `${asAspenError(error).message}. This instance tries again; to start empty, set backups.restore to "none"`;
+        return timing.emptyPollMs;
+      });
+      if (this.isDecided) return backups.onRestartNeeded();
+      await sleep(clock, pauseMs, signal);
+    }
+    await this.#withdraw().catch((error: unknown) =>
+      logger.log("warn", "the files of an abandoned restore cannot be removed", {
+        reason: asAspenError(error).message,
+      }),
+    );
+  }
+
+  /** Looks at the destination, and takes the next step. @returns the pause in milliseconds until the next look */
+  async #step(partNow: () => FoundingPart): Promise<number> {
+    const { backups, keyring, transport, clock, random, signal } = this.#deps;
+    const { destination, restore } = backups;
+    const attempt = this.#attempt;
+    const all = (await listSeries(destination, signal)).filter(({ id }) => id !== attempt?.ledger.seriesId);
+    this.#watch.note(all, clock.nowMs());
+    const plan = planRestore({
+      location: destination.location,
+      all,
+      livenessOf: this.#watch.livenessOf,
+      secretName: keyring.preferred.name,
+      mayRestore: restore === "latest",
+      damage: this.#damage,
+    });
+    const part = partNow();
+    const wouldFound = part === "founder" || part === "cofounder";
+    this.hasWaitedForRestore ||= wouldFound;
+    if (
+      attempt !== undefined &&
+      (plan.kind !== "restore" || plan.backup.name !== attempt.ledger.origin || part === "none")
+    ) {
+      await this.#withdraw();
+      // The pause is random, so that two founders which have both withdrawn do not claim at the same time again.
+      return random.below(timing.survivorMs);
+    }
+    if (plan.kind !== "restore") this.obstacle = plan.kind === "wait" ? plan.reason : undefined;
+    else if (attempt === undefined) {
+      if (part === "founder") return this.#claim(all, plan.backup);
+      this.obstacle = `another instance has to restore the backup from ${dateOf(plan.backup)}, and reports if it cannot`;
+    } else if (attempt.kind === "claimed") {
+      // The markers of ended nodes would delay the next restore, even after a clean stop.
+      for (const { name } of this.#watch.endedAmong(all)) await destination.remove(name, signal);
+      return this.#stage(attempt.ledger, plan.backup, partNow);
+    } else if (wouldFound && (transport.addresses.length === 0 || clock.nowMs() - this.#startMs >= timing.survivorMs)) {
+      if (!signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
+    }
+    return timing.emptyPollMs;
+  }
+
+  async #claim(all: readonly Series[], backup: StoredBackup): Promise<number> {
+    const { keyring, marker, random } = this.#deps;
+    const ledger = {
+      ...newLedger(bytesToHex(random.bytes(CLUSTER_ID_BYTES)), random),
+      origin: backup.name,
+      damaged: [...this.#damage.keys()],
+      replaces: replacedBy(all, keyring.preferred.name, backup.name),
+    };
+    this.#noteProgress(backup, 0);
+    this.#attempt = { kind: "claimed", ledger };
+    await marker.set(this.claim).catch((error: unknown) => {
+      this.#attempt = undefined;
+      throw error;
+    });
+    return 0;
+  }
+
+  async #stage(ledger: BackupLedger, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
+    const { backups, logger, signal } = this.#deps;
+    const source = this.#download(backup, part);
+    const amend = (entries: readonly KeyValueEntry[]) => entries.map((entry) => withLedger(entry, ledger));
+    try {
+      const staged = await backups.stage({ source, clusterId: ledger.clusterId, amend });
+      this.#attempt = { kind: "staged", ledger, staged };
+      return 0;
+    } catch (error) {
+      // The second reading tells a damaged file from a fault of the transfer, or of this node's disk (KAR3).
+      const damage = isDamageError(error) ? await findDamage(backups.destination, backup.name, signal) : undefined;
+      await this.#withdraw();
+      if (damage === undefined) {
+        this.obstacle = `the restore of ${backup.name} has failed, and is tried again: ${asAspenError(error).message}`;
+        return Math.min(timing.renewalMs, retryMsAfter((this.#failedRestoreCount += 1)));
+      }
+      logger.log("warn", "a backup is damaged", { name: backup.name, reason: damage });
+      this.#damage.set(backup.name, damage);
+      return 0;
+    } finally {
+      await source.return();
+    }
+  }
+
+  async *#download(backup: StoredBackup, part: () => FoundingPart): AsyncGenerator<Uint8Array, void> {
+    const { backups, signal } = this.#deps;
+    let doneBytes = 0;
+    for await (const chunk of backups.destination.read(backup.name, signal)) {
+      if (part() === "none") throw new AspenError("conflict", "a member of the cluster has answered");
+      this.#noteProgress(backup, (doneBytes += chunk.byteLength));
+      yield chunk;
+    }
+  }
+
+  #noteProgress(backup: StoredBackup, doneBytes: number): void {
+    const percent = PERCENT_STEP * Math.floor((100 * doneBytes) / Math.max(1, backup.byteLength) / PERCENT_STEP);
+    this.obstacle = `this instance restores the backup from ${dateOf(backup)} (${percent} %)`;
+  }
+
+  async #withdraw(): Promise<void> {
+    const attempt = this.#attempt;
+    if (attempt === undefined) return;
+    this.#attempt = undefined;
+    await Promise.all([
+      attempt.kind === "claimed" ? undefined : attempt.staged.discard(),
+      this.#deps.marker.set(undefined),
+    ]);
+  }
+}
+
+/**
+ * Puts the new cluster's ledger in place of the old one. The restored backup counts as its latest, so that a service
+ * which loses its disks again and again does not fill the destination with copies of one state.
+ */
+function withLedger(entry: KeyValueEntry, ledger: BackupLedger): KeyValueEntry {
+  if (entry.key !== BACKUP_LEDGER_KEY) return entry;
+  const { begun } = mustDecode(decodeBackupLedger, entry.value, "unsupported", "a later release made this backup");
+  return { ...entry, value: encodeBackupLedger({ ...ledger, begun, verified: begun }) };
+}

@@ -1,0 +1,27 @@
+/** The periods of automatic backups. */
+export const timing = {
+  /** How often a node renews its marker, and how often the leader looks at the destination. */
+  renewalMs: 15_000,
+  /** How soon a node repeats a renewal that has failed. */
+  renewalRetryMs: 3_000,
+  /** A marker that has not changed for this time belongs to a node that has ended. It covers several failed renewals. */
+  silenceMs: 75_000,
+  /** How often an empty node looks at the destination. */
+  emptyPollMs: 1_000,
+  /** How often a node checks whether it has become ready, or has learned the id of its series. */
+  localPollMs: 250,
+  /** How long an empty node listens before it commits a restore, so that a surviving member has time to dial it. */
+  survivorMs: 3_000,
+  /** The pause after a failed backup or restore doubles from the first of these to the second. */
+  retryMsMin: 1_000,
+  retryMsMax: 60_000,
+  /** A node warns when it has seen no new backup for two periods and this time. */
+  overdueMs: 300_000,
+  /** How long a node that stops goes on with a backup, and how long it then has for cleaning up. */
+  finishMs: 2_000,
+  cleanUpMs: 1_500,
+} as const;
+
+export function retryMsAfter(failureCount: number): number {
+  return Math.min(timing.retryMsMax, timing.retryMsMin * 2 ** (failureCount - 1));
+}

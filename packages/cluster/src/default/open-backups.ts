@@ -1,0 +1,61 @@
+import { isAbsolute, relative, sep } from "node:path";
+import { AspenError, type BackupDestination, type Logger, type NodeId, type Random } from "@aspenjs/api";
+import type { LogStoreKind } from "@aspenjs/data-directory";
+import { openBackupDestination } from "@aspenjs/data-directory/fs";
+import { stageRestore } from "@aspenjs/data-directory/internal/fs";
+import { backupOptionsShape } from "@aspenjs/protocol/internal";
+import type { BackupParts, BackupSettings } from "../foundation/backup-parts.ts";
+
+/** Where a cluster keeps its automatic backups. */
+export interface NodeBackupOptions extends BackupSettings {
+  /** A directory, a bucket such as `s3://bucket/shop`, or a destination of your own, which the node closes. */
+  readonly to: string | BackupDestination;
+  /**
+   * Called when the node has unpacked a backup. Stop the node, and open it again; it then has the data.
+   * `restore: "latest"` needs this callback, and the built-in log store and state machine.
+   */
+  readonly onRestartNeeded?: (() => void) | undefined;
+}
+
+interface BackupContext {
+  readonly directory: string;
+  readonly nodeId: NodeId;
+  readonly logStore: LogStoreKind;
+  readonly hasOwnStores: boolean;
+  readonly random: Random;
+  readonly logger: Logger;
+}
+
+/**
+ * Checks the options, and opens the destination without contacting it.
+ * @throws AspenError `invalid_request`; `unsupported`: the package for S3 is missing
+ */
+export async function openBackups(
+  { onRestartNeeded, ...options }: NodeBackupOptions,
+  context: BackupContext,
+): Promise<BackupParts> {
+  const { to, ...settings } = options;
+  const problem = backupOptionsShape(true)(options);
+  if (problem !== undefined) throw new AspenError("invalid_request", `backups${problem}`);
+  if (settings.restore === "latest" && (onRestartNeeded === undefined || context.hasOwnStores)) {
+    throw new AspenError(
+      "invalid_request",
+      'backups.restore: "latest" needs backups.onRestartNeeded, and the built-in log store and state machine',
+    );
+  }
+  const destination = typeof to === "string" ? await openBackupDestination(to) : to;
+  if (isWithin(context.directory, destination.location)) {
+    await destination.close();
+    throw new AspenError(
+      "invalid_request",
+      `backups in ${destination.location} would be lost with the data directory; choose a place outside it`,
+    );
+  }
+  const stage: BackupParts["stage"] = (restore) => stageRestore({ ...context, ...restore });
+  return { ...settings, destination, stage, onRestartNeeded: () => onRestartNeeded?.() };
+}
+
+function isWithin(directory: string, location: string): boolean {
+  const path = relative(directory, location);
+  return isAbsolute(location) && !isAbsolute(path) && path.split(sep)[0] !== "..";
+}
