@@ -1,5 +1,5 @@
 import type { AspenError, Logger } from "@aspenjs/api";
-import type { NodeConfig } from "@aspenjs/cluster";
+import type { BackupSettings, NodeConfig } from "@aspenjs/cluster";
 
 /** Where an embedded node keeps its data, and which other nodes it forms a cluster with. */
 export interface OpenOptions {
@@ -82,6 +82,11 @@ export interface OpenOptions {
    * either number, a new instance only joins an existing cluster.
    */
   readonly foundingNodes?: number | undefined;
+  /**
+   * Makes backups regularly, and keeps empty instances from replacing a cluster that has some. `to` is a directory that
+   * all instances reach, or a bucket such as `s3://bucket/shop`. Give every instance the same settings.
+   */
+  readonly backups?: (BackupSettings & { readonly to: string }) | undefined;
   /** How long `open` waits for the cluster. By default it waits for as long as it takes. */
   readonly deadlineMs?: number | undefined;
   /** The deadline of every call of the client that has none of its own. Default 10,000. */

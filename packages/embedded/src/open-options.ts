@@ -12,6 +12,7 @@ import {
 } from "@aspenjs/api/internal";
 import { decodeJoinTicket, protocolLimits, ticketError, type ClusterSecret, type JoinTicket } from "@aspenjs/protocol";
 import {
+  backupOptionsShape,
   nodeOptionShapes,
   parseListenAddress,
   parseNodeAddress,
@@ -75,6 +76,7 @@ const SHAPES = {
     "an object with the methods log and child, console, or a logger of pino",
     (value) => is.isFields(value) && isHostLogger(value),
   ),
+  backups: backupOptionsShape(false),
   config: is.object({}),
 } satisfies Record<keyof OpenOptions, unknown>;
 

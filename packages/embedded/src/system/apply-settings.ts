@@ -37,7 +37,10 @@ export async function openWithSettings(
   { directory, settings, isTakeover }: ThreadStart,
   logger: Logger,
   onFailed: (error: AspenError) => void,
-  hooks: Pick<NodeBuilderOptions, "upgrades" | "willBeTakenOver">,
+  {
+    onRestartNeeded,
+    ...hooks
+  }: Pick<NodeBuilderOptions, "upgrades" | "willBeTakenOver"> & { onRestartNeeded: () => void },
 ): Promise<AspenNode> {
   const { listen, announce, allowedOrigins, peers, secret, logStore } = settings;
   const config = configOf({ ...settings.config, handOverMs: settings.handOverMs });
@@ -57,6 +60,7 @@ export async function openWithSettings(
     logger,
     isTakeover,
     ...hooks,
+    backups: settings.backups && { ...settings.backups, onRestartNeeded },
     logStore,
     secret:
       secret === undefined ? await readOrCreateOwnSecret(directory, createSystemRandom()) : ClusterSecret.parse(secret),

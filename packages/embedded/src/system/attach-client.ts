@@ -208,11 +208,17 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
       handOverMs,
       config,
       secret: secret?.format(),
+      backups: options.backups && { ...options.backups, to: absoluteDestination(options.backups.to) },
     },
     isShared: options.shared === true,
     isTakeover: false,
     hasLogger: options.logger !== undefined,
   };
+}
+
+/** Makes a directory absolute. Text that begins like a URL stays as it is, and the node's thread checks it. */
+function absoluteDestination(to: string): string {
+  return /^\s|^s3(?::|\/\/)|\w\w:[/\\]/i.test(to) ? to : resolve(to);
 }
 
 /**

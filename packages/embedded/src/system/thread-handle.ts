@@ -48,7 +48,7 @@ export class ThreadHandle {
       else if (message.kind === "waiting") events.onWaiting(message.reason);
       else if (message.kind === "cache") events.onCachePart(message.part);
       else if (message.kind === "warning") {
-        process.emitWarning(message.message, { type: "AspenWarning", code: message.code });
+        process.emitWarning(message.message, { type: "AspenWarning", code: message.code, detail: message.detail });
       } else if (message.kind === "failed") fail(fromSent(message.error));
       else if (message.kind === "ready") {
         this.isReady = true;

@@ -11,6 +11,7 @@ import type { CheckedOptions } from "../open-options.ts";
 export interface NodeSettings
   extends Backends, Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins" | "handOverMs"> {
   readonly secret: string | undefined;
+  readonly backups?: CheckedOptions["backups"];
   readonly config: Partial<NodeConfig>;
 }
 
@@ -34,7 +35,7 @@ export type ToThread = { readonly kind: "stop" } | { readonly kind: "stream"; re
 export type FromThread =
   | Progress
   | { readonly kind: "log"; readonly bound: LogFields; readonly line: Parameters<Logger["log"]> }
-  | { readonly kind: "warning"; readonly code: string; readonly message: string }
+  | { readonly kind: "warning"; readonly code: string; readonly message: string; readonly detail?: string }
   | { readonly kind: "cache"; readonly part: CachePart }
   | { readonly kind: "failed"; readonly error: SentError }
   | { readonly kind: "stopped"; readonly error: SentError | undefined };
