@@ -100,9 +100,9 @@ function planSeries(
     all.find(({ id }) => id === inherited.seriesId),
   );
   // Nodes without a leader do not count, because they are what a recovery leaves behind.
-  const signs = markers.filter(({ state }) => state !== "leaderless").map(livenessOf);
-  if (signs.includes("running")) return store({ ...ledger, origin, role: "drill" });
-  if (signs.includes("unknown")) return { kind: "watch" };
+  const isServed = markers.some((marker) => marker.state !== "leaderless" && livenessOf(marker) === "running");
+  if (isServed) return store({ ...ledger, origin, role: "drill" });
+  if (markers.some((marker) => livenessOf(marker) === "unknown")) return { kind: "watch" };
   return store({ ...ledger, origin, replaces: replacedBy(all, secretName, origin) });
 }
 
