@@ -6,7 +6,7 @@ import { AspenError } from "@aspenjs/api";
 import { raceSignal } from "@aspenjs/api/internal";
 import type { Clock } from "@aspenjs/runtime";
 
-export const MOUNT_SILENCE_MS_MAX = 60_000;
+const MOUNT_SILENCE_MS_MAX = 60_000;
 
 type Turn = () => Promise<void>;
 

@@ -29,7 +29,8 @@ async function importS3(): Promise<S3Package> {
       cause ??= error;
     }
   }
-  const remedy = 'run "npm install @aspenjs/s3", or install "aspen" and "@aws-sdk/client-s3" next to this program';
+  const remedy =
+    'install "aspen" or "@aspenjs/s3" next to this program, and run "npm install @aws-sdk/client-s3" there';
   const message = `the package for S3 cannot be loaded; ${remedy} (${String(cause).split("\n")[0]})`;
   throw new AspenError("unsupported", message, { cause });
 }
