@@ -15,6 +15,7 @@ const layers = {
   "kv-rules": ["api"],
   protocol: ["api", "codec"],
   prometheus: ["api"],
+  s3: ["api"],
   "coordination-core": ["api"],
   queue: ["api", "coordination-core"],
   coordination: ["api", "coordination-core", "queue"],
@@ -185,7 +186,7 @@ const YJS_BENCHMARKS = "^tools/bench/(src/browser/page|packages/docs-crdt/editin
 /** The protocol of iroh's relays runs over WebSockets. */
 const IROH_RELAY = "^packages/iroh/src/system/relay/";
 /** Entries for programs, which need adapters. The tests of `connect` and `embedded` check what those load at once. */
-const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate)/src/index\\.ts$";
+const MAIN_ENTRY = "^packages/(connect|embedded|iroh|replicate|s3)/src/index\\.ts$";
 /** Released entries of api that re-export kv-rules. Nothing else in api may import that package, or these files. */
 const OLD_ENTRIES_OF_API = "^packages/api/src/(rules|memory)/(index|deprecated)\\.ts$";
 

@@ -52,6 +52,7 @@ export async function buildPrograms(): Promise<string> {
     rmSync(made, { recursive: true, force: true });
     await Promise.all(PROGRAMS.map((program) => install(program, join(made, "node_modules/@aspenjs", program))));
     await buildScripts(join(made, "scripts"));
+    await installS3(join(made, "node_modules/@aspenjs/s3"));
     try {
       renameSync(made, kept);
     } catch (error) {
@@ -74,6 +75,15 @@ async function install(program: Program, directory: string): Promise<void> {
   for (const name of Object.keys(manifest.dependencies ?? {})) {
     if (!PROGRAMS.some((other) => name === `@aspenjs/${other}`)) linkDependency(name, source, directory);
   }
+}
+
+/** The programs and scripts load this optional package by its name, and cannot run its sources. */
+async function installS3(directory: string): Promise<void> {
+  const source = join(ROOT_DIRECTORY, "packages/s3");
+  const outfile = join(directory, "dist/index.js");
+  await build({ ...BUNDLE_OPTIONS, entryPoints: [join(source, "src/index.ts")], format: "esm", outfile });
+  writeFileSync(join(directory, "package.json"), JSON.stringify(publishedManifest(readManifest(source))));
+  linkDependency("@aws-sdk/client-s3", source, directory);
 }
 
 function linkDependency(name: string, source: string, directory: string): void {
