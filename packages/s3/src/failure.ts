@@ -49,7 +49,7 @@ function diagnose(name: string, status: number | undefined, action: Action): [Er
   if (CREDENTIAL_CODES.includes(name) || status === 401) {
     return ["forbidden", "check AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or the role of this process"];
   }
-  if (status === 403) return ["forbidden", `check the credentials, and allow them s3:${action}`];
+  if (status === 403) return ["forbidden", `check that the bucket exists, and that the credentials allow s3:${action}`];
   if (status !== undefined && (status >= 500 || status === 429)) {
     return ["unavailable", "if this lasts, check the health and the free space of the service"];
   }

@@ -94,7 +94,9 @@ test("memory stays level while 512 MiB go up and down", SLOW, async () => {
   const measured = JSON.parse((await transfer(folder, 512)).stdout);
   console.log(measured);
   expect(measured.byteLength).toBe(512 * 2 ** 20);
-  expect(measured.growthBytes).toBeLessThan(128 * 2 ** 20);
+  expect(measured.writeGrowthBytes).toBeLessThan(64 * 2 ** 20);
+  // The chunks of a download stay until the next garbage collection.
+  expect(measured.growthBytes).toBeLessThan(256 * 2 ** 20);
 });
 
 test("a server with a full disk fails the write, and keeps the earlier file", SLOW, async (context) => {

@@ -1,5 +1,6 @@
 import type { S3 } from "@aws-sdk/client-s3";
 import { ATTEMPTS_MAX } from "../limits.ts";
+import { digestHeaders } from "./body-digests.ts";
 
 export interface Sdk {
   readonly S3: typeof S3;
@@ -33,6 +34,14 @@ export async function createClient(sdk: Sdk, silenceMsMax: number): Promise<Clie
     ...(variable("AWS_MAX_ATTEMPTS") === undefined && { maxAttempts: ATTEMPTS_MAX }),
     requestHandler: { connectionTimeout: silenceMsMax, socketTimeout: silenceMsMax },
   });
+  s3.middlewareStack.add(
+    (next) => async (call) => {
+      const { body, headers } = call.request as { readonly body?: unknown; readonly headers: object };
+      if (body instanceof Uint8Array) Object.assign(headers, await digestHeaders(body));
+      return next(call);
+    },
+    { step: "build" },
+  );
   return { s3, endpoint };
 }
 

@@ -1,5 +1,3 @@
-import { createHash, getFips } from "node:crypto";
-import { setImmediate } from "node:timers/promises";
 import type { BackupDestination, DestinationFile } from "@aspenjs/api";
 import { chunksUntilAborted, raceSignal } from "@aspenjs/api/internal";
 import { unlessCode } from "../failure.ts";
@@ -11,9 +9,6 @@ import { download } from "./download.ts";
 interface Upload extends ObjectAddress {
   readonly UploadId: string;
 }
-
-/** The thread also runs Raft, so it hashes only this much in one turn of its event loop. */
-const HASH_STEP_BYTES = 1024 * 1024;
 
 export class S3Destination implements BackupDestination {
   readonly location: string;
@@ -54,13 +49,12 @@ export class S3Destination implements BackupDestination {
     let upload: Upload | undefined;
     try {
       for await (const part of partsOf(chunksUntilAborted(content, signal), PART_BYTES, PARTS_MAX)) {
-        const body = { Body: part.bytes, ContentMD5: await md5Of(part.bytes) };
         if (part.isLast && upload === undefined) {
-          await this.#put(signal, (s3, options) => s3.putObject({ ...object, ...body }, options));
+          await this.#put(signal, (s3, options) => s3.putObject({ ...object, Body: part.bytes }, options));
           return;
         }
         upload ??= await this.#begin(object, signal);
-        const request = { ...upload, ...body, PartNumber: part.number };
+        const request = { ...upload, Body: part.bytes, PartNumber: part.number };
         const ETag = await this.#put(signal, (s3, options) => s3.uploadPart(request, options));
         Parts.push({ PartNumber: part.number, ETag });
         if (!part.isLast) continue;
@@ -141,16 +135,4 @@ export class S3Destination implements BackupDestination {
     await aborting;
     this.#aborts.delete(aborting);
   }
-}
-
-/** Returns the one checksum that all services know. Buckets with Object Lock refuse an upload without a checksum. */
-async function md5Of(bytes: Uint8Array): Promise<string | undefined> {
-  // In FIPS mode, Node.js has no MD5.
-  if (getFips() === 1) return undefined;
-  const hash = createHash("md5");
-  for (let offset = 0; offset < bytes.length; offset += HASH_STEP_BYTES) {
-    hash.update(bytes.subarray(offset, offset + HASH_STEP_BYTES));
-    await setImmediate();
-  }
-  return hash.digest("base64");
 }

@@ -1,6 +1,5 @@
 /** Writes a file of so many MiB, reads it back, and prints what that took. */
 import { randomBytes } from "node:crypto";
-import { monitorEventLoopDelay } from "node:perf_hooks";
 import { openS3Destination } from "../../src/index.ts";
 
 const [bucket = "", folder = "", mebibytes] = process.argv.slice(2);
@@ -15,12 +14,17 @@ async function* content() {
 
 const before = process.memoryUsage.rss();
 let growthBytes = 0;
-setInterval(() => (growthBytes = Math.max(growthBytes, process.memoryUsage.rss() - before)), 10).unref();
-const delays = monitorEventLoopDelay({ resolution: 1 });
-delays.enable();
+let longestTurnCpuMs = 0;
+let cpu = process.threadCpuUsage();
+setInterval(() => {
+  growthBytes = Math.max(growthBytes, process.memoryUsage.rss() - before);
+  const { user, system } = process.threadCpuUsage(cpu);
+  longestTurnCpuMs = Math.max(longestTurnCpuMs, (user + system) / 1000);
+  cpu = process.threadCpuUsage();
+}, 2).unref();
 await destination.write("a", content(), signal);
 const writeGrowthBytes = growthBytes;
 let byteLength = 0;
 for await (const chunk of destination.read("a", signal)) byteLength += chunk.length;
 await destination.close();
-console.log(JSON.stringify({ byteLength, writeGrowthBytes, growthBytes, longestTurnMs: delays.max / 1e6 }));
+console.log(JSON.stringify({ byteLength, writeGrowthBytes, growthBytes, longestTurnCpuMs }));
