@@ -1,7 +1,7 @@
 /** A real S3 server on loopback, for the long tests. The first use installs it from conda-forge. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, globSync } from "node:fs";
 import { mkdir, mkdtemp, rename, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -46,13 +46,17 @@ export async function startSeaweedFs(options: { readonly volumeDirectory?: strin
     process.off("exit", kill);
     kill();
     await closed;
+    // No flag moves these sockets, and a killed server leaves them behind.
+    for (const socket of globSync(`/tmp/seaweedfs-*-grpc-{${ports.join(",")}}.sock`)) await rm(socket, { force: true });
     await rm(directory, { recursive: true, force: true });
   };
   const [endpoint, bucket] = [`http://127.0.0.1:${ports[0]}`, "backups"];
   for (const endMs = Date.now() + START_MS_MAX; ; await delay(200)) {
     try {
       await request("GET", `${endpoint}/status`);
-      // A file that is stored through the filer creates the bucket, and shows that the volumes work.
+      // The master takes some seconds to elect itself, and writes would wait for that.
+      await request("GET", `http://127.0.0.1:${ports[4]}/dir/assign?collection=${bucket}`);
+      // A file that is stored through the filer creates the bucket.
       const probe = `http://127.0.0.1:${ports[2]}/buckets/${bucket}/probe`;
       await request("PUT", probe, "probe");
       await request("DELETE", probe);
