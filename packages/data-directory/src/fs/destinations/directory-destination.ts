@@ -71,8 +71,7 @@ export class DirectoryDestination implements BackupDestination {
       await this.#run(() => file.close(), signal);
       await this.#run(() => renameOver(staged, path), signal);
     } catch (error) {
-      const discard = async (): Promise<void> => (await opening)?.close().finally(() => unlink(staged));
-      if (opening !== undefined) await this.#cleanUp(discard, signal);
+      if (opening !== undefined) await this.#cleanUp(async () => discard(await opening, staged), signal);
       throw error;
     }
     await this.#run(() => syncDirectory(this.location), signal);
@@ -162,5 +161,13 @@ export class DirectoryDestination implements BackupDestination {
       return new AspenError("forbidden", `${problem}; let the user of this process read and write there`, { cause });
     }
     return new AspenError("unavailable", `${problem}; check that it is a directory on a working volume`, { cause });
+  }
+}
+
+async function discard(file: FileHandle | undefined, path: string): Promise<void> {
+  try {
+    await file?.close();
+  } finally {
+    await unlink(path);
   }
 }
