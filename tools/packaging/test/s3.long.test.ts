@@ -13,6 +13,8 @@ import { installFromGit } from "../git-installation.ts";
 const LIMIT = { timeout: 1_200_000 };
 const { peerDependencies = {} } = readManifest(join(ROOT_DIRECTORY, "packages/s3"));
 const CLIENT = `@aws-sdk/client-s3@${peerDependencies["@aws-sdk/client-s3"]}`;
+/** Every bundle needs this next to it, and pnpm shows a project only the packages that it names. */
+const SQLITE = `better-sqlite3@${readManifest(ROOT_DIRECTORY).dependencies?.["better-sqlite3"]}`;
 const NPM_INSTALL = `npm install --ignore-scripts ${NPM_FLAGS.join(" ")}`;
 const PROGRAM = `
   import { openBackupDestination } from "aspen/data-directory/fs";
@@ -77,7 +79,7 @@ test("Aspen alone installs nothing of the client", () => {
 
 test.for([NPM_INSTALL, "pnpm add --ignore-scripts"])("%s: the command in the error helps", LIMIT, async (install) => {
   const { shell, run } = await newProject();
-  await shell(`${install} ./aspen.tgz`);
+  await shell(`${install} ./aspen.tgz ${SQLITE}`);
   expect(await run("main.mjs")).toMatch(new RegExp(`^unsupported .*npm install ${CLIENT}`));
   await shell(`${install} ${CLIENT}`);
   for (const file of ["main.mjs", "bundle.mjs", "bundle.cjs"]) expect(await run(file)).toBe("found");
@@ -85,7 +87,7 @@ test.for([NPM_INSTALL, "pnpm add --ignore-scripts"])("%s: the command in the err
 
 test("a bundle works with the single package in place of aspen", LIMIT, async () => {
   const { shell, run } = await newProject();
-  await shell(`${NPM_INSTALL} better-sqlite3@${readManifest(ROOT_DIRECTORY).dependencies?.["better-sqlite3"]}`);
+  await shell(`${NPM_INSTALL} ${SQLITE}`);
   expect(await run("bundle.mjs")).toMatch(/^unsupported .*"@aspenjs\/s3" next to this program/);
   await shell(`'${installed}/node_modules/.bin/aspen-pack' s3; ${NPM_INSTALL} ./aspen-packages/*.tgz`);
   for (const file of ["bundle.mjs", "bundle.cjs"]) expect(await run(file)).toBe("found");
