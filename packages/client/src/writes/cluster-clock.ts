@@ -28,10 +28,16 @@ export class ClusterClock {
       // ask.
       if (this.#asking !== undefined) await this.#asking;
       else {
-        const asked = this.#ask(call);
-        const forget = (): void => (this.#asking = undefined);
-        this.#asking = asked.then(forget, forget);
-        await asked;
+        const { promise, resolve } = Promise.withResolvers<void>();
+        const forget = (): void => {
+          if (this.#asking === promise) this.#asking = undefined;
+          call.onEnd = undefined;
+          resolve();
+        };
+        this.#asking = promise;
+        // The request of a call that ends during a back-off never settles.
+        call.onEnd = forget;
+        await this.#ask(call).finally(forget);
       }
     }
     const { wallMs, atMs } = this.#reading;
