@@ -31,12 +31,15 @@ export class AdmissionChallenges {
    * Returns the secret that the peer's proof was made with, if any. The challenge is used up even if the proof is
    * wrong.
    */
-  verify<Secret extends Keyed>(peerId: PeerId, proof: Uint8Array, secrets: readonly Secret[]): Secret | undefined {
+  verify<Secret extends Keyed>(
+    peerId: PeerId,
+    proof: Uint8Array,
+    secrets: readonly Secret[],
+    role: "dialer" | "client" = "dialer",
+  ): Secret | undefined {
     const transcript = this.#sent.get(peerId);
     this.delete(peerId);
-    return (
-      transcript && secrets.find(({ admissionKey }) => isAdmissionProof(proof, admissionKey, "dialer", transcript))
-    );
+    return transcript && secrets.find(({ admissionKey }) => isAdmissionProof(proof, admissionKey, role, transcript));
   }
 
   delete(peerId: PeerId): void {

@@ -16,17 +16,22 @@ export type AdmissionRequest =
   | { readonly kind: "challenge"; readonly nonce: Uint8Array }
   | { readonly kind: "prove"; readonly proof: Uint8Array; readonly node: AdmittedNode }
   /** The dialer holds no secret that fits the responder's proofs. The responder answers `unauthorized`. */
-  | { readonly kind: "decline" };
+  | { readonly kind: "decline" }
+  /** A client with the secret sends this in place of `prove`, to learn the node's cluster. It is not admitted. */
+  | { readonly kind: "identify"; readonly proof: Uint8Array };
 
 export type AdmissionAnswer =
   /** One proof for each secret that the responder accepts: two during a secret rotation. */
   | { readonly kind: "challenge"; readonly nonce: Uint8Array; readonly proofs: readonly Uint8Array[] }
-  | { readonly kind: "prove"; readonly node: AdmittedNode };
+  | { readonly kind: "prove"; readonly node: AdmittedNode }
+  | { readonly kind: "identify"; readonly clusterId: string; readonly foundingId: string | undefined };
 
 const VERSION = 1;
 const CHALLENGE = 0;
 const PROVE = 1;
 const DECLINE = 2;
+const IDENTIFY = 3;
+const FOUNDING_ID_BYTES_MAX = 64;
 
 export function encodeAdmissionRequest(request: AdmissionRequest): Uint8Array {
   switch (request.kind) {
@@ -38,6 +43,8 @@ export function encodeAdmissionRequest(request: AdmissionRequest): Uint8Array {
     }
     case "decline":
       return encodeRow([VERSION, DECLINE]);
+    case "identify":
+      return encodeRow([VERSION, IDENTIFY, proofCell(request.proof)]);
     default:
       return unreachable(request);
   }
@@ -45,7 +52,7 @@ export function encodeAdmissionRequest(request: AdmissionRequest): Uint8Array {
 
 /** @throws DecodeError on anything that `encodeAdmissionRequest` does not write */
 export function decodeAdmissionRequest(bytes: Uint8Array): AdmissionRequest {
-  const { row, kind } = open(bytes, DECLINE);
+  const { row, kind } = open(bytes);
   const request = readRequest(row, kind);
   row.end();
   return request;
@@ -57,12 +64,15 @@ function readRequest(row: RowReader, kind: number): AdmissionRequest {
       return { kind: "challenge", nonce: readNonce(row) };
     case PROVE:
       return { kind: "prove", proof: readProof(row), node: readNode(row) };
+    case IDENTIFY:
+      return { kind: "identify", proof: readProof(row) };
     default:
       return { kind: "decline" };
   }
 }
 
 export function encodeAdmissionAnswer(answer: AdmissionAnswer): Uint8Array {
+  if (answer.kind === "identify") return encodeRow([VERSION, IDENTIFY, answer.clusterId, answer.foundingId ?? null]);
   return answer.kind === "challenge"
     ? encodeRow([VERSION, CHALLENGE, nonceCell(answer.nonce), ...proofCells(answer.proofs)])
     : encodeRow([VERSION, PROVE, answer.node.nodeId, answer.node.clusterId ?? null]);
@@ -70,19 +80,33 @@ export function encodeAdmissionAnswer(answer: AdmissionAnswer): Uint8Array {
 
 /** @throws DecodeError on anything that `encodeAdmissionAnswer` does not write */
 export function decodeAdmissionAnswer(bytes: Uint8Array): AdmissionAnswer {
-  const { row, kind } = open(bytes, PROVE);
-  const answer: AdmissionAnswer =
-    kind === CHALLENGE
-      ? { kind: "challenge", nonce: readNonce(row), proofs: readProofs(row) }
-      : { kind: "prove", node: readNode(row) };
+  const { row, kind } = open(bytes);
+  const answer = readAnswer(row, kind);
   row.end();
   return answer;
 }
 
-function open(bytes: Uint8Array, kindMax: number): { readonly row: RowReader; readonly kind: number } {
+function readAnswer(row: RowReader, kind: number): AdmissionAnswer {
+  switch (kind) {
+    case CHALLENGE:
+      return { kind: "challenge", nonce: readNonce(row), proofs: readProofs(row) };
+    case PROVE:
+      return { kind: "prove", node: readNode(row) };
+    case IDENTIFY:
+      return {
+        kind: "identify",
+        clusterId: readClusterId(row),
+        foundingId: row.optional((cells) => cells.text("foundingId", FOUNDING_ID_BYTES_MAX)),
+      };
+    default:
+      throw new DecodeError("a decline has no answer");
+  }
+}
+
+function open(bytes: Uint8Array): { readonly row: RowReader; readonly kind: number } {
   const row = decodeRow(bytes, protocolLimits.admissionMessageBytesMax);
   row.integer("version", VERSION, VERSION);
-  return { row, kind: row.integer("kind", CHALLENGE, kindMax) };
+  return { row, kind: row.integer("kind", CHALLENGE, IDENTIFY) };
 }
 
 function readNode(row: RowReader): AdmittedNode {

@@ -15,7 +15,8 @@ import { encodeRow } from "@aspenjs/codec";
 import { equalSecrets, hmacSha256, type KeyObject } from "@aspenjs/runtime/internal/crypto";
 import { protocolLimits } from "../limits.ts";
 
-export type AdmissionRole = "dialer" | "responder";
+/** A `client` dials too, but its proof does not admit it as a node. */
+export type AdmissionRole = "dialer" | "responder" | "client";
 
 /** The values of one exchange, which both sides know. */
 export interface AdmissionTranscript {

@@ -83,6 +83,7 @@ const REQUESTS: readonly (readonly [string, AdmissionRequest, string])[] = [
     { kind: "prove", proof: Uint8Array.from(fromHex(PROOF)), node: { nodeId: 3, clusterId: undefined } },
     `8501015820${PROOF}03f6`,
   ],
+  ["identify", { kind: "identify", proof: Uint8Array.from(fromHex(PROOF)) }, `8301035820${PROOF}`],
   ["decline", { kind: "decline" }, "820102"],
 ];
 const ANSWERS: readonly (readonly [string, AdmissionAnswer, string])[] = [
@@ -102,6 +103,8 @@ const ANSWERS: readonly (readonly [string, AdmissionAnswer, string])[] = [
   ],
   ["prove", { kind: "prove", node: { nodeId: 3, clusterId: "c1" } }, "84010103626331"],
   ["prove without a cluster", { kind: "prove", node: { nodeId: 3, clusterId: undefined } }, "84010103f6"],
+  ["identify", { kind: "identify", clusterId: "c1", foundingId: "f" }, "8401036263316166"],
+  ["identify without a founding id", { kind: "identify", clusterId: "c1", foundingId: undefined }, "840103626331f6"],
 ];
 
 describe("admission messages", () => {
@@ -117,7 +120,7 @@ describe("admission messages", () => {
 
   test.each<readonly [string, readonly Cell[]]>([
     ["another version", [2, 0, new Uint8Array(32)]],
-    ["an unknown kind", [1, 3]],
+    ["an unknown kind", [1, 4]],
     ["a decline with a field", [1, 2, new Uint8Array(32)]],
     ["a short nonce", [1, 0, new Uint8Array(31)]],
     ["a long nonce", [1, 0, new Uint8Array(33)]],

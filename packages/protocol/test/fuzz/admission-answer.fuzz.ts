@@ -20,6 +20,7 @@ export const target = defineTarget<AdmissionAnswer>({
     encodeAdmissionAnswer({ kind: "challenge", nonce, proofs: [proof, nonce] }),
     encodeAdmissionAnswer({ kind: "prove", node: { nodeId: 3, clusterId: "c1" } }),
     encodeAdmissionAnswer({ kind: "prove", node: { nodeId: 1, clusterId: undefined } }),
+    encodeAdmissionAnswer({ kind: "identify", clusterId: "c1", foundingId: "f1" }),
   ],
   decode: throwing(decodeAdmissionAnswer, DecodeError),
   encode: { form: "canonical", write: encodeAdmissionAnswer },
@@ -33,8 +34,8 @@ export const target = defineTarget<AdmissionAnswer>({
     {
       name: "a loop without end",
       file: "packages/protocol/src/admission/admission-message.ts",
-      find: '  return { row, kind: row.integer("kind", CHALLENGE, kindMax) };',
-      replace: `  const kind = row.integer("kind", CHALLENGE, kindMax);
+      find: '  return { row, kind: row.integer("kind", CHALLENGE, IDENTIFY) };',
+      replace: `  const kind = row.integer("kind", CHALLENGE, IDENTIFY);
   while (kind === CHALLENGE && row.remaining === 1) continue;
   return { row, kind };`,
     },

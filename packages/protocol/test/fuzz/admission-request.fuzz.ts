@@ -20,6 +20,7 @@ export const target = defineTarget<AdmissionRequest>({
     encodeAdmissionRequest({ kind: "prove", proof, node: { nodeId: 3, clusterId: "c1" } }),
     encodeAdmissionRequest({ kind: "prove", proof, node: { nodeId: Number.MAX_SAFE_INTEGER, clusterId: undefined } }),
     encodeAdmissionRequest({ kind: "decline" }),
+    encodeAdmissionRequest({ kind: "identify", proof }),
   ],
   decode: throwing(decodeAdmissionRequest, DecodeError),
   encode: { form: "canonical", write: encodeAdmissionRequest },

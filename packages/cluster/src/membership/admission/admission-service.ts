@@ -24,6 +24,8 @@ export interface AdmissionDeps {
   readonly directory: PeerDirectory;
   readonly identity: NodeIdentity;
   readonly keyring: Keyring;
+  /** Tells apart clusters that were founded with the same secret. */
+  readonly foundingId: { readonly value: string | undefined };
   readonly random: Random;
   readonly logger: Logger;
   readonly onAdmitted: (peerId: PeerId) => void;
@@ -181,7 +183,7 @@ export class AdmissionService {
   }
 
   async #answer({ peerId, body }: IncomingRequest): Promise<Uint8Array> {
-    const { keyring, logger } = this.#deps;
+    const { keyring, logger, identity, foundingId } = this.#deps;
     const request = mustDecode(decodeAdmissionRequest, body, "invalid_request", "not an admission message");
     if (request.kind === "challenge") return this.#answerChallenge(peerId, request.nonce);
     if (request.kind === "decline") {
@@ -190,10 +192,15 @@ export class AdmissionService {
       throw new AspenError("unauthorized", "the secrets differ");
     }
     if (!this.#challenges.has(peerId)) throw new AspenError("unauthorized", "ask for a challenge first");
-    const proven = this.#challenges.verify(peerId, request.proof, keyring.accepted);
+    const role = request.kind === "identify" ? "client" : "dialer";
+    const proven = this.#challenges.verify(peerId, request.proof, keyring.accepted, role);
     if (proven === undefined) {
       logger.log("warn", "a peer without the cluster secret was refused", { peerId });
       throw new AspenError("unauthorized", "wrong cluster secret");
+    }
+    if (request.kind === "identify") {
+      // The peer is a client. It is not admitted, so formation never takes it for an instance.
+      return encodeAdmissionAnswer({ kind: "identify", clusterId: identity.clusterId, foundingId: foundingId.value });
     }
     this.#proved.add(peerId);
     try {

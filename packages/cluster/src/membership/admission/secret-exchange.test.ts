@@ -63,6 +63,7 @@ function createNodes(...rows) {
     const random = new SeededRandom(index + 1);
     node.service = new AdmissionService({
       ...parts,
+      foundingId: { value: "f1" },
       keyring,
       learning: row.isFixed ? undefined : learning,
       random,
@@ -291,4 +292,22 @@ test("a node that learns an id withdraws earlier admissions at once, and stays c
   one.transport.disconnect.mockImplementation(async () => {});
   await one.service.admit("peer-2");
   expect([one.directory.isAdmitted("peer-3"), one.transport.disconnect.mock.calls]).toEqual([false, [["peer-3"]]]);
+});
+
+test("a client with the secret learns the cluster, and is never admitted as a node", async () => {
+  const [node] = createNodes({});
+  const ask = async (request) =>
+    decodeAdmissionAnswer(await node.handlers.onRequest({ peerId: "client", body: encodeAdmissionRequest(request) }));
+  const askWithProof = async (request, { admissionKey }) => {
+    const dialerNonce = new Uint8Array(32);
+    const { nonce } = await ask({ kind: "challenge", nonce: dialerNonce });
+    const transcript = { dialerPeerId: "client", responderPeerId: "peer-1", dialerNonce, responderNonce: nonce };
+    return ask({ ...request, proof: admissionProof(admissionKey, "client", transcript) });
+  };
+  expect(await askWithProof({ kind: "identify" }, OLD)).toMatchObject({ clusterId: DERIVED, foundingId: "f1" });
+  await expect(askWithProof({ kind: "identify" }, NEW)).rejects.toMatchObject({ code: "unauthorized" });
+  await expect(askWithProof({ kind: "prove", node: { nodeId: 9 } }, OLD)).rejects.toMatchObject({
+    code: "unauthorized",
+  });
+  expect(node.directory.isAdmitted("client")).toBe(false);
 });
