@@ -1,5 +1,5 @@
-import { limits, type KeyValuePair, type LeaseId } from "@aspenjs/api";
-import { computedLifetime, environmentOf } from "@aspenjs/api/internal";
+import { limits, type KeyValuePair, type KeyValueStore, type LeaseId } from "@aspenjs/api";
+import { computedLifetime, environmentOf, keyspaceOf } from "@aspenjs/api/internal";
 import type { Namespace } from "@aspenjs/api/views";
 import { AspenError } from "@aspenjs/runtime";
 import { queuedNamespaceOf, type AdapterOptions, type ClientSource } from "./client.ts";
@@ -67,18 +67,23 @@ export function sessionsOf(client: ClientSource, options: SessionStoreOptions): 
   return keys.map((namespace) => new Sessions(namespace, { ttlMs, disableTouch }));
 }
 
+/** The renewals are remembered for one cluster, because a restored one has not seen them. */
+class SessionRenewals extends LeaseRenewals {
+  constructor(store: KeyValueStore) {
+    super((leaseId) => store.keepLeaseAlive(leaseId), environmentOf(store).clock);
+  }
+}
+
 /** The session storage behind the stores for Express and Fastify. Each session is stored as JSON. */
 export class Sessions {
   readonly keys: Namespace;
   readonly items: Items;
   readonly #settings: Settings;
-  readonly #renewals: LeaseRenewals;
 
   constructor(keys: Namespace, settings: Settings) {
     this.keys = keys;
     this.items = new Items(this.keys);
     this.#settings = settings;
-    this.#renewals = new LeaseRenewals((leaseId) => keys.keepLeaseAlive(leaseId), environmentOf(keys).clock);
   }
 
   async read(id: string): Promise<{ session: object; leaseId?: LeaseId } | undefined> {
@@ -139,7 +144,8 @@ export class Sessions {
 
   /** Returns `false` if the session needs a new lease. */
   async #renew(leaseId: LeaseId | undefined, lifetime: Lifetime): Promise<boolean> {
-    return leaseId !== undefined && (await this.#renewals.ensure(leaseId, lifetime));
+    const renewals = keyspaceOf(this.keys).pinned().state.get(SessionRenewals);
+    return leaseId !== undefined && (await renewals.ensure(leaseId, lifetime));
   }
 
   #lifetimeOf(session: Session): Lifetime {

@@ -102,6 +102,6 @@ export { assertNoSurplus, limitArguments, type Invoker, STORE_ARGUMENTS } from "
 export { withoutSorting } from "./views/codecs/json-codec.ts";
 export { elapsedMs, now, type Moment } from "./views/leases/renewed-lease.ts";
 export { isBorrowing } from "./views/codecs/borrowed-values.ts";
-export { isOutage, isUnreachable, notApplied, pauseMs } from "./views/environment/retries.ts";
+export { isClusterReplaced, isOutage, isUnreachable, notApplied, pauseMs } from "./views/environment/retries.ts";
 export { changedKey } from "./watches/watch.ts";
 export { assertDestinationName, chunksUntilAborted, isDestinationName, raceSignal } from "./ports/destination-calls.ts";

@@ -1,4 +1,4 @@
-import { onAbort, SYSTEM_RANDOMS, thisProcess } from "@aspenjs/runtime/internal";
+import { onAbort, SYSTEM_RANDOMS, thisProcess, throwIfAborted } from "@aspenjs/runtime/internal";
 import type { CallOptions, KeyValueStore } from "@aspenjs/api";
 import {
   askingWrite,
@@ -41,9 +41,23 @@ export interface CoordinationOptions {
   readonly random?: Random;
 }
 
+/** What a context shares with its successors. */
+interface Lineage {
+  readonly store: KeyValueStore;
+  readonly options: CoordinationOptions;
+  /** Later contexts keep the first one alive, because a client finds the context of a namespace by a weak reference. */
+  readonly first: Context;
+  latest: Context;
+  finalCloser?: AbortController;
+}
+
 /**
  * What all primitives of one client, namespace or `coordinate` call share: the store, the clocks, the lease and
  * closing.
+ *
+ * A context belongs to one epoch, which is the client's time with one cluster. If that cluster is replaced, the context
+ * closes, and its store refuses all calls. So nothing that it has reserved reaches the new cluster. What outlasts an
+ * epoch goes on with `current`.
  */
 export class Context {
   /** Leases and mirrors that are opened on this store use the context's clock, and end when the context closes. */
@@ -67,22 +81,29 @@ export class Context {
   readonly root: Context;
   /** What the primitives keep for this context, such as its batches of writes and its waiters for locks. */
   readonly state: LazyState<Context> = new LazyState<Context>(this);
+  /** See `StoreEnvironment.epoch`. */
+  readonly epoch: AbortSignal | undefined;
+  readonly #lineage: Lineage;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
   readonly #closer = new AbortController();
   #unregister: readonly (() => void)[] | undefined;
   #id: string | undefined;
   #idCount = 0;
+  #isClosedForGood = false;
   #closed: Promise<void> | undefined;
 
   /**
    * @param parent the client's context, if `store` is a namespace of that client. The two contexts then share a lease
    * and an id, and only the parent is closed.
+   * @param earlier the context of an earlier epoch that this one succeeds
    */
-  constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context) {
+  constructor(store: KeyValueStore, options: CoordinationOptions = {}, parent?: Context, earlier?: Context) {
     assertArguments(store, options);
-    this.keyspace = keyspaceOf(store);
+    this.keyspace = keyspaceOf(store).pinned();
     const outer = this.keyspace.environment;
+    this.epoch = outer.epoch;
+    this.#lineage = earlier ? earlier.#lineage : { store, options, first: this, latest: this };
     this.root = parent ?? this;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
@@ -90,7 +111,7 @@ export class Context {
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
-    this.workers = parent?.workers ?? new Set();
+    this.workers = (parent ?? earlier)?.workers ?? new Set();
     this.#environment = parent ? parent.#environment : new ContextEnvironment(this, () => this.#closeWithClient());
     this.store = setEnvironment(viewOf(this.keyspace, this.clock, options.clock === undefined), this.#environment);
     this.sharedLease =
@@ -105,7 +126,27 @@ export class Context {
     return this.keyspace.environment.logger ?? SILENT_LOGGER;
   }
 
-  /** Aborts with `shutting_down` when `close` has stopped the workers. */
+  /** Whether the epoch has ended while the context was open. */
+  get isReplaced(): boolean {
+    return this.epoch?.aborted === true && !this.root.#isClosedForGood;
+  }
+
+  /** This context, or its successor in the client's current cluster. */
+  get current(): Context {
+    const lineage = this.#lineage;
+    if (!lineage.latest.isReplaced) return lineage.latest;
+    const parent = this.root === this ? undefined : this.root.current;
+    return (lineage.latest = new Context(lineage.store, lineage.options, parent, this));
+  }
+
+  /** Like `closing`, but it outlasts the epoch, and then aborts when the successor is closed. */
+  get finalClosing(): AbortSignal {
+    const { closing } = this.current;
+    if (this.epoch === undefined || closing.aborted) return closing;
+    return (this.root.#lineage.finalCloser ??= new AbortController()).signal;
+  }
+
+  /** Aborts with `shutting_down` when `close` has stopped the workers, or with the reason why the epoch has ended. */
   get closing(): AbortSignal {
     if (this.root !== this) return this.root.closing;
     this.#closeWithClient();
@@ -143,6 +184,7 @@ export class Context {
    * @throws AspenError `shutting_down` if the context has begun to close
    */
   onClose(cleanUp: (deadline: AbortSignal) => Promise<void> | void): () => void {
+    throwIfAborted(this.epoch);
     return this.#environment.onClose(cleanUp);
   }
 
@@ -167,6 +209,8 @@ export class Context {
   }
 
   close(): Promise<void> {
+    if (this.isReplaced) return this.current.close();
+    this.#isClosedForGood = true;
     // `#closed` is set before the `closing` signal aborts, because its listeners may call `close` again.
     if (this.#closed !== undefined) return this.#closed;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -175,11 +219,21 @@ export class Context {
       this.#closer.abort(
         new AspenError("shutting_down", "the client or its coordination was closed", { retryable: false }),
       );
+      this.#lineage.finalCloser?.abort(this.#closer.signal.reason);
       resolve(this.#environment.close());
     };
     if (this.workers.size === 0) end();
     else void Promise.all(Array.from(this.workers, (stop) => stop())).then(end);
     return this.#closed;
+  }
+
+  #endEpoch(): void {
+    if (this.#closed !== undefined) return;
+    // The clean-ups are deferred, so that leases and mirrors first end with the reason of the epoch.
+    this.#closed = Promise.resolve().then(() => this.#environment.close());
+    this.#unregister?.forEach((unregister) => unregister());
+    this.current.#closeWithClient();
+    this.#closer.abort(this.epoch?.reason);
   }
 
   /**
@@ -188,11 +242,16 @@ export class Context {
    */
   #closeWithClient(): void {
     if (this.#unregister !== undefined || this.#closed !== undefined) return;
+    if (this.isReplaced) return this.#endEpoch();
     const outer = this.keyspace.environment;
     try {
       // A context also closes in two phases, first work and then leases, so the client waits for it in both of its
       // phases.
-      this.#unregister = [outer.onClose(() => this.close(), "work"), outer.onClose(() => this.close(), "leases")];
+      this.#unregister = [
+        outer.onClose(() => this.close(), "work"),
+        outer.onClose(() => this.close(), "leases"),
+        onAbort(this.epoch, () => this.#endEpoch()),
+      ];
     } catch (error) {
       if (!AspenError.isCode(error, "shutting_down")) throw error;
       void this.close();
@@ -209,7 +268,9 @@ class ContextEnvironment extends ClientEnvironment {
   readonly #onUse: () => void;
 
   constructor(context: Context, onUse: () => void) {
-    super(context);
+    const { clock, retryClock, random, logger, epoch, keyspace } = context;
+    // A user's wrapper of a store learns of its client's epoch only with the first lease.
+    super({ clock, retryClock, random, logger, currentEpoch: () => epoch ?? keyspace.environment.epoch });
     this.#onUse = onUse;
   }
 

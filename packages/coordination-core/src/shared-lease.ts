@@ -100,6 +100,9 @@ function inBackground(environment: StoreEnvironment): StoreEnvironment {
     clock: clock.background ?? clock,
     retryClock: retryClock.background ?? retryClock,
     random,
+    get epoch() {
+      return environment.epoch;
+    },
     get isClosed() {
       return environment.isClosed;
     },

@@ -3,7 +3,7 @@ import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import { createNamespace, type Namespace } from "@aspenjs/api/views";
 import type { CoordinationOptions, RateLimitOptions, WaitOptions } from "@aspenjs/coordination-core";
-import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
 import type { Queue, QueueOptions, Transaction, TransactOptions } from "@aspenjs/queue";
 import { createQueue, loadQueueCode, transact } from "@aspenjs/queue/client/internal";
 import { type Barrier, barrier, type BarrierOptions } from "./holds/barrier.ts";
@@ -120,7 +120,7 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
       // The namespace's context and primitives are created at the first call, because most namespaces only hold keys.
       methods[name] = function (this: unknown, ...given: unknown[]): unknown {
         contexts ??= new WeakValues();
-        own ??= primitivesOf(contexts.get(namespace.prefix, () => new Context(namespace, {}, context)));
+        own ??= primitivesOf(contexts.get(namespace.prefix, () => new Context(namespace, {}, context.current)));
         return Reflect.apply(own[name], this, given) as unknown;
       };
     }
@@ -134,38 +134,43 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
 
 function primitivesOf(context: Context): Primitives {
   const { deadlines } = context;
+  const lasting = <Given extends unknown[], Made extends object>(
+    create: (context: Context, ...given: Given) => Made,
+    ...given: Given
+  ): Made => acrossEpochs(context, (current) => create(current, ...given));
   const primitives: Primitives = {
-    lock: (name, options) => lock(context, name, options),
-    tryLock: (name, options) => tryLock(context, name, options),
+    lock: (name, options) => lock(context.current, name, options),
+    tryLock: (name, options) => tryLock(context.current, name, options),
     withLock: <Value>(name: string, options?: LockOptions | ((hold: Hold) => Value), work?: (hold: Hold) => Value) =>
-      withLock(context, name, options, work),
-    inspectLock: (name, options) => inspectLock(context, name, options),
+      withLock(context.current, name, options, work),
+    inspectLock: (name, options) => inspectLock(context.current, name, options),
     semaphore: (name, options) =>
       limitArguments(
-        semaphore(context, name, options),
+        lasting(semaphore, name, options),
         { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 },
         {},
         deadlines,
       ),
     election: (name) =>
-      limitArguments(election(context, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
-    barrier: (name, options) => limitArguments(barrier(context, name, options), { arrive: 1 }, {}, deadlines),
-    service: (name) => limitArguments(service(context, name), { register: 3, instances: 1 }, {}, deadlines),
-    partitions: (name, options) => limitArguments(partitions(context, name, options), { run: 2 }, {}, deadlines),
+      limitArguments(lasting(election, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
+    barrier: (name, options) => limitArguments(lasting(barrier, name, options), { arrive: 1 }, {}, deadlines),
+    service: (name) => limitArguments(lasting(service, name), { register: 3, instances: 1 }, {}, deadlines),
+    partitions: (name, options) => limitArguments(lasting(partitions, name, options), { run: 2 }, {}, deadlines),
     counter(name: string, options?: CounterOptions | number) {
       // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
       if (typeof options === "number") {
         assertNoSurplus<(name: string) => unknown>("counter without options", 1, arguments, this);
       }
-      const counter = createCounter(context, name, typeof options === "number" ? undefined : (options ?? undefined));
+      const given = typeof options === "number" ? undefined : (options ?? undefined);
+      const counter = lasting(createCounter, name, given);
       return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 }, {}, deadlines);
     },
-    sequence: (name, options) => limitArguments(createSequence(context, name, options), { next: 1 }, {}, deadlines),
+    sequence: (name, options) => limitArguments(lasting(createSequence, name, options), { next: 1 }, {}, deadlines),
     rateLimit: (name, options) =>
-      limitArguments(createRateLimit(context, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
-    topic: (name, options) => createTopic(context, name, options),
-    queue: (name, options) => createQueue(context, name, options),
-    transact: (run, options) => context.keyspace.beforeClose(transact(context, run, options)),
+      limitArguments(lasting(createRateLimit, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
+    topic: (name, options) => lasting(createTopic, name, options),
+    queue: (name, options) => lasting(createQueue, name, options),
+    transact: (run, options) => context.keyspace.beforeClose(transact(context.current, run, options)),
   };
   return limitArguments(
     primitives,

@@ -91,6 +91,8 @@ export class QueueParts<Job> {
   readonly keys: QueueKeys;
   readonly codec: Codec<Job>;
   readonly defaults: JobSettings;
+  readonly #options: QueueOptions<Job>;
+  #successor: QueueParts<Job> | undefined;
 
   constructor(context: Context, name: string, options: QueueOptions<Job> = {}) {
     this.keys = new QueueKeys(context.prefixOf("queue", name));
@@ -99,8 +101,17 @@ export class QueueParts<Job> {
     assertCodec(codec);
     this.context = context;
     this.name = name;
+    this.#options = options;
     this.codec = withoutSorting(codec);
     this.defaults = { ...retryOf(options), ...(keep !== undefined && { keep: keepOf(keep) }) };
+  }
+
+  /** These parts, or those of the same queue in the cluster that has replaced theirs. */
+  get current(): QueueParts<Job> {
+    const { current } = this.context;
+    if (current === this.context) return this;
+    if (this.#successor?.context !== current) this.#successor = new QueueParts(current, this.name, this.#options);
+    return this.#successor;
   }
 
   /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
@@ -177,7 +188,7 @@ export class QueueHandle {
 
   /** Returns the parts of a queue, or `undefined` if the argument is anything else. */
   static partsOf<Job>(queue: JobTarget<Job>): QueueParts<Job> | undefined {
-    return queue instanceof QueueHandle && #parts in queue ? (queue.#parts as QueueParts<Job>) : undefined;
+    return queue instanceof QueueHandle && #parts in queue ? (queue.#parts as QueueParts<Job>).current : undefined;
   }
 }
 

@@ -1,7 +1,7 @@
 import type { KeyValueStore } from "@aspenjs/api";
 import { assertNoSurplus, limitArguments } from "@aspenjs/api/internal";
 import type { CoordinationOptions } from "@aspenjs/coordination-core";
-import { Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
+import { acrossEpochs, Context, refusalOfOptions } from "@aspenjs/coordination-core/internal";
 import { createQueue } from "./create-queue.ts";
 import type { Queue, QueueOptions } from "./queue.ts";
 import { transact } from "./transactions/transact.ts";
@@ -25,8 +25,8 @@ export function createQueues(store: KeyValueStore, options?: CoordinationOptions
   assertNoSurplus<typeof createQueues>("createQueues", 2, arguments);
   const context = new Context(store, options);
   const calls: Pick<Queues, "queue" | "transact"> = {
-    queue: (name, how) => createQueue(context, name, how),
-    transact: (run, how) => context.keyspace.beforeClose(transact(context, run, how)),
+    queue: (name, how) => acrossEpochs(context, (current) => createQueue(current, name, how)),
+    transact: (run, how) => context.keyspace.beforeClose(transact(context.current, run, how)),
   };
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
   return { ...limitArguments(calls, { transact: 2 }, { queue: 2 }), close, [Symbol.asyncDispose]: close };

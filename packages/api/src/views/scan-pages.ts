@@ -7,6 +7,7 @@ import { limits } from "../limits.ts";
 import { assertScanLimit } from "../reads/read-validation.ts";
 import type { ScanRequest, ScanResult } from "../reads/read.ts";
 import { pagesAtOneRevision } from "./one-revision/pages-at-one-revision.ts";
+import { pin } from "./pipeline/keyspace.ts";
 import { VIEW_SIGNATURES } from "./view-signatures.ts";
 
 /** A scan that reads page after page until the end of its range. */
@@ -38,7 +39,7 @@ export async function* scanPages(
   if (limit === 0) throw new AspenError("invalid_request", "a page of a scan has at least one entry");
   throwIfAborted(options?.signal);
   for await (const page of (atOneRevision ? pagesAtOneRevision : currentPages)(
-    store,
+    pin(store),
     { ...scan, limit },
     options ?? {},
   )) {

@@ -129,6 +129,7 @@ async function lead(
         const isFinished = await serve(hold, work, signal);
         // The deadline may have passed just as the candidate was elected. `serve` has then resigned without a callback.
         throwIfAborted(deadline?.signal);
+        if (!isFinished) throwIfAborted(context.epoch);
         if (isFinished || signal.aborted) return;
       }
     });
@@ -240,7 +241,7 @@ async function* leadersOf<Value>(
       yield leaderOf(entry);
     }
   } catch (error) {
-    if (!closed.aborted && !context.closing.aborted) throw error;
+    if (!closed.aborted && (context.isReplaced || !context.closing.aborted)) throw error;
   } finally {
     stop.detach();
   }

@@ -1,4 +1,5 @@
 import type { Compare, Revision } from "@aspenjs/api";
+import { isClusterReplaced } from "@aspenjs/api/internal";
 import type { Lease } from "@aspenjs/api/views";
 import {
   AnySignal,
@@ -218,6 +219,6 @@ export function lossOfKey(what: string): AspenError {
 
 export function lossOfLease(what: string, lease: Lease): AspenError {
   const cause = abandonedError(lease.signal);
-  if (cause.code === "shutting_down") return cause;
+  if (cause.code === "shutting_down" || isClusterReplaced(cause)) return cause;
   return new AspenError(cause.code, `${what} was lost: ${cause.message}`, { details: { isLost: true }, cause });
 }

@@ -121,6 +121,7 @@ class Member implements PartitionMember {
     onAbort(mirror.signal, () => stop.abort(abandonedError(mirror.signal)));
     onAbort(stop.signal, () => {
       for (const { hold } of this.#owned.values()) hold.lose(abandonedError(stop.signal));
+      if (context.isReplaced) setup.onError(stop.signal.reason);
       this.#noteChange();
     });
   }

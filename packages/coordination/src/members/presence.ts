@@ -26,7 +26,7 @@ export interface PresenceRequest {
 
 /** A key that is bound to the shared lease, and is written again with its latest value whenever it has gone. */
 export class Presence {
-  readonly #context: Context;
+  readonly #firstContext: Context;
   readonly #request: PresenceRequest;
   readonly #stop: AnySignal;
   #value: Uint8Array;
@@ -53,10 +53,15 @@ export class Presence {
   }
 
   private constructor(context: Context, request: PresenceRequest) {
-    this.#context = context;
+    this.#firstContext = context;
     this.#request = request;
     this.#value = request.value;
-    this.#stop = new AnySignal(request.signal, context.closing);
+    this.#stop = new AnySignal(request.signal, context.finalClosing);
+  }
+
+  /** A replaced cluster is one more way to lose the lease, after which the key is written in the new cluster. */
+  get #context(): Context {
+    return this.#firstContext.current;
   }
 
   /**

@@ -1,5 +1,5 @@
 import { loadOnDemand } from "#platform/on-demand";
-import { isBorrowing } from "@aspenjs/api/internal";
+import { isBorrowing, isClusterReplaced } from "@aspenjs/api/internal";
 import type { Codec, IterablePromise } from "@aspenjs/api/views";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import { AnySignal, assertWaitOptions, type Context, decodeWith } from "@aspenjs/coordination-core/internal";
@@ -107,11 +107,12 @@ async function messagesOf<Message>(
           for (const message of batch) {
             const nextTurn = inboxes.pace();
             if (nextTurn) await nextTurn;
-            if (signal.aborted) return;
+            if (signal.aborted) break;
             yield decodeWith(codec, needsCopy ? new Uint8Array(message) : message, { key });
           }
         }
       }
+      if (isClusterReplaced(signal.reason)) throwIfAborted(signal);
     } catch (error) {
       if (!AspenError.isCode(error, "shutting_down")) throw error;
     } finally {

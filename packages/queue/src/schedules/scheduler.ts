@@ -45,7 +45,9 @@ const REST_MS = 10;
  */
 const BATCH_SCHEDULES = 200;
 
-type Parts = Pick<QueueParts<unknown>, "context" | "keys" | "storeJob">;
+interface Parts extends Pick<QueueParts<unknown>, "context" | "keys" | "storeJob"> {
+  readonly current: Parts;
+}
 /** What keeps a scheduler running: a worker, or the key of a schedule that this context has defined. */
 type User = object | string;
 type Report = (error: unknown) => void;
@@ -118,6 +120,13 @@ class Scheduler {
     };
     const following = this.isPolling ? Promise.resolve() : this.#follow().catch(onError);
     this.#stopped = Promise.all([following, this.#run().catch(onError)]);
+    onAbort(this.#stopping.signal, () => {
+      if (!context.isReplaced) return;
+      // The schedules that this process has defined go on in the new cluster. Workers move there by themselves.
+      for (const [user, reportOfUser] of users) {
+        if (typeof user === "string") useScheduler(parts.current, user, reportOfUser);
+      }
+    });
   }
 
   get isRunning(): boolean {

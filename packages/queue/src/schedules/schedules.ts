@@ -23,7 +23,7 @@ export async function addSchedule<Job>(
   useScheduler(parts, keyOf(parts, id), (error) => warnOf(parts.name, "a schedule has stopped", error));
 }
 
-export async function removeSchedule(parts: AnyQueue, id: string, options?: WaitOptions): Promise<boolean> {
+export async function removeSchedule<Job>(parts: QueueParts<Job>, id: string, options?: WaitOptions): Promise<boolean> {
   assertWaitOptions(options);
   const { deletedCount } = await parts.context.store.write({ kind: "delete", key: keyOf(parts, id) }, options);
   await releaseScheduler(parts, keyOf(parts, id));

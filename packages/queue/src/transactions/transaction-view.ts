@@ -80,6 +80,7 @@ class TransactionView<Value> implements Transaction<Value> {
   }
 
   enqueue<Job>(queue: JobTarget<Job>, job: Job, options?: AddOptions): void {
+    this.#draft.context.epoch?.throwIfAborted();
     const parts = QueueHandle.partsOf(queue);
     if (parts?.context.keyspace !== this.#draft.context.keyspace) {
       throw new AspenError("invalid_request", "enqueue(queue, job) needs a queue of the same client or namespace");

@@ -7,6 +7,7 @@ import {
   assertInteger,
   assertOptions,
   bucketsOf,
+  type Context,
   retryFailedStarts,
   retryLoading,
   settledWithin,
@@ -124,15 +125,13 @@ class QueueWorker<Job> implements Worker {
   /** Aborts all of the worker's calls to the store when the closing client's deadline has passed. */
   readonly #ending = new AnySignal();
   readonly #ended: Promise<void>;
+  #unregister: () => void;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(parts: WorkerParts<Job>, signal: AbortSignal | undefined) {
     this.#parts = parts;
     const { context } = parts.queue;
-    const unregister = context.onClose((deadline) => {
-      onAbort(deadline, () => this.#ending.abort());
-      return this.close({ timeoutMs: 0 });
-    });
+    this.#unregister = this.#closeWith(context);
     const stopFirst = (): Promise<void> => {
       this.#closing.abort();
       return this.#stop(CLIENT_CLOSE_GRACE_MS);
@@ -140,7 +139,7 @@ class QueueWorker<Job> implements Worker {
     context.workers.add(stopFirst);
     const removeListener = onAbort(signal, () => this.#stopping.abort());
     this.#ended = this.#run().finally(() => {
-      unregister();
+      this.#unregister();
       context.workers.delete(stopFirst);
       removeListener();
     });
@@ -174,35 +173,53 @@ class QueueWorker<Job> implements Worker {
     return this.close();
   }
 
+  #closeWith(context: Context): () => void {
+    return context.onClose(async (deadline) => {
+      if (context.isReplaced) return;
+      onAbort(deadline, () => this.#ending.abort());
+      await this.close({ timeoutMs: 0 });
+    });
+  }
+
   async #run(): Promise<void> {
-    const { queue, report } = this.#parts;
     const stopping = this.#stopping.signal;
-    const signals = {
-      stopping,
-      closing: this.#closing.signal,
-      abandoning: this.#abandoning.signal,
-      ending: this.#ending.signal,
-    };
+    let { queue } = this.#parts;
+    for (;;) {
+      try {
+        await this.#runEpoch(queue);
+      } catch (error) {
+        if (!this.#closing.signal.aborted && !queue.context.closing.aborted && error !== stopping.reason) {
+          this.#failure = { error };
+          this.#parts.report(error);
+        }
+      }
+      if (!queue.context.isReplaced || stopping.aborted) return;
+      queue = queue.current;
+      this.#unregister = this.#closeWith(queue.context);
+    }
+  }
+
+  /** Works until the worker stops, or its cluster is replaced. The latter aborts the handlers, and records nothing. */
+  async #runEpoch(queue: QueueParts<Job>): Promise<void> {
+    const { report } = this.#parts;
+    const { context } = queue;
+    const stopping = this.#stopping.signal;
+    const code = await retryLoading(context, stopping, report, loadOnDemand);
+    const abandoning = new AnySignal(this.#abandoning.signal, context.epoch);
+    const ending = new AnySignal(this.#ending.signal, context.epoch);
+    const signals = { stopping, closing: this.#closing.signal, abandoning: abandoning.signal, ending: ending.signal };
     try {
-      const { WorkerLoop, useScheduler, releaseScheduler } = await retryLoading(
-        queue.context,
-        stopping,
-        report,
-        loadOnDemand,
-      );
-      await retryFailedStarts(queue.context, stopping, report, async () => {
-        useScheduler(queue, this, report);
+      await retryFailedStarts(context, stopping, report, async () => {
+        code.useScheduler(queue, this, report);
         try {
-          await new WorkerLoop(this.#parts, signals).run();
+          await new code.WorkerLoop({ ...this.#parts, queue }, signals).run();
         } finally {
-          await releaseScheduler(queue, this);
+          await code.releaseScheduler(queue, this);
         }
       });
-    } catch (error) {
-      if (!this.#closing.signal.aborted && !queue.context.closing.aborted && error !== stopping.reason) {
-        this.#failure = { error };
-        report(error);
-      }
+    } finally {
+      abandoning.detach();
+      ending.detach();
     }
   }
 }

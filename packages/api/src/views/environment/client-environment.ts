@@ -10,6 +10,7 @@ export interface ClientEnvironmentOptions {
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
   readonly logger?: Logger;
+  readonly currentEpoch?: (() => AbortSignal | undefined) | undefined;
 }
 
 /**
@@ -22,13 +23,19 @@ export class ClientEnvironment implements StoreEnvironment {
   readonly random: Random;
   readonly logger: Logger;
   readonly #cleanUps = { work: new Set<CleanUp>(), leases: new Set<CleanUp>() };
+  readonly #currentEpoch: ClientEnvironmentOptions["currentEpoch"];
   #state: "open" | "closing" | "closed" = "open";
 
-  constructor({ clock, retryClock = clock, random, logger = SILENT_LOGGER }: ClientEnvironmentOptions) {
+  constructor({ clock, retryClock = clock, random, logger = SILENT_LOGGER, currentEpoch }: ClientEnvironmentOptions) {
     this.clock = clock;
     this.retryClock = retryClock;
     this.random = random;
     this.logger = logger;
+    this.#currentEpoch = currentEpoch;
+  }
+
+  get epoch(): AbortSignal | undefined {
+    return this.#currentEpoch?.();
   }
 
   get isClosed(): boolean {

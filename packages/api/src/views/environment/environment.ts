@@ -21,6 +21,12 @@ export interface StoreEnvironment {
   readonly random: Random;
   /** The logger of the store's client. A store without a client, or of an earlier release, has none. */
   readonly logger?: Logger | undefined;
+  /**
+   * Aborts when the client leaves its current cluster for one that has replaced it. The time with one cluster is an
+   * _epoch_, and each has its own signal. A client that never changes its cluster has none.
+   * @internal
+   */
+  readonly epoch?: AbortSignal | undefined;
   /** The client has run its clean-ups and refuses all calls, so there is no point in trying again. */
   readonly isClosed: boolean;
   /**
@@ -53,6 +59,10 @@ export class WrapperEnvironment implements StoreEnvironment {
 
   get logger(): Logger | undefined {
     return this.#inner.logger;
+  }
+
+  get epoch(): AbortSignal | undefined {
+    return this.#inner.epoch;
   }
 
   readonly learn = (inner: StoreEnvironment): void => {

@@ -30,3 +30,8 @@ export function pauseMs(random: Random, failures: number): number {
   const baseMs = Math.min(PAUSE_MS_MAX, PAUSE_MS_MIN * 2 ** (failures - 1));
   return baseMs + random.below(baseMs);
 }
+
+/** Whether the error says that the client has left its cluster for one that has replaced it. */
+export function isClusterReplaced(error: unknown): boolean {
+  return error instanceof AspenError && error.details["reason"] === "clusterReplaced";
+}

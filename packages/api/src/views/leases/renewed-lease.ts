@@ -9,16 +9,16 @@
  * AVL3  The signal aborts before the revocation is sent.
  */
 import { AspenError, type CancelTimer, type Clock } from "@aspenjs/runtime";
-import { bindToContext, sleep, waitFor } from "@aspenjs/runtime/internal";
+import { abandonedError, bindToContext, onAbort, sleep, waitFor } from "@aspenjs/runtime/internal";
 import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { limitArguments } from "../../arguments/surplus.ts";
 import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { LeaseId } from "../../leases/lease.ts";
 import type { StoreEnvironment } from "../environment/environment.ts";
-import { isOutage, pauseMs } from "../environment/retries.ts";
+import { isClusterReplaced, isOutage, pauseMs } from "../environment/retries.ts";
 import { withDetails } from "../pipeline/call.ts";
-import { environmentOf } from "../pipeline/keyspace.ts";
+import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import type { Lease } from "./lease.ts";
 
 /**
@@ -82,15 +82,18 @@ export class RenewedLease implements Lease {
   constructor(store: KeyValueStore, grant: Grant) {
     this.id = grant.id;
     this.ttlMs = grant.ttlMs;
-    this.#store = store;
+    this.#store = pin(store);
     this.#environment = environmentOf(store);
     this.#grant = grant;
     this.#confirmedAt = grant.calledAt;
-    const { clock } = this.#environment;
+    const { clock, epoch } = this.#environment;
     const kept = clock.still?.keepLease(this.id, clock, () => this.#renew());
     this.#clock = kept?.clock ?? clock;
     this.#watchForLoss();
     void this.#keepRenewing().finally(() => kept?.end());
+    if (epoch === undefined) return;
+    const ignoreEpoch = onAbort(epoch, () => void this.end(abandonedError(epoch)));
+    onAbort(this.#alive.signal, ignoreEpoch);
   }
 
   get signal(): AbortSignal {
@@ -209,6 +212,8 @@ export class RenewedLease implements Lease {
         await this.#store.write({ kind: "leaseRevoke", leaseId: this.id }, { signal });
         return;
       } catch (error) {
+        // The cluster that granted the lease is gone. A copy of the lease in a backup expires by itself.
+        if (isClusterReplaced(error)) return;
         if (signal.aborted || !isOutage(error)) throw error;
       }
       await sleep(retryClock, pauseMs(random, failures), signal);

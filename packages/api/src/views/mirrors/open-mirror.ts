@@ -8,7 +8,15 @@
  * AVM2  A mirror that has stopped changes no more.
  */
 import { AspenError } from "@aspenjs/runtime";
-import { abandonedError, bindToContext, isError, sleep, throwIfAborted, waitFor } from "@aspenjs/runtime/internal";
+import {
+  abandonedError,
+  bindToContext,
+  isError,
+  onAbort,
+  sleep,
+  throwIfAborted,
+  waitFor,
+} from "@aspenjs/runtime/internal";
 import { assertKnownOptions } from "../../arguments/known-options.ts";
 import { wrongCall } from "../../arguments/signature.ts";
 import { assertNoSurplus, limitArguments } from "../../arguments/surplus.ts";
@@ -20,7 +28,7 @@ import type { StoreEnvironment } from "../environment/environment.ts";
 import { warn } from "../environment/platform.ts";
 import { isOutage, pauseMs } from "../environment/retries.ts";
 import { isHistoryGone } from "../one-revision/change-feed.ts";
-import { environmentOf } from "../pipeline/keyspace.ts";
+import { environmentOf, pin } from "../pipeline/keyspace.ts";
 import { frozenMap, GuardedMap } from "../subscriptions/frozen-map.ts";
 import { Notifier } from "../subscriptions/notifier.ts";
 import type { MapSnapshot, Subscribable } from "../subscriptions/subscribable.ts";
@@ -111,7 +119,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
     super();
     const { onError = warn, signal, deadlineMs } = options;
     const calls = { signal: this.#running.signal, ...(deadlineMs === undefined ? {} : { deadlineMs }) };
-    this.#source = new MirrorSource(store, codec, { kind: "prefix", prefix }, calls);
+    this.#source = new MirrorSource(pin(store), codec, { kind: "prefix", prefix }, calls);
     this.#environment = environmentOf(store);
     this.#onError = bindToContext(onError);
     this.#notifier = new Notifier(this.#environment.retryClock);
@@ -119,11 +127,15 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
       () => (this.#snapshot ??= frozenMap(this, { error: this.#stopReason })),
     );
     const unregister = this.#environment.onClose(() => this.#stop(closed("its client")));
-    const onAbort = (): void => this.#stop(closed("it"));
-    signal?.addEventListener("abort", onAbort);
+    const close = (): void => this.#stop(closed("it"));
+    signal?.addEventListener("abort", close);
+    const { epoch } = this.#environment;
+    // After the end of the epoch, the first read fails instead.
+    const ignoreEpoch = epoch?.aborted === false ? onAbort(epoch, () => this.#fail(epoch.reason)) : undefined;
     this.#release = () => {
       unregister();
-      signal?.removeEventListener("abort", onAbort);
+      ignoreEpoch?.();
+      signal?.removeEventListener("abort", close);
     };
   }
 
@@ -146,13 +158,13 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
   changes(options: { readonly signal?: AbortSignal } = {}): ChangeReader<Value> {
     assertKnownOptions(options, ["signal"], "for await (const change of mirror.changes()) …");
     const { signal } = options;
-    const onAbort = (): void => reader.close();
+    const close = (): void => reader.close();
     const reader = new ChangeReader<Value>(() => {
       this.#readers.delete(reader);
-      signal?.removeEventListener("abort", onAbort);
+      signal?.removeEventListener("abort", close);
     });
     this.#readers.add(reader);
-    signal?.addEventListener("abort", onAbort);
+    signal?.addEventListener("abort", close);
     if (signal?.aborted === true) reader.close();
     if (this.signal.aborted) reader.end(this.#failure ?? "closed");
     return reader;

@@ -10,6 +10,7 @@ import { NamespaceKeys } from "../namespaces/namespace-keys.ts";
 import { PrefixedStore } from "../namespaces/prefixed-store.ts";
 import type { Call, CallBody } from "./call.ts";
 import { LazyState } from "./lazy-state.ts";
+import { pinnedStore } from "./pinned-store.ts";
 import { PlainPipeline, type Pipeline } from "./pipeline.ts";
 
 /** The symbol is registered, because a program may have several copies of this package. */
@@ -32,6 +33,7 @@ export class Keyspace {
   readonly prefix: string;
   readonly #keys: NamespaceKeys | undefined;
   #state: LazyState<KeyValueStore> | undefined;
+  #pinned: { readonly epoch: AbortSignal; readonly keyspace: Keyspace } | undefined;
 
   constructor(
     store: KeyValueStore,
@@ -59,6 +61,23 @@ export class Keyspace {
     const inner = new Keyspace(new PrefixedStore(root.store, keys), this.environment, this.pipeline, { root, keys });
     inner.attachTo(inner.store);
     return inner;
+  }
+
+  /**
+   * Returns these keys in the client's current cluster only. The result has its own `state`, and its store refuses all
+   * calls once the client has changed to another cluster. Code that relies on earlier answers must use it.
+   */
+  pinned(): Keyspace {
+    const { epoch } = this.environment;
+    if (epoch === undefined) return this;
+    if (this.#pinned?.epoch === epoch) return this.#pinned.keyspace;
+    const keyspace =
+      this.root === this
+        ? new Keyspace(pinnedStore(this.store, epoch), this.environment, this.pipeline)
+        : this.root.pinned().under(this.prefix);
+    keyspace.attachTo(keyspace.store);
+    keyspace.#pinned = this.#pinned = { epoch, keyspace };
+    return keyspace;
   }
 
   /** Makes this the keyspace of a store that Aspen has made. */
@@ -99,6 +118,12 @@ export function keyspaceOf(store: KeyValueStore): Keyspace {
   const lifted = new Keyspace(store, carried?.keyspace.environment ?? new WrapperEnvironment());
   LIFTED.set(store, lifted);
   return lifted;
+}
+
+/** Returns the store of `Keyspace.pinned`, or the same store if its client never changes its cluster. */
+export function pin(store: KeyValueStore): KeyValueStore {
+  const keyspace = keyspaceOf(store);
+  return keyspace.environment.epoch === undefined ? store : keyspace.pinned().store;
 }
 
 export function environmentOf(store: KeyValueStore): StoreEnvironment {

@@ -3,7 +3,7 @@ import { bindToContext } from "@aspenjs/runtime/internal";
 import { wrongCall } from "../../arguments/signature.ts";
 import type { CallOptions } from "../../call-options.ts";
 import { assertUserKey } from "../../entries/key.ts";
-import { environmentOf, keyspaceOf } from "../pipeline/keyspace.ts";
+import { environmentOf, keyspaceOf, pin } from "../pipeline/keyspace.ts";
 import type { UpdateOptions } from "../short-forms/short-forms.ts";
 import { callOptionsOf, lifetimeOf } from "../short-forms/short-signatures.ts";
 import type { ValueCoder } from "../value-coder.ts";
@@ -34,7 +34,7 @@ export function update<Value>(
   options: UpdateOptions | undefined,
   part?: CallOptions,
 ): Promise<Value | undefined> {
-  const { store } = coder;
+  const store = pin(coder.store);
   assertUserKey(key);
   const lifetime = lifetimeOf(store, options);
   const { deadlineMs = 1 } = options ?? {};
