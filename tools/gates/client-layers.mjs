@@ -9,7 +9,7 @@ const clientLayers = [
   ["backup", "keys"],
   ["."],
   ["lazy"],
-  ["system"],
+  ["system", "following"],
   ["libp2p"],
 ];
 

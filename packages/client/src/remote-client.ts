@@ -66,6 +66,7 @@ export interface RemoteClientParts {
   readonly clock: Clock;
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
+  readonly currentEpoch: (() => AbortSignal) | undefined;
   readonly writeFile: WriteFile | undefined;
   /** Whether `close` also stops the transport. */
   readonly ownsTransport: boolean;

@@ -5,7 +5,7 @@
  *      attempt is pending.
  */
 import { AspenError, type CallOptions, type Clock, type ReadOptions } from "@aspenjs/api";
-import { detailsOf, withDetails } from "@aspenjs/api/internal";
+import { detailsOf, isClusterReplaced, withDetails } from "@aspenjs/api/internal";
 import type { Repeatability } from "@aspenjs/protocol/internal";
 import { abandonedError, DeadlineTimer, NumberMap } from "@aspenjs/runtime/internal";
 import type { ConnectionGate } from "../connections/connection-gate.ts";
@@ -21,6 +21,7 @@ export interface CallTableOptions {
   readonly clock: Clock;
   readonly deadlineMsDefault: number;
   readonly obstacle?: (() => AspenError | undefined) | undefined;
+  readonly currentEpoch?: (() => AbortSignal) | undefined;
   readonly gate?: ConnectionGate | undefined;
 }
 
@@ -77,6 +78,11 @@ export class CallTable {
     this.closing = new Closing(options.clock);
     this.#options = options;
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
+  }
+
+  /** See `StoreEnvironment.epoch`. */
+  get epoch(): AbortSignal | undefined {
+    return this.#options.currentEpoch?.();
   }
 
   get callCount(): number {
@@ -224,6 +230,7 @@ export class CallTable {
     // waits.
     for (const call of this.#calls.values().toReversed()) {
       if (failure === undefined) call.shutDown();
+      else if (isClusterReplaced(failure)) call.interrupt(failure);
       else call.fail(failure);
     }
   }

@@ -140,6 +140,11 @@ export class PendingCall<Answer = never> {
     this.fail(new AspenError("shutting_down", "the client was closed", { details: { outcome: this.#outcome() } }));
   }
 
+  /** Fails the call with this error, and says in it whether the call may have taken effect. */
+  interrupt({ code, message, retryable, details }: AspenError): void {
+    this.fail(new AspenError(code, message, { retryable, details: { ...details, outcome: this.#outcome() } }));
+  }
+
   /** Resolves after the delay. Never resolves when the call ends before. */
   wait(delayMs: number, timers: Pick<Clock, "setTimer"> = this.#options.clock): Promise<void> {
     assert(this.#cancelWait === undefined, "a call waits for one timer at a time");

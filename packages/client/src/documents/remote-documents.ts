@@ -175,8 +175,10 @@ class RemoteDocument implements ClusterDocument {
     const { signal } = options;
     const call = { deadlineMs, ...options, isBackground: true };
     let after: DocumentPosition | undefined;
+    const { epoch } = this.#driver;
     for (;;) {
       throwIfAborted(signal);
+      throwIfAborted(epoch);
       const request = { kind: "followDocument", name: this.name, after, waitMs } as const;
       const { changes, position } = await this.#driver.call(request, call);
       yield* changes;

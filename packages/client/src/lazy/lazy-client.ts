@@ -6,7 +6,7 @@ import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { AspenClient } from "../aspen-client.ts";
 import { deadlineOf } from "../calls/pending-call.ts";
 import type { RetryPolicy } from "../calls/retry-policy.ts";
-import { assembleParts, positionRequest, type ConnectClientOptions } from "../connect-client.ts";
+import { assembleParts, positionRequest, type ClientOptions } from "../connect-client.ts";
 import { ClusterAccess } from "../connections/cluster-access.ts";
 import { limits } from "../limits.ts";
 import { closeSession, createRemoteClient, type RemoteClientParts } from "../remote-client.ts";
@@ -28,7 +28,7 @@ export interface LazyClient extends AspenClient {
 }
 
 /** The ticket and the transport with which one start of a lazy client reaches the cluster. */
-type Route = Pick<ConnectClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "cache">;
+type Route = Pick<ClientOptions, "ticket" | "transport" | "nearest" | "obstacle" | "cache">;
 
 export interface StartContext {
   /** Aborts when the start is not needed any more. */
@@ -49,8 +49,8 @@ export interface StartContext {
 }
 
 export interface LazyOptions extends Pick<
-  ConnectClientOptions,
-  "logger" | "endpoint" | "nearest" | "deadlineMs" | "writeFile"
+  ClientOptions,
+  "logger" | "endpoint" | "nearest" | "deadlineMs" | "writeFile" | "follower"
 > {
   /** Whether the node runs on this machine. */
   readonly isLocal?: boolean;
@@ -141,7 +141,7 @@ class LazyConnection {
     const clock = this.#lifecycle.workClock(createSystemClock());
     const client = withPrimitives(createRemoteClient({ ...this.#parts, clock }, ""));
     const close = client.close.bind(client);
-    defineStartedProperty(client, "clusterId", () => this.#clusterId);
+    defineStartedProperty(client, "clusterId", () => this.#options.follower?.clusterId ?? this.#clusterId);
     return Object.assign(client, {
       ready: (...given: [CallOptions?]) => this.#asWork(() => this.#ready(given)),
       close: () => (this.#closing ??= this.#asWork(close)),
@@ -206,8 +206,8 @@ class LazyConnection {
       this.#access.use(route.ticket, route.nearest ?? this.#options.nearest);
       const { clusterId } = this.#access.ticket;
       // A restart must reach the same cluster, because in another one this client's session and lease ids would belong
-      // to other clients.
-      if (clusterId !== (this.#clusterId ?? clusterId)) {
+      // to other clients. A follower has dropped them by now.
+      if (this.#options.follower === undefined && clusterId !== (this.#clusterId ?? clusterId)) {
         throw new AspenError(
           "conflict",
           "the client has used another cluster before; restart the program, or make a new client",

@@ -191,5 +191,5 @@ export type {
   ShareOptions,
 } from "../documents/document-client.ts";
 export type { LazyClient } from "../lazy/lazy-client.ts";
-export type { ConnectOptions } from "./connect-arguments.ts";
+export type { ConnectOptions, PeerConnectOptions } from "./connect-arguments.ts";
 export type { TicketSource } from "./renewed-ticket.ts";

@@ -30,7 +30,16 @@ export interface ConnectOptions {
   }) => Transport | Promise<Transport>;
 }
 
-export type OptionsWithTicket = ConnectOptions & { readonly ticket?: string | TicketSource | undefined };
+/** How a worker or a script reaches a cluster without a ticket. Such a client also follows a restore of its cluster. */
+export interface PeerConnectOptions extends Pick<ConnectOptions, "deadlineMs" | "signal" | "logger"> {
+  /** The addresses of the instances, as for `open`. One DNS name may stand for all. `undefined` is refused. */
+  readonly peers: readonly string[] | undefined;
+  /** The cluster secret, as for `open`. It is never sent. `undefined` is refused. */
+  readonly secret: string | Uint8Array | undefined;
+}
+
+export type OptionsWithTicket = ConnectOptions &
+  Partial<PeerConnectOptions> & { readonly ticket?: string | TicketSource | undefined };
 
 export type ConnectParameters = [
   (string | TicketSource | OptionsWithTicket | undefined)?,
@@ -42,7 +51,17 @@ const { anything: any } = argumentChecks.is;
  * The known option names. Any value passes here, because values are checked where they are used, for both forms of the
  * call.
  */
-const FIELDS = { ticket: any, endpoint: any, nearest: any, deadlineMs: any, signal: any, logger: any, transport: any };
+const FIELDS = {
+  ticket: any,
+  peers: any,
+  secret: any,
+  endpoint: any,
+  nearest: any,
+  deadlineMs: any,
+  signal: any,
+  logger: any,
+  transport: any,
+};
 const TRANSPORT_EXAMPLE = "connect(ticket, { transport: (context) => new Endpoint(backend, context) })";
 const EXAMPLE = 'connect(), connect(ticket) or connect({ ticket, endpoint: "localhost:7600" })';
 
@@ -56,6 +75,15 @@ export function readOptions(parameters: readonly unknown[], name = "connect"): O
     throw wrongCall("options.transport must be a function that creates a transport", TRANSPORT_EXAMPLE);
   }
   return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
+}
+
+/**
+ * Whether the options ask for a connection by the secret. Unset variables count too, unless there is a ticket, because the
+ * default ticket may lead to another cluster.
+ */
+export function namesPeers(options: OptionsWithTicket): boolean {
+  if (options.ticket !== undefined) return (options.peers ?? options.secret) !== undefined;
+  return "peers" in options || "secret" in options;
 }
 
 /**

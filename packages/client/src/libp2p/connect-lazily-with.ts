@@ -1,15 +1,17 @@
 import { bindCallbacks } from "@aspenjs/runtime/internal";
 import type { WriteFile } from "../backup/remote-backup.ts";
 import type { Host } from "../lazy/host.ts";
-import { createLazyClient, type LazyClient, type StartContext } from "../lazy/lazy-client.ts";
-import { readOptions, type OptionsWithTicket } from "./connect-arguments.ts";
-import { startTransport } from "./connect-with.ts";
+import { createLazyClient, type LazyClient, type LazyOptions, type StartContext } from "../lazy/lazy-client.ts";
+import { namesPeers, readOptions, type OptionsWithTicket } from "./connect-arguments.ts";
+import { connectRoute, startTransport } from "./connect-with.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 
 /** The parts of `connectLazily` that differ between Node.js and a browser. */
 interface Platform {
   readonly host: Host;
   readonly writeFile?: WriteFile;
+  /** A page lacks this, and its `withTicket` refuses the secret. */
+  readonly forPeers?: (options: OptionsWithTicket) => LazyOptions;
   /**
    * Finds the ticket and passes it to `use`. Errors of `use` get a hint about the ticket, such as where it came from.
    */
@@ -19,11 +21,15 @@ interface Platform {
   ) => Promise<Result>;
 }
 
-export function connectLazilyWith(parameters: readonly unknown[], { host, withTicket, ...rest }: Platform): LazyClient {
+export function connectLazilyWith(
+  parameters: readonly unknown[],
+  { host, withTicket, forPeers, ...rest }: Platform,
+): LazyClient {
   return createLazyClient(host, () => {
     // `createLazyClient` calls this callback at once, so the callbacks in the options are bound to the async context in
     // which `connectLazily` was called. If the options are invalid, the client's first call gets the error.
     const options = bindCallbacks(readOptions(parameters, "connectLazily"));
+    if (forPeers !== undefined && namesPeers(options)) return forPeers(options);
     return {
       ...options,
       ...rest,
@@ -33,15 +39,8 @@ export function connectLazilyWith(parameters: readonly unknown[], { host, withTi
 }
 
 async function start(ticket: string | TicketSource, options: OptionsWithTicket, context: StartContext) {
-  const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
   context.onWaiting("it waits for its ticket");
-  const route = await startTransport(ticket, { ...options, signal }, context.clock, context);
-  const stop = (): Promise<void> => route.transport.stop();
-  try {
-    await context.connect(route, signal);
-  } catch (error) {
-    await stop();
-    throw error;
-  }
-  return { stop };
+  return connectRoute(options, context, (signal) =>
+    startTransport(ticket, { ...options, signal }, context.clock, context),
+  );
 }

@@ -1,4 +1,4 @@
-import { SILENT_LOGGER, type Clock } from "@aspenjs/api";
+import { SILENT_LOGGER, type Clock, type Transport } from "@aspenjs/api";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import type { ClientTransportOptions } from "@aspenjs/transport/client";
@@ -6,6 +6,7 @@ import { createCallingTransport } from "@aspenjs/transport/internal/client";
 import type { CoreClient } from "../aspen-client.ts";
 import type { WriteFile } from "../backup/remote-backup.ts";
 import { connectCoreClient, type ConnectClientOptions } from "../connect-client.ts";
+import type { StartContext } from "../lazy/lazy-client.ts";
 import type { ConnectOptions } from "./connect-arguments.ts";
 import { RenewedTicket, type TicketSource } from "./renewed-ticket.ts";
 
@@ -35,14 +36,41 @@ export async function startTransport(
   clock: Clock,
   background?: ClientTransportOptions["background"],
 ): Promise<Pick<ConnectClientOptions, "ticket" | "transport">> {
+  const given = typeof ticket === "string" ? ticket : await RenewedTicket.fetch(ticket, clock, options);
+  const transport = await startedTransport(options, clock, background);
+  return typeof given === "string"
+    ? { ticket: given, transport }
+    : { ticket: () => given.text, transport: given.renewingOn(transport) };
+}
+
+export async function startedTransport(
+  options: ConnectOptions,
+  clock: Clock,
+  background?: ClientTransportOptions["background"],
+): Promise<Transport> {
   const { logger } = options;
   const logging = logger === undefined ? {} : { logger };
-  const given = typeof ticket === "string" ? ticket : await RenewedTicket.fetch(ticket, clock, options);
   const transport = await (options.transport === undefined
     ? createCallingTransport({ gate: GATE, clock, background, ...logging })
     : options.transport({ gate: GATE, clock, random: createSystemRandom(), logger: logger ?? SILENT_LOGGER }));
   await transport.start();
-  return typeof given === "string"
-    ? { ticket: given, transport }
-    : { ticket: () => given.text, transport: given.renewingOn(transport) };
+  return transport;
+}
+
+/** Makes one start of a lazy client, over the ticket and the transport that `find` returns. */
+export async function connectRoute(
+  options: ConnectOptions,
+  context: StartContext,
+  find: (signal: AbortSignal) => Promise<Pick<ConnectClientOptions, "ticket" | "transport">>,
+): Promise<{ stop(): Promise<void> }> {
+  const signal = options.signal ? AbortSignal.any([options.signal, context.signal]) : context.signal;
+  const route = await find(signal);
+  const stop = (): Promise<void> => route.transport.stop();
+  try {
+    await context.connect(route, signal);
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+  return { stop };
 }

@@ -3,8 +3,9 @@ import type { LazyClient } from "../lazy/lazy-client.ts";
 import { processHost } from "../system/process-host.ts";
 import { writeFileOnDemand as writeFile } from "../system/write-file.ts";
 import { withPrimitives } from "../with-primitives.ts";
-import type { ConnectOptions, ConnectParameters } from "./connect-arguments.ts";
+import type { ConnectOptions, ConnectParameters, PeerConnectOptions } from "./connect-arguments.ts";
 import { connectLazilyWith } from "./connect-lazily-with.ts";
+import { lazyOptionsForPeers } from "./connect-to-peers.ts";
 import { connectCore } from "./core/connect.ts";
 import { withTicket } from "./default-ticket.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
@@ -19,6 +20,15 @@ import type { TicketSource } from "./renewed-ticket.ts";
 export function connect(
   options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<AspenClient>;
+/**
+ * Connects a worker or a script by the peers and the secret that the instances give to `open`. Without `deadlineMs`, it
+ * waits for as long as they are forming their cluster.
+ * @throws AspenError `unauthorized` if the nodes have another secret, `conflict` if they are of several clusters, and
+ * `unavailable` at the deadline
+ * @example
+ * const aspen = await connect({ peers: ["app:7600"], secret: process.env.ASPEN_SECRET });
+ */
+export function connect(options: PeerConnectOptions): Promise<AspenClient>;
 /**
  * Connects to the cluster of a client ticket.
  * @param ticket `undefined`, as from an unset variable, is refused, because the default ticket may lead to another
@@ -39,11 +49,13 @@ export async function connect(...parameters: ConnectParameters): Promise<AspenCl
 export function connectLazily(
   options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
 ): LazyClient;
+/** Returns at once a client that connects by the peers and the secret of its cluster at its first call. */
+export function connectLazily(options: PeerConnectOptions): LazyClient;
 /**
  * Returns at once a client that connects to the cluster of this ticket at its first call. If the ticket is missing or
  * wrong, that call fails.
  */
 export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
-  return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket });
+  return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket, forPeers: lazyOptionsForPeers });
 }

@@ -1,5 +1,5 @@
 import { AspenError } from "@aspenjs/api";
-import { givenTicket, type OptionsWithTicket } from "./connect-arguments.ts";
+import { givenTicket, namesPeers, type OptionsWithTicket } from "./connect-arguments.ts";
 import type { TicketSource } from "./renewed-ticket.ts";
 
 const REMEDY = "a page has no default ticket, so let your server issue one and call connect(ticket)";
@@ -10,6 +10,9 @@ export async function withTicket<Result>(
   options: OptionsWithTicket,
   use: (ticket: string | TicketSource) => Promise<Result>,
 ): Promise<Result> {
+  if (namesPeers(options)) {
+    throw new AspenError("unsupported", "a page must never hold the cluster secret; let your server issue a ticket");
+  }
   try {
     return await use(givenTicket(options.ticket, REMEDY));
   } catch (error) {

@@ -19,6 +19,11 @@ export class RevisionFloor {
     return this.#revision;
   }
 
+  /** Forgets the revisions of a cluster that was replaced. */
+  reset(): void {
+    this.#revision = 0;
+  }
+
   /** Call this before the program learns of the revision. */
   raise(revision: Revision): void {
     if (revision > this.#revision) this.#revision = revision;

@@ -74,6 +74,11 @@ export class SessionKeeper {
     call.blockedBy = undefined;
   }
 
+  /** Forgets the session without closing it, because in a new cluster its id may belong to another client. */
+  reset(): void {
+    this.#state = { kind: "none" };
+  }
+
   /** Notes that the cluster has ended this session. */
   forget(session: OpenSession): void {
     if (this.#state.kind === "open" && this.#state.session === session) this.#state = { kind: "none" };
@@ -107,12 +112,13 @@ export class SessionKeeper {
       const window = new SessionWindow(limits.callsInFlightMax, this.#random.below(FIRST_SEQUENCE_MAX));
       return { sessionId, window, waiting: [], isUsed: false };
     });
-    const ended = opened.then(
+    const isWanted = (): boolean => this.#state.kind === "opening" && this.#state.ended === ended;
+    const ended: Promise<void> = opened.then(
       (session) => {
-        this.#state = { kind: "open", session, usedAt: startedAt, checkedAt: startedAt };
+        if (isWanted()) this.#state = { kind: "open", session, usedAt: startedAt, checkedAt: startedAt };
       },
       (error: unknown) => {
-        this.#state = before;
+        if (isWanted()) this.#state = before;
         const hasTimedOut = error instanceof AspenError && error.details["deadlineMs"] !== undefined;
         if (!hasTimedOut) throw error;
       },

@@ -1,6 +1,13 @@
 import type { CoreClient } from "../../aspen-client.ts";
 import { writeFileOnDemand as writeFile } from "../../system/write-file.ts";
-import { readOptions, type ConnectOptions, type ConnectParameters } from "../connect-arguments.ts";
+import {
+  namesPeers,
+  readOptions,
+  type ConnectOptions,
+  type ConnectParameters,
+  type PeerConnectOptions,
+} from "../connect-arguments.ts";
+import { connectToPeers } from "../connect-to-peers.ts";
 import { connectWith } from "../connect-with.ts";
 import { withTicket } from "../default-ticket.ts";
 import type { TicketSource } from "../renewed-ticket.ts";
@@ -13,6 +20,8 @@ import type { TicketSource } from "../renewed-ticket.ts";
 export function connect(
   options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<CoreClient>;
+/** Connects a client without primitives by the peers and the secret of its cluster. */
+export function connect(options: PeerConnectOptions): Promise<CoreClient>;
 /**
  * Connects a client without primitives to the cluster of a client ticket.
  * @param ticket a function is asked for a new ticket whenever the client needs one
@@ -25,5 +34,6 @@ export function connect(...parameters: ConnectParameters): Promise<CoreClient> {
 
 export async function connectCore(parameters: ConnectParameters): Promise<CoreClient> {
   const options = { ...readOptions(parameters), writeFile };
+  if (namesPeers(options)) return connectToPeers(options);
   return withTicket(options, (ticket) => connectWith(ticket, options));
 }

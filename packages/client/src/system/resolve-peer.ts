@@ -1,0 +1,21 @@
+import { lookup } from "node:dns/promises";
+import { AspenError } from "@aspenjs/api";
+
+/**
+ * Matches a DNS multiaddr that may stand for several nodes. It excludes one with a peer id, which means a single node,
+ * and a WebSocket address, whose name may be that of a proxy.
+ */
+const NAME_AND_PORT = /^\/dns([46]?)\/([^/]+)(\/tcp\/\d+|\/udp\/\d+\/quic-v1)$/;
+
+/**
+ * Resolves the DNS name in a multiaddr, and returns one multiaddr for each of its IP addresses.
+ * @throws AspenError `unavailable`
+ */
+export async function resolvePeer(peer: string): Promise<readonly string[]> {
+  const [, version, name, rest] = NAME_AND_PORT.exec(peer) ?? [];
+  if (name === undefined) return [peer];
+  const found = await lookup(name, { all: true, family: Number(version) }).catch((cause: Error) => {
+    throw new AspenError("unavailable", cause.message, { cause });
+  });
+  return [...new Set(found.map(({ family, address }) => `/ip${family}/${address}${rest}`))];
+}
