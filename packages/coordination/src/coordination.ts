@@ -151,10 +151,11 @@ function primitivesOf(context: Context): Primitives {
         {},
         deadlines,
       ),
-    election: (name) =>
-      limitArguments(lasting(election, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
+    election: <Value>(name: string) =>
+      limitArguments(lasting(election<Value>, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
     barrier: (name, options) => limitArguments(lasting(barrier, name, options), { arrive: 1 }, {}, deadlines),
-    service: (name) => limitArguments(lasting(service, name), { register: 3, instances: 1 }, {}, deadlines),
+    service: <Value>(name: string) =>
+      limitArguments(lasting(service<Value>, name), { register: 3, instances: 1 }, {}, deadlines),
     partitions: (name, options) => limitArguments(lasting(partitions, name, options), { run: 2 }, {}, deadlines),
     counter(name: string, options?: CounterOptions | number) {
       // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
@@ -169,7 +170,7 @@ function primitivesOf(context: Context): Primitives {
     rateLimit: (name, options) =>
       limitArguments(lasting(createRateLimit, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
     topic: (name, options) => lasting(createTopic, name, options),
-    queue: (name, options) => lasting(createQueue, name, options),
+    queue: <Job, Result>(name: string, options?: QueueOptions<Job>) => lasting(createQueue<Job, Result>, name, options),
     transact: (run, options) => context.keyspace.beforeClose(transact(context.current, run, options)),
   };
   return limitArguments(
