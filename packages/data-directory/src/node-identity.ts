@@ -1,8 +1,8 @@
 import type { NodeId, PeerId } from "@aspenjs/api";
 
 /**
- * The identity that a node creates at its first start. Only the cluster id can change, once, before the node belongs to
- * a cluster.
+ * The identity that a node creates at its first start. Only the cluster id can change, and only while the node has
+ * no data.
  */
 export interface NodeIdentity {
   readonly nodeId: NodeId;
@@ -27,7 +27,10 @@ export interface IdentityStore {
   readonly founding: string | undefined;
   /** Durably records that the node founds a cluster with this membership. It is called once in a node's lifetime. */
   recordFounding(digest: string): Promise<void>;
-  /** Whether `learnClusterId` may be called: the node has neither learned an id nor begun to found a cluster. */
+  /**
+   * Whether the node has neither learned an id nor begun to found a cluster. Otherwise only an empty node with automatic
+   * backups calls `learnClusterId`.
+   */
   readonly canLearnClusterId?: boolean;
   /**
    * Adopts the id of an existing cluster: changes `identity.clusterId` in place, and sets `founding` to "learned". Both

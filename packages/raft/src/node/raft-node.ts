@@ -79,6 +79,8 @@ export class RaftNode<Result> {
   readonly #applier: Applier<Result>;
   readonly #compactor: Compactor;
   readonly #snapshots: SnapshotService;
+  /** Whether a snapshot is being received or installed. @internal */
+  readonly isReceivingSnapshot = (): boolean => this.#snapshots.receiver.isBusy;
   readonly #proposing: ProposalQueue;
   readonly #proposals: ProposalTable<Result>;
   readonly #reads: ReadTable;

@@ -1,5 +1,6 @@
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
+import type { AdmissionService } from "../../membership/admission/admission-service.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
 import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automatic-backups.ts";
@@ -7,7 +8,9 @@ import { logOmissions, serveBackups } from "./backup-service.ts";
 import { backupBytes } from "./backup-source.ts";
 
 type BackupNeeds = Needs<"nodeId" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"> &
-  Needs<"transport" | "directory" | "faults" | "clock" | "random" | "logger" | "peerLogger">;
+  Needs<"transport" | "directory" | "faults" | "clock" | "random" | "logger" | "peerLogger"> & {
+    readonly admission: Pick<AdmissionService, "mayLearnAgain">;
+  };
 
 interface Uses extends Pick<AutomaticBackupsDeps, "warnings" | "isForming" | "wallMs"> {
   readonly clients: ClientEntrance;
@@ -40,6 +43,7 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
       onOmitted: (omissions) => logOmissions(logger, omissions),
     });
   const automatic = backups && new AutomaticBackups({ ...node, ...uses, backups, takeBackup, logger });
+  if (automatic?.restorer !== undefined) node.admission.mayLearnAgain = automatic.restorer.mayLearnAgain;
   const tasks: Omit<Feature, "name"> | undefined = automatic && {
     start: () => automatic.start(),
     stop: (reason) => automatic.stop(reason),

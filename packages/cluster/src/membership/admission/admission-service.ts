@@ -56,8 +56,14 @@ const NO_COMMON_SECRET =
  * A restored or recovered cluster, and one that has replaced its secret, has an id not derived from the secret. So an
  * empty node whose id is only derived from its secret takes the id of the first peer that proves the secret and names
  * another one. It stores the id before it admits that peer, and drops the peers that it has admitted before.
+ *
+ * That cluster may be lost and restored before the node has got any data. If `mayLearnAgain` allows it, the node then
+ * takes the id of a peer that dials it, or that has refused it. Such nodes do not refuse each other for their ids, so
+ * they all end up with the id of a node that has data.
  */
 export class AdmissionService {
+  /** Whether the node may give up a cluster whose id it has learned, or which it has agreed to found. */
+  mayLearnAgain: (founding: string) => boolean = () => false;
   readonly #deps: AdmissionDeps;
   readonly #challenges = new AdmissionChallenges();
   readonly #exchanges = new Map<PeerId, Promise<AdmittedNode>>();
@@ -71,6 +77,7 @@ export class AdmissionService {
    * Resolves when a learned cluster id is durable. If it cannot be stored, no peer is admitted until the next start.
    */
   #learned: Promise<void> | undefined;
+  #isStoringId = false;
 
   constructor(deps: AdmissionDeps) {
     this.#deps = deps;
@@ -90,7 +97,12 @@ export class AdmissionService {
   admit(peerId: PeerId): Promise<AdmittedNode> {
     const current = this.#exchanges.get(peerId);
     if (current !== undefined) return current;
-    const exchange = this.#exchange(peerId).finally(() => this.#exchanges.delete(peerId));
+    const exchange = this.#exchange(peerId)
+      .catch((error: unknown) => {
+        if (AspenError.isCode(error, "forbidden") && this.#canLearnAgain) return this.#exchange(peerId, true);
+        throw error;
+      })
+      .finally(() => this.#exchanges.delete(peerId));
     this.#exchanges.set(peerId, exchange);
     return exchange;
   }
@@ -125,7 +137,7 @@ export class AdmissionService {
     this.#deps.directory.forget(peerId);
   }
 
-  async #exchange(peerId: PeerId): Promise<AdmittedNode> {
+  async #exchange(peerId: PeerId, wasRefused = false): Promise<AdmittedNode> {
     const { transport, keyring, random, onMutuallyAdmitted } = this.#deps;
     const dialerNonce = random.bytes(protocolLimits.nonceBytes);
     const challenged = await this.#request(peerId, { kind: "challenge", nonce: dialerNonce });
@@ -147,7 +159,7 @@ export class AdmissionService {
     const proof = admissionProof(common.admissionKey, "dialer", transcript);
     // A node that may still adopt a cluster id sends none, because a peer refuses a different id without revealing its
     // own.
-    const node = this.#canLearn ? { ...this.#self(), clusterId: undefined } : this.#self();
+    const node = this.#canLearn || wasRefused ? { ...this.#self(), clusterId: undefined } : this.#self();
     const proven = await this.#request(peerId, { kind: "prove", proof, node });
     if (proven.kind !== "prove") throw unexpectedAnswerError();
     try {
@@ -226,13 +238,20 @@ export class AdmissionService {
     return keyring.accepted.some(({ secret }) => clusterIdOf(secret) === identity.clusterId);
   }
 
+  get #canLearnAgain(): boolean {
+    const founding = this.#deps.learning?.store.founding;
+    return founding !== undefined && this.mayLearnAgain(founding);
+  }
+
   /**
    * Adopts the cluster id of the peer if this node still may, and waits until an adopted id is on the disk.
    * @throws AspenError `unavailable`: the connection ended while the id was being stored
    */
   async #learnFrom(peerId: PeerId, { clusterId }: AdmittedNode): Promise<void> {
     const { identity, transport } = this.#deps;
-    if (clusterId !== undefined && clusterId !== identity.clusterId && this.#canLearn) {
+    if (clusterId !== undefined && clusterId !== identity.clusterId && (this.#canLearn || this.#canLearnAgain)) {
+      // This is no refusal, which would make a restored node give up its start (MF2).
+      if (this.#isStoringId) throw new AspenError("unavailable", "the node is storing the id of another cluster");
       this.#learned = this.#learn(peerId, clusterId);
     }
     if (this.#learned === undefined) return;
@@ -247,7 +266,9 @@ export class AdmissionService {
       if (peerId !== from) void transport.disconnect(peerId);
     }
     try {
+      this.#isStoringId = true;
       await learning?.store.learnClusterId?.(clusterId);
+      this.#isStoringId = false;
     } catch (cause) {
       logger.log("error", "the id of the cluster cannot be stored; restart this node", { reason: String(cause) });
       throw new AspenError("internal", "the node cannot store the id of the cluster", { cause });

@@ -115,7 +115,7 @@ export class IdentityFile implements IdentityStore {
   }
 
   async learnClusterId(clusterId: string): Promise<void> {
-    assert(this.canLearnClusterId, "a node learns one cluster id");
+    assert(this.canLearnClusterId || this.founding !== undefined, "no first agreement is on its way to the disk");
     this.identity.clusterId = clusterId;
     this.#record = { ...this.#record, clusterId, founding: FOUNDING_LEARNED };
     await this.#update(this.#record);

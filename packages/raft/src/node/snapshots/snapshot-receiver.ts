@@ -59,6 +59,10 @@ export class SnapshotReceiver {
     this.#deps = deps;
   }
 
+  get isBusy(): boolean {
+    return this.#current !== undefined;
+  }
+
   decide(token: Token, decision: SnapshotDecision): void {
     this.#offers.get(token)?.(decision);
     this.#offers.delete(token);

@@ -12,6 +12,7 @@ import { AspenError, type KeyValueEntry } from "@aspenjs/api";
 import { mustDecode } from "@aspenjs/codec/internal";
 import {
   findDamage,
+  FOUNDING_LEARNED,
   isDamageError,
   listSeries,
   replacedBy,
@@ -28,6 +29,7 @@ import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
 import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
 import { isInitialized } from "../../../foundation/node-parts.ts";
+import { limits } from "../../../limits.ts";
 import type { FoundingGuard, FoundingPart } from "../../../membership/bootstrap/founding-guard.ts";
 import { asAspenError } from "../../../tasks/background-faults.ts";
 import { newLedger } from "./backup-plan.ts";
@@ -36,7 +38,9 @@ import type { MarkerContent, OwnMarker } from "./own-marker.ts";
 import { dateOf, planRestore } from "./restore-plan.ts";
 import { retryMsAfter, timing } from "./timing.ts";
 
-export interface RestorerDeps extends Needs<"raft" | "transport" | "keyring" | "clock" | "random" | "logger"> {
+export interface RestorerDeps extends Needs<
+  "raft" | "state" | "transport" | "keyring" | "clock" | "random" | "logger"
+> {
   readonly backups: BackupParts;
   readonly marker: OwnMarker;
   readonly signal: AbortSignal;
@@ -63,6 +67,8 @@ export class Restorer implements FoundingGuard {
   #attempt: Attempt | undefined;
   #failedRestoreCount = 0;
   #startMs = 0;
+  /** When this node was last free to found a cluster. */
+  #freeMs = -Infinity;
 
   constructor(deps: RestorerDeps) {
     this.#deps = deps;
@@ -78,16 +84,33 @@ export class Restorer implements FoundingGuard {
     return this.#attempt?.kind === "decided";
   }
 
+  /**
+   * Whether this node may follow another cluster than the one that it has learned of, or has agreed to found. An
+   * agreement binds for as long as its founder can succeed (MF4).
+   */
+  readonly mayLearnAgain = (founding: string): boolean => {
+    const isHeld = this.ended !== undefined && this.obstacle !== undefined;
+    const hasLapsed = isHeld && this.#deps.clock.nowMs() - this.#freeMs >= limits.foundingMs;
+    return (founding === FOUNDING_LEARNED || hasLapsed) && this.#isVacant;
+  };
+
+  /** Whether this node has no data, and none is on its way. It may have heard from a leader that is gone. */
+  get #isVacant(): boolean {
+    const { raft, state } = this.#deps;
+    if (isInitialized(this.#deps) || raft.view.leader !== undefined || raft.isReceivingSnapshot()) return false;
+    return state.machine.appliedState.lastApplied.index === 0;
+  }
+
   start(part: () => FoundingPart): void {
     this.#startMs = this.#deps.clock.nowMs();
-    this.ended ??= this.#run(part);
+    this.ended ??= this.#run(() => (this.#isVacant ? part() : "none"));
   }
 
   /** Commits a decided restore (KAR4). @returns the ledger of the new cluster, or `undefined` if there is none */
   async commit(): Promise<BackupLedger | undefined> {
     const attempt = this.#attempt;
     if (attempt?.kind !== "decided") return undefined;
-    const isEmpty = !isInitialized(this.#deps) && this.#deps.raft.view.hardState.term === 0;
+    const isEmpty = !isInitialized(this.#deps) && this.#deps.raft.view.leader === undefined;
     await (isEmpty ? attempt.staged.commit() : attempt.staged.discard());
     return isEmpty ? attempt.ledger : undefined;
   }
@@ -95,6 +118,7 @@ export class Restorer implements FoundingGuard {
   async #run(part: () => FoundingPart): Promise<void> {
     const { backups, clock, logger, signal } = this.#deps;
     while (!signal.aborted && !isInitialized(this.#deps)) {
+      const wasFree = this.obstacle === undefined;
       const pauseMs = await this.#step(part).catch((error: unknown) => {
         this.#watch.noteOutage();
         this.obstacle =
@@ -102,6 +126,7 @@ export class Restorer implements FoundingGuard {
           `${asAspenError(error).message}. This instance tries again; to start empty, set backups.restore to "none"`;
         return timing.emptyPollMs;
       });
+      if (wasFree) this.#freeMs = clock.nowMs();
       if (this.isDecided) return backups.onRestartNeeded();
       await sleep(clock, pauseMs, signal);
     }
