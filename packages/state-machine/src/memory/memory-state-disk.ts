@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { LogId, SnapshotMeta, StorageFault } from "@aspenjs/api";
+import type { KeyValueEntry, LogId, SnapshotMeta, StorageFault } from "@aspenjs/api";
 import { MemoryTable } from "@aspenjs/kv-rules";
+import { savedStateOf, type FoundingState } from "../founding-state.ts";
 import { canonicalChunks, readCanonicalState, type CanonicalState } from "../snapshots/canonical-state.ts";
 import type { StateLimits } from "../limits.ts";
 import { ReplicaState } from "../replica-state.ts";
@@ -100,6 +101,13 @@ export class MemoryStateDisk {
   replace(bytes: Uint8Array): void {
     this.#contents = this.#contentsOf(bytes);
     this.#durable = heldIn(this.#contents);
+  }
+
+  /** Replaces all that the disk holds by the state of a new cluster, as a restore does. @internal */
+  found(entries: readonly KeyValueEntry[], state: FoundingState): void {
+    this.replace(bytesOf({ entries, state: savedStateOf(state) }));
+    this.snapshot = undefined;
+    this.incoming = undefined;
   }
 
   #contentsOf(bytes: Uint8Array): MemoryContents {

@@ -1,5 +1,5 @@
 // Earlier releases exported these names from `@aspenjs/state-machine/sqlite`.
 export { /** @deprecated Internal. */ FileLock } from "./file-lock.ts";
-export type { /** @deprecated Internal. */ FoundingState } from "./sqlite-state-builder.ts";
+export type { /** @deprecated Internal. */ FoundingState } from "../founding-state.ts";
 export { /** @deprecated Internal. */ SqliteStateBuilder } from "./sqlite-state-builder.ts";
 export { /** @deprecated Internal. */ stateFileNames } from "./upgrade/change-files.ts";

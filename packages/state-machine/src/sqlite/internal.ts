@@ -1,6 +1,7 @@
 // For the other packages of Aspen. Any release may change or remove these names.
 export { FileLock } from "./file-lock.ts";
-export { SqliteStateBuilder, type FoundingState } from "./sqlite-state-builder.ts";
+export type { FoundingState } from "../founding-state.ts";
+export { SqliteStateBuilder } from "./sqlite-state-builder.ts";
 export { stateFileNames } from "./upgrade/change-files.ts";
 export { MemoryQueries } from "./queries/memory-queries.ts";
 export { FINAL_DAMAGE } from "./damage-record.ts";

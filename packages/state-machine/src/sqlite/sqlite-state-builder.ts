@@ -1,11 +1,11 @@
 import { open, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
-import type { KeyValueEntry, LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
+import type { KeyValueEntry } from "@aspenjs/api";
 import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { expiryEntries, writeLevelEntry } from "@aspenjs/kv-rules/internal";
 import { makeDirectory, syncDirectory } from "@aspenjs/runtime/internal/fs";
 import { EarlySyncs } from "@aspenjs/runtime/internal/output";
-import { encodeRow } from "@aspenjs/codec";
+import { savedStateOf, type FoundingState } from "../founding-state.ts";
 import { storageFaultError } from "../storage-fault-error.ts";
 import { insertEntries } from "./database/entry-writer.ts";
 import { createPrivateFile, openBuilder } from "./database/open-database.ts";
@@ -22,17 +22,6 @@ import { STATE_FILE } from "./state-directory.ts";
 
 /** At most this many batches of entries may wait for the thread that inserts them. */
 const INSERTING_MAX = 3;
-
-/** What the state of a new cluster has besides its entries. */
-export interface FoundingState {
-  /** The log of the new cluster continues after this entry. */
-  readonly lastApplied: LogId;
-  readonly membership: Membership;
-  /** No entry has a higher revision. */
-  readonly revision: Revision;
-  readonly logTimeMs: number;
-  readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
-}
 
 /**
  * Builds the state of a new cluster from the entries of another one. Before `finish` has returned, the directory must
@@ -91,26 +80,14 @@ export class SqliteStateBuilder {
     }
   }
 
-  async #complete({ lastApplied, membership, revision, logTimeMs, leases }: FoundingState): Promise<void> {
+  async #complete(state: FoundingState): Promise<void> {
+    const { logTimeMs, leases } = state;
     await this.#awaitInserts(0);
     insertPacked(this.#path, this.#batch.packed);
     withDatabase(openBuilder(this.#path), (database) => {
       database.exec("BEGIN");
       insertEntries(database, expiryIndexOf(leases.filter(isIndexed), logTimeMs), 6);
-      insertState(database, {
-        lastApplied,
-        revision,
-        logTimeMs,
-        membership: { logId: lastApplied, membership },
-        leases: {
-          leases: leases
-            .filter((lease) => !isIndexed(lease))
-            .map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs })),
-          extendedAtMs: logTimeMs,
-        },
-        // The history must always have the newest revision, so it gets that revision with an empty list of changes.
-        changes: [{ revision, logTimeMs, content: encodeRow([]) }],
-      });
+      insertState(database, savedStateOf({ ...state, leases: leases.filter((lease) => !isIndexed(lease)) }));
       database.exec("COMMIT");
       completeFormat(database);
     });

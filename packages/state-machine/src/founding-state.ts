@@ -1,0 +1,30 @@
+import type { LeaseId, LogId, Membership, Revision } from "@aspenjs/api";
+import { encodeRow } from "@aspenjs/codec";
+
+/** What the state of a new cluster has besides its entries. */
+export interface FoundingState {
+  /** The log of the new cluster continues after this entry. */
+  readonly lastApplied: LogId;
+  readonly membership: Membership;
+  /** No entry has a higher revision. */
+  readonly revision: Revision;
+  readonly logTimeMs: number;
+  readonly leases: readonly { readonly leaseId: LeaseId; readonly ttlMs: number; readonly isOwnedByKey: boolean }[];
+}
+
+/** Returns the state with which a new cluster starts. Every lease has its full time to live. */
+export function savedStateOf({ lastApplied, membership, revision, logTimeMs, leases }: FoundingState) {
+  return {
+    lastApplied,
+    revision,
+    logTimeMs,
+    membership: { logId: lastApplied, membership },
+    sessions: [],
+    leases: {
+      leases: leases.map((lease) => ({ ...lease, deadlineMs: logTimeMs + lease.ttlMs })),
+      extendedAtMs: logTimeMs,
+    },
+    // The history must always have the newest revision, so it gets that revision with an empty list of changes.
+    changes: [{ revision, logTimeMs, content: encodeRow([]) }],
+  };
+}
