@@ -16,6 +16,7 @@ import {
   isDamageError,
   listSeries,
   replacedBy,
+  type Marker,
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
@@ -46,11 +47,15 @@ export interface RestorerDeps extends Needs<
   readonly signal: AbortSignal;
 }
 
-/** `ledger` is that of the cluster which the restore makes. */
-type Attempt = { readonly ledger: BackupLedger } & (
-  | { readonly kind: "claimed" }
-  | { readonly kind: "staged" | "decided"; readonly staged: StagedRestore }
-);
+interface Claim {
+  /** The ledger of the cluster which the restore makes. */
+  readonly ledger: BackupLedger;
+  /** The markers of ended nodes. They count as ended until they change, although a long restore does not watch them. */
+  readonly ended: readonly Marker[];
+}
+
+type Attempt = Claim &
+  ({ readonly kind: "claimed" } | { readonly kind: "staged" | "decided"; readonly staged: StagedRestore });
 
 const CLUSTER_ID_BYTES = 16;
 const PERCENT_STEP = 10;
@@ -142,12 +147,16 @@ export class Restorer implements FoundingGuard {
     const { backups, keyring, transport, clock, random, signal } = this.#deps;
     const { destination, restore } = backups;
     const attempt = this.#attempt;
+    const askedMs = clock.nowMs();
     const all = (await listSeries(destination, signal)).filter(({ id }) => id !== attempt?.ledger.seriesId);
     this.#watch.note(all, clock.nowMs());
     const plan = planRestore({
       location: destination.location,
       all,
-      livenessOf: this.#watch.livenessOf,
+      livenessOf: (marker) =>
+        attempt?.ended.some(({ name, text }) => name === marker.name && text === marker.text) === true
+          ? "ended"
+          : this.#watch.livenessOf(marker),
       secretName: keyring.preferred.name,
       mayRestore: restore === "latest",
       damage: this.#damage,
@@ -168,11 +177,12 @@ export class Restorer implements FoundingGuard {
       if (part === "founder") return this.#claim(all, plan.backup);
       this.obstacle = `another instance has to restore the backup from ${dateOf(plan.backup)}, and reports if it cannot`;
     } else if (attempt.kind === "claimed") {
-      // The markers of ended nodes would delay the next restore, even after a clean stop.
-      for (const { name } of this.#watch.endedAmong(all)) await destination.remove(name, signal);
-      return this.#stage(attempt.ledger, plan.backup, partNow);
+      await this.#removeMarkers(this.#watch.endedAmong(all));
+      return this.#stage(attempt, plan.backup, partNow);
     } else if (wouldFound && (transport.addresses.length === 0 || clock.nowMs() - this.#startMs >= timing.survivorMs)) {
-      if (!signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
+      // During a long stall this node's claim may have lapsed, and the late answer would not show who has taken over.
+      const isCurrent = clock.nowMs() - askedMs < 2 * timing.renewalMs;
+      if (isCurrent && !signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
     }
     return timing.emptyPollMs;
   }
@@ -186,7 +196,7 @@ export class Restorer implements FoundingGuard {
       replaces: replacedBy(all, keyring.preferred.name, backup.name),
     };
     this.#noteProgress(backup, 0);
-    this.#attempt = { kind: "claimed", ledger };
+    this.#attempt = { kind: "claimed", ledger, ended: this.#watch.endedAmong(all) };
     await marker.set(this.claim).catch((error: unknown) => {
       this.#attempt = undefined;
       throw error;
@@ -194,13 +204,23 @@ export class Restorer implements FoundingGuard {
     return 0;
   }
 
-  async #stage(ledger: BackupLedger, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
+  /** Removes markers that would delay the next restore. A destination that forbids that must not prevent this one. */
+  async #removeMarkers(markers: readonly Marker[]): Promise<void> {
+    const { backups, logger, signal } = this.#deps;
+    try {
+      for (const { name } of markers) await backups.destination.remove(name, signal);
+    } catch (error) {
+      logger.log("warn", "the markers of ended nodes cannot be removed", { reason: asAspenError(error).message });
+    }
+  }
+
+  async #stage({ ledger, ended }: Claim, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
     const { backups, logger, signal } = this.#deps;
     const source = this.#download(backup, part);
     const amend = (entries: readonly KeyValueEntry[]) => entries.map((entry) => withLedger(entry, ledger));
     try {
       const staged = await backups.stage({ source, clusterId: ledger.clusterId, amend });
-      this.#attempt = { kind: "staged", ledger, staged };
+      this.#attempt = { kind: "staged", ledger, ended, staged };
       return 0;
     } catch (error) {
       // The second reading tells a damaged file from a fault of the transfer, or of this node's disk (KAR3).

@@ -1,0 +1,120 @@
+/** Cases that the simulation of restores reaches rarely or never. */
+import { setImmediate } from "node:timers/promises";
+import { AspenError, SILENT_LOGGER } from "@aspenjs/api";
+import { createMemoryDestination } from "@aspenjs/data-directory";
+import { backupName, markerName, writeSmallFile } from "@aspenjs/data-directory/internal";
+import { createVirtualClock, SeededRandom } from "@aspenjs/runtime/deterministic";
+import { sleep } from "@aspenjs/runtime/internal";
+import { expect, test } from "vitest";
+import { limits } from "../../../limits.ts";
+import { OwnMarker } from "./own-marker.ts";
+import { Restorer } from "./restorer.ts";
+
+const SERIES = "a".repeat(16);
+const BACKUP = backupName(SERIES, 1, 0);
+const { signal } = new AbortController();
+
+async function start(files: string[], { stageMs = 10_000, part = "founder" } = {}) {
+  const clock = createVirtualClock();
+  const memory = createMemoryDestination();
+  const destination = { ...memory };
+  const write = (name) => writeSmallFile(memory, name, { state: "serving", renewal: `${clock.nowMs()}` }, signal);
+  for (const name of files) await write(name);
+  const calls = [];
+  const staged = { commit: async () => calls.push("commit"), discard: async () => calls.push("discard") };
+  const deps = {
+    ...{ clock, signal, nodeId: 1, random: new SeededRandom(1), logger: SILENT_LOGGER, transport: { addresses: [] } },
+    raft: { view: { last: { index: 0 }, hardState: { term: 3 } }, isReceivingSnapshot: () => false },
+    state: { machine: { appliedState: { lastApplied: { index: 0 } } } },
+    keyring: { preferred: { name: "secret" } },
+    backups: {
+      destination,
+      restore: "latest",
+      stage: () => sleep(clock, stageMs).then(() => staged),
+      onRestartNeeded: () => calls.push("restart"),
+    },
+  };
+  const marker = new OwnMarker(deps, destination);
+  const restorer = new Restorer({ ...deps, marker });
+  restorer.start(() => part);
+  async function pass(delayMs: number) {
+    let isOver = false;
+    clock.setTimer(delayMs, () => (isOver = true));
+    for (await setImmediate(); !isOver; await setImmediate()) clock.runNext();
+  }
+  return { ...deps, restorer, marker, memory, destination, calls, write, pass };
+}
+
+const forbid = () => Promise.reject(new AspenError("forbidden", "no"));
+
+test.each([
+  [false, ["restart"]],
+  [true, ["discard"]],
+])("a marker that cannot be removed stops a long restore only if it changes (%s)", async (changes, expected) => {
+  const { destination, calls, write, pass } = await start([BACKUP, markerName(SERIES, 2)], { stageMs: 60_000 });
+  destination.remove = forbid;
+  await pass(100_000);
+  if (changes) await write(markerName(SERIES, 2));
+  await pass(40_000);
+  expect(calls).toEqual(expected);
+});
+
+test("a node writes its new marker although the earlier one cannot be removed", async () => {
+  const { destination, marker } = await start([]);
+  destination.remove = forbid;
+  for (const seriesId of [SERIES, "b".repeat(16)]) await marker.set({ seriesId, state: "serving" });
+  expect(await destination.list("", signal)).toHaveLength(2);
+  await expect(marker.set(undefined)).rejects.toMatchObject({ code: "forbidden" });
+});
+
+test("an answer that has stalled does not decide a restore, which another node may have made meanwhile", async () => {
+  const { destination, memory, clock, calls, write, pass } = await start([BACKUP]);
+  await pass(5_000);
+  destination.list = async (prefix) => (await Promise.all([memory.list(prefix, signal), sleep(clock, 90_000)]))[0];
+  await pass(85_000);
+  destination.list = memory.list;
+  await write(markerName("b".repeat(16), 2));
+  await pass(20_000);
+  expect(calls).toEqual(["discard"]);
+});
+
+const ARRIVALS = {
+  "has a log entry": ({ raft }) => (raft.view.last.index = 1),
+  "follows a leader": ({ raft }) => (raft.view.leader = 2),
+  "receives a snapshot": ({ raft }) => (raft.isReceivingSnapshot = () => true),
+  "has installed a snapshot": ({ state }) => (state.machine.appliedState.lastApplied.index = 1),
+};
+
+test.each(Object.entries(ARRIVALS))(
+  "a node that %s keeps its cluster id, and abandons a restore",
+  async (_name, arrive) => {
+    const node = await start([BACKUP]);
+    await node.pass(5_000);
+    expect(node.restorer.mayLearnAgain("learned")).toBe(true);
+    arrive(node);
+    await node.pass(20_000);
+    expect([node.restorer.mayLearnAgain("learned"), node.calls]).toEqual([false, ["discard"]]);
+  },
+);
+
+test.each([
+  ["has only the term of a lost leader", "commit"],
+  ["has a log entry", "discard"],
+  ["follows a leader", "discard"],
+])("KAR4: a node that %s when it has stopped calls %s", async (name, expected) => {
+  const node = await start([BACKUP]);
+  await node.pass(20_000);
+  ARRIVALS[name]?.(node);
+  await node.restorer.commit();
+  expect(node.calls).toEqual(["restart", expected]);
+});
+
+test("an agreement to found a cluster binds until its founder can no longer succeed", async () => {
+  const { restorer, write, pass } = await start([], { part: "cofounder" });
+  await pass(2 * limits.foundingMs);
+  await write(BACKUP);
+  await pass(limits.foundingMs - 1);
+  expect(restorer.mayLearnAgain("digest")).toBe(false);
+  await pass(2_000);
+  expect(restorer.mayLearnAgain("digest")).toBe(true);
+});
