@@ -3,3 +3,4 @@ export { cacheBytesOf, resolveNodeConfig } from "./foundation/node-config.ts";
 export { DRIFT_BOUNDS_DEFAULT, driftBoundsProblem } from "./core/observation/clock-estimate.ts";
 export { MemoryDocumentFiles } from "./memory/memory-document-files.ts";
 export { MemoryStorage } from "./memory/memory-storage.ts";
+export type { BackupParts } from "./foundation/backup-parts.ts";

@@ -1,5 +1,6 @@
 import { searchSeeds } from "@aspenjs/search";
 import { expect, test } from "vitest";
+import { simulateRestores } from "../src/deploys/restores/simulate-restores.ts";
 import { simulateDeploys, simulateDiscovery } from "../src/deploys/simulate-deploys.ts";
 
 test("copies that come and go stay one cluster, and lose nothing, with every seed", async () => {
@@ -13,5 +14,12 @@ test("so do copies that have no list, and find each other by discovery", async (
   await searchSeeds(async (seed) => {
     const { violation } = await simulateDiscovery(seed);
     expect(violation, `pnpm sim discovery --seed ${seed} --trace`).toBeUndefined();
+  });
+});
+
+test("a service that loses its disks is restored once, with the data of its last backup", async () => {
+  await searchSeeds(async (seed) => {
+    const { violation } = await simulateRestores(seed);
+    expect(violation, `pnpm sim restores --seed ${seed} --trace`).toBeUndefined();
   });
 });

@@ -142,3 +142,44 @@ export const DISCOVERY_CANARIES: readonly (Canary & { readonly why: string })[] 
     replace: "searchPatienceMs: 0",
   },
 ];
+
+const BACKUPS = `${CLUSTER}/content/backup/automatic`;
+
+/** Bugs in automatic backups and restores. */
+export const RESTORE_CANARIES: readonly (Canary & { readonly why: string })[] = [
+  {
+    name: "marker-never-changes",
+    why: "empty instances restore a cluster that still runs",
+    file: `${BACKUPS}/own-marker.ts`,
+    find: "random.bytes(RENEWAL_BYTES)",
+    replace: "new Uint8Array(RENEWAL_BYTES)",
+  },
+  {
+    name: "claims-are-ignored",
+    why: "two groups of empty instances both restore",
+    file: `${BACKUPS}/restore-plan.ts`,
+    find: "markersAround(all, series)",
+    replace: 'markersAround(all, series).filter(({ state }) => state !== "restoring")',
+  },
+  {
+    name: "oldest-backup-is-restored",
+    why: "a restore loses writes that a newer backup has",
+    file: `${BACKUPS}/restore-plan.ts`,
+    find: "history.find(",
+    replace: "history.findLast(",
+  },
+  {
+    name: "upload-is-not-verified",
+    why: "damaged uploads push the good backups out",
+    file: `${BACKUPS}/backup-maker.ts`,
+    find: "await findDamage(destination, backup.name, signal)",
+    replace: "undefined",
+  },
+  {
+    name: "first-learned-id-stays",
+    why: "an empty instance that has met a lost cluster refuses the restored one",
+    file: `${BACKUPS}/restorer.ts`,
+    find: "founding === FOUNDING_LEARNED || hasLapsed",
+    replace: "false",
+  },
+];

@@ -1,4 +1,9 @@
-import { simulateCoordination, simulateDeploys, simulateDiscovery } from "@aspenjs/simulation/internal";
+import {
+  simulateCoordination,
+  simulateDeploys,
+  simulateDiscovery,
+  simulateRestores,
+} from "@aspenjs/simulation/internal";
 import { simulateTexts } from "@aspenjs/simulation/yjs/internal";
 
 /** The simulations other than the general one (`simulateRun`). A seed is their only option. */
@@ -14,6 +19,10 @@ export const SUITES = {
   discovery: {
     simulate: simulateDiscovery,
     description: "simulate deploys of copies that have no list of members, and find each other by discovery",
+  },
+  restores: {
+    simulate: simulateRestores,
+    description: "simulate deploys that make backups, lose their disks, and restore",
   },
   texts: { simulate: simulateTexts, description: "simulate peers that edit and compact a shared text" },
 };

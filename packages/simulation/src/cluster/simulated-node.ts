@@ -16,6 +16,7 @@ import {
   createAspenNode,
   type PeerDirectory,
   type AspenNode,
+  type AspenNodeParts,
   type IdentityStore,
   type NodeConfig,
   type NodeDiscovery,
@@ -114,7 +115,6 @@ const DOWN: NodeState = { kind: "down" };
  */
 export class SimulatedNode {
   readonly nodeId: NodeId;
-  readonly peerId: PeerId;
   readonly machineClock: MachineClock;
   readonly logDisk: MemoryDisk;
   readonly stateDisk: StateDisk;
@@ -122,6 +122,8 @@ export class SimulatedNode {
   storage: MemoryStorage;
   /** The address, settings and callbacks for the next process, if a simulated deploy runs this node. @internal */
   placement: Placement | undefined;
+  /** Returns parts that each process gets in addition to the usual ones, or in their place. @internal */
+  partsOf: ((process: SimulatedProcess) => Pick<AspenNodeParts, "identityStore" | "backups">) | undefined;
   /** Whether the node's log was corrupted or erased. It may then refuse to start, and the cluster has to replace it. */
   isDamaged = false;
   /** Whether the machine was destroyed, so that it never comes back. */
@@ -147,14 +149,18 @@ export class SimulatedNode {
   ) {
     this.#environment = environment;
     this.nodeId = nodeId;
-    this.peerId = `${environment.peerIdPrefix ?? "peer-"}${nodeId}`;
+    const peerId = `${environment.peerIdPrefix ?? "peer-"}${nodeId}`;
     this.#random = random;
     this.#diskRandom = random.child("disk");
     this.machineClock = new MachineClock(random.below(1_000_000_000), 0);
     this.stateDisk = stateDisk;
-    this.storage = new MemoryStorage(nodeId, this.peerId, environment.secret, environment.clusterId);
+    this.storage = new MemoryStorage(nodeId, peerId, environment.secret, environment.clusterId);
     this.#pace = new Overrides(pace);
     this.logDisk = new MemoryDisk({ sync: "manual", onTransaction: () => this.#scheduleSync() });
+  }
+
+  get peerId(): PeerId {
+    return this.storage.identity.peerId;
   }
 
   get name(): string {
@@ -261,7 +267,7 @@ export class SimulatedNode {
         logStore: observeLogStore(opened.store, this.nodeId, this.#environment.observer, () => process.isAlive),
         stateMachine: this.#observeStateMachine(process, stateMachine),
         identityStore: this.#createIdentityStore(process),
-
+        ...this.partsOf?.(process),
         random: process.random,
         logger: this.#createLogger(process, {}),
         onFailed: (failure) => this.#noteRaftFailure(process, failure),

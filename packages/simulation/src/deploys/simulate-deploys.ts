@@ -145,7 +145,7 @@ function named(steps: Readonly<Record<string, Step>>, name: string): [string, St
   return [name, step];
 }
 
-function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed" | "observers"> {
+export function drawCluster(random: SeededRandom): Omit<WorldOptions, "seed" | "observers"> {
   return {
     config: {
       tickMs: 50,

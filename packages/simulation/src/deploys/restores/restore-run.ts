@@ -1,0 +1,115 @@
+import { ClusterSecret } from "@aspenjs/protocol";
+import type { World } from "../../cluster/world.ts";
+import { expectSoon } from "../acknowledged.ts";
+import type { Running } from "../copy.ts";
+import { Deployment } from "../deployment.ts";
+import { BackupModel } from "./backup-model.ts";
+import { Group } from "./group.ts";
+import { DOCUMENT, type Instance, type Moment } from "./instance.ts";
+import { VirtualDestination } from "./virtual-destination.ts";
+
+/** The ways in which instances find each other. */
+export const PEERS = ["list", "one name", "discovery"] as const;
+export type Peers = (typeof PEERS)[number];
+
+/** How long a service may take to become ready after the last crash or fault. */
+export const AFTER_CRASH_MS = 120_000;
+/** How long it may take if it has no marker to wait for. This covers discovery, the restore, and the joins. */
+export const AT_ONCE_MS = 30_000;
+/** How late a backup may be complete. */
+const BACKUP_DELAY_MS_MAX = 8_000;
+
+/** A deployment that makes backups, and whose instances are in groups. */
+export class RestoreRun extends Deployment {
+  override readonly secret = ClusterSecret.generate(this.random);
+  readonly destination = new VirtualDestination(this.random.child("destination"));
+  readonly model = new BackupModel(this);
+  readonly peers: Peers;
+  /** Every instance of the run, including those whose disks are lost. */
+  readonly instances: Instance[] = [];
+  /** The group that should serve. */
+  service: Group;
+  damagesUploads = false;
+
+  constructor(world: World, peers: Peers) {
+    super(world);
+    this.peers = peers;
+    this.service = new Group(this);
+  }
+
+  get nowMs(): number {
+    return Math.floor(this.world.time.nowUs / 1_000);
+  }
+
+  /** Checks a restore just before it is committed. */
+  checkRestore(restorer: Instance): void {
+    const {
+      machine: { name },
+      group,
+    } = restorer;
+    this.expect("restore-over-data", !restorer.hasData, `${name} restores over its own data`);
+    this.expect("restore-unasked", group.restore === "latest", `${name} restores without the setting`);
+    for (const other of this.instances.filter(({ hasData }) => hasData)) {
+      const problem = `${name} restores, although ${other.machine.name} has data`;
+      this.expect("one-restore", !group.instances.includes(other), `${problem} and belongs to its group`);
+      this.expect(
+        "one-restore",
+        other.isDown || other.group.fault !== undefined,
+        `${problem} and can renew its marker`,
+      );
+    }
+  }
+
+  /** Like `until`, but with a time limit of its own, and it returns right after the event that ends the problem. */
+  async within(limitMs: number, checker: string, problem: () => string | undefined): Promise<void> {
+    const { world } = this;
+    const isOver = (): boolean => world.violation !== undefined || problem() === undefined;
+    const outcome = await world.time.runUntil(isOver, world.time.nowUs + limitMs * 1_000);
+    this.expect(checker, outcome === "reached", `after ${limitMs / 1_000} s: ${problem()}`);
+    if (world.violation !== undefined) await this.pass(0);
+  }
+
+  /** Waits for the first of the instances that passes a moment or meets a condition, and returns it. */
+  async first(wanted: Moment | ((instance: Instance) => boolean), among = this.service.instances): Promise<Instance> {
+    const find = () => among.find(typeof wanted === "string" ? ({ moments }) => moments.has(wanted) : wanted);
+    await this.within(AFTER_CRASH_MS, "liveness", () =>
+      find() ? undefined : `no instance goes on: ${among[0]?.waitsFor}`,
+    );
+    return find() as Instance;
+  }
+
+  /** Waits until all instances of a group are ready, and checks that they are one cluster with all its writes. */
+  async serves(limitMs: number, { instances } = this.service): Promise<void> {
+    await this.within(limitMs, "liveness", () => {
+      const refused = instances.find(({ refusal }) => refusal !== undefined);
+      if (refused) this.world.fail("advice", `${refused.machine.name} is refused: ${refused.refusal?.message}`);
+      const waiting = instances.find(({ running }) => running === undefined);
+      return waiting && `${waiting.machine.name} is not ready: ${waiting.waitsFor}`;
+    });
+    const reader = this.random.pick(instances);
+    this.expect(
+      "one-cluster",
+      instances.every(({ cluster }) => cluster === reader.cluster),
+      "a group has two clusters",
+    );
+    const writes = [...reader.cluster.writes];
+    const read = ({ client }: Running) =>
+      Promise.all(
+        writes.map(async ({ place, key, value }) => {
+          if (place === "store")
+            return this.expect("restored-data", (await client.get(key)) === value, `${key} is lost`);
+          const entry = await client.documents.open(DOCUMENT).get(key);
+          expectSoon(new TextDecoder().decode(entry?.value) === value, `the document lacks ${key}`);
+        }),
+      );
+    await this.use("restored-data", read, reader);
+  }
+
+  /** Waits until the cluster has stored further backups, one in each period. */
+  async backsUp(count = 1, { history } = this.model.latest): Promise<void> {
+    const wanted = history.length + count;
+    await this.within(count * this.model.everyMs + BACKUP_DELAY_MS_MAX, "backup-period", () =>
+      history.length >= wanted ? undefined : `${wanted - history.length} of ${count} backups are missing`,
+    );
+  }
+}

@@ -1,0 +1,106 @@
+import { AspenError, type BackupDestination } from "@aspenjs/api";
+import type { SeededRandom } from "@aspenjs/runtime/deterministic";
+import { assert, sleep } from "@aspenjs/runtime/internal";
+import type { SimulatedProcess } from "../../machine/simulated-process.ts";
+
+/** In an outage each message fails at once. In a stall it waits for the end of the stall, or for its timeout. */
+export type DestinationFault = "outage" | "stall";
+
+/** The process that uses a connection to the destination, and the checks of what it does there. */
+export interface DestinationUser {
+  readonly process: SimulatedProcess;
+  readonly fault: () => DestinationFault | undefined;
+  /** Called when the upload of a backup begins. It returns a function to call when the file is stored. */
+  readonly onUpload: (name: string) => () => void;
+  readonly onRemove: (name: string) => void;
+}
+
+const CHUNK_BYTES = 32_768;
+const TIMEOUT_MS = 30_000;
+const STALL_POLL_MS = 500;
+
+/**
+ * A simulated bucket. A request and its answer travel separately, so a call that fails may have had its effect, and an
+ * answer may be out of date when it arrives.
+ */
+export class VirtualDestination {
+  forbidsRemovals = false;
+  readonly #files = new Map<string, Uint8Array>();
+  readonly #random: SeededRandom;
+  readonly #delayMsMax: number;
+
+  constructor(random: SeededRandom) {
+    this.#random = random;
+    this.#delayMsMax = random.pick([2, 30, 150]);
+  }
+
+  namesOf(kind: "backup" | "marker"): readonly string[] {
+    return [...this.#files.keys()].filter((name) => name.endsWith(`.${kind}`));
+  }
+
+  /** Cuts the end off a file, or flips one of its bits. */
+  damage(name: string): void {
+    const bytes = this.#files.get(name);
+    assert(bytes !== undefined, "only a stored file is damaged");
+    const at = this.#random.below(bytes.byteLength);
+    const isCut = this.#random.below(2) === 0;
+    this.#files.set(name, isCut ? bytes.slice(0, at) : bytes.with(at, (bytes[at] ?? 0) ^ 1));
+  }
+
+  connect(user: DestinationUser): BackupDestination {
+    const files = this.#files;
+    const travel = (signal: AbortSignal): Promise<void> => this.#travel(user, signal);
+    const call = async <Value>(signal: AbortSignal, effect: () => Value): Promise<Value> => {
+      await travel(signal);
+      const value = effect();
+      await travel(signal);
+      return value;
+    };
+    return {
+      location: "the bucket",
+      list: (prefix, signal) =>
+        call(signal, () =>
+          [...files].flatMap(([name, { byteLength }]) => (name.startsWith(prefix) ? { name, byteLength } : [])),
+        ),
+      async *read(name, signal) {
+        const bytes = await call(signal, () => files.get(name));
+        if (bytes === undefined) throw new AspenError("not_found", `the bucket has no file ${name}`);
+        for (let at = 0; at < bytes.byteLength; at += CHUNK_BYTES) {
+          if (at > 0) await travel(signal);
+          yield bytes.slice(at, at + CHUNK_BYTES);
+        }
+      },
+      async write(name, content, signal) {
+        const onStored = name.endsWith(".backup") ? user.onUpload(name) : undefined;
+        const chunks: Uint8Array[] = [];
+        let unsentBytes = 0;
+        for await (const chunk of content) {
+          chunks.push(new Uint8Array(chunk));
+          for (unsentBytes += chunk.byteLength; unsentBytes > CHUNK_BYTES; unsentBytes -= CHUNK_BYTES)
+            await travel(signal);
+        }
+        await call(signal, () => {
+          files.set(name, new Uint8Array(Buffer.concat(chunks)));
+          onStored?.();
+        });
+      },
+      remove: (name, signal) =>
+        call(signal, () => {
+          if (this.forbidsRemovals) throw new AspenError("forbidden", "the bucket forbids removals");
+          if (files.delete(name)) user.onRemove(name);
+        }),
+      removeUnfinished: (_prefix, signal) => call(signal, () => {}),
+      close: async () => {},
+    };
+  }
+
+  /** Carries one message. It never ends if the process dies. */
+  async #travel({ process: { clock }, fault }: DestinationUser, signal: AbortSignal): Promise<void> {
+    await sleep(clock, this.#random.between(1, this.#delayMsMax), signal);
+    for (let waitedMs = 0; fault() === "stall" && waitedMs < TIMEOUT_MS && !signal.aborted; waitedMs += STALL_POLL_MS) {
+      await sleep(clock, STALL_POLL_MS, signal);
+    }
+    signal.throwIfAborted();
+    if (fault() !== undefined) throw new AspenError("unavailable", "the bucket does not answer");
+  }
+}

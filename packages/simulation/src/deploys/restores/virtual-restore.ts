@@ -1,0 +1,123 @@
+/** Does on virtual disks what `stageRestore` and `IdentityFile` of `@aspenjs/data-directory` do with files. */
+import type { KeyValueEntry } from "@aspenjs/api";
+import type { IdentityStore } from "@aspenjs/cluster";
+import { MemoryDocumentFiles, MemoryStorage, type BackupParts } from "@aspenjs/cluster/internal";
+import type { SortedRow } from "@aspenjs/docs-crdt";
+import { MemoryStore } from "@aspenjs/docs-crdt/memory";
+import { createMemoryLogStore, MemoryDisk } from "@aspenjs/log-store/memory";
+import { readBackup, type BackupHead, type BackupLease, type ClusterSecret } from "@aspenjs/protocol";
+import { assert, sleep } from "@aspenjs/runtime/internal";
+import type { SimulatedProcess } from "../../machine/simulated-process.ts";
+import type { Copy } from "../copy.ts";
+
+const SYNC_MS_MAX = 20;
+/** A restored cluster continues at most this far above the revisions and log indexes of its backup. */
+const INDEX_GAP_MAX = 1_000_000;
+
+/** Writes the copy of a document as JSON, from which a restore can take the rows again. */
+class RestorableDocuments extends MemoryDocumentFiles {
+  protected override writeCopy(path: string, rows: readonly SortedRow[]): Promise<void> {
+    const pairs = rows.map(({ key, value }) => [key, value].map((bytes) => Buffer.from(bytes).toString("base64")));
+    return super.writeCopy(path, [{ key: Uint8Array.of(), value: Buffer.from(JSON.stringify(pairs)) }]);
+  }
+
+  restore(documentId: string, file: Buffer): void {
+    const store = new MemoryStore();
+    const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
+    for (const [key, value] of JSON.parse(file.toString()) as [string, string][])
+      store.put(bytesOf(key), bytesOf(value));
+    this.stores.set(documentId, store);
+  }
+}
+
+export class RestorableStorage extends MemoryStorage {
+  override documents = new RestorableDocuments();
+}
+
+/** Opens the identity for one process. A learned cluster id applies at once, and reaches the disk a moment later. */
+export function openIdentity(
+  storage: MemoryStorage,
+  { clock, random }: SimulatedProcess,
+  onStored: (change: "agreed" | "learned") => void,
+): IdentityStore {
+  const store = {
+    identity: { ...storage.identity },
+    founding: storage.founding,
+    canLearnClusterId: storage.founding === undefined,
+    async recordFounding(digest: string): Promise<void> {
+      store.canLearnClusterId = false;
+      await sleep(clock, random.below(SYNC_MS_MAX));
+      store.founding = storage.founding = digest;
+      onStored("agreed");
+    },
+    async learnClusterId(clusterId: string): Promise<void> {
+      store.canLearnClusterId = false;
+      store.identity.clusterId = clusterId;
+      store.founding = "learned";
+      await sleep(clock, random.below(SYNC_MS_MAX));
+      Object.assign(storage.identity, { clusterId });
+      storage.founding = store.founding;
+      onStored("learned");
+    },
+  };
+  return store;
+}
+
+/**
+ * Builds the only member of a new cluster, with the node id of `copy` and a new peer id.
+ * @returns a function that puts it on the disks of `copy`
+ */
+export async function unpack(
+  copy: Copy,
+  { clock, random }: SimulatedProcess,
+  secret: ClusterSecret,
+  { source, clusterId, amend }: Parameters<BackupParts["stage"]>[0],
+): Promise<() => void> {
+  const { head, entries, leases, files } = await readWhole(source);
+  const { machine } = copy;
+  const { nodeId } = machine;
+  const peerId = `restored${nodeId}`;
+  const storage = new RestorableStorage(nodeId, peerId, secret, clusterId);
+  const { blobStore } = storage.open(clock);
+  for (const { documentId, chunks } of files) {
+    if (documentId === undefined) await blobStore.add(new Uint8Array(Buffer.concat(chunks)));
+    else if (chunks.length > 0) storage.documents.restore(documentId, Buffer.concat(chunks));
+  }
+  await blobStore.close();
+
+  const revision = Math.max(head.revision, head.lastApplied.index) + random.between(1, INDEX_GAP_MAX);
+  const lastApplied = { term: head.lastApplied.term, index: revision };
+  const log = new MemoryDisk();
+  const opened = await createMemoryLogStore({ storeId: peerId, disk: log });
+  assert(opened.kind === "opened", "a new log opens");
+  await opened.store.append({ hardState: { term: lastApplied.term, vote: undefined }, entries: [] });
+  await opened.store.reset(lastApplied);
+  await opened.store.close();
+
+  const membership = { voters: [nodeId], outgoingVoters: [], learners: [], nodes: [{ nodeId, peerId, addresses: [] }] };
+  const amended = amend(entries);
+  return () => {
+    machine.storage = storage;
+    machine.membership = membership;
+    machine.logDisk.copyFrom(log);
+    copy.stateDisk.found(amended, { lastApplied, membership, revision, logTimeMs: head.logTimeMs, leases });
+  };
+}
+
+async function readWhole(source: AsyncIterable<Uint8Array>) {
+  let head: BackupHead | undefined;
+  const entries: KeyValueEntry[] = [];
+  const leases: BackupLease[] = [];
+  const files: { readonly documentId?: string; readonly chunks: Uint8Array[] }[] = [];
+  for await (const item of readBackup(source)) {
+    if (item.kind === "head") head = item.head;
+    else if (item.kind === "entries")
+      entries.push(...item.entries.map((each) => ({ ...each, value: new Uint8Array(each.value) })));
+    else if (item.kind === "leases") leases.push(...item.leases);
+    else if (item.kind === "blob") files.push({ chunks: [] });
+    else if (item.kind === "document") files.push({ documentId: item.document.documentId, chunks: [] });
+    else if (item.kind === "content") files.at(-1)?.chunks.push(new Uint8Array(item.bytes));
+  }
+  assert(head !== undefined, "an intact backup has a head");
+  return { head, entries, leases, files };
+}
