@@ -13,7 +13,8 @@ export type Moment = "agreed" | "uploading" | "unpacking" | "unpacked" | "decide
 
 export const DOCUMENT = "notes";
 const THINK_MS_MAX = 6_000;
-const COMMIT_MS_MAX = 50;
+/** The time on each side of a commit, in which the node is stopped and only its claim holds other restorers back. */
+const COMMIT_MS_MAX = 1_500;
 
 /** An instance that has the option `backups`, and writes while it is ready. */
 export class Instance extends Copy {

@@ -93,6 +93,8 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "damage backups"(run) {
     const { model, destination } = run;
     await run.backsUp();
+    // A cluster cleans up only while its backups succeed.
+    await awaitCleanUp(run);
     run.damagesUploads = true;
     await run.pass(2 * model.everyMs);
     await loseDisksCleanly(run);
@@ -138,7 +140,11 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
   async "let two groups race"(run) {
     await (run.random.below(3) === 0 ? run.service.loseDisks("killed") : loseDisksCleanly(run));
     const groups = [run.service, new Group(run)];
+    // An outage holds both groups until each has chosen its founder, so that their claims are close together.
+    for (const group of groups) group.fault = "outage";
     for (const group of groups) group.start();
+    await run.pass(8_000);
+    for (const group of groups) group.fault = undefined;
     run.service = (
       await run.first(
         "committed",
@@ -209,16 +215,20 @@ async function restart(run: RestoreRun, limitMs: number): Promise<void> {
   await run.serves(limitMs);
 }
 
-/** Closes all instances, after the cluster has removed the markers that earlier crashes have left. */
 async function loseDisksCleanly(run: RestoreRun): Promise<void> {
+  await awaitCleanUp(run);
+  await run.service.loseDisks("close");
+}
+
+/** Waits until the cluster has removed the markers that earlier steps have left, which would delay a restore. */
+async function awaitCleanUp(run: RestoreRun): Promise<void> {
   const { service, destination } = run;
   const isOwn = (name: string): boolean =>
     service.instances.some(({ machine }) => name.includes(`.${machine.nodeId}.`));
-  await run.until("markers", () => {
+  await run.within(AFTER_CRASH_MS, "markers", () => {
     const left = destination.namesOf("marker").find((name) => !isOwn(name));
     return left && `${left} is not removed`;
   });
-  await service.loseDisks("close");
 }
 
 /** Returns the leader at some moment of its next upload or verification. */
