@@ -1,8 +1,13 @@
 import type { CrashKind } from "../../cluster/simulated-node.ts";
 import { VirtualDiscovery } from "../../network/virtual-discovery.ts";
-import { Instance } from "./instance.ts";
-import type { RestoreRun } from "./restore-run.ts";
+import { Instance, type InstanceRun } from "./instance.ts";
 import type { DestinationFault } from "./virtual-destination.ts";
+
+/** The ways in which instances find each other. */
+export const PEERS = ["list", "one name", "discovery"] as const;
+export type Peers = (typeof PEERS)[number];
+
+type GroupRun = InstanceRun & { readonly peers: Peers };
 
 const VOTERS = 3;
 const NAME_DELAY_US_MAX = 600_000;
@@ -14,11 +19,11 @@ export class Group {
   restore: "latest" | undefined = "latest";
   /** What is wrong with the way from this group to the destination. */
   fault: DestinationFault | undefined;
-  readonly #run: RestoreRun;
+  readonly #run: GroupRun;
   readonly #name: string;
   readonly #discovery: VirtualDiscovery;
 
-  constructor(run: RestoreRun) {
+  constructor(run: GroupRun) {
     const { world, random } = run;
     this.#run = run;
     this.#name = `app-${run.instances.length}`;
@@ -32,11 +37,12 @@ export class Group {
     const names = peers === "one name" ? [this.#name] : this.instances.map(({ host }) => `copy-${host}`);
     for (const instance of instances.filter(({ isDown }) => isDown)) {
       if (peers === "discovery") instance.openWithDiscovery(this.#discovery, { voters: VOTERS });
-      else
+      else {
         instance.open(
           names.map((name) => `/dns/${name}/tcp/7600`),
           { voters: VOTERS },
         );
+      }
     }
     world.time.after(random.below(NAME_DELAY_US_MAX), () => {
       const hosts = this.instances.flatMap(({ machine, host }) => (machine.placement === undefined ? [] : host));

@@ -1,15 +1,35 @@
 import type { BackupParts } from "@aspenjs/cluster/internal";
+import type { ClusterSecret } from "@aspenjs/protocol";
 import { assert, sleep } from "@aspenjs/runtime/internal";
 import { ignoreAspenErrors } from "../../cluster/simulated-client.ts";
 import type { SimulatedProcess } from "../../machine/simulated-process.ts";
 import { Copy, type Running } from "../copy.ts";
-import type { ModelBackup, ModelCluster, Write } from "./backup-model.ts";
-import type { Group } from "./group.ts";
-import type { RestoreRun } from "./restore-run.ts";
+import type { Deployment } from "../deployment.ts";
+import type { BackupModel, ModelBackup, ModelCluster, Write } from "./backup-model.ts";
+import type { DestinationFault, VirtualDestination } from "./virtual-destination.ts";
 import { openIdentity, RestorableStorage, unpack } from "./virtual-restore.ts";
 
 /** The moments in the life of an instance for which a step can wait. */
 export type Moment = "agreed" | "uploading" | "unpacking" | "unpacked" | "decided" | "committed" | "learned";
+
+/** What an instance needs from its run. */
+export interface InstanceRun extends Deployment {
+  readonly secret: ClusterSecret;
+  readonly destination: VirtualDestination;
+  readonly model: BackupModel;
+  readonly instances: Instance[];
+  readonly damagesUploads: boolean;
+  readonly nowMs: number;
+  checkRestore(restorer: Instance): void;
+}
+
+/** What an instance needs from its group. */
+interface InstanceGroup {
+  readonly instances: readonly Instance[];
+  readonly restore: "latest" | undefined;
+  readonly fault: DestinationFault | undefined;
+  start(instances: readonly Instance[]): void;
+}
 
 export const DOCUMENT = "notes";
 const THINK_MS_MAX = 6_000;
@@ -18,13 +38,13 @@ const COMMIT_MS_MAX = 1_500;
 
 /** An instance that has the option `backups`, and writes while it is ready. */
 export class Instance extends Copy {
-  readonly group: Group;
+  readonly group: InstanceGroup;
   /** The moments that the instance has passed. A step may clear them. */
   readonly moments = new Set<Moment>();
-  readonly #run: RestoreRun;
+  readonly #run: InstanceRun;
   #writeCount = 0;
 
-  constructor(run: RestoreRun, group: Group, host: number) {
+  constructor(run: InstanceRun, group: InstanceGroup, host: number) {
     // The lowest node id restores, and should not always be that of the oldest instance.
     const machine = run.world.addNode(1_000 * run.random.between(1, 9) + run.instances.length);
     super(run.world, machine, host, {

@@ -4,13 +4,9 @@ import { expectSoon } from "../acknowledged.ts";
 import type { Running } from "../copy.ts";
 import { Deployment } from "../deployment.ts";
 import { BackupModel } from "./backup-model.ts";
-import { Group } from "./group.ts";
+import { Group, type Peers } from "./group.ts";
 import { DOCUMENT, type Instance, type Moment } from "./instance.ts";
 import { VirtualDestination } from "./virtual-destination.ts";
-
-/** The ways in which instances find each other. */
-export const PEERS = ["list", "one name", "discovery"] as const;
-export type Peers = (typeof PEERS)[number];
 
 /** How long a service may take to become ready after the last crash or fault. */
 export const AFTER_CRASH_MS = 120_000;
@@ -96,8 +92,9 @@ export class RestoreRun extends Deployment {
     const read = ({ client }: Running) =>
       Promise.all(
         writes.map(async ({ place, key, value }) => {
-          if (place === "store")
+          if (place === "store") {
             return this.expect("restored-data", (await client.get(key)) === value, `${key} is lost`);
+          }
           const entry = await client.documents.open(DOCUMENT).get(key);
           expectSoon(new TextDecoder().decode(entry?.value) === value, `the document lacks ${key}`);
         }),

@@ -139,18 +139,15 @@ export const RESTORE_STEPS: Readonly<Record<string, RestoreStep>> = {
 
   async "let two groups race"(run) {
     await (run.random.below(3) === 0 ? run.service.loseDisks("killed") : loseDisksCleanly(run));
-    const groups = [run.service, new Group(run)];
+    const second = new Group(run);
+    const groups = [run.service, second];
     // An outage holds both groups until each has chosen its founder, so that their claims are close together.
     for (const group of groups) group.fault = "outage";
     for (const group of groups) group.start();
     await run.pass(8_000);
     for (const group of groups) group.fault = undefined;
-    run.service = (
-      await run.first(
-        "committed",
-        groups.flatMap(({ instances }) => instances),
-      )
-    ).group;
+    const restorer = await run.first("committed", [...run.service.instances, ...second.instances]);
+    if (restorer.group === second) run.service = second;
     await run.serves(AT_ONCE_MS);
     await run.pass(5_000);
     for (const group of groups) if (group !== run.service) await group.loseDisks("close");

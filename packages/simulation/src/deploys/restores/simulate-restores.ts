@@ -6,7 +6,8 @@ import { watchRejections } from "../../event-loop/rejections.ts";
 import type { TraceLine } from "../../observation/trace.ts";
 import { RunOver } from "../deployment.ts";
 import { drawCluster } from "../simulate-deploys.ts";
-import { AT_ONCE_MS, PEERS, RestoreRun, type Peers } from "./restore-run.ts";
+import { PEERS, type Peers } from "./group.ts";
+import { AT_ONCE_MS, RestoreRun } from "./restore-run.ts";
 import { LAST_RESTORE_STEPS, RESTORE_STEPS } from "./restore-steps.ts";
 
 const STEPS = { ...RESTORE_STEPS, ...LAST_RESTORE_STEPS };

@@ -76,8 +76,9 @@ export class VirtualDestination {
         let unsentBytes = 0;
         for await (const chunk of content) {
           chunks.push(new Uint8Array(chunk));
-          for (unsentBytes += chunk.byteLength; unsentBytes > CHUNK_BYTES; unsentBytes -= CHUNK_BYTES)
+          for (unsentBytes += chunk.byteLength; unsentBytes > CHUNK_BYTES; unsentBytes -= CHUNK_BYTES) {
             await travel(signal);
+          }
         }
         await call(signal, () => {
           files.set(name, new Uint8Array(Buffer.concat(chunks)));

@@ -24,8 +24,9 @@ class RestorableDocuments extends MemoryDocumentFiles {
   restore(documentId: string, file: Buffer): void {
     const store = new MemoryStore();
     const bytesOf = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, "base64"));
-    for (const [key, value] of JSON.parse(file.toString()) as [string, string][])
+    for (const [key, value] of JSON.parse(file.toString()) as [string, string][]) {
       store.put(bytesOf(key), bytesOf(value));
+    }
     this.stores.set(documentId, store);
   }
 }
@@ -111,9 +112,9 @@ async function readWhole(source: AsyncIterable<Uint8Array>) {
   const files: { readonly documentId?: string; readonly chunks: Uint8Array[] }[] = [];
   for await (const item of readBackup(source)) {
     if (item.kind === "head") head = item.head;
-    else if (item.kind === "entries")
+    else if (item.kind === "entries") {
       entries.push(...item.entries.map((each) => ({ ...each, value: new Uint8Array(each.value) })));
-    else if (item.kind === "leases") leases.push(...item.leases);
+    } else if (item.kind === "leases") leases.push(...item.leases);
     else if (item.kind === "blob") files.push({ chunks: [] });
     else if (item.kind === "document") files.push({ documentId: item.document.documentId, chunks: [] });
     else if (item.kind === "content") files.at(-1)?.chunks.push(new Uint8Array(item.bytes));
