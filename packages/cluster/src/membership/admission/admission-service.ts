@@ -97,12 +97,8 @@ export class AdmissionService {
   admit(peerId: PeerId): Promise<AdmittedNode> {
     const current = this.#exchanges.get(peerId);
     if (current !== undefined) return current;
-    const exchange = this.#exchange(peerId)
-      .catch((error: unknown) => {
-        if (AspenError.isCode(error, "forbidden") && this.#canLearnAgain) return this.#exchange(peerId, true);
-        throw error;
-      })
-      .finally(() => this.#exchanges.delete(peerId));
+    const attempts = this.#canLearnAgain ? this.#exchangeOrLearn(peerId) : this.#exchange(peerId);
+    const exchange = attempts.finally(() => this.#exchanges.delete(peerId));
     this.#exchanges.set(peerId, exchange);
     return exchange;
   }
@@ -236,6 +232,14 @@ export class AdmissionService {
     const { learning, identity, keyring } = this.#deps;
     if (learning?.store.canLearnClusterId !== true || !learning.isEmpty()) return false;
     return keyring.accepted.some(({ secret }) => clusterIdOf(secret) === identity.clusterId);
+  }
+
+  /** Repeats a refused exchange without naming a cluster id, so that the peer tells its own. */
+  #exchangeOrLearn(peerId: PeerId): Promise<AdmittedNode> {
+    return this.#exchange(peerId).catch((error: unknown) => {
+      if (AspenError.isCode(error, "forbidden") && this.#canLearnAgain) return this.#exchange(peerId, true);
+      throw error;
+    });
   }
 
   get #canLearnAgain(): boolean {
