@@ -59,6 +59,19 @@ test.each([
   expect(calls).toEqual(expected);
 });
 
+test("a claim that cannot be removed does not delay the step back from a damaged backup", async () => {
+  const { backups, destination, calls, pass } = await start([BACKUP, backupName(SERIES, 2, 0)]);
+  const { stage } = backups;
+  destination.remove = forbid;
+  backups.stage = async () => {
+    backups.stage = stage;
+    calls.push("damage");
+    throw new AspenError("corrupt", "damaged");
+  };
+  await pass(11_000);
+  expect(calls).toEqual(["damage", "restart"]);
+});
+
 test("a node writes its new marker although the earlier one cannot be removed", async () => {
   const { destination, marker } = await start([]);
   destination.remove = forbid;

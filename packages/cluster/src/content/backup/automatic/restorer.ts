@@ -70,6 +70,8 @@ export class Restorer implements FoundingGuard {
   readonly #watch = new MarkerWatch();
   readonly #damage = new Map<string, string>();
   #attempt: Attempt | undefined;
+  /** The ids that all attempts use, so that a claim which could not be removed does not look like that of another node. */
+  #blankLedger: BackupLedger | undefined;
   #failedRestoreCount = 0;
   #startMs = 0;
   /** When this node was last free to found a cluster. */
@@ -148,7 +150,7 @@ export class Restorer implements FoundingGuard {
     const { destination, restore } = backups;
     const attempt = this.#attempt;
     const askedMs = clock.nowMs();
-    const all = (await listSeries(destination, signal)).filter(({ id }) => id !== attempt?.ledger.seriesId);
+    const all = (await listSeries(destination, signal)).filter(({ id }) => id !== this.#blankLedger?.seriesId);
     this.#watch.note(all, clock.nowMs());
     const plan = planRestore({
       location: destination.location,
@@ -189,8 +191,9 @@ export class Restorer implements FoundingGuard {
 
   async #claim(all: readonly Series[], backup: StoredBackup): Promise<number> {
     const { keyring, marker, random } = this.#deps;
+    this.#blankLedger ??= newLedger(bytesToHex(random.bytes(CLUSTER_ID_BYTES)), random);
     const ledger = {
-      ...newLedger(bytesToHex(random.bytes(CLUSTER_ID_BYTES)), random),
+      ...this.#blankLedger,
       origin: backup.name,
       damaged: [...this.#damage.keys()],
       replaces: replacedBy(all, keyring.preferred.name, backup.name),
@@ -259,7 +262,11 @@ export class Restorer implements FoundingGuard {
     this.#attempt = undefined;
     await Promise.all([
       attempt.kind === "claimed" ? undefined : attempt.staged.discard(),
-      this.#deps.marker.set(undefined),
+      this.#deps.marker.set(undefined).catch((error: unknown) => {
+        this.#deps.logger.log("warn", "the claim of a restore cannot be removed", {
+          reason: asAspenError(error).message,
+        });
+      }),
     ]);
   }
 }
