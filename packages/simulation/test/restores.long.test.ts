@@ -10,3 +10,10 @@ test.each([
   const { violation, counts } = await simulateRestores(1, undefined, { peers, steps: [step] });
   expect([violation, counts["restores"]]).toEqual([undefined, restoreCount]);
 });
+
+test.each([
+  [226, "a claim that could not be removed hid the damage of a backup"],
+  [340, "a peer that was storing the cluster id was taken for a node of another cluster"],
+])("restores, seed %i: %s", async (seed) => {
+  expect((await simulateRestores(seed)).violation).toBeUndefined();
+});

@@ -166,6 +166,8 @@ export class MemberSearch {
     } catch (error) {
       if (!(error instanceof AspenError)) throw error;
       if (error.code === "unauthorized") return { address, kind: "otherSecret" };
+      // A peer that is storing a learned cluster id admits no node yet. Only a new exchange of proofs shows a refusal.
+      if (error.code === "forbidden" && wasInstance) return this.#reportOf(peer, false);
       if (error.code === "forbidden") return { address, kind: "refusing", reason: error.message };
       return { address, kind: "unreachable", reason: rootMessageOf(error) };
     }
