@@ -211,3 +211,10 @@ test("the secret is set in the environment or in a file, but not in both, and ne
     ),
   );
 });
+
+test("a node that is no voter needs a list of members", () => {
+  const given = { ASPEN_VOTER: "false", ASPEN_PEERS: "app:7600" };
+  expect(optionsOf(given).config.voter).toBe(false);
+  expect(() => optionsOf({ ASPEN_VOTER: "false" })).toThrow("ASPEN_VOTER: a node that is no voter needs peers");
+  expect(() => optionsOf({ ...given, ASPEN_FOUNDING_NODES: "3" })).toThrow("needs peers");
+});

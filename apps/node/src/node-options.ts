@@ -64,6 +64,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   withOrigin(configuration, "dht", () => dht?.map(peerIdOfAddress));
   withOrigin(configuration, "dhtPeers", () => dhtPeers?.map(peerIdOfAddress));
   const isListOfMembers = withOrigin(configuration, "peers", () => peers?.map(peerIdOfAddress).includes(undefined));
+  assertLearnerHasList(configuration, isListOfMembers === true);
   assertOneSecret(configuration);
   assertDhtAddress(configuration);
   assertConsistent(configuration);
@@ -147,6 +148,14 @@ function withOrigin<Result>({ origins }: Configuration, name: SettingName, check
     if (!(error instanceof AspenError)) throw error;
     throw new AspenError(error.code, `${originText(origins[name])}: ${error.message}`, { cause: error.cause });
   }
+}
+
+/** Only a node that joins by a list of members tells the leader that it must never vote. */
+function assertLearnerHasList({ values, origins }: Configuration, isListOfMembers: boolean): void {
+  if (values.voter || (isListOfMembers && values.joinTicketFile === undefined && values.foundingNodes === undefined))
+    return;
+  const need = "needs peers as HOST:PORT, and neither join-ticket-file nor founding-nodes";
+  throw new AspenError("invalid_request", `${originText(origins.voter)}: a node that is no voter ${need}`);
 }
 
 function assertOneSecret({ values, origins }: Configuration): void {

@@ -28,6 +28,11 @@ export interface OpenOptions {
    */
   readonly voters?: number | undefined;
   /**
+   * With `false`, this instance holds a copy of the data, and never gets a vote, founds a cluster or counts as a safe
+   * copy. It is for workers that may be killed at any time. Needs `peers` or discovery. Default `true`.
+   */
+  readonly voter?: boolean | undefined;
+  /**
    * The cluster secret: the same on all nodes, and at least 32 characters or bytes long. `openssl rand -hex 32` prints
    * one.
    */

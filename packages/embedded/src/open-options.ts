@@ -57,6 +57,7 @@ const SHAPES = {
   ...BACKEND_SHAPES,
   shared: is.boolean,
   voters: nodeCount,
+  voter: is.boolean,
   foundingNodes: nodeCount,
   announce: texts,
   allowedOrigins: is.listOf(is.string),

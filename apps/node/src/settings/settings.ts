@@ -253,6 +253,12 @@ export const SETTINGS = {
     unset: "3, or as many as vote now",
     help: "how many of the nodes with peers vote; with one name for all of them, the first start waits for this many",
   },
+  voter: {
+    kind: "switch",
+    section: "membership",
+    default: true,
+    help: "take a vote when one is free; with --no-voter, the node only holds a copy, and needs peers",
+  },
   handOverMs: {
     ...MILLISECONDS,
     section: "membership",

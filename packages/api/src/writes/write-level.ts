@@ -26,6 +26,8 @@ export const WRITE_LEVELS = {
   batches: 5,
   /** The step `get` may ask for the time that its key has left. */
   ttlStep: 6,
+  /** No leader gives a vote to an instance with `voter: false`. It came in the same release as `ttlStep`. */
+  permanentLearners: 6,
 } as const;
 
 export const WRITE_LEVEL_MAX: number = WRITE_LEVELS.ttlStep;

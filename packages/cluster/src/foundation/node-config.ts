@@ -47,6 +47,11 @@ export interface NodeConfig extends LogRetention {
    */
   readonly voters?: number | undefined;
   /**
+   * With `false`, the node holds a copy of the data, and never gets a vote or founds a cluster. It joins only by
+   * `formCluster`. Default `true`.
+   */
+  readonly voter?: boolean | undefined;
+  /**
    * How long a node that stops may wait for other nodes to take over its vote and content, from 1,000 to 3,600,000.
    * Set it 6 s below the time after which the process is killed. Default 24,000.
    */
@@ -111,6 +116,7 @@ export const NODE_CONFIG_DEFAULTS: NodeConfig = {
   readsMax: 65_536,
   membershipCooldownMs: 0,
   voters: undefined,
+  voter: true,
   handOverMs: limits.departureMs,
   isPromotingLearners: false,
   isClockUnreliable: false,
@@ -144,7 +150,13 @@ export function resolveNodeConfig(nodeId: NodeId, overrides: Partial<NodeConfig>
 export function raftOptions(nodeId: NodeId, config: NodeConfig): RaftNodeOptions {
   const { watchQueueBytesMax: _watching, membershipCooldownMs: _cooldown, memoryBytesMax: _memory, ...most } = config;
   const { clientsMax: _clients, watchesMax: _watches, voters: _voters, isClockUnreliable: _clock, ...others } = most;
-  const { inlineValueBytesMax: _inline, valueBytesMax: _bytes, valueReplicas: _replicas, ...more } = others;
+  const {
+    inlineValueBytesMax: _inline,
+    valueBytesMax: _bytes,
+    valueReplicas: _replicas,
+    voter: _voter,
+    ...more
+  } = others;
   const { blobGraceMs: _grace, cacheBytesMax: _cache, reserveBytes: _reserve, quotaBytes: _quota, ...rest } = more;
   const { leaseDriftMs, retainedBytesMax, isPromotingLearners: _promoting, handOverMs: _handOver, ...timing } = rest;
   return {

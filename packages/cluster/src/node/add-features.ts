@@ -60,7 +60,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const isForming = (): boolean => formation.isWaiting;
   const backupUses = { clients, largeValues, documents, warnings, isForming, wallMs: time.wallMs };
   const { automaticBackups, ...backingUp } = backupFeature(node, backupUses);
-  const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings };
+  const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });
   const { formation, bootstrap, cloneCheck, explain } = forming;
   const { depart, ...leaving } = departureFeature(node, { ...shared, formation });

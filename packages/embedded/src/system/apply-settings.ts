@@ -43,7 +43,11 @@ export async function openWithSettings(
   }: Pick<NodeBuilderOptions, "upgrades" | "willBeTakenOver"> & { onRestartNeeded: () => void },
 ): Promise<AspenNode> {
   const { listen, announce, allowedOrigins, peers, secret, logStore } = settings;
-  const config = configOf({ ...settings.config, handOverMs: settings.handOverMs });
+  const config = configOf({ ...settings.config, handOverMs: settings.handOverMs, voter: settings.voter });
+  // This is checked here and not with the other options, because a caller that shares a directory may adopt `peers`.
+  if (config.voter === false && peers.length === 0 && discoverySourcesOf(settings).length === 0) {
+    throw wrongOpenCall("options.peers is missing: an instance with voter: false only joins a cluster");
+  }
   await makeDirectory(directory);
   await closeToGroup(directory);
   // `NodeBuilder` checks the log store too, but its error would name the setting of `aspen-node` instead of the option.

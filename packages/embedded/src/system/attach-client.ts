@@ -187,11 +187,11 @@ function reportedSilence({ logger }: CheckedOptions): OwnerSilence {
 
 function threadStartOf(options: CheckedOptions): ThreadStart {
   const { listen, peers, announce, allowedOrigins, secret, voters = options.config?.voters } = options;
-  // `handOverMs` is kept out of `config`, which a process of an earlier release adopts when it shares the directory,
-  // and refuses if it has an unknown field.
-  const { handOverMs: configuredMs, ...config } = { ...options.config, voters };
-  const { handOverMs = configuredMs } = options;
-  for (const [name, value] of Object.entries({ ...config, handOverMs })) {
+  // `handOverMs` and `voter` are kept out of `config`, which a process of an earlier release adopts when it shares the
+  // directory, and refuses if it has an unknown field.
+  const { handOverMs: configuredMs, voter: configuredVoter, ...config } = { ...options.config, voters };
+  const { handOverMs = configuredMs, voter = configuredVoter } = options;
+  for (const [name, value] of Object.entries({ ...config, handOverMs, voter })) {
     // Objects and functions are refused here, because they may not survive being sent to the thread, which checks
     // everything else.
     if (Object(value) === value) throw wrongOpenCall(`options.config.${name} must be a number or a boolean`);
@@ -206,6 +206,7 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
       announce,
       allowedOrigins,
       handOverMs,
+      voter,
       config,
       secret: secret?.format(),
       backups: options.backups && { ...options.backups, to: absoluteDestination(options.backups.to) },

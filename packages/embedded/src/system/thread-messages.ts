@@ -9,7 +9,7 @@ import type { CheckedOptions } from "../open-options.ts";
 
 /** The options that decide how a node runs. They can be sent to a thread, and as JSON to another process. */
 export interface NodeSettings
-  extends Backends, Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins" | "handOverMs"> {
+  extends Backends, Pick<CheckedOptions, "listen" | "peers" | "announce" | "allowedOrigins" | "handOverMs" | "voter"> {
   readonly secret: string | undefined;
   readonly backups?: CheckedOptions["backups"];
   readonly config: Partial<NodeConfig>;

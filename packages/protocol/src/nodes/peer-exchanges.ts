@@ -32,6 +32,7 @@ import {
 import { ClusterSecret } from "../secrets/cluster-secret.ts";
 import { TICKET_ID } from "../tickets/ticket-operations.ts";
 import { readLegalMembership } from "./cluster-state.ts";
+import { markable, markableMessage } from "./learner-mark.ts";
 import { ADDRESSES, CLUSTER_ID, CLUSTER_STATE, FEATURES, NODE_RECORD } from "./node-fields.ts";
 import { readSoftware, softwareRow } from "./node-registry.ts";
 
@@ -84,10 +85,12 @@ const KEEP_BLOB: Message<KeepBlobMessage> = {
 export const PEER_EXCHANGES = [
   // A node sends this to every founding member before it forms the cluster. Each accepts or refuses the membership.
   {
-    request: message("prepareInit", {
-      clusterId: CLUSTER_ID,
-      membership: nested(membershipToRow, readLegalMembership),
-    }),
+    request: markableMessage(
+      message("prepareInit", {
+        clusterId: CLUSTER_ID,
+        membership: nested(membershipToRow, readLegalMembership),
+      }),
+    ),
     answer: PREPARE_INIT_ANSWER,
     tag: 0,
   },
@@ -95,14 +98,16 @@ export const PEER_EXCHANGES = [
   { request: message("joinAsLearner", { node: NODE_RECORD }), answer: CLUSTER_STATE, tag: 1 },
   {
     request: message("describe"),
-    answer: fields({
-      nodeId: ID,
-      peerId: plain(readPeerId),
-      addresses: ADDRESSES,
-      isInitialized: BOOLEAN,
-      /** `undefined` until the node belongs to a cluster. */
-      clusterId: optional(CLUSTER_ID),
-    }),
+    answer: markable(
+      fields({
+        nodeId: ID,
+        peerId: plain(readPeerId),
+        addresses: ADDRESSES,
+        isInitialized: BOOLEAN,
+        /** `undefined` until the node belongs to a cluster. */
+        clusterId: optional(CLUSTER_ID),
+      }),
+    ),
     tag: 2,
   },
   // A node sends this to every connected member from time to time, to measure the difference between wall clocks. The
@@ -163,17 +168,19 @@ export const PEER_EXCHANGES = [
   // leader. The leader adds the node if it is not a member yet. The answer says what the node must wait for before it
   // is ready or may leave.
   {
-    request: message("announceCopy", {
-      node: NODE_RECORD,
-      /** `empty` means that the node has no log, and `fetching` that it still lacks large values or documents. */
-      phase: enumeration(["empty", "fetching", "complete", "leaving"] as const),
-      /** The number of voters that the announcing node is configured to want. */
-      voters: optional(ID),
-      /** The members that the node did not find through its configured addresses, although every address answered. */
-      unlisted: NODE_IDS,
-      /** Whether the node started with an empty directory and is not ready yet. */
-      isNew: BOOLEAN,
-    }),
+    request: markableMessage(
+      message("announceCopy", {
+        node: NODE_RECORD,
+        /** `empty` means that the node has no log, and `fetching` that it still lacks large values or documents. */
+        phase: enumeration(["empty", "fetching", "complete", "leaving"] as const),
+        /** The number of voters that the announcing node is configured to want. */
+        voters: optional(ID),
+        /** The members that the node did not find through its configured addresses, although every address answered. */
+        unlisted: NODE_IDS,
+        /** Whether the node started with an empty directory and is not ready yet. */
+        isNew: BOOLEAN,
+      }),
+    ),
     answer: optional(cell((reason: string) => errorMessageCell(reason), readErrorMessage)),
     tag: 16,
   },
@@ -194,10 +201,10 @@ export const PEER_EXCHANGES = [
   // A closing node sends this to each member repeatedly until it stops. The member answers whether it is closing too.
   { request: message("announceClosing"), answer: BOOLEAN, tag: 21 },
   // Asks a node that has the same secret but is not a member which cluster it belongs to. `foundingId` is `undefined`
-  // until that cluster has an id.
+  // until that cluster has an id. A permanent learner marks its answer only if it has a log.
   {
     request: message("describeFounding"),
-    answer: fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN }),
+    answer: markable(fields({ node: NODE_RECORD, foundingId: optional(text(64)), hasLeader: BOOLEAN })),
     tag: 22,
   },
 ] as const;

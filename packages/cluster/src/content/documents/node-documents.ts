@@ -52,7 +52,7 @@ export interface NodeDocumentsDeps extends Pick<DocumentRevocationsDeps, "revoke
   readonly discovery?: Pick<NodeDiscovery, "documentGossip"> | undefined;
   /** `undefined` on a node without a blob store. The values of documents are then limited to 4 KiB. */
   readonly blobStore: BlobStore | undefined;
-  readonly config: Pick<NodeConfig, "inlineValueBytesMax" | "valueBytesMax">;
+  readonly config: Pick<NodeConfig, "inlineValueBytesMax" | "valueBytesMax" | "voter">;
   readonly largeValues: LargeValues | undefined;
   /** Fetches large values from peers into the blob store. */
   readonly exchange: BlobExchange | undefined;

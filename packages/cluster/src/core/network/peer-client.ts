@@ -75,12 +75,14 @@ export class PeerClient {
 
   /**
    * Asks a node to become a member. It agrees to one founding membership only.
+   * @param isPermanentLearner whether the cluster has recorded that the node must never vote
    * @throws AspenError as `identify`, and what the node refuses with
    */
-  async prepareMember(record: NodeRecord, membership: Membership): Promise<void> {
+  async prepareMember(record: NodeRecord, membership: Membership, isPermanentLearner = false): Promise<void> {
     await this.identify(record);
     const { clusterId } = this.#deps;
-    const answer = await this.request(record.peerId, { kind: "prepareInit", clusterId, membership });
+    const mark = isPermanentLearner && { isPermanentLearner };
+    const answer = await this.request(record.peerId, { kind: "prepareInit", clusterId, membership, ...mark });
     if (answer.kind === "refused") throw new AspenError(answer.code, `node ${record.nodeId}: ${answer.reason}`);
   }
 

@@ -44,7 +44,8 @@ export function planBootstrap({
   if (refusal !== undefined) return { kind: "wait", reason: `a node with the secret refuses this one: ${refusal}` };
   if (obstacle !== undefined) return { kind: "wait", reason: obstacle };
   if (foundingNodeCount === undefined) return { kind: "wait", reason: "no member of the cluster can be reached" };
-  const candidates = [self, ...others.map(recordOf)].toSorted((left, right) => left.nodeId - right.nodeId);
+  const founders = others.filter(({ isPermanentLearner }) => isPermanentLearner !== true);
+  const candidates = [self, ...founders.map(recordOf)].toSorted((left, right) => left.nodeId - right.nodeId);
   const found = `${candidates.length} of ${foundingNodeCount} founding nodes can be reached`;
   if (candidates.length < foundingNodeCount) return { kind: "wait", reason: found };
   if (candidates.length > foundingNodeCount) {

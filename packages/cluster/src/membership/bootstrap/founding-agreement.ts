@@ -34,6 +34,13 @@ export class FoundingAgreement {
     this.#store = store;
   }
 
+  /** Why this node agrees to no founding at all, if it has adopted the id of a cluster from a peer. */
+  get obstacle(): string | undefined {
+    const { identity, founding } = this.#store;
+    if (founding !== FOUNDING_LEARNED) return undefined;
+    return `this node has found the cluster ${identity.clusterId} and only joins it; ${TO_START_ANEW}`;
+  }
+
   /**
    * Agrees to found a cluster with these members, and resolves when that is durable.
    * @returns the reason if this node does not agree
@@ -58,9 +65,7 @@ export class FoundingAgreement {
       .digest("hex");
     this.list?.agree(membership, founding !== undefined && founding !== digest && founding !== FOUNDING_LEARNED);
     if (founding === digest) return undefined;
-    if (founding === FOUNDING_LEARNED) {
-      return `this node has found the cluster ${identity.clusterId} and only joins it; ${TO_START_ANEW}`;
-    }
+    if (this.obstacle !== undefined) return this.obstacle;
     if (founding !== undefined && this.list === undefined) {
       return `this node has agreed to another founding membership; ${TO_START_ANEW}`;
     }

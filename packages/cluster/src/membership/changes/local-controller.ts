@@ -1,3 +1,4 @@
+import type { InstanceRoster } from "../peers/instance-roster.ts";
 import { assertRelaysStay } from "./needed-relays.ts";
 import {
   AspenError,
@@ -54,6 +55,7 @@ export interface LocalControllerDeps {
   readonly content: Pick<MemberContent, "prepare">;
   readonly founding: FoundingAgreement;
   readonly writeLevel: Pick<WriteLevelKeeper, "found" | "checkNewMember">;
+  readonly roster: Pick<InstanceRoster, "isPermanentLearner">;
   readonly transport?: Pick<Transport, "addresses">;
 }
 
@@ -178,7 +180,8 @@ export class LocalController implements ClusterController {
     const known = findNodeRecord(present, node.nodeId);
     const isPresent = known?.peerId === node.peerId && present.learners.includes(node.nodeId);
     if (!isPresent) {
-      await this.#deps.peers.prepareMember(node, withLearner(present, node));
+      const { peers, roster } = this.#deps;
+      await peers.prepareMember(node, withLearner(present, node), roster.isPermanentLearner(node.nodeId));
       const assertSupported = await this.#deps.writeLevel.checkNewMember(node);
       await this.#change((latest) => {
         assertSupported();
@@ -204,7 +207,9 @@ export class LocalController implements ClusterController {
   async #promoteLearner(nodeId: NodeId, options: PromoteLearnerOptions): Promise<ClusterState> {
     const promote = (present: Membership): Membership => withPromoted(present, nodeId, options.replace);
     const isForced = options.force === true;
-    assertPromotable(this.#deps.raft.metrics(), promote(this.#membershipAsLeader()), nodeId, {
+    const before = this.#membershipAsLeader();
+    this.#assertMayVote(before, promote(before));
+    assertPromotable(this.#deps.raft.metrics(), promote(before), nodeId, {
       healthyWithinMs: this.#deps.config.electionMsMax,
       isForced,
     });
@@ -248,6 +253,7 @@ export class LocalController implements ClusterController {
 
   async #changeWithContent(options: CallOptions, next: (present: Membership) => Membership): Promise<void> {
     const before = this.#membershipAsLeader();
+    this.#assertMayVote(before, next(before));
     // Use only 90 % of the deadline, so that the caller gets the error that says what is missing, and not a bare
     // timeout.
     await this.#deps.content.prepare(before, next(before), Math.ceil(0.9 * deadlineOf(options)));
@@ -256,18 +262,19 @@ export class LocalController implements ClusterController {
 
   /**
    * Applies the change to the membership at the moment of the proposal, so that it does not undo another change that
-   * was made since the call began. A new leader can change the membership only after its first commit, so this waits
-   * for it.
+   * was made since the call began. A new leader can change the membership only after its first commit, and knows the
+   * latest roster only when it has applied that entry, so this waits for it.
    */
   async #change(next: (present: Membership) => Membership): Promise<void> {
     // The change is computed once in advance, so that an invalid one is refused before the wait.
     next(this.#membershipAsLeader());
     await this.#waitUntil(limits.clusterCallMs, "this leader commits its first entry", () => {
-      const { leading, committed } = this.#deps.raft.view;
-      return leading === undefined || committed >= leading.termStart ? true : undefined;
+      const { leading, applied } = this.#deps.raft.view;
+      return leading === undefined || applied >= leading.termStart ? true : undefined;
     });
     const before = this.#membershipAsLeader();
     const after = next(before);
+    this.#assertMayVote(before, after);
     // Check the relays twice, with and without the addresses recorded in the membership, because those may be out of
     // date.
     const unaddressed = { ...after, nodes: after.nodes.map((node) => ({ ...node, addresses: [] })) };
@@ -275,6 +282,14 @@ export class LocalController implements ClusterController {
     const { voters, learners, nodes } = after;
     await this.#deps.raft.changeMembership({ voters, learners, nodes });
     this.#lastChangeMs = this.#deps.clock.nowMs();
+  }
+
+  /** Refuses a vote for an instance with `voter: false`, even if an operator forces the change (MF11). */
+  #assertMayVote(before: Membership, after: Membership): void {
+    const nodeId = after.voters.find((id) => !before.voters.includes(id) && this.#deps.roster.isPermanentLearner(id));
+    if (nodeId === undefined) return;
+    const message = `node ${nodeId} runs with "voter: false" or "--no-voter"; restart it without that, or choose another node`;
+    throw new AspenError("invalid_request", message, { details: { outcome: "not_applied" } });
   }
 
   #assertCooledDown(): void {

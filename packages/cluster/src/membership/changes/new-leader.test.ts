@@ -7,10 +7,10 @@ import { LocalController, type LocalControllerDeps } from "./local-controller.ts
 
 const NODES = [1, 2, 3, 4].map((nodeId) => ({ nodeId, peerId: `peer-${nodeId}`, addresses: [] }));
 
-/** Node 1, which was just elected: its first entry is at index 8, and 7 entries are committed. */
+/** Node 1, which was just elected: its first entry is at index 8, and 7 entries are applied. */
 function electNode() {
   const clock = createVirtualClock();
-  const progress = { committed: 7 };
+  const progress = { applied: 7 };
   const changes: Membership[] = [];
   let membership = membershipOf([1, 2], [3, 4], NODES);
   const peers = NODES.slice(1).map(({ nodeId }) => ({ nodeId, matchIndex: 8, lastContactMs: 0 }));
@@ -32,6 +32,7 @@ function electNode() {
     directory: { withLatestAddresses: (given) => given },
     identity: { nodeId: 1, peerId: "peer-1", storeId: "store", clusterId: "cluster" },
     content: { prepare: async () => {} },
+    roster: { isPermanentLearner: () => false },
     nextApply: new NextApply(),
     clock,
     config: NODE_CONFIG_DEFAULTS,
@@ -46,7 +47,7 @@ test("a new leader promotes learners after its first commit, and keeps every cha
   const promotions = Promise.all([controller.promoteLearner(3), controller.promoteLearner(4)]);
   await clock.advance(1_000);
   expect(changes).toEqual([]);
-  progress.committed = 8;
+  progress.applied = 8;
   await clock.settle(promotions);
   expect(changes.map(({ voters }) => voters)).toEqual([
     [1, 2, 3],

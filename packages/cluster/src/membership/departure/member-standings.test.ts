@@ -21,7 +21,10 @@ function setUp() {
     isMember: (peerId) => members.some((member) => member.peerId === peerId),
   };
   const peers = { request: mockFunction(async () => false) };
-  const known = { roster: { isInvited: () => true }, registry: { list: () => [1, 2, 3].map(recordOf) } };
+  const known = {
+    roster: { isInvited: () => true, isPermanentLearner: () => false },
+    registry: { list: () => [1, 2, 3].map(recordOf) },
+  };
   const standings = new MemberStandings({ nodeId: 1, ...known, transport, directory, peers, clock });
   standings.start();
   const standing = (closingSinceMs = clock.nowMs()) => standings.current(closingSinceMs).get(2);

@@ -1,4 +1,4 @@
-import { AspenError, isMember, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/api";
+import { AspenError, isMember, isVoter, type NodeId, type NodeRecord, type PeerEvent, type PeerId } from "@aspenjs/api";
 import { contactOfFailure } from "@aspenjs/api/internal";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
@@ -58,11 +58,13 @@ export class MemberStandings {
   }
 
   /**
-   * Returns for each other member whether it stays, closes or is gone.
+   * Returns for each other member whether it stays, closes or is gone. Permanent learners are left out, because they
+   * can take over neither a vote nor the duty to keep content.
    * @param closingSinceMs when this node began to close
    */
   current(closingSinceMs: number): ReadonlyMap<NodeId, Standing> {
-    return new Map(this.#others.map(({ nodeId, peerId }) => [nodeId, this.#standingOf(peerId, closingSinceMs)]));
+    const counted = this.#others.filter((member) => this.#mayVote(member));
+    return new Map(counted.map(({ nodeId, peerId }) => [nodeId, this.#standingOf(peerId, closingSinceMs)]));
   }
 
   /**
@@ -104,7 +106,7 @@ export class MemberStandings {
       this.#met.set(node.peerId, node);
       found.resolve();
     };
-    const forgotten = registry.list().filter((node) => this.#isForgotten(node));
+    const forgotten = registry.list().filter((node) => this.#isForgotten(node) && this.#mayVote(node));
     // A probe that fails is the usual answer, because most forgotten instances have ended.
     const probes = Promise.allSettled(
       forgotten.flatMap((node) => node.addresses.map((address) => probe(node, address))),
@@ -126,6 +128,11 @@ export class MemberStandings {
   #isForgotten({ nodeId }: NodeRecord): boolean {
     const { directory, roster } = this.#deps;
     return !isMember(directory.membership, nodeId) && roster.isInvited(nodeId);
+  }
+
+  #mayVote({ nodeId }: NodeRecord): boolean {
+    const { directory, roster } = this.#deps;
+    return !roster.isPermanentLearner(nodeId) || isVoter(directory.membership, nodeId);
   }
 
   #isTracked(peerId: PeerId): boolean {

@@ -104,6 +104,8 @@ export class ClusterFormation {
       voters: view.voters ?? (config.isPromotingLearners ? apiLimits.peersMax : undefined),
       unlisted: unlistedMembers(view),
       isNew: this.isNew,
+      // The request to leave is not marked, so that a leader of an earlier release can consent too.
+      ...(view.isPermanentLearner === true && !this.#stopping.signal.aborted && { isPermanentLearner: true }),
     });
   }
 

@@ -20,7 +20,7 @@ function setUp(membership, parts = {}) {
     identity,
     identityStore: { identity },
     state: { machine: { get: () => undefined } },
-    roster: { value: { invited: [] } },
+    roster: { value: { invited: [] }, isPermanentLearner: () => false },
     config: {},
     raft: {
       view: {

@@ -2,6 +2,7 @@ import type { PeerId } from "@aspenjs/api";
 import type { PrepareInitAnswer, PrepareInitMessage } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { NodeObserver } from "../../core/observation/node-observer.ts";
+import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
 import { isInitialized, recordOf } from "../../foundation/node-parts.ts";
 import type { NodeWarnings } from "../../foundation/node-warnings.ts";
@@ -35,14 +36,15 @@ interface Uses {
   readonly observer: NodeObserver | undefined;
   readonly founding: FoundingAgreement;
   readonly standings: { readonly hasJustLostMember: boolean; noteClosing(peerId: PeerId): void };
+  readonly writeLevel: WriteLevelKeeper;
   readonly warnings: NodeWarnings;
   readonly guard?: FoundingGuard | undefined;
 }
 
 /** Adds formation to a node: it founds or joins a cluster, and stays a member. */
 export function formationFeature(node: FormationNeeds, uses: Uses) {
-  const { identity, discovery } = node;
-  const { clients, controller, founding, registry } = uses;
+  const { discovery } = node;
+  const { clients, controller, founding } = uses;
   const logger = node.logger.child({ part: "formation" });
   const survey = createSurvey(node);
   const search = createSearch(node, survey);
@@ -56,6 +58,8 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
     search: search?.view,
     foundingId: foundingId.value,
     strangers: otherClusters.strangers,
+    survivor: otherClusters.survivor,
+    hasNewNode: survey.hasNewNode,
   });
   const calls = new LeaderCalls({ ...node, view, keeper: () => keeper, clients });
   const formation = new ClusterFormation({ ...node, ...uses, survey, view, calls, otherClusters, logger });
@@ -72,16 +76,11 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
       bootstrap?.stop();
     },
     onApplied: () => node.nextApply.noteApplied(),
-    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, controller, registry, foundingId, logger }, term)),
+    leaderDuty: (term) => void (keeper = new VoterKeeper({ ...node, ...uses, foundingId, logger }, term)),
     peerHandlers: {
-      describe: () => ({ ...recordOf(node), isInitialized: isInitialized(node), clusterId: identity.clusterId }),
+      ...descriptionHandlers(node, foundingId, otherClusters),
       hasOnlyName: ({ addresses }) => addresses.join() === discovery?.members?.join(),
       prepareInit: (message) => prepareMember(node, founding, message),
-      describeFounding: () => ({
-        node: recordOf(node),
-        foundingId: foundingId.value,
-        hasLeader: node.raft.view.leader !== undefined,
-      }),
       announceCopy: (message, { peerId }) => {
         // Instances of release 0.4.0 have no other way to say that they are closing.
         if (message.phase === "leaving" && message.node.peerId === peerId) uses.standings.noteClosing(peerId);
@@ -97,12 +96,35 @@ export function formationFeature(node: FormationNeeds, uses: Uses) {
   return { ...feature, formation, bootstrap, cloneCheck, explain: (error: unknown) => calls.explain(error) };
 }
 
+function descriptionHandlers(node: FormationNeeds, foundingId: FoundingId, otherClusters: OtherClusters) {
+  const mark = node.config.voter === false && ({ isPermanentLearner: true } as const);
+  return {
+    describe: () => {
+      // The caller may be a permanent learner with data, which must stop even a founding that is under way (MF12).
+      if (!isInitialized(node)) void otherClusters.askStrangers();
+      return { ...recordOf(node), isInitialized: isInitialized(node), clusterId: node.identity.clusterId, ...mark };
+    },
+    describeFounding: () => ({
+      node: recordOf(node),
+      foundingId: foundingId.value,
+      hasLeader: node.raft.view.leader !== undefined,
+      ...(isInitialized(node) && mark),
+    }),
+  };
+}
+
+function lacksLeader({ raft, directory, transport }: FormationNeeds): boolean {
+  const { leader } = raft.view;
+  return leader === undefined || !transport.connectedPeers.includes(directory.peerIdOf(leader) ?? "");
+}
+
 function createSurvey(node: FormationNeeds): MemberSurvey {
   const { discovery, knownPeers, directory } = node;
   return new MemberSurvey({
     ...node,
     addresses: discovery?.members ?? [],
     resolve: discovery?.resolve,
+    lacksLeader: node.config.voter === false ? () => lacksLeader(node) : undefined,
     onFound(peer, description) {
       knownPeers?.note({ ...peer, source: "static", expiresAtMs: Number.POSITIVE_INFINITY });
       directory.noteDescribed(description);
@@ -119,7 +141,7 @@ function createSearch(node: FormationNeeds, survey: MemberSurvey): MemberSearch 
 
 function viewOf(
   node: FormationNeeds,
-  { registry, observer, standings }: Uses,
+  { registry, observer, standings, founding }: Uses,
   { reports }: Pick<MemberSurvey, "reports">,
   startMs: number,
 ): FormationView {
@@ -134,9 +156,11 @@ function viewOf(
     isRemoved: registry.list().some(({ nodeId, status }) => nodeId === node.nodeId && status === "removed"),
     voters: node.config.voters,
     invited: node.roster.value.invited,
+    isPermanentLearner: node.config.voter === false,
+    permanentLearners: node.roster.value.permanentLearners,
     isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
     hasJustLostMember: standings.hasJustLostMember,
-    obstacle: node.knownPeers?.foundingObstacle,
+    obstacle: node.knownPeers?.foundingObstacle ?? founding.obstacle,
     own: node.knownPeers?.own,
   };
 }
@@ -175,13 +199,13 @@ function createBootstrap(node: FormationNeeds, { controller, guard }: Uses): Clu
 }
 
 /**
- * Answers a node that wants to make this one a member. Being added as a learner is always accepted. A founding is
- * accepted only without a cluster, and for one list of members.
+ * Answers a node that wants to make this one a member. A founding is accepted only without a cluster, and for one list
+ * of members. A permanent learner accepts only a leader that has recorded it as one (MF11).
  */
 async function prepareMember(
   node: FormationNeeds,
   founding: FoundingAgreement,
-  { clusterId, membership }: PrepareInitMessage,
+  { clusterId, membership, isPermanentLearner }: PrepareInitMessage,
 ): Promise<PrepareInitAnswer> {
   const { identity } = node;
   if (clusterId !== identity.clusterId) {
@@ -190,6 +214,9 @@ async function prepareMember(
   const record = membership.nodes.find((candidate) => candidate.nodeId === identity.nodeId);
   if (record?.peerId !== identity.peerId) {
     return { kind: "refused", code: "invalid_request", reason: "the membership does not name this node" };
+  }
+  if (node.config.voter === false && isPermanentLearner !== true) {
+    return { kind: "refused", code: "forbidden", reason: 'this node has "voter: false", and joins only by itself' };
   }
   if (membership.learners.includes(identity.nodeId)) return { kind: "accepted" };
   if (isInitialized(node)) {

@@ -9,6 +9,8 @@
  *      name for several nodes, the setting `voters` must say how many to wait for.
  * MF2  A node that ran alone, or with one other, is not ready until a majority of the members are its voters, and is
  *      refused if it meets another cluster before that. So of two such directories at most one becomes ready.
+ * MF12 A permanent learner, an instance with `voter: false`, is no founder. An empty node that has met one with a log
+ *      founds nothing and agrees to no founding, whether its list leads to that learner or not.
  */
 import {
   type AspenError,
@@ -24,7 +26,7 @@ import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
 import { explainOwnAddresses, type OwnAddresses } from "../peers/own-addresses.ts";
 import type { SearchView } from "./member-search.ts";
 import type { AddressReport } from "./member-survey.ts";
-import { cloneError, otherClusterError, refusal, removedError } from "./refusals.ts";
+import { cloneError, otherClusterError, refusal, removedError, survivorText } from "./refusals.ts";
 
 /**
  * The answer of a stranger: a connected node that has the secret and is not a member. It says which cluster it belongs
@@ -42,6 +44,14 @@ export interface FormationView {
   readonly isRemoved: boolean;
   readonly foundingId?: string | undefined;
   readonly strangers?: readonly Stranger[];
+  /** Whether this node has `voter: false`. */
+  readonly isPermanentLearner?: boolean;
+  /** The instances that the roster marks as having `voter: false`. */
+  readonly permanentLearners?: readonly NodeId[] | undefined;
+  /** A permanent learner with a log that this node has met since its start, even if it has stopped since. */
+  readonly survivor?: NodeRecord | undefined;
+  /** Whether the list has only just led to a further node, which such a learner may not have dialled yet. */
+  readonly hasNewNode?: boolean;
   /** The configured number of voters, if the user has set one. */
   readonly voters?: number | undefined;
   /** The instances that the leader has invited, such as former members that may come back. */
@@ -80,6 +90,8 @@ const SEARCH_ADVICE = "all instances need the same secret, and the network must 
 const SEARCHING = "discovery may still find further instances";
 const JOIN_ONLY =
   'discovery has found no member of a cluster. To found one, say how many instances the first start waits for, with "voters: 3"';
+const LEARNER_NEEDS_PEERS = '"voter: false" needs peers, because such a node only joins a cluster';
+const LEARNER_ONLY_JOINS = 'this instance has "voter: false", so it waits for the other instances to form a cluster';
 const RECOVERY_ADVICE =
   'only if their directories are lost for good, use "aspen-node recover", which loses the writes that only they have';
 const MOVED_VOTES_ADVICE =
@@ -89,6 +101,7 @@ const MOVED_VOTES_ADVICE =
 export function planFormation(view: FormationView): FormationPlan {
   const { self, membership, reports } = view;
   if (view.isRemoved) return { kind: "refuse", error: removedError() };
+  if (view.isPermanentLearner === true && reports.length === 0) return refuse("invalid_request", LEARNER_NEEDS_PEERS);
   const clone = reports.find(({ kind }) => kind === "clone");
   if (clone !== undefined) return { kind: "refuse", error: cloneError(clone.address) };
   const others = reports.filter(({ kind }) => kind !== "self");
@@ -164,11 +177,27 @@ export function isKnownMemberConnected(view: FormationView): boolean {
 
 /**
  * Returns the peers that this node would found a cluster with, itself included. It is `undefined` until all expected
- * nodes have answered, and if any of them has a cluster (MF1).
+ * nodes have answered, and if any of them has a cluster (MF1, MF12).
  */
 export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefined {
+  return view.isPermanentLearner === true || survivorOf(view) !== undefined ? undefined : completeFounders(view);
+}
+
+function survivorOf({ survivor, reports }: FormationView): NodeRecord | undefined {
+  return survivor ?? answeringNodes(reports).find((node) => node.isInitialized && node.isPermanentLearner === true);
+}
+
+/** Returns the connected permanent learners through which an empty node can join, whether they are listed or not. */
+export function learnersWithLeader({ strangers = [] }: FormationView): NodeRecord[] {
+  return strangers.flatMap(({ node, hasLeader, isPermanentLearner }) =>
+    hasLeader && isPermanentLearner === true ? node : [],
+  );
+}
+
+/** As `foundingPeers`, but without regard to permanent learners. */
+function completeFounders(view: FormationView): ReadonlySet<PeerId> | undefined {
   const { self, reports, membership, search, voters = Infinity } = view;
-  const nodes = answeringNodes(reports);
+  const nodes = possibleVoters(reports);
   if (membership !== undefined || missingOf(reports).length > 0 || nodes.some(({ isInitialized }) => isInitialized)) {
     return undefined;
   }
@@ -181,9 +210,11 @@ export function foundingPeers(view: FormationView): ReadonlySet<PeerId> | undefi
 
 function planEntry(view: FormationView): FormationPlan {
   const { self, reports, obstacle, voters } = view;
-  const others = answeringNodes(reports);
+  const others = possibleVoters(reports);
   const plan = planBootstrap({ self, others, obstacle, foundingNodeCount: others.length + 1 });
   if (plan.kind === "join") return plan;
+  const forLearners = planEntryWithLearners(view);
+  if (forLearners !== undefined) return forLearners;
   if (view.search !== undefined && foundingPeers(view) === undefined) return waitForSearch(view, view.search);
   const missing = missingOf(reports);
   const own = explainOwnAddresses(view.own, reports)
@@ -199,14 +230,28 @@ function planEntry(view: FormationView): FormationPlan {
       `the first start needs ${voters} instances, and peers leads to ${others.length + 1}; a name must resolve to the address of each instance, also before it is ready${own}`,
     );
   }
+  if (plan.kind === "found" && view.hasNewNode === true) return wait("all founders have answered");
   if (plan.kind === "found" || obstacle !== undefined) return plan;
   const need =
     view.search === undefined ? "needs the same list, and must reach every node on it" : "must reach every instance";
   return wait(`${plan.reason}; it ${need}${own}`);
 }
 
+/** Plans for an empty node that is a permanent learner or has met one, and reaches no other member (MF12). */
+function planEntryWithLearners(view: FormationView): FormationPlan | undefined {
+  const guides = learnersWithLeader(view);
+  if (guides.length > 0) return { kind: "join", addresses: guides.flatMap(({ addresses }) => addresses) };
+  if (view.isPermanentLearner === true) {
+    return wait([LEARNER_ONLY_JOINS, ...missingOf(view.reports), ...explainOwnAddresses(view.own)].join("; "));
+  }
+  const survivor = survivorOf(view);
+  // A recovery is not advised while an instance that has not answered may still turn out to be a voter.
+  const hasMetAll = view.search?.isSettled ?? completeFounders(view) !== undefined;
+  return survivor !== undefined && hasMetAll ? wait(survivorText(addressOf(survivor))) : undefined;
+}
+
 function waitForSearch({ reports, own }: FormationView, { foundingNodeCount, uncounted }: SearchView): FormationPlan {
-  const count = answeringNodes(reports).length + 1;
+  const count = possibleVoters(reports).length + 1;
   const shortage = `the first start needs ${foundingNodeCount} instances, and discovery has found ${count}, this one included`;
   const state =
     foundingNodeCount === undefined ? [JOIN_ONLY] : count < foundingNodeCount ? [shortage, SEARCH_ADVICE] : [SEARCHING];
@@ -277,7 +322,9 @@ function isOfOtherCluster(
 function waitForLeader(view: FormationView): FormationPlan {
   const missing = missingMajority(view);
   if (missing === undefined) return wait("the voters are electing a leader");
-  return wait([missing, ...explainOwnAddresses(view.own, view.reports)].join("; "));
+  // The list of a permanent learner need not lead to that learner, so it is no sign of a wrong address.
+  const listed = view.isPermanentLearner === true ? [] : view.reports;
+  return wait([missing, ...explainOwnAddresses(view.own, listed)].join("; "));
 }
 
 /** Says who is missing, if this node cannot reach a majority of the voters. */
@@ -297,10 +344,10 @@ export function missingMajority(view: FormationView): string | undefined {
  * Whether votes may have moved to other instances. The sign is a running member without a vote, because an instance
  * that gave its vote away stays a member for a while.
  */
-function mayVotesHaveMoved({ self, connectedPeers }: FormationView, { nodes, voters }: Membership): boolean {
-  return nodes.some(
-    ({ nodeId, peerId }) => !voters.includes(nodeId) && [self.peerId, ...connectedPeers].includes(peerId),
-  );
+function mayVotesHaveMoved(view: FormationView, { nodes, voters }: Membership): boolean {
+  const { self, connectedPeers, permanentLearners = [] } = view;
+  const spares = nodes.filter(({ nodeId }) => !voters.includes(nodeId) && !permanentLearners.includes(nodeId));
+  return spares.some(({ peerId }) => [self.peerId, ...connectedPeers].includes(peerId));
 }
 
 function recoveryAdvice(view: FormationView, membership: Membership): readonly string[] {
@@ -345,12 +392,16 @@ export function answeringNodes(reports: readonly AddressReport[]): NodeDescripti
   return [...new Map(nodes.map((node) => [node.peerId, node])).values()];
 }
 
+function possibleVoters(reports: readonly AddressReport[]): NodeDescription[] {
+  return answeringNodes(reports).filter(({ isPermanentLearner }) => isPermanentLearner !== true);
+}
+
 /**
  * Counts the members that the list stands for, including this node. An address without an answer counts as a further
- * member, which can only overestimate the majority.
+ * member, which can only overestimate the majority. Other nodes that never vote are left out.
  */
 export function memberCount(reports: readonly AddressReport[]): number {
-  return 1 + answeringNodes(reports).length + missingOf(reports).length;
+  return 1 + possibleVoters(reports).length + missingOf(reports).length;
 }
 
 function missingOf(reports: readonly AddressReport[]): string[] {

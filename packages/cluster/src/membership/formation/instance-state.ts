@@ -49,6 +49,7 @@ export function instanceStateOf(
     case "found":
       return { kind: "founding", reason: explained("the cluster is not founded yet", failure) };
     case "join":
+      if (answer.kind === "wait" && view.isPermanentLearner === true) return { kind: "joining", reason: answer.reason };
       if (failure === undefined) return { kind: "joining", reason: UNHEARD };
       return { kind: "joining", reason: explained("the cluster has not added this node", failure) };
     case "ready":

@@ -13,7 +13,15 @@ import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
-import { addressOf, answeringNodes, kinshipOf, missingMajority, type FormationView } from "./formation-plan.ts";
+import {
+  addressOf,
+  answeringNodes,
+  kinshipOf,
+  learnersWithLeader,
+  missingMajority,
+  type FormationView,
+} from "./formation-plan.ts";
+import { LEARNER_NEEDS_UPGRADE } from "./refusals.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
 import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
 
@@ -65,6 +73,7 @@ export class LeaderCalls {
       }
     }
     if (errors.some(({ code }) => code === "invalid_request")) {
+      if (announcement.isPermanentLearner === true) return wait(LEARNER_NEEDS_UPGRADE);
       return this.#askEarlierRelease(announcement, members).catch((cause: unknown) => failed(asAspenError(cause)));
     }
     const error = errors.find(({ retryable }) => !retryable) ?? errors.find(namesMissingVoters) ?? errors[0];
@@ -183,14 +192,16 @@ export class LeaderCalls {
 
 /**
  * Returns the listed nodes that could forward a message to this node's leader. Those that are most likely to reach a
- * leader come first.
+ * leader come first. A permanent learner that has dialled this node comes last.
  */
-function messengersOf(view: FormationView): readonly NodeDescription[] {
+function messengersOf(view: FormationView): readonly PeerAddress[] {
   const rank = ({ peerId, isInitialized }: NodeDescription): number =>
     Number(isInitialized) + Number(view.strangers?.find(({ node }) => node.peerId === peerId)?.hasLeader !== false);
-  return answeringNodes(view.reports)
+  const listed = answeringNodes(view.reports)
     .filter(({ peerId }) => kinshipOf(view, peerId) !== "other")
     .toSorted((left, right) => rank(right) - rank(left));
+  const callers = view.membership === undefined ? learnersWithLeader(view) : [];
+  return [...listed, ...callers.filter(({ peerId }) => !listed.some((node) => node.peerId === peerId))];
 }
 
 /** Whether `explain` has added to the error which voters are missing, on this node or on another one. */

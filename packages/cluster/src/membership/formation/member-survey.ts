@@ -7,6 +7,7 @@ import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { NodeDiscovery } from "../../foundation/node-discovery.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
+import { timing } from "./timing.ts";
 
 /**
  * What this node has last found at one address. `name` is the entry in its list of members that resolved to this
@@ -33,6 +34,11 @@ export interface MemberSurveyDeps {
   readonly peers: Pick<PeerClient, "describe" | "request">;
   readonly clock: Clock;
   readonly onFound: (peer: PeerAddress, node: NodeDescription) => void;
+  /**
+   * Whether this node has lost its leader. Only a permanent learner gives it: it must then reach new instances at the
+   * listed addresses before they found a cluster (MF12).
+   */
+  readonly lacksLeader?: (() => boolean) | undefined;
 }
 
 /**
@@ -51,6 +57,7 @@ export class MemberSurvey {
    * connected.
    */
   isUrgent = false;
+  #lastFindMs = -Infinity;
 
   constructor(deps: MemberSurveyDeps) {
     this.#deps = deps;
@@ -69,6 +76,11 @@ export class MemberSurvey {
       const heard = new Set(all.filter(({ kind }) => kind !== "unreachable" && kind !== "unasked").map(familyOf));
       return all.filter((report) => heard.size === 0 || heard.has(familyOf(report)) || report.kind === "unasked");
     });
+  }
+
+  /** Whether a listed address has begun to answer so recently that a permanent learner may not have dialled it yet. */
+  get hasNewNode(): boolean {
+    return this.#deps.clock.nowMs() - this.#lastFindMs < timing.foundingDelayMs;
   }
 
   start(): void {
@@ -113,7 +125,18 @@ export class MemberSurvey {
       if (found instanceof AspenError) reports.set(name, { address: name, kind: "unreachable", reason: found.message });
       for (const address of addresses) if (!followed.includes(address)) void this.#follow(address, reports);
       followed = addresses;
-      await sleep(this.#deps.clock, this.isUrgent ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
+      await this.#pause();
+    }
+  }
+
+  async #pause(): Promise<void> {
+    const { clock, lacksLeader } = this.#deps;
+    const { signal } = this.#stopping;
+    if (this.isUrgent) return sleep(clock, limits.formationPeriodMs, signal);
+    if (lacksLeader === undefined) return sleep(clock, limits.surveyPeriodMs, signal);
+    for (let waitedMs = 0; waitedMs < limits.surveyPeriodMs; waitedMs += limits.formationPeriodMs) {
+      await sleep(clock, limits.formationPeriodMs, signal);
+      if (signal.aborted || lacksLeader()) return;
     }
   }
 
@@ -137,11 +160,12 @@ export class MemberSurvey {
       // `#followName` removes the report of an address when the listed DNS name no longer resolves to that address. If
       // that has happened during the request above, stop polling the address.
       if (reports.get(address) !== report) return;
+      if (isAnswer(next) && !isAnswer(report)) this.#lastFindMs = this.#deps.clock.nowMs();
       report = next;
       reports.set(address, report);
       // A node that has refused this one is asked less often, because both nodes log each refusal.
-      const isSoon = this.isUrgent && report.kind !== "otherSecret" && report.kind !== "refusing";
-      await sleep(this.#deps.clock, isSoon ? limits.formationPeriodMs : limits.surveyPeriodMs, signal);
+      const isRefused = report.kind === "otherSecret" || report.kind === "refusing";
+      await (isRefused ? sleep(this.#deps.clock, limits.surveyPeriodMs, signal) : this.#pause());
     }
   }
 
@@ -150,7 +174,7 @@ export class MemberSurvey {
     const { address } = last;
     const isConnected =
       last.kind === "node" && !this.#outdated.has(last) && transport.connectedPeers.includes(last.node.peerId);
-    if (isConnected && !this.isUrgent) return last;
+    if (isConnected && !this.isUrgent && this.#deps.lacksLeader?.() !== true) return last;
     try {
       const peerId = isConnected ? last.node.peerId : await this.#peerAt(address, signal);
       if (peerId === transport.localPeerId) return { address, kind: "self" };
@@ -204,6 +228,10 @@ export class MemberSurvey {
       ? transport.localPeerId
       : transport.probe(address, { deadlineMs: limits.dialMs, signal });
   }
+}
+
+function isAnswer({ kind }: AddressReport): boolean {
+  return kind !== "unreachable" && kind !== "unasked";
 }
 
 function familyOf({ address }: { readonly address: string }): string | undefined {

@@ -6,7 +6,7 @@
  * MF7  An instance asks each stranger for its founding id for as long as it runs. It reports a stranger with another
  *      id, and does not become ready while its list leads to such a stranger that has a leader.
  */
-import { AspenError, type PeerId } from "@aspenjs/api";
+import { AspenError, type NodeRecord, type PeerId } from "@aspenjs/api";
 import { OTHER_CLUSTER_TASK, shortAddress } from "@aspenjs/protocol/internal";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
@@ -27,6 +27,11 @@ export interface OtherClustersDeps extends Needs<"transport" | "directory" | "pe
 const ADDRESSES_IN_MESSAGE_MAX = 5;
 
 export class OtherClusters {
+  /**
+   * The last stranger that was a permanent learner with a log. It is never forgotten, because an operator has to stop
+   * that node to recover its data, and no cluster may be founded meanwhile (MF12).
+   */
+  survivor: NodeRecord | undefined;
   readonly #deps: OtherClustersDeps;
   /**
    * The latest answer of each non-member. Answers stay for a while, so that a node that is restarted again and again is
@@ -64,6 +69,7 @@ export class OtherClusters {
           throw error;
         });
       this.#answers.set(peerId, { stranger, atMs: clock.nowMs() });
+      if (stranger?.isPermanentLearner === true) this.survivor = stranger.node;
     };
     await Promise.all(this.#connectedStrangers.map(ask));
   }

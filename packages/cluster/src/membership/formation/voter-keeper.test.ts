@@ -21,6 +21,7 @@ function setUp(voters, learners = [], config = CONFIG) {
     leading: { peers },
   };
   const roster = {
+    isPermanentLearner: () => false,
     value: { members: [...voters, ...learners], invited: [] },
     has: (nodeId) => roster.value.members.includes(nodeId) || roster.isInvited(nodeId),
     isInvited: (nodeId) => roster.value.invited.includes(nodeId),

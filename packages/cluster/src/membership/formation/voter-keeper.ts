@@ -1,13 +1,16 @@
 import { AspenError, findNodeRecord, memberIds, type NodeId, type NodeRecord } from "@aspenjs/api";
+import { WRITE_LEVELS } from "@aspenjs/api/internal";
 import { notMemberError } from "@aspenjs/protocol/internal";
 import { assert } from "@aspenjs/runtime/internal";
 import type { LeaderTerm } from "../../core/replication/leader-terms.ts";
+import type { WriteLevelKeeper } from "../../core/replication/write-level-keeper.ts";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { FoundingId } from "./founding-id.ts";
+import { LEARNER_NEEDS_UPGRADE } from "./refusals.ts";
 import { timing } from "./timing.ts";
 import {
   AGREED,
@@ -27,6 +30,7 @@ export interface VoterKeeperDeps
   readonly controller: LocalController;
   readonly registry: Pick<RegistryKeeper, "absencesMs">;
   readonly foundingId: Pick<FoundingId, "ensure">;
+  readonly writeLevel: Pick<WriteLevelKeeper, "has" | "require">;
 }
 
 interface Heard {
@@ -74,6 +78,11 @@ export class VoterKeeper {
   async receive(announcement: Announcement): Promise<Verdict> {
     const { node, phase } = announcement;
     this.#earlierAbsencesMs.delete(node.nodeId);
+    if (announcement.isPermanentLearner === true && !this.#deps.writeLevel.has(WRITE_LEVELS.permanentLearners)) {
+      // An announcement from an earlier start of this instance must not earn it a vote while it waits.
+      this.#heard.delete(node.nodeId);
+      return this.#raiseLevel();
+    }
     if (!this.#isMember(node)) return phase === "leaving" ? AGREED : this.#add(announcement);
     const before = this.#heard.get(node.nodeId);
     const atMs = this.#deps.clock.nowMs();
@@ -86,7 +95,29 @@ export class VoterKeeper {
     return verdict;
   }
 
-  #verdictOn({ node: { nodeId }, phase }: Announcement, askingMs: number): Verdict {
+  /** Raises the write level, so that no release that would promote a permanent learner can lead again (MF11). */
+  async #raiseLevel(): Promise<Verdict> {
+    try {
+      await this.#deps.writeLevel.require(WRITE_LEVELS.permanentLearners);
+      return wait("the leader records this instance");
+    } catch (error) {
+      if (!AspenError.isCode(error, "unsupported") && !AspenError.isCode(error, "unavailable")) throw error;
+      return wait(`${LEARNER_NEEDS_UPGRADE} (${error.message})`);
+    }
+  }
+
+  /** Whether the roster and the instance disagree on `voter: false`. One that leaves does not tell its setting. */
+  #isMarkOutdated({ node, phase, isPermanentLearner }: Announcement): boolean {
+    return phase !== "leaving" && this.#deps.roster.isPermanentLearner(node.nodeId) !== (isPermanentLearner === true);
+  }
+
+  #updateMark({ node, isPermanentLearner }: Announcement): Promise<void> {
+    return this.#deps.roster.setPermanentLearner(node.nodeId, isPermanentLearner === true);
+  }
+
+  #verdictOn(announcement: Announcement, askingMs: number): Verdict {
+    const { phase } = announcement;
+    const { nodeId } = announcement.node;
     const members = this.#members();
     const instance = members.find((member) => member.nodeId === nodeId);
     assert(instance !== undefined, "the leader knows each member");
@@ -94,7 +125,8 @@ export class VoterKeeper {
       this.#change?.promoted?.includes(nodeId) === true ||
       (phase === "leaving" && instance.isVoter && this.#change !== undefined);
     if (isInvolved || !this.#isCommitted) return wait("the members are being changed");
-    const isRecorded = instance.isInstance && !this.#deps.roster.isInvited(nodeId);
+    const isRecorded =
+      instance.isInstance && !this.#deps.roster.isInvited(nodeId) && !this.#isMarkOutdated(announcement);
     if (phase !== "leaving" && !isRecorded) return wait("the leader records this instance");
     const verdict = verdictOn(instance, members, askingMs);
     return verdict.kind === "wait" && this.#failure !== undefined
@@ -106,12 +138,14 @@ export class VoterKeeper {
    * Adds an instance as a learner. One that already has a log needs an invitation in the roster, which alone shows that
    * its log belongs to this cluster: other clusters may have the same secret and id.
    */
-  async #add({ node, phase }: Announcement): Promise<Verdict> {
+  async #add(announcement: Announcement): Promise<Verdict> {
+    const { node, phase } = announcement;
     const { state, roster, controller, logger } = this.#deps;
     await state.freshen("linearizable");
     if (!this.#isMember(node)) {
       if (phase !== "empty" && !roster.isInvited(node.nodeId)) throw notMemberError();
       await roster.invite(node.nodeId);
+      if (this.#isMarkOutdated(announcement)) await this.#updateMark(announcement);
       await controller.addLearner(node);
       logger.log("info", "an instance has joined", { member: node.nodeId });
     }
@@ -166,10 +200,14 @@ export class VoterKeeper {
     }
     for (const nodeId of this.#substitutes.keys()) if (!ids.includes(nodeId)) this.#substitutes.delete(nodeId);
     const heard = [...this.#heard.keys()];
-    await roster.update(({ members, invited }) => ({
+    await roster.update(({ members, invited, ...rest }) => ({
       members: ids.filter((nodeId) => members.includes(nodeId) || heard.includes(nodeId)),
       invited: invited.filter((nodeId) => !heard.includes(nodeId)),
+      ...rest,
     }));
+    for (const { announcement } of this.#heard.values()) {
+      if (this.#isMarkOutdated(announcement)) await this.#updateMark(announcement);
+    }
   }
 
   async #carryOut(change: VoterChange): Promise<void> {
@@ -220,6 +258,7 @@ export class VoterKeeper {
         nodeId,
         isVoter,
         isInstance: roster.has(nodeId),
+        isPermanentLearner: roster.isPermanentLearner(nodeId) || heard?.announcement.isPermanentLearner === true,
         presence: isPresent ? "present" : silenceMs < awayMs ? "silent" : "away",
         silenceMs,
         isFollowing: nodeId === leader || flow === "replicate",

@@ -11,6 +11,8 @@
  *      and the others wait.
  * MF9  A vote moves without a wait for content only if the voters that stay are no majority. A voter that closes has
  *      seconds, and the fetch may take hours.
+ * MF11 A permanent learner, an instance with `voter: false`, gets no vote. It is added only after the roster marks it,
+ *      at a write level that keeps out the releases that would ignore the mark.
  */
 import type { NodeId } from "@aspenjs/api";
 import type { ClusterMessage } from "@aspenjs/protocol/internal";
@@ -23,6 +25,8 @@ export interface Member {
   readonly nodeId: NodeId;
   readonly isVoter: boolean;
   readonly isInstance: boolean;
+  /** Whether it has `voter: false`. It may still have a vote from an earlier start without that setting. */
+  readonly isPermanentLearner: boolean;
   /** `present`: it has just answered. `away`: it has been silent for longer than a restart takes. */
   readonly presence: "present" | "silent" | "away";
   readonly silenceMs: number;
@@ -54,6 +58,10 @@ export type Verdict = { readonly kind: "agreed" } | { readonly kind: "wait"; rea
 
 export const VOTERS_DEFAULT = 3;
 export const AGREED: Verdict = { kind: "agreed" };
+
+const KEEPS_VOTE =
+  'this directory has a vote, which it keeps despite "voter: false" until another instance takes it. Start a further instance ' +
+  'that may vote, lower "voters" on the others, or remove the setting';
 
 export function planChange(members: readonly Member[]): VoterChange | undefined {
   return planRescue(members) ?? planUsualChange(members);
@@ -91,6 +99,7 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
   const unlisted = voters.find(isUnlisted)?.nodeId;
   const old = [...new Set([...voters.filter(({ presence }) => presence === "away"), ...voters.filter(isLeaving)])];
   const shortage = wantedVoters(members) - voters.length;
+  const unwilling = voters.find(({ isPermanentLearner }) => isPermanentLearner);
   if (spare !== undefined) {
     if (unlisted !== undefined) return { promoted: [spare.nodeId], demoted: [unlisted], forgotten: unlisted };
     // All votes move in one membership change, because instances that stop together have little time.
@@ -98,12 +107,13 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
       all.slice(0, Math.min(old.length, spares.length)).map(({ nodeId }) => nodeId);
     if (old.length > 0) return { promoted: firstOf(spares), demoted: firstOf(old) };
     if (shortage > 0) return { promoted: [spare.nodeId] };
+    if (unwilling !== undefined) return { promoted: [spare.nodeId], demoted: [unwilling.nodeId] };
   }
   const back = spares.find(({ substitute }) => voters.some(({ nodeId }) => nodeId === substitute));
   if (back?.substitute !== undefined) return { promoted: [back.nodeId], demoted: [back.substitute] };
   // If there are too many voters, demote a silent one first. If a running one lost its vote, the silent one might be
   // needed for the majority.
-  const surplus = voters.find(({ presence }) => presence !== "present") ?? old[0] ?? voters.at(-1);
+  const surplus = voters.find(({ presence }) => presence !== "present") ?? old[0] ?? unwilling ?? voters.at(-1);
   if (shortage < 0 && surplus !== undefined) return { demoted: [surplus.nodeId] };
   const gone = members.find((member) => isGone(member, members));
   return gone && { forgotten: gone.nodeId };
@@ -130,11 +140,12 @@ function isGone(
  */
 export function verdictOn(instance: Member, members: readonly Member[], askingMs: number): Verdict {
   if (isLeaving(instance)) return instance.isVoter ? verdictOnLeavingVoter(instance, members, askingMs) : AGREED;
+  if (instance.isPermanentLearner) return instance.isVoter ? wait(KEEPS_VOTE) : AGREED;
   if (instance.isVoter || instance.announced?.phase !== "complete") return AGREED;
   const voters = members.filter(({ isVoter }) => isVoter);
   const isNeeded =
     voters.length < wantedVoters(members) ||
-    voters.some((voter) => isLeaving(voter) || voter.nodeId === instance.substitute);
+    voters.some((voter) => isLeaving(voter) || voter.isPermanentLearner || voter.nodeId === instance.substitute);
   if (isNeeded) return wait("this instance is about to become a voter");
   // An instance without a vote is not ready while a voter is missing, because a deploy would then stop the next one
   // (MF5).
@@ -171,19 +182,20 @@ export function wait(reason: string): Verdict {
 
 /**
  * Returns the highest number of voters that any member asks for, so that the number drops only when all have the lower
- * setting.
+ * setting. Permanent learners have no say.
  */
 function wantedVoters(members: readonly Member[]): number {
   const count = members.filter(({ isVoter }) => isVoter).length;
-  const wishes = members.map(({ announced, isVoter, presence }) => {
+  const deciding = members.filter(({ isPermanentLearner }) => !isPermanentLearner);
+  const wishes = deciding.map(({ announced, isVoter, presence }) => {
     if (announced !== undefined) return announced.voters ?? Math.max(VOTERS_DEFAULT, count);
     return isVoter && presence !== "away" ? count : 0;
   });
-  return Math.max(...wishes);
+  return Math.max(0, ...wishes) || count;
 }
 
 function isSpare(member: Member): boolean {
-  return !member.isVoter && member.isInstance && !isLeaving(member);
+  return !member.isVoter && member.isInstance && !member.isPermanentLearner && !isLeaving(member);
 }
 
 function isLeaving({ announced }: Member): boolean {

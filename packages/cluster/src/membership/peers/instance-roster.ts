@@ -35,8 +35,21 @@ export class InstanceRoster {
     return this.value.invited.includes(nodeId);
   }
 
+  /** Whether the instance has `voter: false`. It may still have a vote from an earlier start without that setting. */
+  isPermanentLearner(nodeId: NodeId): boolean {
+    return this.value.permanentLearners?.includes(nodeId) === true;
+  }
+
   invite(nodeId: NodeId): Promise<void> {
-    return this.update(({ members, invited }) => ({ members, invited: [...new Set([...invited, nodeId])] }));
+    return this.update((roster) => ({ ...roster, invited: [...new Set([...roster.invited, nodeId])] }));
+  }
+
+  /** Records whether an instance that is on the roster has `voter: false`. */
+  setPermanentLearner(nodeId: NodeId, isPermanent: boolean): Promise<void> {
+    return this.update((roster) => {
+      const others = (roster.permanentLearners ?? []).filter((other) => other !== nodeId);
+      return { ...roster, permanentLearners: isPermanent ? [...others, nodeId] : others };
+    });
   }
 
   /** Changes the roster, and writes nothing if the result is the same. @throws AspenError as `SystemValue.update` */

@@ -10,6 +10,7 @@ import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
 import { sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../../core/network/peer-client.ts";
 import type { PeerDirectory } from "../../../core/network/peer-directory.ts";
+import type { NodeConfig } from "../../../foundation/node-config.ts";
 import { limits } from "../../../limits.ts";
 import { fetchEach } from "../../../tasks/fetch-each.ts";
 import type { LargeValues } from "../../blobs/large-values.ts";
@@ -20,6 +21,7 @@ export interface MemberReplicasDeps {
   readonly directory: Pick<PeerDirectory, "membership">;
   readonly peers: Pick<PeerClient, "hasDocumentContent">;
   readonly largeValues: Pick<LargeValues, "fetch"> | undefined;
+  readonly config: Pick<NodeConfig, "voter">;
   readonly clock: Clock;
   readonly sync: DocumentSync;
   readonly knowsDocuments: (member: NodeRecord) => Promise<boolean>;
@@ -58,7 +60,15 @@ export class MemberReplicas {
         }
       }
     };
-    await waitAtMost(clock, limits.documentHandOnMs, Promise.race(others.map(handTo))).finally(() => end.abort());
+    // The disk of a node with `voter: false` does not count as one of the two copies.
+    let lackingCount = Math.min(this.#deps.config.voter === false ? 2 : 1, others.length);
+    const enough = Promise.withResolvers<void>();
+    const noteCopy = (): void => {
+      lackingCount -= 1;
+      if (lackingCount === 0) enough.resolve();
+    };
+    for (const member of others) handTo(member).then(noteCopy, enough.reject);
+    await waitAtMost(clock, limits.documentHandOnMs, enough.promise).finally(() => end.abort());
   }
 
   /**
