@@ -1,5 +1,6 @@
 import { AspenError } from "@aspenjs/api";
 import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
+import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { expect, test } from "vitest";
 import { mergeSettings } from "./configuration/configuration.ts";
 import { readEnvironment, type Variables } from "./configuration/environment.ts";
@@ -20,7 +21,7 @@ test("an address to listen on may be host:port", () => {
   expect(listen("0.0.0.0:7600")).toEqual(["/ip4/0.0.0.0/tcp/7600"]);
   expect(listen("localhost:7600")).toEqual(["/ip4/127.0.0.1/tcp/7600"]);
   expect(listen("[::1]:7600")).toEqual(["/ip6/::1/tcp/7600"]);
-  expect(listen(":7600")).toEqual(["/ip4/0.0.0.0/tcp/7600"]);
+  expect(listen(":7600")).toEqual(["/ip4/0.0.0.0/tcp/7600", ...(hasIp6() ? ["/ip6/::/tcp/7600"] : [])]);
   expect(listen("example.org:7600")).toEqual(["/dns/example.org/tcp/7600"]);
 });
 

@@ -10,8 +10,10 @@ import {
   parseListenAddress,
   parseNodeAddress,
   settingWithoutDht,
+  withIp6,
 } from "@aspenjs/protocol/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
+import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
 import type { Configuration } from "./configuration/configuration.ts";
 import { originText } from "./configuration/parsed-settings.ts";
@@ -70,7 +72,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
   assertConsistent(configuration);
   return {
     dataDirectory: values.dataDir,
-    listen,
+    listen: withIp6(listen, [], values.listen, hasIp6()),
     allowedOrigins,
     announce,
     secretFile,

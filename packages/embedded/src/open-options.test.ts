@@ -86,3 +86,12 @@ test("a node gets a free port only if discovery can tell others of it", () => {
   expect(listenOf({ mdns: true, listen: 7_600 })).toEqual(["/ip4/0.0.0.0/tcp/7600"]);
   expect(listenOf({ mdns: false, dht: [], dnsNames: [], logStore: "lmdb" })).toEqual([]);
 });
+
+test.each([
+  [7_600, ["/ip6/::/tcp/7600"]],
+  ["0.0.0.0:7600", []],
+  [0, []],
+  [[":7600", "[::1]:7600"], ["/ip6/::1/tcp/7600"]],
+])("on a machine with IPv6, listen %j has the IPv6 addresses %j", (listen, expected) => {
+  expect(checkOptions({ ...MEMBER, listen }).dualStackListen.slice(1)).toEqual(expected);
+});

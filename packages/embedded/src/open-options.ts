@@ -32,6 +32,8 @@ export type { OpenOptions };
 export interface CheckedOptions extends Omit<OpenOptions, "listen" | "peers" | "secret" | "announce" | keyof Backends> {
   readonly backends: Backends;
   readonly listen: readonly string[];
+  /** What `listen` means on a machine with IPv6. This module cannot ask the system, because browsers load it too. */
+  readonly dualStackListen: readonly string[];
   readonly peers: readonly string[];
   readonly announce: readonly string[];
   readonly secret: ClusterSecret | undefined;
@@ -113,7 +115,8 @@ export function checkOptions(
   const backends = backendsOf(options);
   if (options.listen === undefined) listen.push(...defaultListenOf(backends));
   assertBackendsFit(backends, { listen, peers, hasSecret: checked !== undefined });
-  const addresses = { listen: withIp6(listen, peers, options.listen), peers, announce };
+  const listenOn = (hasIp6: boolean) => withIp6(listen, peers, options.listen, hasIp6);
+  const addresses = { listen: listenOn(false), dualStackListen: listenOn(true), peers, announce };
   return { ...options, ...addresses, backends, logger, secret: checked };
 }
 

@@ -44,7 +44,7 @@ export const KNOWN_FAILURES: readonly KnownFailure[] = [
   {
     message: "unavailable: cannot listen…",
     meaning: "This machine does not have the address, or its user may not use the port.",
-    remedy: "give an address of this machine with --listen; 0.0.0.0 stands for all of them",
+    remedy: "give an address of this machine with --listen; a port alone stands for all of them",
   },
   {
     message: "conflict: …is open already…",

@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { StatefulSet } from "kubernetes-models/apps/v1";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
 import { Service } from "kubernetes-models/v1";
@@ -37,7 +38,10 @@ test("the node accepts the options of the unit, and the path of the program is q
   const [, command = ""] = /^ExecStart=(.*)$/m.exec(unit) ?? [];
   expect(command).toContain('"/opt/my apps/50%%/main.js"');
   const { dataDirectory, listen } = nodeOptionsOf(settingsOf(command.slice(command.indexOf("--")).split(" ")));
-  expect({ dataDirectory, listen }).toEqual({ dataDirectory: "/var/lib/aspen", listen: ["/ip4/0.0.0.0/tcp/7600"] });
+  expect({ dataDirectory, listen }).toEqual({
+    dataDirectory: "/var/lib/aspen",
+    listen: ["/ip4/0.0.0.0/tcp/7600", ...(hasIp6() ? ["/ip6/::/tcp/7600"] : [])],
+  });
 });
 
 test("the schemas of Kubernetes accept the manifest, and the node its arguments", () => {
@@ -52,7 +56,7 @@ test("the schemas of Kubernetes accept the manifest, and the node its arguments"
   const known = { POD_NAME: "aspen-0", POD_NAMESPACE: "default" };
   const filled = words.map((word) => word.replaceAll(/\$\((\w+)\)/g, (_, name: keyof typeof known) => known[name]));
   expect(nodeOptionsOf(settingsOf(filled))).toMatchObject({
-    announce: ["/dns4/aspen-0.aspen.default.svc.cluster.local/tcp/7600"],
+    announce: ["/dns/aspen-0.aspen.default.svc.cluster.local/tcp/7600"],
     bootstrap: { foundingNodeCount: 3 },
   });
 });

@@ -58,7 +58,7 @@ Type=notify
 NotifyAccess=all
 User=aspen
 Group=aspen
-ExecStart=${quotedWord(node)} ${quotedWord(script)} --data-dir /var/lib/aspen --secret-file /etc/aspen/cluster.secret --listen /ip4/0.0.0.0/tcp/${PORT}
+ExecStart=${quotedWord(node)} ${quotedWord(script)} --data-dir /var/lib/aspen --secret-file /etc/aspen/cluster.secret --listen :${PORT}
 ExecReload=/bin/kill -HUP $MAINPID
 KillMode=mixed
 TimeoutStopSec=${STOP_SECONDS}
@@ -128,7 +128,7 @@ COPY ${tarball} /opt/
 RUN npm install --global --ignore-scripts /opt/${tarball} \\
   && npm cache clean --force \\
   && install --directory --owner=node --group=node --mode=700 /var/lib/aspen
-ENV ASPEN_DATA_DIR=/var/lib/aspen ASPEN_LISTEN=/ip4/0.0.0.0/tcp/${PORT}
+ENV ASPEN_DATA_DIR=/var/lib/aspen ASPEN_LISTEN=:${PORT}
 USER node
 VOLUME /var/lib/aspen
 EXPOSE ${PORT}
@@ -212,8 +212,8 @@ function kubernetesContainer(version: string): string {
           args:
             # The folder of the volume belongs to root.
             - --data-dir=/var/lib/aspen/data
-            - --listen=/ip4/0.0.0.0/tcp/${PORT}
-            - --announce=/dns4/$(POD_NAME).aspen.$(POD_NAMESPACE).svc.cluster.local/tcp/${PORT}
+            - --listen=:${PORT}
+            - --announce=/dns/$(POD_NAME).aspen.$(POD_NAMESPACE).svc.cluster.local/tcp/${PORT}
             - --dns-services=_aspen._tcp.aspen.$(POD_NAMESPACE).svc.cluster.local
             - --founding-nodes=3
             - --ready-file=${READY_FILE}

@@ -26,7 +26,7 @@ export const SETTINGS = {
     kind: "addresses",
     section: "top",
     default: ["/ip4/127.0.0.1/tcp/7600"],
-    help: "addresses to listen on: HOST:PORT, /ip4/HOST/tcp/PORT or /ip6/HOST/tcp/PORT, with /ws for WebSockets, or /ip4/HOST/udp/PORT/quic-v1",
+    help: "addresses to listen on: :PORT for all of IPv4 and IPv6, HOST:PORT, /ip4/HOST/tcp/PORT or /ip6/HOST/tcp/PORT, with /ws for WebSockets, or /ip4/HOST/udp/PORT/quic-v1",
   },
   announce: {
     kind: "addresses",

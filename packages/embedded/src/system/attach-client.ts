@@ -9,7 +9,7 @@ import type { StartContext } from "@aspenjs/client/internal/lazy";
 import { assertFilesCanSync, assertNodeIsPermitted, assertSqliteCanRun } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
-import { connectLocal, OwnerSilence } from "@aspenjs/transport/internal/system";
+import { connectLocal, hasIp6, OwnerSilence } from "@aspenjs/transport/internal/system";
 import { wrongOpenCall, type CheckedOptions } from "../open-options.ts";
 import { Opening } from "../opening.ts";
 import { CachedReads } from "./cached-reads.ts";
@@ -201,7 +201,7 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
     directory: resolve(options.directory),
     settings: {
       ...options.backends,
-      listen,
+      listen: listen.length > 0 && hasIp6() ? options.dualStackListen : listen,
       peers,
       announce,
       allowedOrigins,

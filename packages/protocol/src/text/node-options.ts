@@ -37,11 +37,22 @@ export function readOption<Value>(name: string, example: string, read: () => Val
 }
 
 /**
- * Adds an IPv6 listen address for each port that was given without a host, if any peer has an IPv6 address. Otherwise
- * it adds none, because not every machine has IPv6.
+ * Adds an IPv6 listen address for each port that was given without a host, if the machine or any peer has an IPv6
+ * address. Names in `peers` are not looked up for this, because they may resolve only later. Port 0 depends on the
+ * peers alone, because no name can lead to it.
  */
-export function withIp6(listen: readonly string[], peers: readonly string[], given: unknown): readonly string[] {
-  if (!peers.some((address) => address.startsWith("/ip6/"))) return listen;
+export function withIp6(
+  listen: readonly string[],
+  peers: readonly string[],
+  given: unknown,
+  hasIp6: boolean,
+): readonly string[] {
+  const isNeeded = peers.some((address) => address.startsWith("/ip6/"));
   const ports = [given].flat().flatMap((address) => /^:?(\d+)$/.exec(String(address).trim())?.[1] ?? []);
-  return [...new Set([...listen, ...ports.map((port) => `/ip6/::/tcp/${Number(port)}`)])];
+  // A port that already has an IPv6 address cannot be opened on all of them too.
+  const taken = listen.map((address) => Number(/\/ip6\/[^/]+\/tcp\/(\d+)(?:\/ws)?$/.exec(address)?.[1]));
+  const added = ports
+    .map(Number)
+    .filter((port) => (port === 0 ? isNeeded : (isNeeded || hasIp6) && !taken.includes(port)));
+  return [...new Set([...listen, ...added.map((port) => `/ip6/::/tcp/${port}`)])];
 }

@@ -11,7 +11,7 @@ import {
   secretOf,
   withIp6,
 } from "@aspenjs/protocol/internal";
-import { withIpAddress } from "@aspenjs/transport/internal/system";
+import { hasIp6, withIpAddress } from "@aspenjs/transport/internal/system";
 import { assertOptions, invalid } from "../arguments.ts";
 import { sharedNameError, type PeerEntry } from "../group/group.ts";
 import { limits } from "../limits.ts";
@@ -55,7 +55,7 @@ export async function networkOf(options: ReplicateOptions): Promise<Network> {
   );
   if (names.size === 1) await assertOneMachine([...names.keys()].join());
   const addresses = readOption("listen", EXAMPLE, () =>
-    withIp6(given.map(parseListenAddress), [...names.keys()], given),
+    withIp6(given.map(parseListenAddress), [...names.keys()], given, hasIp6()),
   );
   return {
     peers: [...names].map(([address, name]) => ({ name, address })),

@@ -1,5 +1,6 @@
 import { isIrohAddress } from "@aspenjs/api/internal";
 import { lookup } from "node:dns/promises";
+import { networkInterfaces } from "node:os";
 import { AspenError } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 
@@ -16,5 +17,17 @@ export async function withIpAddress(address: string): Promise<string> {
   } catch (cause) {
     const problem = `cannot listen on ${host}: the name does not resolve (${systemErrorCode(cause)})`;
     throw new AspenError("unavailable", `${problem}; give the port alone to listen on all interfaces`, { cause });
+  }
+}
+
+/** Whether this machine can listen on IPv6. Loopback is enough, because an interface may get its address later. */
+export function hasIp6(): boolean {
+  try {
+    const addresses = Object.values(networkInterfaces()).flatMap((found = []) => found);
+    // Link-local addresses do not count, because a listener does not report them.
+    return addresses.some(({ family, address }) => family === "IPv6" && !address.startsWith("fe80:"));
+  } catch {
+    // Some sandboxes hide the interfaces. `InterfaceAddresses` logs that with advice when the node listens on IPv4.
+    return false;
   }
 }

@@ -174,3 +174,15 @@ test("a listed address that has its peer id is dialled as it is", async () => {
   const { onFound } = await start([address], { [address]: "two" });
   expect(onFound.mock.calls).toMatchObject([[{ addresses: [address] }, { peerId: "two" }]]);
 });
+
+test.each([
+  { ip4: [OWN, A], isMissing: false },
+  { ip4: [OWN, B], isMissing: true },
+  { ip4: [OWN], isMissing: true },
+])(
+  "a node that reaches only itself over IPv6 misses the other if IPv4 does not stand in: %j",
+  async ({ ip4, isMissing }) => {
+    const { kinds } = await start([NAME], { [A]: "two", "/ip6/own": "self" }, { [NAME]: [...ip4, "/ip6/own", V6] });
+    expect(kinds()[V6]).toBe(isMissing ? "unreachable" : undefined);
+  },
+);

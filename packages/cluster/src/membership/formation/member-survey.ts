@@ -71,10 +71,7 @@ export class MemberSurvey {
   get reports(): readonly AddressReport[] {
     return [...this.#reports].flatMap(([name, byAddress]) => {
       const all = [...byAddress.values()].map((report) => ({ ...report, name }));
-      // Once one IP version of a name has answered, failures of the other are left out, because a machine may have an
-      // IPv6 address and listen only on IPv4, or the other way round.
-      const heard = new Set(all.filter(({ kind }) => kind !== "unreachable" && kind !== "unasked").map(familyOf));
-      return all.filter((report) => heard.size === 0 || heard.has(familyOf(report)) || report.kind === "unasked");
+      return all.filter((report) => report.kind !== "unreachable" || !isCoveredByOtherFamily(report, all));
     });
   }
 
@@ -228,6 +225,17 @@ export class MemberSurvey {
       ? transport.localPeerId
       : transport.probe(address, { deadlineMs: limits.dialMs, signal });
   }
+}
+
+/**
+ * Whether a failure at one address of a name can be ignored, because the nodes answer over the other IP version. A
+ * machine may have addresses of both versions, and listen or be reachable only at one. That is assumed if nothing
+ * answers over this version, or if the other one has at least as many addresses and all of them answer.
+ */
+function isCoveredByOtherFamily(failure: AddressReport, all: readonly AddressReport[]): boolean {
+  const same = all.filter((report) => familyOf(report) === familyOf(failure));
+  const other = all.filter((report) => !same.includes(report));
+  return same.some(isAnswer) ? other.length >= same.length && other.every(isAnswer) : other.some(isAnswer);
 }
 
 function isAnswer({ kind }: AddressReport): boolean {

@@ -19,6 +19,7 @@ test.each([
   // Debian gives the name of the machine a loopback address.
   ["loopback (127.0.1.1:7600)", { listen: ["/dns/a/tcp/7600"], addresses: ["/ip4/127.0.1.1/tcp/7600"] }, [at(OTHER)]],
   ["announces only loopback", { listen: [LAN], announce: [LOOPBACK], isSearching: true }, []],
+  ["listens only on IPv4", { listen: [LAN] }, [at("/ip6/fd00::2/tcp/7600")]],
   ["0.0.0.0:7600, which names no machine", { listen: [LAN], announce: ["/ip4/0.0.0.0/tcp/7600"] }, [at(OTHER)]],
   ["the DHT only on loopback", { listen: [LAN], dhtListen: [LOOPBACK], isSearching: true }, []],
   [

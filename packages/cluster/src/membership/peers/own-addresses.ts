@@ -46,13 +46,19 @@ function explainAddresses(own: OwnAddresses, listed: readonly ListedAddress[]): 
   const seeksMachines = own.isSearching || sought.some((address) => !LOOPBACK.test(address));
   const noOther = "which no other machine can reach";
   if (seeksMachines && isAllLoopback(listening)) {
-    const advice = "set listen to an address of this machine, or to 0.0.0.0 with a port";
+    const advice = 'set listen to an address of this machine, or to a port alone, such as ":7600"';
     return [`this node listens only on loopback (${named(listening)}), ${noOther}; ${advice}`];
   }
   if (seeksMachines && isAllLoopback(addresses)) {
     return [`this node announces only loopback (${named(addresses)}), ${noOther}; correct announce, or leave it out`];
   }
   const sentences: string[] = [];
+  const isIp4Only = listening.length > 0 && listening.every((address) => address.startsWith("/ip4/"));
+  if (isIp4Only && listed.length > 0 && listed.every(({ address }) => address.startsWith("/ip6/"))) {
+    sentences.push(
+      'peers leads only to IPv6 addresses, and this node listens only on IPv4; set listen to a port alone, such as ":7600"',
+    );
+  }
   const wildcards = announce.filter((address) => ALL_INTERFACES.test(address));
   if (seeksMachines && wildcards.length > 0) {
     sentences.push(
