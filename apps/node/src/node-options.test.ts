@@ -152,6 +152,7 @@ watch-queue-bytes-max = 18`;
     cacheBytesMax: 145,
     membershipCooldownMs: 15,
     handOverMs: 1500,
+    voter: true,
     isPromotingLearners: true,
     clientsMax: 151,
     watchesMax: 152,

@@ -13,7 +13,7 @@ const CLONE = errorOf("conflict", { isOwnAddress: false });
 const SILENCE = new Promise(() => {});
 
 /** `at` has the peer id or the error at each address, and `names` the addresses or the error of each name. */
-async function start(addresses, at, names = {}, ownAddress = `${OWN}/p2p/self`) {
+async function start(addresses, at, names = {}, ownAddress = `${OWN}/p2p/self`, lacksLeader) {
   const clock = createVirtualClock();
   const give = async (answer) => (answer instanceof Error ? Promise.reject(answer) : answer);
   const probe = mockFunction((address) => give(at[address] ?? DOWN));
@@ -30,7 +30,7 @@ async function start(addresses, at, names = {}, ownAddress = `${OWN}/p2p/self`) 
   };
   const onFound = mockFunction();
   const resolve = (name) => give(names[name] ?? [name]);
-  const survey = new MemberSurvey({ addresses, resolve, transport, peers, clock, onFound });
+  const survey = new MemberSurvey({ addresses, resolve, transport, peers, clock, onFound, lacksLeader });
   expect(survey.reports.map(({ kind }) => kind)).toEqual(addresses.map(() => "unasked"));
   survey.start();
   await clock.advance(0);
@@ -186,3 +186,11 @@ test.each([
     expect(kinds()[V6]).toBe(isMissing ? "unreachable" : undefined);
   },
 );
+
+test("MF12: a permanent learner without a leader reaches a new node while its earlier dial still hangs", async () => {
+  const at = { [A]: SILENCE };
+  const { clock, peers } = await start([A], at, {}, undefined, () => true);
+  at[A] = "two";
+  await clock.advance(500);
+  expect(peers.describe.mock.calls).toMatchObject([[{ peerId: "two" }]]);
+});

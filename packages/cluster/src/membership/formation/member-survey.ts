@@ -2,7 +2,7 @@ import { setMaxListeners } from "node:events";
 import { AspenError, type Clock, type PeerAddress, type PeerId, type Transport } from "@aspenjs/api";
 import { selectAddresses } from "@aspenjs/api/internal";
 import type { NodeDescription } from "@aspenjs/protocol/internal";
-import { isError, sleep } from "@aspenjs/runtime/internal";
+import { isError, sleep, waitAtMost } from "@aspenjs/runtime/internal";
 import type { PeerClient } from "../../core/network/peer-client.ts";
 import type { NodeDiscovery } from "../../foundation/node-discovery.ts";
 import { limits } from "../../limits.ts";
@@ -153,7 +153,7 @@ export class MemberSurvey {
     let report: AddressReport = { address, kind: "unasked" };
     reports.set(address, report);
     while (!signal.aborted && report.kind !== "self") {
-      const next: AddressReport = await this.#ask(report, signal);
+      const next: AddressReport = await this.#redialingMeanwhile(address, this.#ask(report, signal));
       // `#followName` removes the report of an address when the listed DNS name no longer resolves to that address. If
       // that has happened during the request above, stop polling the address.
       if (reports.get(address) !== report) return;
@@ -164,6 +164,21 @@ export class MemberSurvey {
       const isRefused = report.kind === "otherSecret" || report.kind === "refusing";
       await (isRefused ? sleep(this.#deps.clock, limits.surveyPeriodMs, signal) : this.#pause());
     }
+  }
+
+  /**
+   * Keeps dialling a silent address while a permanent learner lacks its leader. A request to a machine that has lost
+   * power takes seconds to fail, and a new instance at its address would have founded a cluster by then (MF12).
+   */
+  async #redialingMeanwhile(address: string, asking: Promise<AddressReport>): Promise<AddressReport> {
+    const { clock, lacksLeader } = this.#deps;
+    const { signal } = this.#stopping;
+    if (lacksLeader === undefined) return asking;
+    while ((await waitAtMost(clock, 2 * limits.formationPeriodMs, asking, signal)) === undefined && !signal.aborted) {
+      // The report is not needed: the call itself tells the new instance of this node.
+      if (lacksLeader()) void this.#ask({ address, kind: "unasked" }, signal);
+    }
+    return asking;
   }
 
   async #ask(last: AddressReport, signal: AbortSignal): Promise<AddressReport> {

@@ -29,7 +29,7 @@ async function formSecond() {
 }
 
 async function failingTasksAt(nodeId) {
-  await using client = cluster.node(nodeId).createClient();
+  const client = await cluster.connectTo(nodeId);
   return (await client.checkState({ withDetails: true })).details.failingTasks;
 }
 

@@ -15,7 +15,7 @@ export const timing = {
   searchPatienceMs: 10_000,
   /**
    * How long a founder waits after its list has led to a further node. A permanent learner that has lost its voters
-   * dials the same list five times in this period.
+   * dials the same list at least twice in this period.
    */
   foundingDelayMs: 1_000,
   /** A new leader assumes that it has heard from every running instance after this time. */

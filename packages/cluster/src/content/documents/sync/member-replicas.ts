@@ -3,7 +3,8 @@
  *
  * Invariant
  * DP3  A client's change is answered when another voter has it too, with its content. Documents need no quorum, so it
- *      is also answered if no other voter is connected, or after `documentHandOnMs`.
+ *      is also answered if no other voter is connected, or after `documentHandOnMs`. A node with `voter: false` waits
+ *      for two voters.
  */
 import { AspenError, type Clock, type NodeRecord, type Transport } from "@aspenjs/api";
 import type { DocumentSync, SharedDocument } from "@aspenjs/docs-crdt";
