@@ -1,4 +1,5 @@
 import type { NodeId } from "@aspenjs/api";
+import { WRITE_LEVEL_MAX } from "@aspenjs/api/internal";
 import { MemorySecretStore } from "@aspenjs/cluster";
 import type { ClusterSecret } from "@aspenjs/protocol";
 import type { SeededRandom } from "@aspenjs/runtime/deterministic";
@@ -31,8 +32,12 @@ export class Deployment implements CopyEvents {
    */
   readonly hasOneName: boolean;
   readonly voterCount: number;
+  /** The highest write level that the instances support. */
+  readonly writeLevel: number;
   /** The instances of the service that should run. */
   copies: Copy[] = [];
+  /** The instances with `voter: false` that should run. They are a deployment of their own, to which no name leads. */
+  workers: Copy[] = [];
   /** Stopped instances whose data directories are kept, and may be started again. */
   readonly retired: Copy[] = [];
   /** Whether a majority of the voters runs and can be reached. No instance may be advised to recover then. */
@@ -43,7 +48,8 @@ export class Deployment implements CopyEvents {
   #copyCount = 0;
   #hostCount = 0;
 
-  constructor(world: World, discovery?: VirtualDiscovery) {
+  constructor(world: World, discovery?: VirtualDiscovery, writeLevel = WRITE_LEVEL_MAX) {
+    this.writeLevel = writeLevel;
     this.world = world;
     this.discovery = discovery;
     this.random = world.random.child("deploys");
@@ -93,8 +99,16 @@ export class Deployment implements CopyEvents {
     return copy;
   }
 
+  /** Adds an instance with `voter: false`, without starting it. */
+  addWorker(): Copy {
+    const worker = this.add();
+    this.copies.pop();
+    this.workers.push(worker);
+    return worker;
+  }
+
   start(copy: Copy, { listed = this.copies, hasNumber = this.#mayHaveNumber() } = {}): void {
-    const config = hasNumber ? { voters: this.voterCount } : {};
+    const config = { ...(hasNumber && { voters: this.voterCount }), voter: !this.workers.includes(copy) };
     if (this.discovery !== undefined) return copy.openWithDiscovery(this.discovery, config);
     const names = this.hasOneName ? ["app"] : listed.map(({ host }) => `copy-${host}`);
     copy.open(

@@ -19,8 +19,9 @@ import { FIRST_STARTS } from "./first-starts.ts";
 import { LEAVING_STEPS } from "./leaving-steps.ts";
 import { SECOND_CLUSTER_STEPS } from "./second-cluster-steps.ts";
 import { TROUBLE_STEPS } from "./trouble-steps.ts";
+import { WORKER_STEPS, WorkerVotes } from "./worker-steps.ts";
 
-const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS };
+const STEPS = { ...DEPLOY_STEPS, ...TROUBLE_STEPS, ...FEATURE_STEPS, ...WORKER_STEPS };
 /** Every run ends with one of these steps. */
 const LAST_STEPS = { ...LEAVING_STEPS, ...SECOND_CLUSTER_STEPS };
 const STEP_COUNT = 4;
@@ -67,6 +68,7 @@ export function simulateScript(script: DeployScript, seed: number, onTraceLine?:
 async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine | undefined): Promise<SuiteReport> {
   await compileHashFunctions();
   const cluster = drawCluster(new SeededRandom(seed).child("options"));
+  const writeLevel = drawWriteLevel(seed);
   const batches = new BatchCounter();
   // A node ignores a discovered peer unless its id has only letters and digits.
   const peerIdPrefix = profile.hasDiscovery ? "peer" : undefined;
@@ -74,15 +76,15 @@ async function simulate(profile: Profile, seed: number, onTraceLine: OnTraceLine
   const world = new World({
     ...cluster,
     seed,
-    writeLevel: drawWriteLevel(seed),
-    observers: [batches],
+    writeLevel,
+    observers: [batches, new WorkerVotes(() => deployment)],
     peerIdPrefix,
     onTraceLine,
   });
   const discovery = profile.hasDiscovery
     ? new VirtualDiscovery(world.time, world.network.conditions, world.random.child("discovery"))
     : undefined;
-  const deployment = new Deployment(world, discovery);
+  const deployment: Deployment = new Deployment(world, discovery, writeLevel);
   const { counts } = deployment;
   for (const name of Object.keys(profile.firstStarts)) counts[`first start: ${name}`] = 0;
   for (const name of Object.keys({ ...profile.steps, ...LAST_STEPS })) counts[`step: ${name}`] = 0;
