@@ -154,8 +154,9 @@ function withOrigin<Result>({ origins }: Configuration, name: SettingName, check
 
 /** Only a node that joins by a list of members tells the leader that it must never vote. */
 function assertLearnerHasList({ values, origins }: Configuration, isListOfMembers: boolean): void {
-  if (values.voter || (isListOfMembers && values.joinTicketFile === undefined && values.foundingNodes === undefined))
+  if (values.voter || (isListOfMembers && values.joinTicketFile === undefined && values.foundingNodes === undefined)) {
     return;
+  }
   const need = "needs peers as HOST:PORT, and neither join-ticket-file nor founding-nodes";
   throw new AspenError("invalid_request", `${originText(origins.voter)}: a node that is no voter ${need}`);
 }

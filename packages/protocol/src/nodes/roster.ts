@@ -36,7 +36,8 @@ export function decodeRoster(bytes: Uint8Array): Roster {
   const permanentLearners = list(limits.peersMax + INVITED_MAX, ID).read(row, "permanentLearners");
   row.end();
   const areListed = permanentLearners.every((nodeId) => members.includes(nodeId) || invited.includes(nodeId));
-  if (permanentLearners.length === 0 || !areListed)
+  if (permanentLearners.length === 0 || !areListed) {
     throw new DecodeError("the permanent learners are not on the roster");
+  }
   return { members, invited, permanentLearners };
 }
