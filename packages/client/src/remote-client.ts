@@ -175,15 +175,17 @@ class RemoteClient extends TextCalls {
     CLIENT_SIGNATURES.checkState(options);
     const check = await this.#driver.call({ kind: "checkState" }, options);
     if (options?.withDetails !== true) return check;
-    try {
-      const request = { kind: "checkStateDetails" } as const;
-      const { nodeId, ...details } = await this.#driver.call(request, options);
-      if (nodeId === check.nodeId) return { ...check, details };
-    } catch (error) {
-      // A node of an earlier release does not know this request, so the result has no details.
-      if (AspenError.isCode(error, "invalid_request")) return check;
-      throw error;
-    }
+    // A node of an earlier release refuses the requests that it does not know, and the result then lacks their part.
+    const ifKnown = (error: unknown): undefined => {
+      if (!AspenError.isCode(error, "invalid_request")) throw error;
+    };
+    const [state, backups] = await Promise.all([
+      this.#driver.call({ kind: "checkStateDetails" }, options).catch(ifKnown),
+      this.#driver.call({ kind: "checkBackups" }, options).catch(ifKnown),
+    ]);
+    if (state === undefined) return check;
+    const { nodeId, ...details } = { ...state, ...backups };
+    if (nodeId === check.nodeId && nodeId === state.nodeId) return { ...check, details };
     throw new AspenError("unavailable", "the connection changed to another node during the call");
   }
 

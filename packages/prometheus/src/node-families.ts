@@ -169,6 +169,19 @@ const RULES: readonly FamilyRule[] = [
     "Data that counts towards the quota.",
     ({ details }) => details?.space?.quota?.usedBytes,
   ),
+  gauge("aspen_backup_age_seconds", "Age of the last verified automatic backup, if there is one.", ({ details }) =>
+    seconds(details?.backups?.ageMs),
+  ),
+  gauge(
+    "aspen_backup_period_seconds",
+    "Time between automatic backups, if the node has a destination.",
+    ({ details }) => seconds(details?.backups?.everyMs),
+  ),
+  gauge(
+    "aspen_backup_failing_tasks",
+    "Tasks for automatic backups that currently fail on the node.",
+    ({ details }) => details?.backups?.failingTasks.length,
+  ),
   peerMeasure("aspen_peer_answering", "1 if the peer answers the node, 0 if not.", ({ contact }) =>
     contact === "answering" ? 1 : 0,
   ),

@@ -2,7 +2,7 @@ import { AspenError } from "@aspenjs/api";
 import { unreachableAfter } from "@aspenjs/operator/internal";
 import { expect, test } from "vitest";
 import { MemoryDashboard, nodeRecord } from "../../test/memory-dashboard.ts";
-import { withFailure } from "../state/cluster-view.ts";
+import { withAnswer, withFailure } from "../state/cluster-view.ts";
 
 test("a healthy cluster has a line for each node, and its last elections", async () => {
   const memory = await MemoryDashboard.start();
@@ -91,4 +91,24 @@ test("nodes without a cluster become one", async () => {
   expect(memory.text).toContain("Node 1 becomes a new cluster");
   await memory.press("y");
   expect((await memory.controller.currentState()).membership.voters).toEqual([1]);
+});
+
+test("the age of the last backup is the leader's, and is not shown without a destination", async () => {
+  const memory = await MemoryDashboard.start();
+  expect(memory.text).not.toContain("Backup");
+  for (const [nodeId, role, ageMs] of [
+    [1, "follower", 9e9],
+    [2, "leader", 12_000],
+  ] as const) {
+    const metrics = { ...(await memory.controller.getMetrics()), nodeId, role };
+    const details = { disputedWith: [], backups: { everyMs: 60_000, ageMs, failingTasks: [] } };
+    const given = { answer: { kind: "answered", metrics, details } };
+    memory.dashboard.dispatch({
+      kind: "clusterChanged",
+      update: (view, nowMs) => withAnswer(view, nodeId, given, nowMs),
+    });
+  }
+  await memory.poll([3]);
+  expect(memory.text).toContain("Backup  the last good backup is 12 s old");
+  expect(memory.text).toContain("all members are healthy");
 });

@@ -1,7 +1,14 @@
 /** The nodes at a glance, what is wrong with them and how to fix it, and the last elections. */
 import type { NodeActivity } from "@aspenjs/api";
 import { isIrohAddress, relayNodeOf } from "@aspenjs/api/internal";
-import { formatDuration, healthText, linksText, type Member } from "@aspenjs/operator/internal";
+import {
+  backupAgeText,
+  clusterBackupStatus,
+  formatDuration,
+  healthText,
+  linksText,
+  type Member,
+} from "@aspenjs/operator/internal";
 import {
   addLearnerDialog,
   initDialog,
@@ -17,6 +24,7 @@ import {
   findingsOf,
   isFresh,
   leaderReading,
+  statusesOf,
   type ClusterView,
   type NodeFinding,
   type NodeView,
@@ -92,7 +100,15 @@ export const clusterScreen: Screen<ClusterScreenState> = {
     const { selected, top } = selectRow(state.list, state.list.selected, { count: cluster.nodes.length, rows: room });
     const rows = cluster.nodes.slice(top, top + room).map((node) => nodeCells(node, context));
     const table = tableLines(COLUMNS, rows, { columns, appearance, selected: selected - top });
-    return [...table, [], ...healthLines(context), [], ...linkLines(cluster), ...electionLines(context)];
+    return [
+      ...table,
+      [],
+      ...backupLines(context),
+      ...healthLines(context),
+      [],
+      ...linkLines(cluster),
+      ...electionLines(context),
+    ];
   },
 };
 
@@ -195,6 +211,11 @@ function linkLines({ nodes }: ClusterView): readonly Line[] {
     `  node ${member.nodeId}  ${linksText(failure === undefined ? reading?.answer.observation : undefined)}`,
   ]);
   return [[toned("strong", "Links")], ...lines, []];
+}
+
+function backupLines({ cluster, nowMs }: ScreenContext): readonly Line[] {
+  const status = clusterBackupStatus(statusesOf(cluster, nowMs));
+  return status === undefined ? [] : [[toned("strong", "Backup  "), backupAgeText(status)]];
 }
 
 function healthLines(context: ScreenContext): readonly Line[] {

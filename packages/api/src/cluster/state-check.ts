@@ -44,4 +44,19 @@ export interface StateDetails {
    * finds one. Left out if there are none. The reason may name documents, so it is empty for a ticket with key prefixes.
    */
   readonly failingTasks?: readonly { readonly task: string; readonly reason: string }[];
+  /** The state of automatic backups. Left out if the node has no destination for them. */
+  readonly backups?: BackupStatus;
+}
+
+/** What a node knows of the automatic backups of its cluster. */
+export interface BackupStatus {
+  /** The time from one backup to the next. */
+  readonly everyMs: number;
+  /**
+   * The age of the last verified backup, or `undefined` if there is none. On a node other than the leader, it depends
+   * on the wall clock.
+   */
+  readonly ageMs: number | undefined;
+  /** The node's tasks for backups that currently fail. The reason is empty for a ticket with key prefixes. */
+  readonly failingTasks: readonly { readonly task: string; readonly reason: string }[];
 }

@@ -51,7 +51,8 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const { largeValues, ...blobs } = blobsFeature(node, { clients, registry, references, documents: findDocuments });
   const { documents, ...sharing } = documentsFeature(node, { largeValues });
   const { comparison, ...comparing } = comparisonFeature(node, () => references?.noteStateReplaced());
-  const observation = observationFeature(node, { clients, registry, largeValues, comparison });
+  const backups = (): AutomaticBackups | undefined => automaticBackups;
+  const observation = observationFeature(node, { clients, registry, largeValues, comparison, backups });
   const { observe, observer } = observation;
   const membership = membershipFeature(node, { writeLevel, registry, largeValues, documents });
   const { controller, founding, content } = membership;

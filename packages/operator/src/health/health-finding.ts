@@ -8,6 +8,7 @@ import { withoutToken } from "@aspenjs/runtime/internal";
 import { voterSets, type MemberStatus } from "../members/member-status.ts";
 import type { Answered, StuckDocument, Unreachable } from "../members/probe.ts";
 import type { UnreachableCause } from "../members/unreachable-cause.ts";
+import { backupAgeFindings, backupTaskFindings, clusterBackupStatus, type BackupFinding } from "./backup-health.ts";
 
 export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "unreachable"; readonly reason: string; readonly cause: UnreachableCause | undefined }
@@ -49,6 +50,7 @@ export type HealthFinding = { readonly severity: "fault" | "notice" } & (
   | { readonly kind: "documentHeldBack"; readonly name: string; readonly reasons: readonly string[] }
   /** A quorum of voters answers, but the loss of one more voter would leave too few. */
   | { readonly kind: "noSpareVoter"; readonly answering: number; readonly voters: number }
+  | BackupFinding
 );
 
 export interface HealthBounds {
@@ -88,6 +90,8 @@ export function nodeFindings(probe: Answered, bounds: HealthBounds): readonly He
     ...lagFindings(metrics.committedIndex - metrics.appliedIndex, bounds),
     ...diskFindings(observation, bounds),
     ...documentFindings(probe),
+    ...backupTaskFindings(probe.details?.backups),
+    ...backupAgeFindings(probe.details?.backups),
     ...away,
     ...reachFindings(observation),
     ...silent.map((peer) => ({ severity: "notice", kind: "peerSilent", ...peer }) as const),
@@ -107,6 +111,7 @@ export function memberFindings(
     ...lagFindings(lag, bounds),
     ...diskFindings(probe.observation, bounds),
     ...documentFindings(probe),
+    ...backupTaskFindings(probe.details?.backups),
   ];
 }
 
@@ -133,7 +138,7 @@ export function clusterFindings(members: readonly MemberStatus[], bounds: Health
   const drifts = probes
     .flatMap(({ observation }) => clockFindings(observation))
     .filter(({ nodeId, besideNodeId }) => besideNodeId < nodeId || !answered.has(nodeId));
-  return [...quorumFindings(members), ...silent, ...drifts];
+  return [...quorumFindings(members), ...silent, ...drifts, ...backupAgeFindings(clusterBackupStatus(members))];
 }
 
 export function isHealthy(findings: readonly HealthFinding[]): boolean {

@@ -1,6 +1,7 @@
 import { unreachable } from "@aspenjs/runtime/internal";
 import { formatBytes, formatCount, formatDuration } from "../text/quantity.ts";
 import { unreachableCauseText } from "../members/unreachable-cause.ts";
+import { backupFindingText } from "./backup-health.ts";
 import type { HealthFinding } from "./health-finding.ts";
 
 type FindingOf<Kind extends HealthFinding["kind"]> = Extract<HealthFinding, { readonly kind: Kind }>;
@@ -11,6 +12,13 @@ export interface HealthText {
   /** What to do, in one line. */
   readonly remedy: string;
 }
+
+const REMOVED: HealthText = {
+  problem: "was removed from the cluster, and serves no clients",
+  remedy:
+    "connect to a member instead, and stop this node; to make it a member again, run " +
+    '"aspen cluster add-learner --node-file FILE" with the node.json in its data directory',
+};
 
 const NO_CLUSTER: HealthText = {
   problem: "does not belong to a cluster yet",
@@ -34,12 +42,7 @@ export function healthText(finding: HealthFinding): HealthText {
           'check the data with "aspen doctor"',
       };
     case "removed":
-      return {
-        problem: "was removed from the cluster, and serves no clients",
-        remedy:
-          "connect to a member instead, and stop this node; to make it a member again, run " +
-          '"aspen cluster add-learner --node-file FILE" with the node.json in its data directory',
-      };
+      return REMOVED;
     case "noCluster":
       return NO_CLUSTER;
     case "noLeader":
@@ -69,6 +72,9 @@ export function healthText(finding: HealthFinding): HealthText {
           "wait if the number is falling; if it is growing, the disk or CPU of the node is too slow for the load: " +
           '"aspen cluster metrics" shows the latency of its writes',
       };
+    case "backupOverdue":
+    case "backupFailing":
+      return backupFindingText(finding);
     case "diskLow":
       return diskText(finding);
     case "documentStuck":

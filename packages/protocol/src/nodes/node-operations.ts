@@ -4,7 +4,7 @@ import { errorMessageCell, readErrorMessage } from "../fields/scalars.ts";
 import { protocolLimits } from "../limits.ts";
 import { cell, fields, ID, integer, message, NUMBER, optional, plain, type Field } from "../operations/field.ts";
 import { operation, ROUTING } from "../operations/operation.ts";
-import { STATE_DETAILS_CODEC } from "../requests/state-details.ts";
+import { BACKUP_STATUS_CODEC, STATE_DETAILS_CODEC } from "../requests/state-details.ts";
 import { NODE_ACTIVITY } from "./node-activity.ts";
 import { CLUSTER_ID, FEATURES, NODE_RECORDS } from "./node-fields.ts";
 import { nodeObservation } from "./node-observation.ts";
@@ -82,6 +82,13 @@ export const NODE_OPERATIONS = [
     request: message("checkStateDetails"),
     answer: STATE_DETAILS_CODEC,
     tag: 48,
+    ...ABOUT_NODE,
+    scope: () => "filteredByHandler",
+  }),
+  operation({
+    request: message("checkBackups"),
+    answer: BACKUP_STATUS_CODEC,
+    tag: 57,
     ...ABOUT_NODE,
     scope: () => "filteredByHandler",
   }),

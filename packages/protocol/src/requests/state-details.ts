@@ -1,5 +1,5 @@
-/** The answer to `checkStateDetails`: what a node's integrity checks have found. See SPEC.md, section 2. */
-import { limits, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
+/** The answers to `checkStateDetails` and `checkBackups`: what a node's checks have found. See SPEC.md, section 2. */
+import { limits, type BackupStatus, type NodeId, type NodeSpace, type StateDetails } from "@aspenjs/api";
 import type { Row, RowReader } from "@aspenjs/codec";
 import { textByteLength } from "@aspenjs/runtime/internal";
 import type { MessageCodec } from "../fields/message-codec.ts";
@@ -12,6 +12,18 @@ export type StateDetailsAnswer = StateDetails & { readonly nodeId: NodeId };
  * task because earlier clients can show that, whereas they would refuse an answer with an additional field.
  */
 export const OTHER_CLUSTER_TASK = "the check for a second cluster";
+
+/**
+ * The names of the tasks of automatic backups. Only `checkBackups` lists them, because the health check of an earlier
+ * release would count them as faults, for which a supervisor restarts the node.
+ */
+export const BACKUP_TASKS = {
+  backup: "the automatic backup",
+  overdue: "the schedule of backups",
+  marker: "the renewal of the backup marker",
+  cleanUp: "the removal of old backups",
+  rival: "the check of the backup destination",
+} as const;
 
 const LOST_KEYS_MAX = 100;
 const TASKS_MAX = 16;
@@ -41,6 +53,20 @@ export const STATE_DETAILS_CODEC: MessageCodec<StateDetailsAnswer> = {
     space: row.optional((cells) => readSpace(cells.row("space"))),
     ...(row.remaining === 0 ? {} : { failingTasks: row.list("failingTasks", TASKS_MAX, readTask) }),
   }),
+};
+
+export const BACKUP_STATUS_CODEC: MessageCodec<{ readonly nodeId: NodeId; readonly backups?: BackupStatus }> = {
+  cells: ({ nodeId, backups }) =>
+    backups === undefined
+      ? [nodeId]
+      : [nodeId, backups.everyMs, backups.ageMs ?? null, backups.failingTasks.slice(0, TASKS_MAX).map(taskRow)],
+  read: (row) => {
+    const nodeId = row.integer("nodeId", 1);
+    if (row.remaining === 0) return { nodeId };
+    const everyMs = row.integer("everyMs", 1);
+    const ageMs = row.optional((cells) => cells.integer("ageMs"));
+    return { nodeId, backups: { everyMs, ageMs, failingTasks: row.list("failingTasks", TASKS_MAX, readTask) } };
+  },
 };
 
 type FailingTask = NonNullable<StateDetails["failingTasks"]>[number];

@@ -407,6 +407,7 @@ const requestByKind: { readonly [Kind in RequestKind]: fc.Arbitrary<Omit<Request
   joinTicket: fc.constant({}),
   checkState: fc.constant({}),
   checkStateDetails: fc.constant({}),
+  checkBackups: fc.constant({}),
   observeLinks: fc.constant({}),
   exchangeFeatures: fc.record({ features }, plain),
   listBlobs: fc.record(

@@ -1,5 +1,5 @@
-import type { NodeRole } from "@aspenjs/api";
-import { healthText, isHealthy, printable, type HealthFinding } from "@aspenjs/operator/internal";
+import type { BackupStatus, NodeRole } from "@aspenjs/api";
+import { backupAgeText, healthText, isHealthy, printable, type HealthFinding } from "@aspenjs/operator/internal";
 import { EXIT_CODES, type ExitCode } from "../../exit-code.ts";
 import type { JsonValue, Report, Style } from "../../output/report.ts";
 
@@ -14,17 +14,25 @@ export interface Health {
   readonly nodes: readonly NodeHealth[];
   /** Findings about the cluster as a whole. */
   readonly findings: readonly HealthFinding[];
+  readonly backups?: BackupStatus | undefined;
 }
 
 export function healthReport(health: Health): Report {
+  const { backups } = health;
   const lines = health.nodes.map(nodeJson);
   return {
-    json: { verdict: verdictOf(allFindings(health)), nodes: lines, findings: health.findings.map(findingJson) },
+    json: {
+      verdict: verdictOf(allFindings(health)),
+      nodes: lines,
+      findings: health.findings.map(findingJson),
+      backups: backups && { ageMs: backups.ageMs ?? null, everyMs: backups.everyMs },
+    },
     table: ({ style }) => {
       const nodes = health.nodes.map((node) => section(nameOf(node), node.findings, style));
       const cluster =
         health.findings.length === 0 ? [] : [section("cluster", health.findings, style, allFindings(health))];
-      return [...nodes, ...cluster].join("\n");
+      const age = backups === undefined ? [] : [`${style.heading("backups")}: ${backupAgeText(backups)}`];
+      return [...nodes, ...cluster, ...age].join("\n");
     },
     raw: () => `${verdictOf(allFindings(health))}\n`,
   };

@@ -132,6 +132,22 @@ describe("health", () => {
       1,
       /fault: another cluster runs at x:7600\n.+never merged/,
     ],
+    [
+      { backups: { everyMs: 60_000, ageMs: 420_000, failingTasks: [] } },
+      0,
+      /healthy\nbackups: the last good backup is 7 min/,
+    ],
+    [
+      { backups: { everyMs: 60_000, ageMs: 421_000, failingTasks: [] } },
+      0,
+      /notice: the last good backup is 7 min 1 s old/,
+    ],
+    [{ backups: { everyMs: 60_000, failingTasks: [] } }, 0, /notice: there is no good backup yet/],
+    [
+      { backups: { everyMs: 60_000, ageMs: 0, failingTasks: [{ task: "the removal of old backups", reason: "" }] } },
+      0,
+      /notice: reports that the removal of old backups fails\n.+delete files/,
+    ],
     [{ disputedWith: [2] }, 1, /fault: has different data than node 2, and no majority/],
     [{ stateRepairs: 1, failedComparisons: 1 }, 0, /notice: has replaced its copy .+repairs 1, failed comparisons 1/],
   ])("the details %j of a node's own checks are shown", async (found, exitCode, text) => {
@@ -144,6 +160,10 @@ describe("health", () => {
       expect(await host.run(...words)).toMatchObject({ exitCode, output: expect.stringMatching(text) });
     }
     const metrics = (await host.run("metrics")).output;
+    const ageMs = details.backups?.ageMs;
+    expect(/^aspen_backup_age_seconds\S+ (.+)/m.exec(metrics)?.[1]).toBe(
+      ageMs === undefined ? undefined : `${ageMs / 1_000}`,
+    );
     expect(metrics).toContain(`aspen_lost_values{node="1"} ${details.lostValues}`);
     expect(metrics).toContain(`aspen_state_disputed{node="1"} ${details.disputedWith.length}`);
     expect(metrics).toContain(`aspen_state_repairs_total{node="1"} ${details.stateRepairs}`);

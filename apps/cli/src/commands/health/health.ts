@@ -1,4 +1,5 @@
 import {
+  clusterBackupStatus,
   clusterFindings,
   HEALTH_BOUNDS_DEFAULT,
   memberFindings,
@@ -29,7 +30,7 @@ export function healthCommand(): AspenCommand {
         "always ends within the deadline.\n\n" +
         "A node is unhealthy if it does not answer, belongs to no cluster (any more), knows no leader, leads without a quorum,\n" +
         "lags, has found its data damaged or different from that of other members, knows of lost large values, or has little\n" +
-        "disk space. Problems of other nodes are printed as notices.\n" +
+        "disk space. Problems of other nodes and of automatic backups are printed as notices.\n" +
         "The cluster is unhealthy if a member is, if the leader does not hear from a member, or if wall clocks differ too much.\n\n" +
         "Exits with 0 when healthy, 1 when unhealthy, 2 for usage errors and rejected tickets.",
     )
@@ -65,7 +66,11 @@ async function checkNode(host: Host, options: ConnectOptions, bounds: HealthBoun
   const probe = await probeNode(host, options);
   if (probe.kind === "unreachable") return unreachableHealth(probe);
   const { nodeId, role } = probe.metrics;
-  return { nodes: [{ nodeId: String(nodeId), role, findings: nodeFindings(probe, bounds) }], findings: [] };
+  return {
+    nodes: [{ nodeId: String(nodeId), role, findings: nodeFindings(probe, bounds) }],
+    findings: [],
+    backups: probe.details?.backups,
+  };
 }
 
 /**
@@ -80,7 +85,7 @@ async function checkCluster(host: Host, options: ConnectOptions, bounds: HealthB
     role: status.probe.kind === "answered" ? status.probe.metrics.role : undefined,
     findings: memberFindings(status, bounds),
   }));
-  return { nodes, findings: clusterFindings(probe.members, bounds) };
+  return { nodes, findings: clusterFindings(probe.members, bounds), backups: clusterBackupStatus(probe.members) };
 }
 
 /** Returns the result for a check that no node answered: one unreachable node, whose ID is unknown. */

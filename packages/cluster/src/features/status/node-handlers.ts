@@ -1,6 +1,6 @@
-import type { BlobRepairs, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
+import type { BackupStatus, BlobRepairs, Logger, NodeId, NodeObservation, StateDetails } from "@aspenjs/api";
 import { writeLevelFeatures, writeLevelOfFeatures } from "@aspenjs/api/internal";
-import { LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
+import { BACKUP_TASKS, LARGE_VALUES, WITNESSED_READS, WRITE_BATCHES } from "@aspenjs/protocol/internal";
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import { highestLevelOf, MANY_CLIENTS } from "../../core/network/features.ts";
 import type { ConsensusGateway } from "../../core/replication/consensus-gateway.ts";
@@ -9,7 +9,7 @@ import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
 import type { NodeConfig } from "../../foundation/node-config.ts";
 import type { Handlers } from "../../foundation/request-handlers.ts";
 import type { RegistryKeeper } from "../../membership/registry/registry-keeper.ts";
-import type { BackgroundFaults } from "../../tasks/background-faults.ts";
+import { asAspenError, type BackgroundFaults } from "../../tasks/background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 
 /** What a node reports about its large values. */
@@ -34,8 +34,13 @@ export interface NodeHandlerDeps {
   readonly clients: Pick<ClientEntrance, "activity" | "connected">;
   readonly comparison: StateComparison;
   readonly faults: BackgroundFaults;
+  readonly logger: Logger;
   readonly space: SpaceGuard;
+  /** Returns `undefined` on a node without a destination for backups. */
+  readonly backups: () => { readonly status: Omit<BackupStatus, "failingTasks"> } | undefined;
 }
+
+const BACKUP_TASK_NAMES: ReadonlySet<string> = new Set(Object.values(BACKUP_TASKS));
 
 /**
  * Creates the handlers of requests about this node: its features, its view of the other members, and the health of its
@@ -65,6 +70,7 @@ export function nodeHandlers(deps: NodeHandlerDeps): Handlers<"nodes"> {
       ...(largeValues?.repairs ?? { damagedBlobs: 0, repairedBlobs: 0 }),
     }),
     checkStateDetails: (_request, { ticket }) => ({ nodeId, ...stateDetails(deps, ticket.keyPrefixes) }),
+    checkBackups: (_request, { ticket }) => ({ nodeId, ...backupDetails(deps, ticket.keyPrefixes) }),
   };
 }
 
@@ -73,7 +79,26 @@ function stateDetails(deps: NodeHandlerDeps, keyPrefixes: readonly string[]): St
   const hashes = largeValues?.lost.hashes ?? [];
   const lostKeys = largeValues?.lost.keysOf(hashes, keyPrefixes) ?? [];
 
-  const failingTasks = faults.failing.map((fault) => (keyPrefixes.length === 0 ? fault : { ...fault, reason: "" }));
+  const failingTasks = shownTasks(faults, keyPrefixes).filter(({ task }) => !BACKUP_TASK_NAMES.has(task));
   const found = { lostValues: hashes.length, lostKeys, ...(failingTasks.length === 0 ? {} : { failingTasks }) };
   return { ...comparison.details, ...found, space: space.describe() };
+}
+
+function backupDetails(
+  { backups, faults, logger }: NodeHandlerDeps,
+  keyPrefixes: readonly string[],
+): Pick<StateDetails, "backups"> {
+  const failingTasks = shownTasks(faults, keyPrefixes).filter(({ task }) => BACKUP_TASK_NAMES.has(task));
+  try {
+    const status = backups()?.status;
+    return status === undefined ? {} : { backups: { ...status, failingTasks } };
+  } catch (error) {
+    // The age is read from the state. If that is damaged, a refusal would fail the very check that reports the damage.
+    logger.log("warn", "the age of the last backup cannot be read", { reason: asAspenError(error).message });
+    return {};
+  }
+}
+
+function shownTasks(faults: BackgroundFaults, keyPrefixes: readonly string[]): BackgroundFaults["failing"] {
+  return faults.failing.map((fault) => (keyPrefixes.length === 0 ? fault : { ...fault, reason: "" }));
 }

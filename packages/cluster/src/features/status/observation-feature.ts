@@ -11,7 +11,7 @@ type ObservationNeeds = Needs<"observation" | "space" | "faults" | "tickets"> &
 
 export function observationFeature(
   node: ObservationNeeds,
-  uses: Pick<NodeHandlerDeps, "clients" | "registry" | "largeValues" | "comparison">,
+  uses: Pick<NodeHandlerDeps, "clients" | "registry" | "largeValues" | "comparison" | "backups">,
 ) {
   const { nodeId, observation, transport, clock } = node;
   const logger = node.logger.child({ part: "observation" });

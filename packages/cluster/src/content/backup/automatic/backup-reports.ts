@@ -1,17 +1,8 @@
 import { backupOfName } from "@aspenjs/data-directory/internal";
-import type { BackupLedger } from "@aspenjs/protocol/internal";
+import { BACKUP_TASKS as TASKS, type BackupLedger } from "@aspenjs/protocol/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
 import { dateOf } from "./restore-plan.ts";
-
-/** The name under which the health check lists each kind of problem. */
-const TASKS = {
-  backup: "the automatic backup",
-  overdue: "the schedule of backups",
-  marker: "the renewal of the backup marker",
-  cleanUp: "the removal of old backups",
-  rival: "the check of the backup destination",
-} as const;
 
 const REMINDER_MS = 3_600_000;
 
