@@ -57,6 +57,7 @@ test("every command has a help text with examples, which fits 80 columns", async
     ...["change-membership", "remove"].map((name) => `cluster ${name}`),
     ...["transfer-leader", "backup", "snapshot", "metrics", "ticket", "rotate-secret"].map((name) => `cluster ${name}`),
     "backup",
+    "backup ls",
     "backup verify",
     "health",
     "metrics",

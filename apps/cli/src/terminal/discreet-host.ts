@@ -1,14 +1,14 @@
-import { secretsIn, withoutSecrets } from "@aspenjs/runtime/internal";
+import { secretsIn, withoutSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import type { Host, OutputStream } from "./host.ts";
 
 /**
- * Returns a host that hides tickets, and any secrets from the command line, in the text on standard error. Errors and
+ * Returns a host that hides tickets, credentials in URLs and secrets from the command line on standard error. Errors and
  * hints repeat the user's words, and standard error often ends up in a log. Bytes pass unchanged, because they are
  * content or the output of another program.
  */
 export function discreetHost(host: Host, words: readonly string[]): Host {
   const secrets = secretsIn(words);
-  const shown = (text: string): string => withoutSecrets(withoutSecrets(text, secrets));
+  const shown = (text: string): string => withoutSecrets(withoutSecrets(withoutToken(text), secrets));
   const { errors } = host.terminal;
   const methods: Pick<OutputStream, "write" | "show"> = {
     write: (chunk) => errors.write(typeof chunk === "string" ? shown(chunk) : chunk),

@@ -1,16 +1,21 @@
 import { open } from "node:fs/promises";
 import { resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
+import { isDamageError } from "@aspenjs/data-directory/internal";
+import { backupPlaceOf, chooseBackups, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { UsageError } from "@aspenjs/operator/internal";
 import { readBackup, type BackupHead } from "@aspenjs/protocol";
 import { argParser } from "../../arguments/arg-parser.ts";
 import { parsePath } from "../../arguments/path-argument.ts";
+import { EXIT_CODES } from "../../exit-code.ts";
 import { AspenCommand } from "../../invocation/aspen-command.ts";
 import type { Invocation } from "../../invocation/invocation.ts";
+import type { Report } from "../../output/report.ts";
 import { showBytes } from "../../output/transfer-progress.ts";
 import { keepYoungGeneration } from "../../young-generation.ts";
 import { backupReport, type DescribedBackup } from "./backup-report.ts";
+import { printFromCatalog } from "./read-catalog.ts";
 
 const READ_BYTES = 1_048_576;
 
@@ -18,16 +23,45 @@ export function backupVerifyCommand(): AspenCommand {
   return new AspenCommand("verify")
     .summary("check a backup and print what it holds")
     .description("Reads a whole backup, compares all its checksums, and prints what it holds. Needs no cluster.")
-    .argument("<file>", "a file from aspen cluster backup; - is standard input", argParser(parsePath))
+    .argument(
+      "<source>",
+      "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest backup, or DESTINATION/NAME",
+      argParser(parsePath),
+    )
     .examples("aspen backup verify aspen.backup", "gunzip < aspen.backup.gz | aspen backup verify -")
     .run(async (invocation, file: string) => {
-      const backup = await verify(invocation, file);
-      await invocation.print(backupReport(backup, file));
+      await keepYoungGeneration();
+      const place = file === "-" ? undefined : await backupPlaceOf(file, invocation.host.workingDirectory);
+      if (place !== undefined) {
+        return printFromCatalog(invocation, place.to, (catalog, signal) =>
+          verifyStored(invocation, catalog, place.name, signal),
+        );
+      }
+      await invocation.print(backupReport(await verify(invocation, file), file));
+      return EXIT_CODES.ok;
     });
 }
 
+async function verifyStored(
+  { host }: Invocation,
+  catalog: BackupCatalog,
+  chosen: string | undefined,
+  signal: AbortSignal,
+): Promise<Report> {
+  const { destination } = catalog;
+  const [{ name, byteLength: bytesTotal }] = chooseBackups(catalog, chosen);
+  const file = `${destination.location}/${name}`;
+  let doneBytes = 0;
+  using _status = showBytes(host, () => doneBytes, { bytesTotal });
+  try {
+    const source = counted(destination.read(name, signal), (byteLength) => (doneBytes += byteLength));
+    return backupReport(await describe(source), file);
+  } catch (error) {
+    throw isDamageError(error) ? new AspenError("corrupt", `${file}: ${error.message}`) : error;
+  }
+}
+
 async function verify({ host }: Invocation, file: string): Promise<DescribedBackup> {
-  await keepYoungGeneration();
   if (file === "-") return describe(host.terminal.input.chunks());
   const handle = await openFile(resolve(host.workingDirectory, file));
   const { size } = await handle.stat();

@@ -1,0 +1,75 @@
+import { resolve } from "node:path";
+import { currentSeries, historyOf, type Series, type StoredBackup } from "@aspenjs/data-directory/internal";
+import { destinationAddressOf, type BackupCatalog } from "@aspenjs/data-directory/internal/fs";
+import { formatBytes, formatDuration, printable } from "@aspenjs/operator/internal";
+import { createSystemClock } from "@aspenjs/runtime/system";
+import { argParser } from "../../arguments/arg-parser.ts";
+import { parsePath } from "../../arguments/path-argument.ts";
+import { AspenCommand } from "../../invocation/aspen-command.ts";
+import type { Report } from "../../output/report.ts";
+import { itemTable, right } from "../../output/table.ts";
+import { printFromCatalog } from "./read-catalog.ts";
+
+export function backupListCommand(): AspenCommand {
+  return new AspenCommand("ls")
+    .alias("list")
+    .summary("list the automatic backups at a destination")
+    .description(
+      "Lists the automatic backups at a destination, with the newest first, and does not check them. The backups of one\n" +
+        'cluster are a series. A restore takes the one that is marked "latest". If several clusters use the destination, the\n' +
+        'newest of each is a "candidate", and you choose one as DESTINATION/NAME.',
+    )
+    .argument("<destination>", "a directory, or s3://BUCKET/FOLDER", argParser(parsePath))
+    .examples(["aspen backup ls .", "in the directory of the backups"])
+    .run((invocation, argument: string) => {
+      const { host } = invocation;
+      const isDirectory = destinationAddressOf(argument).kind === "directory";
+      const to = isDirectory ? resolve(host.workingDirectory, argument) : argument;
+      return printFromCatalog(invocation, to, async (catalog) => listReport(catalog, createSystemClock().wallMs()));
+    });
+}
+
+function listReport({ destination, all }: BackupCatalog, wallMs: number): Report {
+  const location = printable(destination.location);
+  const heads = currentSeries(all).map(({ backups }) => backups[0]?.name);
+  const mark = heads.length === 1 ? "latest" : "candidate";
+  const rows = newestFirst(all).map(({ name, seriesId, createdMs, byteLength }) => ({
+    name,
+    series: seriesId,
+    created: new Date(createdMs).toISOString(),
+    ageMs: Math.round(wallMs - createdMs),
+    byteLength,
+    restore: heads.includes(name) ? mark : null,
+  }));
+  return {
+    json: rows,
+    jsonLines: rows,
+    table: ({ style }) => {
+      if (rows.length === 0) return `${location} has no automatic backups`;
+      // The table is not cut to the terminal's width, because people copy the names.
+      const table = itemTable(
+        rows,
+        { style },
+        {
+          CREATED: ({ created }) => created,
+          AGE: right(({ ageMs }) => (ageMs < 0 ? "in the future" : formatDuration(ageMs))),
+          SIZE: right(({ byteLength }) => formatBytes(byteLength)),
+          SERIES: ({ series }) => series.slice(0, 8),
+          RESTORE: ({ restore }) => restore ?? "",
+          NAME: ({ name }) => name,
+        },
+      );
+      return heads.length === 1
+        ? table
+        : `${table}\n${heads.length} clusters have backups here; choose one as ${location}/NAME`;
+    },
+    raw: () => rows.map(({ name }) => `${name}\n`).join(""),
+  };
+}
+
+/** Orders the backups as a restore would try them. Times only order unrelated series, because a clock may be wrong. */
+function newestFirst(all: readonly Series[]): readonly StoredBackup[] {
+  const newestMs = ({ backups }: Series): number => backups[0]?.createdMs ?? 0;
+  const byTime = all.toSorted((one, other) => newestMs(other) - newestMs(one));
+  return [...new Set([...currentSeries(byTime), ...byTime].flatMap((series) => historyOf(all, series)))];
+}

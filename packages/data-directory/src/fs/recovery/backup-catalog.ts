@@ -1,0 +1,80 @@
+/** Finds the backups that an operator means by `DESTINATION` or `DESTINATION/NAME`. It only reads. */
+import { stat } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
+import { AspenError, type BackupDestination } from "@aspenjs/api";
+import { ifPresent } from "@aspenjs/runtime/internal/fs";
+import { backupOfName } from "../../backups/destination-files.ts";
+import { currentSeries, historyOf, type Series, type StoredBackup } from "../../backups/lineage.ts";
+import { listSeries } from "../../backups/read-destination.ts";
+import { destinationAddressOf } from "../destinations/destination-address.ts";
+import { openBackupDestination } from "../destinations/open-destination.ts";
+
+export interface BackupPlace {
+  readonly to: string;
+  /** The backup that the operator has chosen. Without it, the latest is meant. */
+  readonly name: string | undefined;
+}
+
+export interface BackupCatalog {
+  readonly destination: BackupDestination;
+  readonly all: readonly Series[];
+}
+
+/**
+ * Returns the destination that an argument names, or `undefined` if it names an ordinary file or nothing.
+ * @throws AspenError `invalid_request` for a malformed URL
+ */
+export async function backupPlaceOf(argument: string, workingDirectory = "."): Promise<BackupPlace | undefined> {
+  const path = resolve(workingDirectory, argument);
+  const name = backupOfName(basename(argument))?.name;
+  // The caller reports why a path cannot be used when it opens that path.
+  const found = await stat(path).catch(() => undefined);
+  if (found === undefined && destinationAddressOf(argument).kind !== "directory") {
+    return { to: name === undefined ? argument : dirname(argument), name };
+  }
+  if (found?.isDirectory() === true) return { to: path, name: undefined };
+  return name === undefined ? undefined : { to: dirname(path), name };
+}
+
+/**
+ * Lists a destination, and keeps it open during the work.
+ * @throws AspenError `not_found` for a missing directory, which a node would count as empty
+ */
+export async function withBackupCatalog<Result>(
+  to: string,
+  signal: AbortSignal,
+  work: (catalog: BackupCatalog) => Promise<Result>,
+): Promise<Result> {
+  if (destinationAddressOf(to).kind === "directory" && (await ifPresent(stat(to)))?.isDirectory() !== true) {
+    throw new AspenError("not_found", `there is no directory ${to}; check the path, and that its volume is mounted`);
+  }
+  const destination = await openBackupDestination(to);
+  try {
+    return await work({ destination, all: await listSeries(destination, signal) });
+  } finally {
+    await destination.close();
+  }
+}
+
+/**
+ * Returns the backup of this name. Without a name, it returns the latest one, followed by those before it.
+ * @throws AspenError `not_found`; `conflict` if the backups of several clusters could be the latest (KBL1)
+ */
+export function chooseBackups(
+  { destination: { location }, all }: BackupCatalog,
+  name: string | undefined,
+): readonly [StoredBackup, ...StoredBackup[]] {
+  if (name !== undefined) {
+    const named = all.flatMap(({ backups }) => backups).find((backup) => backup.name === name);
+    if (named !== undefined) return [named];
+    throw new AspenError("not_found", `${location} has no backup ${name}; "aspen backup ls" lists its backups`);
+  }
+  const current = currentSeries(all);
+  if (current.length > 1) {
+    const problem = `${location} has backups of ${current.length} clusters, and any of them could be the latest`;
+    throw new AspenError("conflict", `${problem}; choose one with "aspen backup ls", and give ${location}/NAME`);
+  }
+  const [latest, ...earlier] = current.flatMap((series) => historyOf(all, series));
+  if (latest !== undefined) return [latest, ...earlier];
+  throw new AspenError("not_found", `${location} has no automatic backups; check the destination, or name a file`);
+}
