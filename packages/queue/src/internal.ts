@@ -10,3 +10,4 @@ export {
 export { listJobs, type JobListing } from "./job-listing.ts";
 export { errorText } from "./problems.ts";
 export { JOB_STATES } from "./job-info.ts";
+export { RestoredPauses } from "./restored-pauses.ts";

@@ -9,7 +9,7 @@ import { FileOwners } from "../directory/file-owners.ts";
 import { StoppedDirectory } from "../directory/stopped-directory.ts";
 import { upgradeDirectory } from "../upgrade/directory-upgrade.ts";
 import { randomId, type Founded } from "./founded-node.ts";
-import { unpackBackup } from "./unpack-backup.ts";
+import { unpackBackup, type Additions } from "./unpack-backup.ts";
 
 /** Which backup to restore, and into which directory. */
 export interface RestoreBackupOptions {
@@ -31,6 +31,8 @@ export interface RestoreBackupOptions {
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly onBegun?: (head: BackupHead) => void;
+  /** @internal */
+  readonly additions?: Additions | undefined;
 }
 
 /** The first node of a cluster that was restored from a backup. */

@@ -15,6 +15,13 @@ export interface UnpackOptions extends FoundedNodeOptions {
   readonly onBegun?: (head: BackupHead) => void;
   /** Changes each page of entries on its way into the new state. */
   readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
+  readonly additions?: Additions | undefined;
+}
+
+/** Sees every entry of a backup, and then adds entries whose keys the backup does not have. */
+export interface Additions {
+  note(entries: readonly KeyValueEntry[]): void;
+  entries(): readonly KeyValueEntry[];
 }
 
 type Items = AsyncGenerator<BackupItem, void>;
@@ -47,7 +54,8 @@ export async function unpackBackup(options: UnpackOptions) {
   try {
     const staged = dataPaths(dataPaths(directory).staging);
     if (head.documentCount > 0) await makeDirectory(staged.documents);
-    const { leases, digest, listedCount } = await takeItems(items, node, staged, options.amend);
+    const { leases, digest, listedCount } = await takeItems(items, node, staged, options);
+    await node.state.add(options.additions?.entries() ?? []);
     if (listedCount > head.documentCount) logger.log("warn", WITHOUT_DOCUMENTS, { documents: listedCount });
     if (head.documentCount > 0) await syncDirectory(staged.documents);
     const contentFolders = [...(head.blobCount > 0 ? ["blobs"] : []), ...(head.documentCount > 0 ? ["documents"] : [])];
@@ -67,7 +75,7 @@ async function takeItems(
   items: Items,
   node: FoundedNode,
   staging: DataPaths,
-  amend: UnpackOptions["amend"],
+  { amend, additions }: UnpackOptions,
 ): Promise<{ readonly leases: readonly BackupLease[]; readonly digest: string; readonly listedCount: number }> {
   const leases: BackupLease[] = [];
   let blobs: BlobStore | undefined;
@@ -78,6 +86,7 @@ async function takeItems(
       if (item.kind === "entries") {
         const list = item.entries.find(({ key }) => key === DOCUMENT_CATALOG_KEY);
         if (list !== undefined) listedCount = decodeDocumentCatalog(list.value).documents.length;
+        additions?.note(item.entries);
         await node.state.add(amend?.(item.entries) ?? item.entries);
       } else if (item.kind === "leases") leases.push(...item.leases);
       else if (item.kind === "blob") {

@@ -1,0 +1,40 @@
+import { SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
+import { PREFIX_DEFAULT } from "@aspenjs/coordination-core/internal";
+import { NO_BYTES, QueueKeys } from "./queue-keys.ts";
+
+/** The folders that `queue-keys.ts` lists. */
+const FOLDERS =
+  "jobs/(?:waiting|active|blocked)|rests|job-ids|groups|returns|job-data|wakes|completed|cancelled|ended-ids|" +
+  "successors|dates|search|dead|schedules|rate|workers|turns|totals";
+const REST = `queue/[^/]+/(?=(?:${FOLDERS})/|(?:settings|paused)$)`;
+/** The default prefix is tried first, so that a namespace which looks like a queue does not hide the queues in it. */
+const QUEUE_PREFIX = new RegExp(`^(?:.*?${PREFIX_DEFAULT}|.*?)${REST}`, "s");
+
+/**
+ * Finds the queues among the entries of a backup, and makes the entries that pause them. No list of queues is stored,
+ * and namespaces and prefixes are arbitrary, so a queue is recognized by the layout of its keys.
+ */
+export class RestoredPauses {
+  /** The entry that each queue needs, by the prefix of its keys. A queue that is paused already needs none. */
+  readonly #pauses = new Map<string, KeyValueEntry | undefined>();
+
+  get queuePrefixes(): readonly string[] {
+    return [...this.#pauses.keys()];
+  }
+
+  note(entries: readonly KeyValueEntry[]): void {
+    for (const { key, modRevision } of entries) {
+      if (!key.includes("queue/") || key.startsWith(SYSTEM_KEY_PREFIX)) continue;
+      const prefix = QUEUE_PREFIX.exec(key)?.[0];
+      if (prefix === undefined) continue;
+      const { paused } = new QueueKeys(prefix);
+      if (key === paused) this.#pauses.set(prefix, undefined);
+      if (this.#pauses.has(prefix)) continue;
+      this.#pauses.set(prefix, { key: paused, value: NO_BYTES, createRevision: modRevision, modRevision, version: 1 });
+    }
+  }
+
+  entries(): readonly KeyValueEntry[] {
+    return [...this.#pauses.values()].filter((entry) => entry !== undefined);
+  }
+}
