@@ -221,6 +221,9 @@ importers:
       '@aspenjs/protocol':
         specifier: workspace:^
         version: link:../../packages/protocol
+      '@aspenjs/queue':
+        specifier: workspace:^
+        version: link:../../packages/queue
       '@aspenjs/runtime':
         specifier: workspace:^
         version: link:../../packages/runtime

@@ -19,7 +19,7 @@ export type NodeCommand =
   /** Returns the free space in a stopped node's files to the file system, and exits. */
   | { readonly kind: "compact"; readonly isUpgrading: boolean }
   /** Creates the first node of a new cluster from a backup, and exits. */
-  | { readonly kind: "restore"; readonly file: string }
+  | { readonly kind: "restore"; readonly source: string; readonly pausesQueues: boolean }
   /** Turns a node whose cluster has lost its majority into the first node of a new cluster, and exits. */
   | { readonly kind: "recover"; readonly isConfirmed: boolean }
   /** Makes a recovered node a member of its old cluster again, and exits. */
@@ -66,11 +66,15 @@ export function defineProgram(
   program
     .command("restore")
     .description("make the first node of a new cluster from a backup")
-    .argument("<file>", "a file from aspen cluster backup; - is standard input")
-    .usage("<file> --data-dir <path>")
+    .argument(
+      "<source>",
+      "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest backup, or DESTINATION/NAME",
+    )
+    .option("--pause-queues", "start with every queue of the backup paused, as for a drill")
+    .usage("<source> --data-dir <path> [--pause-queues]")
     .addHelpText("after", fittedHelp(RESTORE_NOTES))
-    .action((file: string) => {
-      choose({ kind: "restore", file });
+    .action((source: string, { pauseQueues = false }: { readonly pauseQueues?: boolean }) => {
+      choose({ kind: "restore", source, pausesQueues: pauseQueues });
     });
   program
     .command("recover")
@@ -183,6 +187,8 @@ const RESTORE_NOTES = `
 The data directory must be empty or missing. The cluster has a new id and, unless one is given, a new secret: nodes and
 tickets of the old cluster do not fit. Start the node afterwards as usual, and let the others join it.
 Writes since the backup are lost, so move the old data directories aside instead of deleting them.
+If the latest backup of a destination is damaged, the one before it is restored, with a warning. The command writes nothing
+to the destination.
 
 Examples:
   aspen-node restore aspen.backup --data-dir /var/lib/aspen-new`;

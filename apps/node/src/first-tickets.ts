@@ -11,14 +11,22 @@ const POLL_MS = 100;
  * Writes a join ticket and an admin ticket into the data directory of a cluster's first node. A node behind a NAT has
  * no address that an operator could type, so other nodes and clients find it through these tickets.
  */
-export async function writeFirstTickets(node: AspenNode, directory: string, logger: Logger): Promise<void> {
+export async function writeFirstTickets(
+  node: AspenNode,
+  directory: string,
+  logger: Logger,
+  ending: AbortSignal,
+): Promise<void> {
   const joinFile = join(directory, "join.ticket");
   const adminFile = join(directory, TICKET_FILE_NAME);
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
   logger.log("info", "start the other nodes with this file as --join-ticket-file; it holds the secret", {
     file: joinFile,
   });
-  while (!node.isInitialized) await delay(POLL_MS, undefined, { ref: false });
+  while (!node.isInitialized) {
+    if (ending.aborted) return;
+    await delay(POLL_MS);
+  }
   // The tickets are written now that the cluster is initialized, so that they name all members.
   await replaceFile(joinFile, `${node.joinTicket()}\n`);
   await replaceFile(adminFile, `${node.issueTicket({ access: "admin" })}\n`);

@@ -1,8 +1,10 @@
+import { isAbsolute, resolve } from "node:path";
 import { AspenError } from "@aspenjs/api";
 import { addressOfUrl, irohAddressOf } from "@aspenjs/api/internal";
 import { NODE_CONFIG_DEFAULTS, type DriftBounds, type NodeConfig } from "@aspenjs/cluster";
-import type { DiscoveryOptions } from "@aspenjs/cluster/default";
+import type { DiscoveryOptions, NodeBackupOptions } from "@aspenjs/cluster/default";
 import { driftBoundsProblem, resolveNodeConfig } from "@aspenjs/cluster/internal";
+import { destinationAddressOf } from "@aspenjs/data-directory/internal/fs";
 import { ClusterSecret } from "@aspenjs/protocol";
 import {
   discoveryOptionsOf,
@@ -12,6 +14,7 @@ import {
   settingWithoutDht,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import { workingDirectoryProblem } from "@aspenjs/runtime/internal/fs";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { hasIp6 } from "@aspenjs/transport/internal/system";
 import { assertListenAddresses, peerIdOfAddress } from "@aspenjs/transport/libp2p";
@@ -27,6 +30,11 @@ type PlainSettings = Pick<
   "announce" | "allowedOrigins" | "clusterId" | "nodeId" | "logStore" | "logLevel"
 >;
 
+export interface BackupOptions extends Pick<NodeBackupOptions, "everyMs" | "keep" | "restore"> {
+  /** An absolute path, or the URL of a bucket. */
+  readonly to: string;
+}
+
 export interface NodeOptions extends FileSettings, PlainSettings {
   readonly dataDirectory: string;
   readonly listen: readonly string[];
@@ -41,6 +49,7 @@ export interface NodeOptions extends FileSettings, PlainSettings {
   readonly config: NodeConfig;
   readonly discovery: DiscoveryOptions;
   readonly driftBounds: DriftBounds;
+  readonly backups: BackupOptions | undefined;
   /**
    * Set if a new node searches for its cluster. `foundingNodeCount` is how many new nodes together may initialize one.
    */
@@ -95,6 +104,7 @@ export function nodeOptionsOf(configuration: Configuration): NodeOptions {
       ...(peers && (isListOfMembers === true ? { members: peers } : { peers })),
     },
     driftBounds: driftBoundsOf(values),
+    backups: backupOptionsOf(configuration),
     bootstrap: bootstrapOf(values),
   };
 }
@@ -192,4 +202,31 @@ function inconsistencyOf(values: SettingValues): string | undefined {
     if (AspenError.isCode(error, "invalid_request")) return error.message;
     throw error;
   }
+}
+
+/** Checks the settings of automatic backups, without contacting the destination. @throws AspenError `invalid_request` */
+export function backupOptionsOf(configuration: Configuration): BackupOptions | undefined {
+  const { values, origins } = configuration;
+  const { backupsTo: to, backupsEveryMs: everyMs, backupsKeep: keep, backupsRestore: restore } = values;
+  if (restore === "latest" && values.clusterId !== undefined) {
+    const problem = "a node with cluster-id cannot join a restored cluster, which has a new id";
+    throw new AspenError(
+      "invalid_request",
+      `${originText(origins.clusterId)}: ${problem}; remove it, or backups-restore`,
+    );
+  }
+  if (to !== undefined)
+    return { to: withOrigin(configuration, "backupsTo", () => locationOf(to)), everyMs, keep, restore };
+  const name = (["backupsEveryMs", "backupsKeep", "backupsRestore"] as const).find(
+    (each) => values[each] !== undefined,
+  );
+  if (name === undefined) return undefined;
+  throw new AspenError("invalid_request", `${originText(origins[name])}: ${keyOf(name)} requires backups-to`);
+}
+
+function locationOf(to: string): string {
+  if (destinationAddressOf(to).kind !== "directory") return to;
+  const problem = isAbsolute(to) ? undefined : workingDirectoryProblem();
+  if (problem !== undefined) throw new AspenError("invalid_request", problem);
+  return resolve(to);
 }

@@ -16,7 +16,7 @@ import { errorMessage } from "./failures/error-message.ts";
 import { createLevelLogger } from "./log/logger.ts";
 import type { LogOutput } from "./log/log-output.ts";
 import { takeOverStderr } from "./log/standard-error.ts";
-import { nodeOptionsOf, type NodeOptions } from "./node-options.ts";
+import { backupOptionsOf, nodeOptionsOf, type NodeOptions } from "./node-options.ts";
 import { configurationSchema } from "./print-config/config-schema.ts";
 import { configurationRecord, formatConfiguration } from "./print-config/config-text.ts";
 import { onParentExit } from "./parent-process.ts";
@@ -87,13 +87,6 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
     printJson(configurationSchema());
     return undefined;
   }
-  if (commandLine.supervisor !== undefined) {
-    const script = realpathSync(process.argv[1] ?? "");
-    process.stdout.write(
-      serviceFile(commandLine.supervisor, { node: process.execPath, script, version: ownVersion() }),
-    );
-    return undefined;
-  }
   const configFile = commandLine.configFile ?? process.env[FILE_VARIABLE];
   const reread = async (): Promise<Configuration> =>
     mergeSettings([
@@ -103,6 +96,14 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
         : await readConfigFile(configFile, commandLine.configFile === undefined ? FILE_VARIABLE : "--config"),
       commandLine.settings,
     ]);
+  if (commandLine.supervisor !== undefined) {
+    const script = realpathSync(process.argv[1] ?? "");
+    const backups = commandLine.supervisor === "systemd" ? backupOptionsOf(await reread()) : undefined;
+    process.stdout.write(
+      serviceFile(commandLine.supervisor, { node: process.execPath, script, version: ownVersion() }, backups),
+    );
+    return undefined;
+  }
   const configuration = await reread();
   errors.hideSecretsOf(Object.values(configuration.values).map(String));
   const options = nodeOptionsOf(configuration);
@@ -175,7 +176,7 @@ async function perform(task: Task, errors: LogOutput): Promise<number> {
   const offline = { options, logger, write };
   await assertWritable(options.dataDirectory);
   if (command.kind === "compact") await compact(offline, command.isUpgrading);
-  else if (command.kind === "restore") await restore(offline, command.file);
+  else if (command.kind === "restore") await restore(offline, command);
   else if (command.kind === "undoRecovery") await undo(offline);
   else return (await recover(offline, command.isConfirmed)) ? 0 : EXIT_FAILED;
   return 0;

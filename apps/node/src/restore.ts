@@ -1,5 +1,14 @@
 import { open } from "node:fs/promises";
 import { AspenError, type Logger } from "@aspenjs/api";
+import { findDamage, isDamageError, markersAround, type StoredBackup } from "@aspenjs/data-directory/internal";
+import {
+  backupPlaceOf,
+  chooseBackups,
+  withBackupCatalog,
+  type BackupCatalog,
+} from "@aspenjs/data-directory/internal/fs";
+import { printable } from "@aspenjs/operator/internal";
+import { RestoredPauses } from "@aspenjs/queue/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
 import type { OfflineCommand } from "./offline-command.ts";
@@ -8,16 +17,87 @@ import { interruptionSignal } from "./interruption.ts";
 
 const PROGRESS_MS = 2_000;
 const READ_BYTES = 1_048_576;
+const QUEUES_SHOWN_MAX = 20;
+
+interface RestoreRequest {
+  readonly source: string;
+  readonly pausesQueues: boolean;
+}
+
+type Restore = OfflineCommand & RestoreRequest & { readonly signal: AbortSignal };
 
 /** Restores a backup into the data directory. After Ctrl-C or an error, no files are left behind. @throws AspenError */
-export async function restore({ options, logger, write }: OfflineCommand, file: string): Promise<void> {
+export async function restore(command: OfflineCommand, request: RestoreRequest): Promise<void> {
+  const begin = (): Restore => ({ ...command, ...request, signal: interruptionSignal("nothing was restored") });
+  const place = request.source === "-" ? undefined : await backupPlaceOf(request.source);
+  if (place === undefined) {
+    // Opening a named pipe waits for its writer, and Ctrl-C must still end the process then.
+    const chunks = await openSource(request.source, command.logger);
+    return restoreFrom(begin(), chunks);
+  }
+  const task = begin();
+  return withBackupCatalog(place.to, task.signal, (catalog) => restoreStored(task, catalog, place.name));
+}
+
+/** Restores the backup of this name, or else the latest one that is intact. */
+async function restoreStored(task: Restore, catalog: BackupCatalog, name: string | undefined): Promise<void> {
+  const { logger, write, signal } = task;
+  const { destination, all } = catalog;
+  const backups = chooseBackups(catalog, name);
+  const damaged: string[] = [];
+  for (const backup of backups) {
+    try {
+      await restoreOne(task, catalog, backup);
+    } catch (error) {
+      if (name !== undefined || !isDamageError(error)) throw error;
+      // The second reading tells a damaged file from a fault of the transfer, or of this machine's disk.
+      const reason = await findDamage(destination, backup.name, signal);
+      if (reason === undefined) throw error;
+      logger.log("warn", "a backup is damaged", { name: backup.name, reason });
+      damaged.push(backup.name);
+      continue;
+    }
+    if (damaged.length > 0)
+      write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
+    const series = all.find(({ id }) => id === backup.seriesId);
+    if (markersAround(all, series).length > 0) write(originalWarning(task));
+    return;
+  }
+  throw new AspenError("corrupt", `the backup ${backups[0].name} is damaged, and no earlier one is intact`);
+}
+
+async function restoreOne(task: Restore, { destination }: BackupCatalog, backup: StoredBackup): Promise<void> {
+  const chunks = withProgress(destination.read(backup.name, task.signal), backup.byteLength, task.logger);
+  // The file is opened now, because root later acts as the owner of the data directory, who may have no access to it.
+  const first = await chunks.next();
+  async function* whole(): AsyncGenerator<Uint8Array, void> {
+    if (first.done !== true) yield first.value;
+    yield* chunks;
+  }
+  try {
+    await restoreFrom({ ...task, source: `${destination.location}/${backup.name}` }, whole());
+  } finally {
+    await chunks.return();
+  }
+}
+
+function originalWarning({ pausesQueues }: RestoreRequest): string {
+  const advice = pausesQueues
+    ? "if you resume the queues here"
+    : "once this node has workers; stop the original first, or restore again with --pause-queues";
+  return `warning: the original cluster has markers at the destination, so it may still run. Its jobs would run twice ${advice}`;
+}
+
+async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  const { options, logger, write } = task;
   const { dataDirectory, secretFile, clusterId, nodeId, logStore } = options;
   const secret = options.secret ?? (secretFile === undefined ? undefined : await readSecretFile(secretFile));
-  const source = interruptible(await openSource(file, logger), interruptionSignal("nothing was restored"));
+  const pauses = task.pausesQueues ? new RestoredPauses() : undefined;
   const restored = await asOwnerOfDataDirectory(dataDirectory, () =>
     restoreBackup({
       directory: dataDirectory,
-      source,
+      source: interruptible(chunks, task.signal),
+      additions: pauses,
       logger,
       secret,
       nodeId,
@@ -31,19 +111,34 @@ export async function restore({ options, logger, write }: OfflineCommand, file: 
         }),
     }),
   );
-  for (const line of resultLines(restored, dataDirectory)) write(line);
+  for (const line of resultLines(restored, task)) write(line);
+  for (const line of pauses === undefined ? [] : pauseLines(pauses)) write(line);
   if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
 }
 
-function resultLines({ head, nodeId, clusterId, revision, digest }: RestoredNode, directory: string): string[] {
+function resultLines(
+  { head, nodeId, clusterId, revision, digest }: RestoredNode,
+  { source, options }: Restore,
+): string[] {
   return [
     `restored: ${head.keyCount} keys, ${head.leaseCount} leases, ${head.blobCount} large values, ${head.documentCount} documents`,
+    `as of:    ${new Date(head.createdMs).toISOString()}; later writes are lost, and jobs may run again`,
+    `from:     ${printable(source)}`,
     `sha256:   ${digest}`,
     `revision: ${head.revision} in the backup, ${revision} from now on`,
     `cluster:  ${clusterId}, new; the backup is of ${head.clusterId}`,
     `node:     ${nodeId}`,
-    `start it with "aspen-node --data-dir ${directory}" and your other settings, or start your program; ` +
+    `start it with "aspen-node --data-dir ${options.dataDirectory}" and your other settings, or start your program; ` +
       `others join with the secret, or with a ticket of "aspen cluster ticket --join"`,
+  ];
+}
+
+function pauseLines({ queuePrefixes }: RestoredPauses): string[] {
+  const moreCount = queuePrefixes.length - QUEUES_SHOWN_MAX;
+  return [
+    `paused queues: ${queuePrefixes.length}; "aspen queue resume NAME" lets one run`,
+    ...queuePrefixes.slice(0, QUEUES_SHOWN_MAX).map((prefix) => `  ${printable(prefix)}`),
+    ...(moreCount > 0 ? [`  and ${moreCount} more`] : []),
   ];
 }
 

@@ -17,6 +17,7 @@ import { assertWritable } from "./data-access.ts";
 import { setEngineFlags } from "./engine-flags.ts";
 import type { NodeOptions } from "./node-options.ts";
 import { shrinkYoungGeneration } from "./process-memory.ts";
+import { restoreVoters } from "./restored-voters.ts";
 import { keepReadyFile, resetReadyFile } from "./service/ready-file.ts";
 import { notifyReady } from "./service/supervisor-notice.ts";
 import { createStepTracer } from "./trace-steps.ts";
@@ -29,6 +30,10 @@ const REMOVAL_POLL_MS = 1_000;
 /** The delay before unused memory is released. By then the node has loaded its code, and found its cluster. */
 const STARTED_MS = 5_000;
 
+const NEVER_RESTORES =
+  "backups-restore has no effect on this node, which never founds a cluster by itself; set founding-nodes, or peers as " +
+  'HOST:PORT without a join ticket, or restore with "aspen-node restore". "aspen cluster init" creates an empty cluster';
+
 /**
  * Runs a node until the signal is aborted or the node fails. Resolves when everything is closed.
  * @throws AspenError when the node cannot start, or its disk has failed
@@ -40,66 +45,114 @@ export async function runNode(options: NodeOptions, logger: Logger, stopSignal: 
   const ticket = await readJoinTicket(options.joinTicketFile);
   await closeToGroup(options.dataDirectory);
   const secret = await loadSecret(options, ticket);
-  // The ticket's cluster id wins, because the setting may be left over from the cluster before a restore or a recovery.
-  const clusterId = ticket?.clusterId ?? options.clusterId;
-  const failed = Promise.withResolvers<NodeExit>();
+  const tracing = options.isTracing ? { traceStep: await createStepTracer() } : {};
+  const stopped = new Promise<NodeExit>((resolve) => {
+    if (stopSignal.aborted) resolve("stopped");
+    stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
+  });
+  if (options.backups?.restore === "latest" && !mayInitialize(options) && !formsByList(options, ticket)) {
+    logger.log("warn", NEVER_RESTORES);
+  }
+  for (let isRestart = false; ; isRestart = true) {
+    const exit = await runOnce({ options, ticket, secret, tracing, logger, stopped, isRestart });
+    if (exit !== "restart") return exit;
+    if (stopSignal.aborted) return "stopped";
+  }
+}
+
+/** What outlasts a restart. The ticket, for example, may come from standard input, which can be read only once. */
+interface Run {
+  readonly options: NodeOptions;
+  readonly ticket: JoinTicket | undefined;
+  readonly secret: ClusterSecret;
+  readonly tracing: { readonly traceStep?: Awaited<ReturnType<typeof createStepTracer>> };
+  readonly logger: Logger;
+  readonly stopped: Promise<NodeExit>;
+  readonly isRestart: boolean;
+}
+
+/** Opens the node, and stops it in the end. With `restart`, that stop has committed a restored backup. */
+async function runOnce(run: Run): Promise<NodeExit | "restart"> {
+  const { options, ticket, secret, logger } = run;
+  const ended = Promise.withResolvers<"failed" | "restart">();
   let fault: AspenError | undefined;
+  const fail = (error: unknown): void => {
+    fault ??= error instanceof AspenError ? error : new AspenError("internal", String(error), { cause: error });
+    ended.resolve("failed");
+  };
   const node = await openDefaultNode({
     ...options,
+    ...run.tracing,
     listen: listenOf(options, ticket),
     secret,
     logger,
-    ...(options.isTracing ? { traceStep: await createStepTracer() } : {}),
     discovery: mayInitialize(options) ? withTicketPeers(ticket, options.discovery) : options.discovery,
-    clusterId,
+    // The ticket's cluster id wins, because the setting may be left over from the cluster before a restore or a recovery.
+    clusterId: ticket?.clusterId ?? options.clusterId,
+    backups: options.backups && { ...options.backups, onRestartNeeded: () => ended.resolve("restart") },
     onFailed: (failure) => {
       if (failure.kind === "storage") fault = faultError(failure.fault);
-      failed.resolve("failed");
+      ended.resolve("failed");
     },
   });
   try {
     await node.start();
     await node.followAddresses(() => writeNodeFile(options.dataDirectory, node));
-    notifyReady(logger);
+    if (!run.isRestart) notifyReady(logger);
     setTimeout(shrinkYoungGeneration, STARTED_MS).unref();
   } catch (error) {
     await node.stop();
     throw error;
   }
-  const stopped = new Promise<NodeExit>((resolve) => {
-    if (stopSignal.aborted) resolve("stopped");
-    stopSignal.addEventListener("abort", () => resolve("stopped"), { once: true });
-  });
-  watchForRemoval(node, logger);
-  warnOfOtherClusterId(options.clusterId, node.identity.clusterId, logger);
-  if (!node.isInitialized) watchForClusterId(node, options.dataDirectory, logger);
-  if (options.discovery.members !== undefined && ticket === undefined && !mayInitialize(options)) {
-    node.formCluster().catch((error: unknown) => {
-      // These errors are no failure: the node is stopping, or was removed. A removed node keeps running, and
-      // `watchForRemoval` logs that.
-      if (AspenError.isCode(error, "shutting_down") || AspenError.isCode(error, "forbidden")) return;
-      fault ??= error instanceof AspenError ? error : new AspenError("internal", String(error), { cause: error });
-      failed.resolve("failed");
-    });
-  } else if (!node.isInitialized) {
-    logger.log("info", waitingText(options, ticket !== undefined));
-    if (options.irohRelays !== undefined && ticket === undefined && mayInitialize(options)) {
-      writeFirstTickets(node, options.dataDirectory, logger).catch((error: unknown) =>
-        logger.log("error", "the tickets cannot be written", { reason: String(error) }),
-      );
-    }
-    if (ticket !== undefined && !mayInitialize(options)) void joinCluster(node, ticket, logger, stopSignal);
-    else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
-  }
-  const { readyFile } = options;
   const ending = new AbortController();
-  const readiness = readyFile === undefined ? undefined : keepReadyFile(readyFile, node, logger, ending.signal);
-  const exit = await Promise.race([failed.promise, stopped]);
+  const { signal } = ending;
+  watchForRemoval(node, logger, signal);
+  warnOfOtherClusterId(options.clusterId, node.identity.clusterId, logger);
+  if (!node.isInitialized) watchForClusterId(node, options.dataDirectory, logger, signal);
+  enterCluster(node, run, signal).catch(fail);
+  const tickets = offerTickets(node, run, signal);
+  const readiness =
+    options.readyFile === undefined ? undefined : keepReadyFile(options.readyFile, node, logger, signal);
+  const exit = await Promise.race([ended.promise, run.stopped]);
   ending.abort();
-  await readiness;
+  await Promise.all([readiness, tickets]);
   await node.stop();
   if (fault !== undefined) throw fault;
   return exit;
+}
+
+/** Founds or joins a cluster, as far as the settings allow that without an operator. */
+async function enterCluster(node: AspenNode, { options, ticket, logger }: Run, ending: AbortSignal): Promise<void> {
+  if (formsByList(options, ticket)) {
+    await node.formCluster().catch((error: unknown) => {
+      // These errors are no failure: the node is stopping, or was removed. A removed node keeps running, and
+      // `watchForRemoval` logs that.
+      if (!AspenError.isCode(error, "shutting_down") && !AspenError.isCode(error, "forbidden")) throw error;
+    });
+  } else if (!node.isInitialized) {
+    logger.log("info", waitingText(options, ticket !== undefined));
+    if (ticket !== undefined && !mayInitialize(options)) await joinCluster(node, ticket, logger, ending);
+    else if (options.bootstrap !== undefined) node.gather(options.bootstrap);
+  } else if (options.backups?.restore === "latest") {
+    await restoreVoters(node, options.bootstrap?.foundingNodeCount ?? 1, logger, ending);
+  }
+}
+
+/** Writes the first tickets, and again after a restore, because the restored cluster has another id. */
+async function offerTickets(
+  node: AspenNode,
+  { options, ticket, logger, isRestart }: Run,
+  ending: AbortSignal,
+): Promise<void> {
+  const isFirst = options.irohRelays !== undefined && ticket === undefined && mayInitialize(options);
+  if (!isFirst || (node.isInitialized && !isRestart)) return;
+  await writeFirstTickets(node, options.dataDirectory, logger, ending).catch((error: unknown) =>
+    logger.log("error", "the tickets cannot be written", { reason: String(error) }),
+  );
+}
+
+function formsByList(options: NodeOptions, ticket: JoinTicket | undefined): boolean {
+  return options.discovery.members !== undefined && ticket === undefined && !mayInitialize(options);
 }
 
 function listenOf(
@@ -136,7 +189,7 @@ function waitingText({ bootstrap, dataDirectory, secretFile }: NodeOptions, hasT
  * Rewrites `node.json` when a new node learns its cluster's id from a member, because tickets are signed for the id in
  * that file.
  */
-function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logger): void {
+function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logger, ending: AbortSignal): void {
   const { clusterId } = node.identity;
   const timer = setInterval(() => {
     const isLearned = node.identity.clusterId !== clusterId;
@@ -146,13 +199,13 @@ function watchForClusterId(node: AspenNode, dataDirectory: string, logger: Logge
       logger.log("warn", "node.json still has the earlier cluster id", { reason: String(error) });
     });
   }, CLUSTER_ID_POLL_MS);
-  timer.unref();
+  ending.addEventListener("abort", () => clearInterval(timer));
 }
 
 /**
  * Logs a warning when the node is removed from its cluster, because it keeps running and would otherwise give no sign.
  */
-function watchForRemoval(node: AspenNode, logger: Logger): void {
+function watchForRemoval(node: AspenNode, logger: Logger, ending: AbortSignal): void {
   let wasRemoved = false;
   const timer = setInterval(() => {
     const own = node.listNodes().find(({ nodeId }) => nodeId === node.identity.nodeId);
@@ -162,7 +215,7 @@ function watchForRemoval(node: AspenNode, logger: Logger): void {
     }
     wasRemoved = isRemoved;
   }, REMOVAL_POLL_MS);
-  timer.unref();
+  ending.addEventListener("abort", () => clearInterval(timer));
 }
 
 /**

@@ -67,7 +67,7 @@ limits.reads-max = 5
     });
   });
 
-  const SECTIONS = "raft, storage, membership, discovery, observation, network, limits";
+  const SECTIONS = "raft, storage, membership, discovery, observation, network, backups, limits";
 
   test.each([
     // Syntax.

@@ -1,5 +1,7 @@
 /** Files with which a supervisor runs the node. They are printed for the user to read, change and store. */
+import { AspenError } from "@aspenjs/api";
 import { Argument, type Command } from "commander";
+import type { BackupOptions } from "../node-options.ts";
 
 export const SUPERVISORS = ["systemd", "docker", "kubernetes"] as const;
 export type Supervisor = (typeof SUPERVISORS)[number];
@@ -30,18 +32,21 @@ export function addServiceCommand(program: Command, onChosen: (supervisor: Super
     .action(onChosen);
 }
 
-export function serviceFile(supervisor: Supervisor, place: ProgramPlace): string {
-  if (supervisor === "systemd") return systemdUnit(place);
+export function serviceFile(supervisor: Supervisor, place: ProgramPlace, backups?: BackupOptions): string {
+  if (supervisor === "systemd") return systemdUnit(place, backups);
   return supervisor === "docker" ? dockerfile(place) : kubernetesManifest(place);
 }
+
+const IN_HOME = /^\/(home|root|run\/user)(\/|$)/;
+const TEMPORARY = /^(\/var)?\/tmp(\/|$)/;
 
 const PRIVATE_PLACE_NOTE = `# WARNING: ExecStart names a home directory or a temporary one, which the service usually cannot read. Install Node.js
 # and Aspen for all users (npm install --global), and print this file again with that installation.
 `;
 
-function systemdUnit({ node, script }: ProgramPlace): string {
-  const isInHome = [node, script].some((path) => /^\/(home|root|run\/user)\//.test(path));
-  const isHidden = isInHome || [node, script].some((path) => /^(\/var)?\/tmp\//.test(path));
+function systemdUnit({ node, script }: ProgramPlace, backups: BackupOptions | undefined): string {
+  const isInHome = [node, script, backups?.to ?? ""].some((path) => IN_HOME.test(path));
+  const isHidden = [node, script].some((path) => IN_HOME.test(path) || TEMPORARY.test(path));
   return `${isHidden ? PRIVATE_PLACE_NOTE : ""}# Write this to /etc/systemd/system/aspen-node.service. Before the first start:
 #   useradd --system --user-group --home-dir /var/lib/aspen --shell /usr/sbin/nologin aspen
 #   install -d -o aspen -g aspen -m 700 /etc/aspen
@@ -51,14 +56,14 @@ function systemdUnit({ node, script }: ProgramPlace): string {
 [Unit]
 Description=Aspen node
 Wants=network-online.target
-After=network-online.target
+After=network-online.target remote-fs.target
 
 [Service]
 Type=notify
 NotifyAccess=all
 User=aspen
 Group=aspen
-ExecStart=${quotedWord(node)} ${quotedWord(script)} --data-dir /var/lib/aspen --secret-file /etc/aspen/cluster.secret --listen :${PORT}
+ExecStart=${quotedWord(node)} ${quotedWord(script)} --data-dir /var/lib/aspen --secret-file /etc/aspen/cluster.secret --listen :${PORT}${backupFlags(backups)}
 ExecReload=/bin/kill -HUP $MAINPID
 KillMode=mixed
 TimeoutStopSec=${STOP_SECONDS}
@@ -85,6 +90,7 @@ ProtectKernelLogs=yes
 ProtectKernelModules=yes
 ProtectKernelTunables=yes
 ProtectSystem=strict
+${backupAccess(backups)}
 RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX AF_NETLINK
 RestrictNamespaces=yes
 RestrictRealtime=yes
@@ -97,6 +103,27 @@ SystemCallErrorNumber=EPERM
 [Install]
 WantedBy=multi-user.target
 `;
+}
+
+function backupFlags(backups: BackupOptions | undefined): string {
+  const { to, everyMs, keep, restore } = backups ?? {};
+  return Object.entries({ to, "every-ms": everyMs, keep, restore })
+    .map(([name, value]) => (value === undefined ? "" : ` --backups-${name} ${quotedWord(String(value))}`))
+    .join("");
+}
+
+/** Returns the lines that let the service write its backups. @throws AspenError `invalid_request` */
+function backupAccess(backups: BackupOptions | undefined): string {
+  if (backups === undefined) return "# A directory in backups-to needs the line ReadWritePaths=-DIRECTORY here.";
+  const { to } = backups;
+  if (to.startsWith("s3://")) return "# Put the AWS_* variables into this file.\nEnvironmentFile=-/etc/aspen/s3.env";
+  if (TEMPORARY.test(to)) {
+    const problem = `systemd gives the service its own ${to}, and deletes that at each stop`;
+    throw new AspenError("invalid_request", `${problem}; choose another directory for backups-to`);
+  }
+  // The dash lets the node start while the volume is missing. This setting expands no variables.
+  const path = quotedWord(`-${to}`).replaceAll("$$", "$");
+  return `# Create this directory for the user aspen before the start.\nReadWritePaths=${path}`;
 }
 
 /** Quotes a word for a systemd unit, in which a percent sign starts a specifier, and a dollar sign a variable. */

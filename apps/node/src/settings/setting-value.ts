@@ -1,4 +1,4 @@
-import { withoutOwnSecrets } from "@aspenjs/runtime/internal";
+import { withoutOwnSecrets, withoutToken } from "@aspenjs/runtime/internal";
 import { limits } from "../limits.ts";
 import type { Setting, SettingValue } from "./setting.ts";
 
@@ -81,7 +81,7 @@ export function expectedValue(setting: Setting): string {
 
 /** Shortens invalid input for an error message. */
 export function excerpt(input: string): string {
-  const text = withoutOwnSecrets(input);
+  const text = withoutOwnSecrets(withoutToken(input));
   const { quotedCharactersMax: max } = limits;
   return onOneLine(text.length <= max ? text : `${text.slice(0, max)}…`);
 }

@@ -7,6 +7,7 @@ export const SECTIONS = {
   discovery: "Discovery",
   observation: "Observation",
   network: "Network",
+  backups: "Backups",
   limits: "Limits",
 } as const;
 

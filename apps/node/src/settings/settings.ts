@@ -6,6 +6,7 @@ import { NODE_CONFIG_DEFAULTS } from "@aspenjs/cluster";
 import { DRIFT_BOUNDS_DEFAULT } from "@aspenjs/cluster/internal";
 import { LOG_STORE_KINDS } from "@aspenjs/data-directory";
 import { limits } from "../limits.ts";
+import { BACKUP_SETTINGS } from "./backup-settings.ts";
 import type { Setting, ValueOf } from "./setting.ts";
 
 export const LOG_LEVELS = ["debug", "info", "warn", "error", "silent"] as const;
@@ -396,6 +397,7 @@ export const SETTINGS = {
     default: false,
     help: "send small changes of documents to members by gossipsub, over the connections of the DHT; requires dht",
   },
+  ...BACKUP_SETTINGS,
   clientsMax: {
     ...COUNT,
     section: "limits",
