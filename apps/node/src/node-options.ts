@@ -215,8 +215,9 @@ export function backupOptionsOf(configuration: Configuration): BackupOptions | u
       `${originText(origins.clusterId)}: ${problem}; remove it, or backups-restore`,
     );
   }
-  if (to !== undefined)
+  if (to !== undefined) {
     return { to: withOrigin(configuration, "backupsTo", () => locationOf(to)), everyMs, keep, restore };
+  }
   const name = (["backupsEveryMs", "backupsKeep", "backupsRestore"] as const).find(
     (each) => values[each] !== undefined,
   );

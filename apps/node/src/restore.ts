@@ -57,8 +57,9 @@ async function restoreStored(task: Restore, catalog: BackupCatalog, name: string
       damaged.push(backup.name);
       continue;
     }
-    if (damaged.length > 0)
+    if (damaged.length > 0) {
       write(`warning: an older backup was restored, because these are damaged: ${damaged.join(", ")}`);
+    }
     const series = all.find(({ id }) => id === backup.seriesId);
     if (markersAround(all, series).length > 0) write(originalWarning(task));
     return;

@@ -10,7 +10,8 @@ test.each([
   [["queue/a/b", "shop/queue/a/jobs/1", "coordination/lock/queue/a"], []],
 ])("the keys %j need the pauses %j", (keys, expected) => {
   const pauses = new RestoredPauses();
-  for (const key of keys)
+  for (const key of keys) {
     pauses.note([{ key, value: new Uint8Array(), createRevision: 1, modRevision: 1, version: 1 }]);
+  }
   expect(pauses.entries().map(({ key }) => key)).toEqual(expected);
 });

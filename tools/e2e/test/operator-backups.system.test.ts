@@ -64,7 +64,9 @@ test.each([
   for (const { child } of nodes) child.kill("SIGTERM");
   await Promise.all(nodes.map(expectSuccess));
   const logs = await Promise.all(nodes.map(async ({ ended }) => (await ended).errors));
-  expect(logs.map((log) => log.match(/"node stopped"/g)?.length).sort()).toEqual([1, 1, 2]);
+  expect(logs.map((log) => log.match(/"node stopped"/g)?.length ?? 0).sort((one, other) => one - other)).toEqual([
+    1, 1, 2,
+  ]);
   expect((await readdir(root)).filter((name) => name.startsWith("ready"))).toEqual([]);
 });
 
@@ -150,6 +152,7 @@ test("a failing destination is no fault of the node, and a restore passes over d
     "--backups-restore",
     "latest",
   );
-  for (const text of ["backups-restore has no effect", "has failed, and is tried again", "the node is ready"])
+  for (const text of ["backups-restore has no effect", "has failed, and is tried again", "the node is ready"]) {
     await alone.logged(text);
+  }
 });

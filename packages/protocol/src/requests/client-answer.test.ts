@@ -257,12 +257,6 @@ const GOLDEN: readonly Golden[] = [
   golden("checkState of whole data", "checkState", { nodeId: 2, damage: undefined, ...whole }, "8601181c02f60000"),
   golden("checkStateDetails", "checkStateDetails", STATE_DETAILS, "8a01183002030101810401816161f6"),
   golden("checkBackups without a destination", "checkBackups", { nodeId: 2 }, "8301183902"),
-  golden(
-    "checkBackups",
-    "checkBackups",
-    { nodeId: 2, backups: { everyMs: 1_000, ageMs: 7, failingTasks: [{ task: "a", reason: "b" }] } },
-    "86011839021903e807818261616162",
-  ),
   golden("triggerSnapshot", "triggerSnapshot", { term: 2, index: 40 }, "83010e82021828"),
   golden("getLeader", "getLeader", { nodeId: 2, addresses: ["/a"] }, "83010f820281622f61"),
   golden("getLeader without one", "getLeader", undefined, "83010ff6"),

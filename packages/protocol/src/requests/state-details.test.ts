@@ -20,3 +20,10 @@ test.each([
   expect(Buffer.from(bytes).toString("hex")).toBe(`8a01183002030101810401816161${hex}`);
   expect(decodeClientAnswer("checkStateDetails", bytes)).toEqual({ ...DETAILS, space });
 });
+
+test("the status of backups has these bytes", () => {
+  const answer = { nodeId: 2, backups: { everyMs: 1_000, ageMs: 7, failingTasks: [{ task: "a", reason: "b" }] } };
+  const bytes = encodeClientAnswer("checkBackups", answer);
+  expect(Buffer.from(bytes).toString("hex")).toBe("86011839021903e807818261616162");
+  expect(decodeClientAnswer("checkBackups", bytes)).toEqual(answer);
+});
