@@ -124,7 +124,7 @@ export class ClusterFormation {
     // a log entry.
     const mayAgree = (): boolean => raft.view.hardState.term === 0 && guard?.obstacle === undefined;
     founding.list = new ListAgreement(clock, () => (mayAgree() ? foundingPeers(view()) : undefined));
-    guard?.start(() => (raft.view.hardState.term > 0 ? "none" : foundingPartOf(view())));
+    guard?.start(() => foundingPartOf(view()));
     for (let lastReason: string | undefined; !signal.aborted;) {
       const state = await this.#step();
       if (signal.aborted) break;
