@@ -112,6 +112,7 @@ const appLayers = {
     "log-store",
     "operator",
     "protocol",
+    "queue",
     "raft",
     "state-machine",
     "transport",
