@@ -141,7 +141,7 @@ function createSearch(node: FormationNeeds, survey: MemberSurvey): MemberSearch 
 
 function viewOf(
   node: FormationNeeds,
-  { registry, observer, standings, founding }: Uses,
+  { registry, observer, standings, founding, guard }: Uses,
   { reports }: Pick<MemberSurvey, "reports">,
   startMs: number,
 ): FormationView {
@@ -160,7 +160,8 @@ function viewOf(
     permanentLearners: node.roster.value.permanentLearners,
     isStarting: node.clock.nowMs() - startMs < limits.memberSilenceMs,
     hasJustLostMember: standings.hasJustLostMember,
-    obstacle: node.knownPeers?.foundingObstacle ?? founding.obstacle,
+    // The id of a lost cluster must not prevent its restore, and no cluster is founded while the guard objects.
+    obstacle: node.knownPeers?.foundingObstacle ?? (guard?.obstacle === undefined ? founding.obstacle : undefined),
     own: node.knownPeers?.own,
   };
 }
