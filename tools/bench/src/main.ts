@@ -1,5 +1,6 @@
 import { program } from "commander";
 import { setup as bundlePrograms } from "../../test-runner/bundle-programs.ts";
+import { backupsCommand } from "./backups/command.ts";
 import { browserCommand } from "./browser/command.ts";
 import { exitOnSignals } from "./clean-up.ts";
 import { compareCommand } from "./compare/compare.ts";
@@ -27,6 +28,7 @@ await program
   .addCommand(instancesCommand)
   .addCommand(pairedCommand)
   .addCommand(serviceCommand)
+  .addCommand(backupsCommand)
   .addCommand(buildCommand)
   .addCommand(coordinationCommand)
   .addCommand(failoverCommand)
@@ -42,7 +44,7 @@ await program
   // The benchmarks run bundled programs, as users do. From the sources, a node needs 30 MiB more and starts half as
   // fast.
   .hook("preAction", (_, command) =>
-    ["browser", "build", "embedded", "instances", "jobs", "paired", "service"].includes(command.name())
+    ["backups", "browser", "build", "embedded", "instances", "jobs", "paired", "service"].includes(command.name())
       ? undefined
       : bundlePrograms(),
   )

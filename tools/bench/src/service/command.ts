@@ -20,6 +20,7 @@ export const serviceCommand = new Command("service")
   .option("--disturbances <list>", "those to run; none always runs", someOf(DISTURBANCE_NAMES), DISTURBANCE_NAMES)
   .option("--rate <n>", "requests a second", wholeNumber, 300)
   .option("--seconds <n>", "the least duration of a row", wholeNumber, 6)
+  .option("--backups-to <destination>", "make an automatic backup there every 3 s, during all rows")
   .option("--by-kind", "also print a row for each kind of request")
   .action(async (flags: ServiceFlags) => {
     for (const version of flags.versions) {

@@ -17,12 +17,14 @@ export interface Plan {
   readonly disturbances: readonly DisturbanceName[];
   readonly rate: number;
   readonly seconds: number;
+  readonly backupsTo?: string;
 }
 
 type Instance = ChildWorker<Order, Outcome | undefined>;
 
 /** This limit should catch only a process that hangs. */
 const ORDER_MS_MAX = 180_000;
+const BACKUP_PERIOD_MS = 3_000;
 const WARM_UP_MS = 8_000;
 /** The processes are at rest when together they use less than a fifth of a core for this long. */
 const REST_MS = 300;
@@ -37,9 +39,10 @@ export function disturbancesIn(layout: Layout, chosen: readonly DisturbanceName[
 export async function* measureLayout(project: string, layout: Layout, plan: Plan): AsyncGenerator<Outcome> {
   const { path, remove } = new TemporaryDirectory();
   const [own = {}, ...ofPeers] = layout === "follower" ? await optionsOfThree() : [];
-  const service = startInstance(project, path, { ...own, directory: join(path, "service") });
+  const backups = plan.backupsTo && { to: plan.backupsTo, everyMs: BACKUP_PERIOD_MS, keep: 2, restore: "none" };
+  const service = startInstance(project, path, { ...own, backups, directory: join(path, "service") });
   const peers = ofPeers.map((options, place) =>
-    startInstance(project, path, { ...options, directory: join(path, `peer-${place}`) }),
+    startInstance(project, path, { ...options, backups, directory: join(path, `peer-${place}`) }),
   );
   const instances = [service, ...peers];
   const send = (disturbance: DisturbanceName, durationMs: number): Promise<Outcome> =>
