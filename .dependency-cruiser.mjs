@@ -154,6 +154,7 @@ const clusterLayers = [
   ["content/documents/sync"],
   ["content/documents/replicas", "content/documents/transfers"],
   ["content/documents"],
+  ["content/backup/automatic"],
   ["content/backup"],
 
   ["node"],

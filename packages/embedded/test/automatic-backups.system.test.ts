@@ -60,8 +60,9 @@ test("three instances that have lost their disks restore once, and each tells it
   const before = await files();
 
   const restored = await startAll("new");
-  for (const aspen of restored)
+  for (const aspen of restored) {
     expect([await aspen.get("key"), (await aspen.get("large")) === large]).toEqual(["kept", true]);
+  }
   await expect(restored[0].documents.create("notes")).rejects.toMatchObject({ code: "conflict" });
   const told = {
     code: "ASPEN_RESTORED",

@@ -4,6 +4,7 @@ import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
 import { nodeOptionShapes, parseNodeAddress, readOption, secretOf } from "@aspenjs/protocol/internal";
 import { bindCallbacks, outsideContext } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
+import { resolveMember } from "@aspenjs/transport/internal/system";
 import type { CoreClient } from "../aspen-client.ts";
 import { deadlineOf } from "../calls/pending-call.ts";
 import { connectCoreClient } from "../connect-client.ts";
@@ -11,7 +12,6 @@ import { ClusterFollower } from "../following/cluster-follower.ts";
 import type { LazyOptions } from "../lazy/lazy-client.ts";
 import { limits } from "../limits.ts";
 import { processHost } from "../system/process-host.ts";
-import { resolvePeer } from "../system/resolve-peer.ts";
 import { writeFileOnDemand as writeFile } from "../system/write-file.ts";
 import type { OptionsWithTicket } from "./connect-arguments.ts";
 import { connectRoute, startedTransport } from "./connect-with.ts";
@@ -64,7 +64,7 @@ function clientOptionsOf({ peers, secret, ...options }: OptionsWithTicket) {
   const follower = new ClusterFollower({
     peers: readOption("peers", EXAMPLE, () => [...new Set(peers.map((peer) => parseNodeAddress(peer.trim())))]),
     secret: readOption("secret", EXAMPLE, () => secretOf(secret)),
-    resolve: resolvePeer,
+    resolve: resolveMember,
     deadlineMs,
     clock: host.backgroundClock,
     random: createSystemRandom(),

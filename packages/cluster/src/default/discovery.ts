@@ -6,13 +6,12 @@ import { PeerBookFile } from "@aspenjs/discovery/fs";
 import type { DhtNodeOptions } from "@aspenjs/discovery/libp2p";
 import { clusterIdOf, type ClusterSecret } from "@aspenjs/protocol";
 import { parseNodeAddress } from "@aspenjs/protocol/internal";
-import { withIpAddress } from "@aspenjs/transport/internal/system";
+import { resolveMember, withIpAddress } from "@aspenjs/transport/internal/system";
 import type { PeerDirectory } from "../core/network/peer-directory.ts";
 import type { StorageGuard } from "../core/space/storage-watch.ts";
 import type { NodeDiscovery } from "../foundation/node-discovery.ts";
 import type { OwnSettings } from "../membership/peers/own-addresses.ts";
 import { answeringPeers } from "./answering-peers.ts";
-import { resolveMember } from "./name-lookup.ts";
 
 /**
  * Where a node searches for peers. Whatever is set here, connected peers also tell each other the addresses of other

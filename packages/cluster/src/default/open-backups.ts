@@ -12,7 +12,8 @@ export interface NodeBackupOptions extends BackupSettings {
   readonly to: string | BackupDestination;
   /**
    * Called when the node has unpacked a backup. Stop the node, and open it again; it then has the data.
-   * `restore: "latest"` needs this callback, and the built-in log store and state machine.
+   * `restore: "latest"` needs this callback, and the built-in log store and state machine. The restored cluster has a
+   * new id, which only nodes without `clusterId` can learn.
    */
   readonly onRestartNeeded?: (() => void) | undefined;
 }

@@ -9,7 +9,7 @@ import type { ReferencedBlobs } from "../content/blobs/referenced-blobs.ts";
 import { documentsFeature } from "../content/documents/documents-feature.ts";
 import type { NodeDocuments } from "../content/documents/node-documents.ts";
 import { servePeers } from "../core/network/peer-service.ts";
-import { LeaderTerms } from "../core/replication/leader-terms.ts";
+import { LeaderTerms, type LeaderTermsDeps } from "../core/replication/leader-terms.ts";
 import { PollScheduler } from "../core/replication/poll-scheduler.ts";
 import { spaceFeature } from "../core/space/space-feature.ts";
 import { comparisonFeature } from "../features/comparison/comparison-feature.ts";
@@ -40,7 +40,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const pollScheduler = new PollScheduler(foundation.clock, isAlone);
   const node = { ...foundation, pollScheduler, ...createAuthentication(foundation) };
-  const { raft, transport, state, clock, logger } = node;
+  const { raft, transport } = node;
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
@@ -99,15 +99,24 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     comparing,
   ] as const;
 
-  const features: readonly Feature[] = list;
-  const duties = features.flatMap(({ leaderDuty }) => leaderDuty ?? []);
-  const leaderTerms: LeaderTerms = new LeaderTerms({ state, clock, pollScheduler, logger, duties });
-  const onApplied = features.flatMap((feature) => feature.onApplied ?? []);
-  const listFeatures = () => features.flatMap(({ offers = [] }) => offers);
+  const { features, leaderTerms, onApplied, listFeatures }: Hooks = hooksOf(list, node);
   clients.serve(merge(list, "handlers"));
   servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
   return { ...node, ...reached, automaticBackups, depart, warnings, features, leaderTerms, onApplied };
+}
+
+type Hooks = ReturnType<typeof hooksOf>;
+
+/** Collects what the features do on the leader and after applied entries, and what they offer to other nodes. */
+function hooksOf(features: readonly Feature[], node: Omit<LeaderTermsDeps, "duties">) {
+  const duties = features.flatMap(({ leaderDuty }) => leaderDuty ?? []);
+  return {
+    features,
+    leaderTerms: new LeaderTerms({ ...node, duties }),
+    onApplied: features.flatMap((feature) => feature.onApplied ?? []),
+    listFeatures: () => features.flatMap(({ offers = [] }) => offers),
+  };
 }
 
 /** Closes the stores. It calls `onClosed` only if all have closed, because another process may then open them. */

@@ -15,6 +15,8 @@ export interface BackupName {
   readonly number: number;
   /** The backup has every write that was acknowledged before this time. */
   readonly createdMs: number;
+  /** The same time in ISO 8601. */
+  readonly date: string;
 }
 
 export interface SeriesRecord {
@@ -57,8 +59,9 @@ export function markerName(seriesId: string, nodeId: number): string {
 export function backupOfName(name = ""): BackupName | undefined {
   const [, seriesId, number] = BACKUP_NAME.exec(name) ?? [];
   if (seriesId === undefined) return undefined;
-  const createdMs = Date.parse(name.replace(BACKUP_NAME, "$3-$4-$5T$6:$7:$8.$9Z"));
-  return Number.isNaN(createdMs) ? undefined : { name, seriesId, number: Number(number), createdMs };
+  const date = name.replace(BACKUP_NAME, "$3-$4-$5T$6:$7:$8.$9Z");
+  const createdMs = Date.parse(date);
+  return Number.isNaN(createdMs) ? undefined : { name, seriesId, number: Number(number), createdMs, date };
 }
 
 /** Returns the series to which a record or a marker belongs, and `undefined` for any other file. */

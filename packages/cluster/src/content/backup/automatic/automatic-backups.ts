@@ -177,8 +177,9 @@ export class AutomaticBackups {
   #checkSchedule(ledger: BackupLedger | undefined): void {
     const { backups, isForming, clock } = this.#deps;
     const name = ledger?.verified?.name;
-    if (this.#seen === undefined || this.#seen.name !== name || isForming())
+    if (this.#seen === undefined || this.#seen.name !== name || isForming()) {
       this.#seen = { name, sinceMs: clock.nowMs() };
+    }
     const waitedMs = clock.nowMs() - this.#seen.sinceMs;
     const periodsMs = name === undefined ? 0 : 2 * (backups.everyMs ?? backupLimits.everyMsDefault);
     const problem =

@@ -91,9 +91,9 @@ export class BackupMaker {
         throw new AspenError("conflict", `${problem}; give it an empty destination of its own`);
       }
       if (plan.kind === "storeLedger") await this.#store(plan.ledger);
-      else if (plan.kind === "storeRecord")
+      else if (plan.kind === "storeRecord") {
         await writeSmallFile(destination, recordName(plan.own.id), plan.own.record, signal);
-      else if (plan.kind === "verify") await this.#verify(plan.ledger, plan.backup, signal);
+      } else if (plan.kind === "verify") await this.#verify(plan.ledger, plan.backup, signal);
       else {
         if (plan.kind === "prune") await this.#cleanUp(() => this.#prune(view, plan.own, signal), signal);
         if (plan.kind === "prune" && (plan.dueInMs > 0 || hasUploaded)) return plan.dueInMs;

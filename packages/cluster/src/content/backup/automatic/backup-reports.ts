@@ -2,7 +2,6 @@ import { backupOfName } from "@aspenjs/data-directory/internal";
 import { BACKUP_TASKS as TASKS, type BackupLedger } from "@aspenjs/protocol/internal";
 import type { Needs } from "../../../foundation/feature.ts";
 import type { NodeWarning, NodeWarnings } from "../../../foundation/node-warnings.ts";
-import { dateOf } from "./restore-plan.ts";
 
 const REMINDER_MS = 3_600_000;
 
@@ -40,8 +39,8 @@ export class BackupReports {
     }
     const message =
       `no instance had data, so the cluster was restored from the backup ${backup.name}. ` +
-      `It has gone back to ${dateOf(backup)}: later writes are lost, and jobs may run again`;
-    this.#warn({ code: "ASPEN_RESTORED", message, detail: dateOf(backup) });
+      `It has gone back to ${backup.date}: later writes are lost, and jobs may run again`;
+    this.#warn({ code: "ASPEN_RESTORED", message, detail: backup.date });
   }
 
   #warn(warning: NodeWarning): void {

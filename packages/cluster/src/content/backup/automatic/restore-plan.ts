@@ -48,7 +48,7 @@ export function planRestore(view: RestoreView): RestorePlan {
   const [newest] = history;
   if (newest !== undefined && !mayRestore) {
     return wait(
-      `no instance has data, but ${location} has backups, the latest from ${dateOf(newest)}. ` +
+      `no instance has data, but ${location} has backups, the latest from ${newest.date}. ` +
         `To restore it, set backups.restore to "latest"; ${OTHER_CHOICES}`,
     );
   }
@@ -83,10 +83,6 @@ function signOfLife({ location, livenessOf }: RestoreView, markers: readonly Mar
     `the cluster that backs up to ${location} may still be running. ` +
     `This instance goes on when its markers there have not changed for ${timing.silenceMs / 1_000} s`
   );
-}
-
-export function dateOf({ createdMs }: { readonly createdMs: number }): string {
-  return new Date(createdMs).toISOString();
 }
 
 function wait(reason: string): RestorePlan {

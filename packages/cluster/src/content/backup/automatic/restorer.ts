@@ -36,7 +36,7 @@ import { asAspenError } from "../../../tasks/background-faults.ts";
 import { newLedger } from "./backup-plan.ts";
 import { MarkerWatch } from "./marker-watch.ts";
 import type { MarkerContent, OwnMarker } from "./own-marker.ts";
-import { dateOf, planRestore } from "./restore-plan.ts";
+import { planRestore } from "./restore-plan.ts";
 import { retryMsAfter, timing } from "./timing.ts";
 
 export interface RestorerDeps extends Needs<
@@ -73,7 +73,7 @@ export class Restorer implements FoundingGuard {
   /** The ids that all attempts use, so that a claim which could not be removed does not look like that of another node. */
   #blankLedger: BackupLedger | undefined;
   #failedRestoreCount = 0;
-  #startMs = 0;
+  #claimedMs = 0;
   /** When this node was last free to found a cluster. */
   #freeMs = -Infinity;
 
@@ -109,7 +109,6 @@ export class Restorer implements FoundingGuard {
   }
 
   start(part: () => FoundingPart): void {
-    this.#startMs = this.#deps.clock.nowMs();
     this.ended ??= this.#run(() => (this.#isVacant ? part() : "none"));
   }
 
@@ -177,12 +176,15 @@ export class Restorer implements FoundingGuard {
     if (plan.kind !== "restore") this.obstacle = plan.kind === "wait" ? plan.reason : undefined;
     else if (attempt === undefined) {
       if (part === "founder") return this.#claim(all, plan.backup);
-      this.obstacle = `another instance has to restore the backup from ${dateOf(plan.backup)}, and reports if it cannot`;
+      this.obstacle = `another instance has to restore the backup from ${plan.backup.date}, and reports if it cannot`;
     } else if (attempt.kind === "claimed") {
       await this.#removeMarkers(this.#watch.endedAmong(all));
       return this.#stage(attempt, plan.backup, partNow);
-    } else if (wouldFound && (transport.addresses.length === 0 || clock.nowMs() - this.#startMs >= timing.survivorMs)) {
-      // During a long stall this node's claim may have lapsed, and the late answer would not show who has taken over.
+    } else if (
+      wouldFound &&
+      (transport.addresses.length === 0 || clock.nowMs() - this.#claimedMs >= timing.survivorMs)
+    ) {
+      // During a long stall this node's claim may have lapsed, and the late answer would miss the claim of another node.
       const isCurrent = clock.nowMs() - askedMs < 2 * timing.renewalMs;
       if (isCurrent && !signal.aborted) this.#attempt = { ...attempt, kind: "decided" };
     }
@@ -199,6 +201,7 @@ export class Restorer implements FoundingGuard {
       replaces: replacedBy(all, keyring.preferred.name, backup.name),
     };
     this.#noteProgress(backup, 0);
+    this.#claimedMs = this.#deps.clock.nowMs();
     this.#attempt = { kind: "claimed", ledger, ended: this.#watch.endedAmong(all) };
     await marker.set(this.claim).catch((error: unknown) => {
       this.#attempt = undefined;
@@ -253,7 +256,7 @@ export class Restorer implements FoundingGuard {
 
   #noteProgress(backup: StoredBackup, doneBytes: number): void {
     const percent = PERCENT_STEP * Math.floor((100 * doneBytes) / Math.max(1, backup.byteLength) / PERCENT_STEP);
-    this.obstacle = `this instance restores the backup from ${dateOf(backup)} (${percent} %)`;
+    this.obstacle = `this instance restores the backup from ${backup.date} (${percent} %)`;
   }
 
   async #withdraw(): Promise<void> {

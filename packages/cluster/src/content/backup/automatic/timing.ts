@@ -10,7 +10,10 @@ export const timing = {
   emptyPollMs: 1_000,
   /** How often a node checks whether it has become ready, or has learned the id of its series. */
   localPollMs: 250,
-  /** How long an empty node listens before it commits a restore, so that a surviving member has time to dial it. */
+  /**
+   * How long a claim lasts at least before the restore is committed. A surviving member then has time to dial the node,
+   * and the other empty nodes notice that they wait for a restore.
+   */
   survivorMs: 3_000,
   /** The pause after a failed backup or restore doubles from the first of these to the second. */
   retryMsMin: 1_000,
