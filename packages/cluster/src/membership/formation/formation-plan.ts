@@ -194,7 +194,7 @@ export function learnersWithLeader({ strangers = [] }: FormationView): NodeRecor
   );
 }
 
-/** As `foundingPeers`, but without regard to permanent learners. */
+/** Returns the founders once all have answered. It ignores permanent learners, which `foundingPeers` checks. */
 function completeFounders(view: FormationView): ReadonlySet<PeerId> | undefined {
   const { self, reports, membership, search, voters = Infinity } = view;
   const nodes = possibleVoters(reports);

@@ -33,7 +33,7 @@ export interface AutomaticBackupsDeps
  * every node with data renews its marker, and the leader makes the backups. BACKUPS.md has the design.
  */
 export class AutomaticBackups {
-  /** It is `undefined` if the user has chosen to start empty. */
+  /** Guards the founding of a cluster. A node whose user has chosen to start empty has none. */
   readonly restorer: Restorer | undefined;
   readonly #deps: AutomaticBackupsDeps;
   readonly #ledger: SystemValue<BackupLedger>;
@@ -173,7 +173,7 @@ export class AutomaticBackups {
     return timing.renewalMs;
   }
 
-  /** Warns if backups stay away. A leader without the settings makes none, and has no failure to report. */
+  /** Warns if backups are overdue. A leader without the settings makes none, and has no failure to report. */
   #checkSchedule(ledger: BackupLedger | undefined): void {
     const { backups, isForming, clock } = this.#deps;
     const name = ledger?.verified?.name;

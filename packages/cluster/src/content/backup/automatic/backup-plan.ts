@@ -81,7 +81,7 @@ export function planBackup(view: BackupView, random: Pick<Random, "bytes">): Bac
   // A restore would choose a rival's backup without asking unless this cluster has a current one too.
   const current = currentSeries(all);
   const isPassedOver =
-    !current.some(({ id }) => id === own.id) && currentSeries(all, own).some((each) => isKin(each, view));
+    !current.some(({ id }) => id === own.id) && currentSeries(all, own).some((each) => isOfSameService(each, view));
   const dueInMs = verified.logTimeMs + everyMs - logTimeMs;
   return { kind: "prune", own, dueInMs: isPassedOver ? 0 : dueInMs, upload };
 }
@@ -116,7 +116,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
     markers.some((marker) => marker.state !== "restoring" && livenessOf(marker) === "running");
   const isChild = ({ record }: Series): boolean => backupOfName(record?.origin)?.seriesId === own.id;
   const rival = rivalsOf(all, own).find(
-    (each) => isRunning(each) || isChild(each) || (current.includes(each) && isKin(each, view)),
+    (each) => isRunning(each) || isChild(each) || (current.includes(each) && isOfSameService(each, view)),
   );
   if (rival === undefined) return undefined;
   const isParent = backupOfName(ledger.origin)?.seriesId === rival.id;
@@ -131,8 +131,8 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   );
 }
 
-/** Whether a restore of this service could choose the series. */
-function isKin(series: Series, { ledger, secretName }: BackupView): boolean {
+/** Whether another series may have this cluster's secret, so that a restore could choose it. */
+function isOfSameService(series: Series, { ledger, secretName }: BackupView): boolean {
   return series.id !== ledger?.seriesId && mayHaveSecret(series, secretName);
 }
 
