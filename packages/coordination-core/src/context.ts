@@ -81,7 +81,7 @@ export class Context {
   readonly root: Context;
   /** What the primitives keep for this context, such as its batches of writes and its waiters for locks. */
   readonly state: LazyState<Context> = new LazyState<Context>(this);
-  /** See `StoreEnvironment.epoch`. */
+  /** Aborts when the client leaves its cluster for one that has replaced it. See `StoreEnvironment.epoch`. */
   readonly epoch: AbortSignal | undefined;
   readonly #lineage: Lineage;
   readonly #label: string | undefined;
@@ -126,7 +126,7 @@ export class Context {
     return this.keyspace.environment.logger ?? SILENT_LOGGER;
   }
 
-  /** Whether the epoch has ended while the context was open. */
+  /** Whether the client has changed to another cluster while the context was open. */
   get isReplaced(): boolean {
     return this.epoch?.aborted === true && !this.root.#isClosedForGood;
   }

@@ -1,7 +1,7 @@
 import { AspenError } from "@aspenjs/api";
 
 export interface Part {
-  /** Counts from 1. */
+  /** S3 numbers the parts of an upload from 1. */
   readonly number: number;
   /** The bytes are valid only until the next part is requested. */
   readonly bytes: Uint8Array;

@@ -80,7 +80,7 @@ export class CallTable {
     this.#deadlines = new DeadlineTimer(options.clock, (nowMs) => this.#expire(nowMs));
   }
 
-  /** See `StoreEnvironment.epoch`. */
+  /** Aborts when the client leaves its cluster for one that has replaced it. See `StoreEnvironment.epoch`. */
   get epoch(): AbortSignal | undefined {
     return this.#options.currentEpoch?.();
   }

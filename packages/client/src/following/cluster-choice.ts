@@ -13,9 +13,9 @@ const REMEMBERED_MAX = 64;
 
 export interface ClusterIdentity {
   readonly clusterId: string;
-  /** Nodes up to release 0.6.0 do not tell it, and a cluster without instances has none. */
+  /** Tells clusters with one id apart. Nodes up to 0.6.0 do not send it, and a cluster without instances has none. */
   readonly foundingId: string | undefined;
-  /** It is empty for a node that belongs to no cluster yet. */
+  /** The cluster's members. The list is empty for a node that belongs to no cluster yet. */
   readonly peerIds: readonly PeerId[];
 }
 
@@ -25,7 +25,7 @@ export interface Sighting extends ClusterIdentity {
 
 export interface Choice {
   readonly own: ClusterIdentity | undefined;
-  /** When the first of the surveys in a row has ended in which no node of the own cluster served. */
+  /** Since when every survey has found no serving node of the client's own cluster. */
   readonly downSinceMs: number | undefined;
   /** The one cluster that has served in its place in every survey since `sinceMs`. */
   readonly candidate?: { readonly cluster: ClusterIdentity; readonly sinceMs: number };

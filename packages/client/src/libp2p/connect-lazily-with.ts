@@ -10,7 +10,7 @@ import type { TicketSource } from "./renewed-ticket.ts";
 interface Platform {
   readonly host: Host;
   readonly writeFile?: WriteFile;
-  /** A page lacks this, and its `withTicket` refuses the secret. */
+  /** Connects by peers and the secret. The build for pages lacks it, because a page must never hold the secret. */
   readonly forPeers?: (options: OptionsWithTicket) => LazyOptions;
   /**
    * Finds the ticket and passes it to `use`. Errors of `use` get a hint about the ticket, such as where it came from.

@@ -53,7 +53,7 @@ export interface AspenNodeParts {
   readonly measureDisk?: (() => Promise<DiskUsage>) | undefined;
   /** Notices that the data directory is gone. @internal */
   readonly storageGuard?: StorageGuard | undefined;
-  /** Without it the node makes no automatic backups. @internal */
+  /** The destination and settings for automatic backups. Without them the node makes none. @internal */
   readonly backups?: BackupParts | undefined;
   readonly identityStore: IdentityStore;
   readonly secrets: SecretStore;

@@ -130,7 +130,7 @@ class LiveMap<Value> extends GuardedMap<Value> implements Mirror<Value> {
     const close = (): void => this.#stop(closed("it"));
     signal?.addEventListener("abort", close);
     const { epoch } = this.#environment;
-    // After the end of the epoch, the first read fails instead.
+    // If the client has already left the cluster, the first read fails instead.
     const ignoreEpoch = epoch?.aborted === false ? onAbort(epoch, () => this.#fail(epoch.reason)) : undefined;
     this.#release = () => {
       unregister();

@@ -2,7 +2,7 @@
 export type FoundingPart =
   /** All expected nodes have answered, none has data, and this one would ask the others to agree. */
   | "founder"
-  /** The same holds, but another node would ask. */
+  /** All expected nodes have answered, none has data, and another one would ask the others to agree. */
   | "cofounder"
   /** Not all expected nodes have answered. */
   | "undecided"
