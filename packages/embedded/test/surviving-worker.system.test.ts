@@ -60,3 +60,18 @@ test("a caller that shares its directory adopts the option, and keeps it after a
     learners: [second.nodeId],
   });
 });
+
+test("it gives up the only vote to a single other instance", async () => {
+  const [listen, ...peers] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const [directory, other] = [await scratchDirectory(), await scratchDirectory()];
+  await (await openForTest({ directory, secret: SECRET })).close();
+  const started = Promise.withResolvers();
+  const [worker, web] = await Promise.all([
+    openForTest({ directory, listen, peers, secret: SECRET, voter: false, onWaiting: started.resolve }),
+    started.promise.then(() => openForTest({ directory: other, listen: peers[0], peers, secret: SECRET })),
+  ]);
+  expect((await worker.cluster.currentState()).membership).toMatchObject({
+    voters: [web.nodeId],
+    learners: [worker.nodeId],
+  });
+});

@@ -115,6 +115,9 @@ function planUsualChange(members: readonly Member[]): VoterChange | undefined {
   // needed for the majority.
   const surplus = voters.find(({ presence }) => presence !== "present") ?? old[0] ?? unwilling ?? voters.at(-1);
   if (shortage < 0 && surplus !== undefined) return { demoted: [surplus.nodeId] };
+  // Two voters survive no more failures than one, so a permanent learner needs no successor among two.
+  const willing = voters.filter((each) => !each.isPermanentLearner && each.presence === "present" && !isLeaving(each));
+  if (unwilling !== undefined && voters.length === 2 && willing.length === 1) return { demoted: [unwilling.nodeId] };
   const gone = members.find((member) => isGone(member, members));
   return gone && { forgotten: gone.nodeId };
 }
