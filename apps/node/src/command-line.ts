@@ -19,7 +19,7 @@ export type NodeCommand =
   /** Returns the free space in a stopped node's files to the file system, and exits. */
   | { readonly kind: "compact"; readonly isUpgrading: boolean }
   /** Creates the first node of a new cluster from a backup, and exits. */
-  | { readonly kind: "restore"; readonly source: string; readonly pausesQueues: boolean }
+  | { readonly kind: "restore"; readonly source: string; readonly isDrill: boolean; readonly pausesQueues: boolean }
   /** Turns a node whose cluster has lost its majority into the first node of a new cluster, and exits. */
   | { readonly kind: "recover"; readonly isConfirmed: boolean }
   /** Makes a recovered node a member of its old cluster again, and exits. */
@@ -70,11 +70,12 @@ export function defineProgram(
       "<source>",
       "a file, - for standard input, a directory or s3://BUCKET/FOLDER for its latest backup, or DESTINATION/NAME",
     )
-    .option("--pause-queues", "start with every queue of the backup paused, as for a drill")
-    .usage("<source> --data-dir <path> [--pause-queues]")
+    .option("--drill", "make a trial copy, which never writes to the original's backups")
+    .option("--pause-queues", "make a drill that starts with every queue paused")
+    .usage("<source> --data-dir <path> [--drill] [--pause-queues]")
     .addHelpText("after", fittedHelp(RESTORE_NOTES))
-    .action((source: string, { pauseQueues = false }: { readonly pauseQueues?: boolean }) => {
-      choose({ kind: "restore", source, pausesQueues: pauseQueues });
+    .action((source: string, { drill = false, pauseQueues = false }: Record<string, boolean | undefined>) => {
+      choose({ kind: "restore", source, isDrill: drill || pauseQueues, pausesQueues: pauseQueues });
     });
   program
     .command("recover")

@@ -8,6 +8,7 @@ import {
   type BackupCatalog,
 } from "@aspenjs/data-directory/internal/fs";
 import { printable } from "@aspenjs/operator/internal";
+import { amendLedger } from "@aspenjs/protocol/internal";
 import { RestoredPauses } from "@aspenjs/queue/internal";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
 import { asOwnerOfDataDirectory, readSecretFile, restoreBackup, type RestoredNode } from "@aspenjs/data-directory/fs";
@@ -21,6 +22,7 @@ const QUEUES_SHOWN_MAX = 20;
 
 interface RestoreRequest {
   readonly source: string;
+  readonly isDrill: boolean;
   readonly pausesQueues: boolean;
 }
 
@@ -99,6 +101,7 @@ async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Pr
       directory: dataDirectory,
       source: interruptible(chunks, task.signal),
       additions: pauses,
+      amend: (entries) => (task.isDrill ? amendLedger(entries, (ledger) => ({ ...ledger, role: "drill" })) : entries),
       logger,
       secret,
       nodeId,
@@ -114,6 +117,7 @@ async function restoreFrom(task: Restore, chunks: AsyncIterable<Uint8Array>): Pr
   );
   for (const line of resultLines(restored, task)) write(line);
   for (const line of pauses === undefined ? [] : pauseLines(pauses)) write(line);
+  if (task.isDrill) write("drill:    this cluster makes automatic backups only if it gets an empty destination");
   if (clusterId !== undefined) write(IGNORED_CLUSTER_ID);
 }
 

@@ -20,6 +20,7 @@ export {
 } from "./backup/backup-contents.ts";
 export { decodeBackupHead, encodeBackupHead } from "./backup/backup-head.ts";
 export {
+  amendLedger,
   BACKUP_LEDGER_KEY,
   decodeBackupLedger,
   encodeBackupLedger,

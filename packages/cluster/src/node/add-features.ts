@@ -59,7 +59,8 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
   const standings = new MemberStandings({ ...node, registry });
   const warnings = new NodeWarnings();
   const isForming = (): boolean => formation.isWaiting;
-  const backupUses = { clients, largeValues, documents, warnings, isForming, wallMs: time.wallMs };
+  const handOverMsLeft = (): number => leaving.handOverMsLeft();
+  const backupUses = { clients, largeValues, documents, warnings, isForming, handOverMsLeft, wallMs: time.wallMs };
   const { automaticBackups, ...backingUp } = backupFeature(node, backupUses);
   const shared = { guard: automaticBackups?.restorer, registry, content, standings, warnings, writeLevel };
   const forming = formationFeature(node, { ...shared, clients, controller, founding, observer });

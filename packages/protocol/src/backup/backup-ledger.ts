@@ -1,6 +1,7 @@
 /** What a cluster stores about its automatic backups. See SPEC.md, section 11. */
-import { limits, SYSTEM_KEY_PREFIX } from "@aspenjs/api";
+import { limits, SYSTEM_KEY_PREFIX, type KeyValueEntry } from "@aspenjs/api";
 import { decodeRow, encodeRow } from "@aspenjs/codec";
+import { mustDecode } from "@aspenjs/codec/internal";
 import { protocolLimits } from "../limits.ts";
 import { COUNT, fields, list, optional, record, text, word } from "../operations/field.ts";
 
@@ -15,7 +16,7 @@ export interface BackupLedger {
   readonly clusterId: string;
   /** Identifies the cluster's series, which is the set of its own backups at the destination. */
   readonly seriesId: string;
-  /** A `drill` was restored while the original still ran, and writes nothing to the original's destination. */
+  /** A `drill` is a trial copy of another cluster, and writes nothing to the destination of that original. */
   readonly role: "writer" | "drill";
   /** The backup of another series that this cluster continues. */
   readonly origin: string | undefined;
@@ -27,6 +28,8 @@ export interface BackupLedger {
   readonly begun: LedgerBackup | undefined;
   /** The latest backup that was read back and found intact. */
   readonly verified: LedgerBackup | undefined;
+  /** The hashes of the markers that a restored cluster first saw, and when. A change shows that the original runs. */
+  readonly watched: { readonly hashes: readonly string[]; readonly logTimeMs: number } | undefined;
 }
 
 export const BACKUP_LEDGER_KEY = `${SYSTEM_KEY_PREFIX}backups`;
@@ -44,6 +47,7 @@ const LEDGER = fields({
   replaces: NAMES,
   begun: BACKUP,
   verified: BACKUP,
+  watched: optional(record({ hashes: NAMES, logTimeMs: COUNT })),
 });
 
 export function encodeBackupLedger(ledger: BackupLedger): Uint8Array {
@@ -57,4 +61,16 @@ export function decodeBackupLedger(bytes: Uint8Array): BackupLedger {
   const ledger = LEDGER.read(row, "ledger");
   row.end();
   return ledger;
+}
+
+/** Changes the ledger if it is among these entries of a backup. @throws AspenError `unsupported` */
+export function amendLedger(
+  entries: readonly KeyValueEntry[],
+  change: (ledger: BackupLedger) => BackupLedger,
+): readonly KeyValueEntry[] {
+  return entries.map((entry) => {
+    if (entry.key !== BACKUP_LEDGER_KEY) return entry;
+    const ledger = mustDecode(decodeBackupLedger, entry.value, "unsupported", "a later release made this backup");
+    return { ...entry, value: encodeBackupLedger(change(ledger)) };
+  });
 }

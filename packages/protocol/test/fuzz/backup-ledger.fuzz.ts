@@ -8,6 +8,7 @@ const PLAIN = { noNullPrototype: true };
 const name = fc.string({ minLength: 1, maxLength: 20 });
 const names = fc.array(name, { maxLength: 3 });
 const backup = fc.option(fc.record({ name, logTimeMs: fc.nat() }, PLAIN), { nil: undefined });
+const watched = fc.option(fc.record({ hashes: names, logTimeMs: fc.nat() }, PLAIN), { nil: undefined });
 const role = fc.constantFrom("writer", "drill");
 const origin = fc.option(name, { nil: undefined });
 
@@ -16,9 +17,19 @@ export const target = defineTarget<BackupLedger>({
   decodes: "what a cluster stores about its automatic backups, in the replicated state",
   covers: ["decodeBackupLedger"],
   frameBytesMax: limits.valueBytesMax,
-  seeds: () => bytesOfHex("89016161616266777269746572f68080f6f6"),
+  seeds: () => bytesOfHex("8a016161616266777269746572f68080f6f6f6"),
   values: fc.record(
-    { clusterId: name, seriesId: name, role, origin, damaged: names, replaces: names, begun: backup, verified: backup },
+    {
+      clusterId: name,
+      seriesId: name,
+      role,
+      origin,
+      damaged: names,
+      replaces: names,
+      begun: backup,
+      verified: backup,
+      watched,
+    },
     PLAIN,
   ),
   decode: throwing(decodeBackupLedger, DecodeError),

@@ -1,5 +1,6 @@
 import type { ClientEntrance } from "../../clients/client-entrance.ts";
 import type { Feature, Needs } from "../../foundation/feature.ts";
+import { handOverMsOf } from "../../foundation/node-config.ts";
 import type { AdmissionService } from "../../membership/admission/admission-service.ts";
 import type { LargeValues } from "../blobs/large-values.ts";
 import type { NodeDocuments } from "../documents/node-documents.ts";
@@ -7,12 +8,14 @@ import { AutomaticBackups, type AutomaticBackupsDeps } from "./automatic/automat
 import { logOmissions, serveBackups } from "./backup-service.ts";
 import { backupBytes } from "./backup-source.ts";
 
-type BackupNeeds = Needs<"nodeId" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"> &
+type BackupNeeds = Needs<
+  "nodeId" | "config" | "identity" | "software" | "backups" | "keyring" | "raft" | "state" | "logClock"
+> &
   Needs<"transport" | "directory" | "faults" | "clock" | "random" | "logger" | "peerLogger"> & {
     readonly admission: Pick<AdmissionService, "mayLearnAgain">;
   };
 
-interface Uses extends Pick<AutomaticBackupsDeps, "warnings" | "isForming" | "wallMs"> {
+interface Uses extends Pick<AutomaticBackupsDeps, "warnings" | "isForming" | "handOverMsLeft" | "wallMs"> {
   readonly clients: ClientEntrance;
   readonly largeValues: LargeValues | undefined;
   readonly documents: NodeDocuments | undefined;
@@ -46,6 +49,7 @@ export function backupFeature(node: BackupNeeds, uses: Uses) {
   if (automatic?.restorer !== undefined) node.admission.mayLearnAgain = automatic.restorer.mayLearnAgain;
   const tasks: Omit<Feature, "name"> | undefined = automatic && {
     start: () => automatic.start(),
+    extraStopMs: handOverMsOf(node.config),
     stop: (reason) => automatic.stop(reason),
     leaderDuty: (term) => automatic.lead(term),
   };

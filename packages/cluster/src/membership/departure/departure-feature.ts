@@ -19,8 +19,11 @@ export function departureFeature(
   const { standings, registry } = uses;
   const logger = node.logger.child({ part: "departure" });
   let departure: Promise<void> | undefined;
-  const depart = (onWaiting: (reason: string) => void): Promise<void> =>
-    (departure ??= new Departure({ ...node, ...uses, logger, onWaiting }).run());
+  let endMs = 0;
+  const depart = (onWaiting: (reason: string) => void): Promise<void> => {
+    if (departure === undefined) endMs = node.clock.nowMs() + handOverMsOf(node.config);
+    return (departure ??= new Departure({ ...node, ...uses, logger, onWaiting }).run());
+  };
   const feature = {
     name: "departure",
     start: () => standings.start(),
@@ -41,5 +44,5 @@ export function departureFeature(
       },
     },
   } satisfies Feature;
-  return { ...feature, depart };
+  return { ...feature, depart, handOverMsLeft: () => Math.max(0, endMs - node.clock.nowMs()) };
 }

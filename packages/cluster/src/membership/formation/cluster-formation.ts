@@ -77,9 +77,9 @@ export class ClusterFormation {
     return this.#isForming ? this.state?.kind === "ready" : this.#deps.raft.metrics().role !== "learner";
   }
 
-  /** Whether `run` was called, and the node is not ready yet. */
+  /** Whether `run` was called, and the node still lacks its cluster, enough voters, or its content. */
   get isWaiting(): boolean {
-    return this.#isForming && this.state?.kind !== "ready";
+    return this.#isForming && this.state?.kind !== "ready" && this.state?.kind !== "confirming";
   }
 
   /** Resolves when the node can be used. Only the first call starts anything. */

@@ -1,5 +1,5 @@
 import { rm } from "node:fs/promises";
-import { AspenError, SILENT_LOGGER, type Logger, type NodeId } from "@aspenjs/api";
+import { AspenError, SILENT_LOGGER, type KeyValueEntry, type Logger, type NodeId } from "@aspenjs/api";
 import { clusterIdOf, ClusterSecret, type BackupHead } from "@aspenjs/protocol";
 import { createFile, isPresent, renameOver } from "@aspenjs/runtime/internal/fs";
 import { createSystemRandom } from "@aspenjs/runtime/system";
@@ -31,7 +31,9 @@ export interface RestoreBackupOptions {
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly onBegun?: (head: BackupHead) => void;
-  /** @internal */
+  /** Changes each page of entries on its way into the new state. @internal */
+  readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
+  /** Adds entries that the backup does not have. @internal */
   readonly additions?: Additions | undefined;
 }
 

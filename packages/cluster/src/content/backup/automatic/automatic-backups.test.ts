@@ -34,7 +34,7 @@ const list = () => listSeries(memory, new AbortController().signal);
 const numbers = async () => (await list()).map(({ backups }) => backups.map(({ number }) => number).join(" ")).sort();
 const failure = (code = "unavailable") => new AspenError(code, "no");
 
-function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, ...settings } = {}) {
+function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, takeMs = 500, ...settings } = {}) {
   const destination = { ...memory };
   const warnings = [];
   const faults = new BackgroundFaults(SILENT_LOGGER);
@@ -50,18 +50,19 @@ function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, 
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
     keyring: { preferred: { name: "secret" } },
     warnings: { emit: ({ code, message }) => warnings.push(`${code} ${message}`) },
+    handOverMsLeft: () => 20_000,
     isForming: () => false,
     wallMs: () => clock.wallMs() + wallAheadMs,
     async *takeBackup(createdMs) {
       const writer = new BackupWriter();
       yield writer.part("head", encodeBackupHead({ ...HEAD, createdMs }));
-      await sleep(clock, 500);
+      await sleep(clock, takeMs);
       yield writer.end();
     },
   });
   backups.start();
   if (leads) backups.lead(new LeaderTerm(clock));
-  const stop = () => Promise.all([backups.stop("requested"), pass(4_000)]);
+  const stop = (waitMs = 4_000) => Promise.all([backups.stop("requested"), pass(waitMs)]);
   return { backups, disk, destination, warnings, faults, stop };
 }
 
@@ -179,4 +180,37 @@ test("a node stops in time although the destination does not answer", async () =
   Object.assign(destination, { list: stall, write: stall, remove: stall });
   await pass(20_000);
   expect(await Promise.race([backups.stop("requested").then(() => "stopped"), pass(4_000)])).toBe("stopped");
+});
+
+test("instances that live shorter than a backup takes complete it when they stop, or else warn", async () => {
+  const disk = {};
+  for (let life = 0; life < 3; life += 1) await start({ disk, takeMs: 10_000 }).stop(MINUTE);
+  expect(await numbers()).toEqual(["3 1"]);
+  const slow = start({ takeMs: 30_000, restore: "none" });
+  await slow.stop(MINUTE);
+  expect(slow.warnings).toEqual([expect.stringContaining("raise handOverMs")]);
+});
+
+test("after a crash and a restore by command, short-lived instances go on with the backups", async () => {
+  const { disk, destination, stop } = start();
+  await pass(1_000);
+  destination.remove = async () => {};
+  await stop();
+  const counts = [];
+  for (let life = 0; life < 4; life += 1) {
+    await start({ disk, clusterId: "second" }).stop(MINUTE / 2);
+    counts.push((await list()).length);
+  }
+  expect(counts).toEqual([1, 1, 1, 2]);
+});
+
+test("a node renews its marker without a warning while its state cannot be read", async () => {
+  const first = start();
+  await first.stop();
+  const { disk, warnings } = start({ disk: first.disk, leads: false });
+  await pass(1_000);
+  const [before] = (await list())[0].markers;
+  Object.defineProperty(disk, "entry", { get: () => AbortSignal.abort(failure()).throwIfAborted() });
+  await pass(MINUTE);
+  expect([warnings, (await list())[0].markers[0].text === before.text]).toEqual([[], false]);
 });

@@ -26,6 +26,8 @@ export interface AutomaticBackupsDeps
   readonly warnings: NodeWarnings;
   /** Whether the node still forms its cluster. It may yet be refused as a stray directory, so it makes no backup. */
   readonly isForming: () => boolean;
+  /** Returns how much of `handOverMs` a node that stops has not used up. */
+  readonly handOverMsLeft: () => number;
 }
 
 /**
@@ -59,7 +61,7 @@ export class AutomaticBackups {
     this.restorer = backups.restore === "none" ? undefined : new Restorer({ ...deps, marker: this.#marker, signal });
   }
 
-  /** The period, and the age of the latest verified backup if there is one. @throws AspenError */
+  /** The period, and the age of the latest verified backup if there is one. */
   get status(): { readonly everyMs: number; readonly ageMs: number | undefined } {
     const { backups, raft, logClock, clock } = this.#deps;
     const { everyMs = backupLimits.everyMsDefault } = backups;
@@ -91,8 +93,7 @@ export class AutomaticBackups {
     const { clock, logger } = this.#deps;
     const stopped = new AspenError("shutting_down", "the node has stopped");
     this.#finishing.abort();
-    // A program that runs only for a moment would otherwise never complete a backup.
-    if (reason === "requested") await waitAtMost(clock, timing.finishMs, Promise.resolve(this.#leading));
+    if (reason === "requested") await this.#finishBackup();
     this.#stopping.abort(stopped);
     // The claim of a restore stays, and the restored node continues it.
     const removal = this.restorer?.isDecided === true ? undefined : this.#marker.set(undefined);
@@ -112,9 +113,29 @@ export class AutomaticBackups {
     if (ledger !== undefined) this.#reports.showRestore(ledger);
   }
 
+  /**
+   * Lets a running backup end. Usually the wait is short, because the next leader repeats the backup. It is long for that
+   * repetition, or instances that each run only for a moment would never complete one.
+   */
+  async #finishBackup(): Promise<void> {
+    const { handOverMsLeft, clock } = this.#deps;
+    const ended = Promise.resolve(this.#leading).then(() => true);
+    if ((await waitAtMost(clock, timing.finishMs, ended)) === true || !this.#maker.isCatchingUp) return;
+    if ((await waitAtMost(clock, handOverMsLeft(), ended)) === true) return;
+    this.#reports.show(
+      "backup",
+      "this instance stops before an overdue backup is complete; let an instance run longer, or raise handOverMs",
+    );
+  }
+
   /** The ledger, if this cluster has begun a series of its own. */
   get #ownLedger(): BackupLedger | undefined {
-    this.#ledger.refresh();
+    try {
+      this.#ledger.refresh();
+    } catch (error) {
+      // The marker is still needed while a snapshot replaces the state. The leader reports a ledger that it cannot read.
+      this.#deps.logger.log("debug", "the ledger of backups cannot be read", { reason: asAspenError(error).message });
+    }
     const ledger = this.#ledger.value;
     return ledger?.clusterId === this.#deps.identity.clusterId && ledger.role === "writer" ? ledger : undefined;
   }
@@ -124,7 +145,8 @@ export class AutomaticBackups {
     const signal = AbortSignal.any([term.signal, this.#stopping.signal]);
     const ending = AbortSignal.any([term.signal, this.#finishing.signal]);
     while (isForming() && !ending.aborted) await sleep(clock, timing.localPollMs, ending);
-    for (let failureCount = 0; !isForming() && !signal.aborted;) {
+    if (isForming()) return;
+    for (let failureCount = 0; !signal.aborted;) {
       const outcome = await this.#maker.runRound(signal).catch(asAspenError);
       if (ending.aborted && (signal.aborted || typeof outcome === "number")) break;
       const isDone = typeof outcome === "number";

@@ -38,6 +38,8 @@ const STEPS_MAX = 8;
 
 /** Carries out the steps of `planBackup` on the leader. */
 export class BackupMaker {
+  /** Whether the running round works on the first backup, or on one that an earlier round has left unfinished. */
+  isCatchingUp = false;
   readonly #deps: BackupMakerDeps;
   readonly #watch = new MarkerWatch();
   /** The verified backup after which this node has last cleaned up. */
@@ -76,7 +78,11 @@ export class BackupMaker {
    * @returns the time in milliseconds until the next one is due
    * @throws AspenError
    */
-  async runRound(signal: AbortSignal): Promise<number> {
+  runRound(signal: AbortSignal): Promise<number> {
+    return this.#takeSteps(signal).finally(() => (this.isCatchingUp = false));
+  }
+
+  async #takeSteps(signal: AbortSignal): Promise<number> {
     const {
       backups: { destination },
       random,
@@ -85,9 +91,11 @@ export class BackupMaker {
     for (let step = 0; step < STEPS_MAX; step += 1) {
       const view = await this.look(signal);
       const plan = planBackup(view, random);
+      this.isCatchingUp ||= !hasUploaded && (plan.kind === "upload" || plan.kind === "verify");
       if (plan.kind === "watch") return timing.emptyPollMs;
       if (plan.kind === "drill") {
-        const problem = "this cluster was restored while the original still ran, so it writes nothing there";
+        const problem =
+          "this cluster is a drill, or was restored while the original still ran, so it writes nothing there";
         throw new AspenError("conflict", `${problem}; give it an empty destination of its own`);
       }
       if (plan.kind === "storeLedger") await this.#store(plan.ledger);

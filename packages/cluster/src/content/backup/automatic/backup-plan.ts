@@ -5,7 +5,8 @@
  * Invariants
  * KAB1  A backup is due one period of log time after the last verified one began.
  * KAB2  Old backups are removed only while the latest attempt is verified, and is at the destination.
- * KAB3  A cluster that was restored while its original served writes nothing to the original's destination.
+ * KAB3  A drill, or a cluster that was restored while its original served, writes
+ *       nothing to the original's destination.
  * KAB4  Two copies of one state, such as snapshots of a volume, do not continue one series.
  */
 import type { Random } from "@aspenjs/api";
@@ -21,7 +22,9 @@ import {
 } from "@aspenjs/data-directory/internal";
 import type { BackupLedger, LedgerBackup } from "@aspenjs/protocol/internal";
 import { bytesToHex } from "@aspenjs/runtime/internal";
+import { sha256 } from "@aspenjs/runtime/internal/crypto";
 import type { Liveness } from "./marker-watch.ts";
+import { timing } from "./timing.ts";
 
 export interface BackupView {
   readonly ledger: BackupLedger | undefined;
@@ -59,7 +62,7 @@ const SERIES_ID_BYTES = 8;
 export function newLedger(clusterId: string, random: Pick<Random, "bytes">): BackupLedger {
   const seriesId = bytesToHex(random.bytes(SERIES_ID_BYTES));
   const empty = { origin: undefined, damaged: [], replaces: [], begun: undefined, verified: undefined };
-  return { clusterId, seriesId, role: "writer", ...empty };
+  return { clusterId, seriesId, role: "writer", watched: undefined, ...empty };
 }
 
 export function planBackup(view: BackupView, random: Pick<Random, "bytes">): BackupPlan {
@@ -88,7 +91,7 @@ export function planBackup(view: BackupView, random: Pick<Random, "bytes">): Bac
 
 /** Begins the series of a cluster that is new, or was restored by command, or was recovered. */
 function planSeries(
-  { ledger: inherited, all, livenessOf, secretName, isStartedEmpty }: BackupView,
+  { ledger: inherited, all, logTimeMs, secretName, isStartedEmpty }: BackupView,
   ledger: BackupLedger,
 ): BackupPlan {
   if (inherited === undefined) {
@@ -99,14 +102,20 @@ function planSeries(
     all,
     all.find(({ id }) => id === inherited.seriesId),
   );
+  const { role, watched } = inherited;
+  if (role !== "drill" && watched === undefined && markers.length > 0) {
+    // The ledger remembers the markers, because each instance may live shorter than the wait for them.
+    return store({ ...inherited, watched: { hashes: markers.map(hashOf), logTimeMs } });
+  }
+  const isUnchanged = (marker: Marker): boolean => watched?.hashes.includes(hashOf(marker)) === true;
   // Nodes without a leader do not count, because they are what a recovery leaves behind.
-  const isServed = markers.some((marker) => marker.state !== "leaderless" && livenessOf(marker) === "running");
-  if (isServed) return store({ ...ledger, origin, role: "drill" });
-  if (markers.some((marker) => livenessOf(marker) === "unknown")) return { kind: "watch" };
+  const isServed = markers.some((marker) => marker.state !== "leaderless" && !isUnchanged(marker));
+  if (role === "drill" || isServed) return store({ ...ledger, origin, role: "drill" });
+  if (markers.some(isUnchanged) && logTimeMs - (watched?.logTimeMs ?? 0) < timing.silenceMs) return { kind: "watch" };
   return store({ ...ledger, origin, replaces: replacedBy(all, secretName, origin) });
 }
 
-/** Says which other cluster uses the destination, if there is one that runs or that would hinder a restore. */
+/** Says which other cluster uses the destination, if one runs or has current backups there. */
 export function rivalProblem(view: BackupView, location: string): string | undefined {
   const { ledger, all, livenessOf, clusterId } = view;
   if (ledger?.clusterId !== clusterId || ledger.role === "drill") return undefined;
@@ -115,9 +124,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
   const isRunning = ({ markers }: Series): boolean =>
     markers.some((marker) => marker.state !== "restoring" && livenessOf(marker) === "running");
   const isChild = ({ record }: Series): boolean => backupOfName(record?.origin)?.seriesId === own.id;
-  const rival = rivalsOf(all, own).find(
-    (each) => isRunning(each) || isChild(each) || (current.includes(each) && isOfSameService(each, view)),
-  );
+  const rival = rivalsOf(all, own).find((each) => isRunning(each) || isChild(each) || current.includes(each));
   if (rival === undefined) return undefined;
   const isParent = backupOfName(ledger.origin)?.seriesId === rival.id;
   const other = isParent
@@ -139,6 +146,10 @@ function isOfSameService(series: Series, { ledger, secretName }: BackupView): bo
 function ownSeriesOf({ all, secretName }: BackupView, { seriesId: id, origin, replaces }: BackupLedger): OwnSeries {
   const { backups = [], markers = [] } = all.find((series) => series.id === id) ?? {};
   return { id, backups, markers, record: { secretName, origin, replaces } };
+}
+
+function hashOf({ text }: Marker): string {
+  return bytesToHex(sha256(text));
 }
 
 function store(ledger: BackupLedger): BackupPlan {

@@ -9,7 +9,6 @@
  * KAR4  A restore is committed only after the node has stopped, and only if its log is still empty then.
  */
 import { AspenError, type KeyValueEntry } from "@aspenjs/api";
-import { mustDecode } from "@aspenjs/codec/internal";
 import {
   findDamage,
   FOUNDING_LEARNED,
@@ -20,12 +19,7 @@ import {
   type Series,
   type StoredBackup,
 } from "@aspenjs/data-directory/internal";
-import {
-  BACKUP_LEDGER_KEY,
-  decodeBackupLedger,
-  encodeBackupLedger,
-  type BackupLedger,
-} from "@aspenjs/protocol/internal";
+import { amendLedger, type BackupLedger } from "@aspenjs/protocol/internal";
 import { bytesToHex, sleep } from "@aspenjs/runtime/internal";
 import type { BackupParts, StagedRestore } from "../../../foundation/backup-parts.ts";
 import type { Needs } from "../../../foundation/feature.ts";
@@ -223,7 +217,10 @@ export class Restorer implements FoundingGuard {
   async #stage({ ledger, ended }: Claim, backup: StoredBackup, part: () => FoundingPart): Promise<number> {
     const { backups, logger, signal } = this.#deps;
     const source = this.#download(backup, part);
-    const amend = (entries: readonly KeyValueEntry[]) => entries.map((entry) => withLedger(entry, ledger));
+    // The restored backup counts as the new cluster's latest, so that a service which loses its disks again and again
+    // does not fill the destination with copies of one state.
+    const amend = (entries: readonly KeyValueEntry[]) =>
+      amendLedger(entries, ({ begun }) => ({ ...ledger, begun, verified: begun }));
     try {
       const staged = await backups.stage({ source, clusterId: ledger.clusterId, amend });
       this.#attempt = { kind: "staged", ledger, ended, staged };
@@ -272,14 +269,4 @@ export class Restorer implements FoundingGuard {
       }),
     ]);
   }
-}
-
-/**
- * Puts the new cluster's ledger in place of the old one. The restored backup counts as its latest, so that a service
- * which loses its disks again and again does not fill the destination with copies of one state.
- */
-function withLedger(entry: KeyValueEntry, ledger: BackupLedger): KeyValueEntry {
-  if (entry.key !== BACKUP_LEDGER_KEY) return entry;
-  const { begun } = mustDecode(decodeBackupLedger, entry.value, "unsupported", "a later release made this backup");
-  return { ...entry, value: encodeBackupLedger({ ...ledger, begun, verified: begun }) };
 }
