@@ -1,5 +1,6 @@
 # Use this instead of kubernetes.yaml if an update must start each new pod before it stops an old one.
-# The data lives only in the running pods: ALL OF IT IS LOST if you scale to zero, or delete all pods at once.
+# The data lives only in the running pods. If you scale to zero, or delete all pods at once, it goes back to the last
+# backup. Without the secret app-backups, ALL OF IT IS LOST.
 apiVersion: v1
 kind: Service
 metadata:
@@ -66,6 +67,9 @@ spec:
             - { name: VOTERS, value: "3" }
             - name: ASPEN_SECRET
               valueFrom: { secretKeyRef: { name: app, key: secret } }
+          # This secret has BACKUPS and the AWS_* variables. Without it, nothing is backed up or restored.
+          envFrom:
+            - secretRef: { name: app-backups, optional: true }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: aspen, containerPort: 7600 }

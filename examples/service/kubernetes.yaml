@@ -66,6 +66,9 @@ spec:
             - { name: VOTERS, value: "3" }
             - name: ASPEN_SECRET
               valueFrom: { secretKeyRef: { name: app, key: secret } }
+          # This secret has BACKUPS and the AWS_* variables. Without it, nothing is backed up or restored.
+          envFrom:
+            - secretRef: { name: app-backups, optional: true }
           ports:
             - { name: http, containerPort: 8080 }
             - { name: aspen, containerPort: 7600 }

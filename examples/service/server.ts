@@ -1,4 +1,5 @@
 // Stores texts under PUT and GET /values/NAME. Every instance holds the data, and may be replaced at any time.
+// POST /jobs/NAME adds a job for worker.ts.
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
@@ -11,6 +12,7 @@ const READY_MS = 2_000;
 /** The platform's grace period must cover DRAIN_MS, this time, and 30 s for `close`. */
 const LAST_REQUESTS_MS = 5_000;
 const { DATA = "data", PORT = "8080", DRAIN_MS = "5000", LISTEN, PEERS, VOTERS, ASPEN_SECRET } = process.env;
+const { BACKUPS, BACKUPS_EVERY_MS = "3600000" } = process.env;
 
 // The first process of a container ignores signals that have no handler, so this comes before the wait of `open`.
 const stopping = new AbortController();
@@ -26,6 +28,7 @@ const aspen = await open({
   peers: PEERS?.split(","),
   voters: VOTERS === undefined ? undefined : Number(VOTERS),
   secret: ASPEN_SECRET,
+  backups: BACKUPS === undefined ? undefined : { to: BACKUPS, everyMs: Number(BACKUPS_EVERY_MS), restore: "latest" },
   logger: console,
   signal: stopping.signal,
   onError: (error) => {
@@ -43,6 +46,11 @@ async function answer(request: IncomingMessage): Promise<[status: number, body?:
     // A majority must confirm a read of any key, so this throws on an instance that is cut off.
     await aspen.get("ready", { deadlineMs: READY_MS });
     return [stopping.signal.aborted ? 503 : 200];
+  }
+  if (url.startsWith("/jobs/")) {
+    if (method !== "POST") return [405];
+    await aspen.queue<string>("count-words").add(url.slice("/jobs/".length));
+    return [202];
   }
   if (!url.startsWith("/values/")) return [404];
   const key = url.slice(1);

@@ -1,4 +1,4 @@
-/** The files of `examples/service`, and two short plays. The long tests in this folder have the others. */
+/** The files of `examples/service`, and three short plays. The long tests in this folder have the others. */
 import { spawnSync } from "node:child_process";
 import { Deployment, StatefulSet } from "kubernetes-models/apps/v1";
 import { PodDisruptionBudget } from "kubernetes-models/policy/v1";
@@ -9,6 +9,7 @@ import { canPlay, Service } from "./plays.ts";
 import {
   COMPOSE,
   DEPLOYMENT,
+  durationMs,
   exampleText,
   found,
   objectsOf,
@@ -16,6 +17,7 @@ import {
   rowsOf,
   STATEFUL_SET,
   votersOf,
+  WORKER,
 } from "./setups.ts";
 
 const MODELS = { Deployment, StatefulSet, PodDisruptionBudget, Service: KubernetesService };
@@ -31,10 +33,38 @@ test.each(rowsOf(COMPOSE, STATEFUL_SET, DEPLOYMENT))("%s fits the program and it
   expect(String(setup.readiness.port)).toBe(setup.env["PORT"]);
 });
 
-test("in Compose, peers is the name of the service, and no volume is shared", () => {
-  const { services } = parse(exampleText(COMPOSE.file));
-  expect(Object.keys(services).map((name) => name + COMPOSE.env["LISTEN"])).toEqual([COMPOSE.env["PEERS"]]);
-  expect(services.app.volumes).toEqual([expect.not.stringContaining(":")]);
+test("in Compose, peers is the name of the service, and only the volume of backups is shared", () => {
+  const { services, volumes } = parse(exampleText(COMPOSE.file));
+  expect(COMPOSE.env["PEERS"]).toBe(`app${COMPOSE.env["LISTEN"]}`);
+  expect(services.app.volumes).toEqual([expect.not.stringContaining(":"), "backups:/backups"]);
+  expect(volumes).toHaveProperty("backups");
+  expect(COMPOSE.env["BACKUPS"]).toMatch(/^\/backups\/[^/]+$/);
+});
+
+test("the image has the worker, and the client of S3 that Aspen is tested with", () => {
+  const [version] = found(/"@aws-sdk\/client-s3": "([^"]+)"/, exampleText("../../packages/s3/package.json"));
+  expect(exampleText("Dockerfile")).toContain(` @aws-sdk/client-s3@${version} `);
+  expect(exampleText("Dockerfile")).toMatch(new RegExp(`^COPY .*${WORKER}`, "m"));
+});
+
+test("workers get the peers and the secret of the instances, and time for their last jobs", () => {
+  const [command, jobsMs] = [["node", WORKER], programMs("LAST_JOBS_MS", WORKER)];
+  const { worker } = parse(exampleText(COMPOSE.file)).services;
+  const environment = { PEERS: COMPOSE.env["PEERS"], ASPEN_SECRET: expect.stringContaining("{ASPEN_SECRET") };
+  expect(worker).toMatchObject({ command, environment });
+  expect(durationMs(worker.stop_grace_period)).toBeGreaterThan(jobsMs);
+
+  const [deployment] = objectsOf("kubernetes-worker.yaml");
+  new Deployment(deployment).validate();
+  const { metadata, spec } = deployment.spec.template;
+  expect(1_000 * spec.terminationGracePeriodSeconds).toBeGreaterThan(jobsMs);
+  for (const { file } of [STATEFUL_SET, DEPLOYMENT]) {
+    const { template } = objectsOf(file).at(-1).spec;
+    const [{ image, env }] = template.spec.containers;
+    const shared = env.filter(({ name }: { name: string }) => name !== "VOTERS");
+    expect(spec.containers).toMatchObject([{ image, command, env: shared }]);
+    expect(metadata.labels).not.toMatchObject(template.metadata.labels);
+  }
 });
 
 test.each([
@@ -96,6 +126,16 @@ test.runIf(canPlay)(
     const service = await Service.start(DEPLOYMENT);
     await service.drain(service.majority, service.majority);
     await service.surge(1);
+    await service.expectNothingLost();
+  },
+);
+
+test.runIf(canPlay)(
+  "the data returns after a clean stop and the loss of all disks, and the worker goes on",
+  { timeout: 600_000 },
+  async () => {
+    const service = await Service.start({ ...COMPOSE, env: { ...COMPOSE.env, BACKUPS_EVERY_MS: "1000" } });
+    await service.expectWorkerOutlasts(() => service.loseAllDisks());
     await service.expectNothingLost();
   },
 );

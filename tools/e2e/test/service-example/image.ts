@@ -7,15 +7,15 @@ import { dirname, join } from "node:path";
 import { ROOT_DIRECTORY, SOURCE_CONDITION } from "@aspenjs/workspace";
 import { build } from "esbuild";
 import { withScriptTexts } from "../../../bundling/script-text.ts";
-import { EXAMPLE, PROGRAM } from "./setups.ts";
+import { EXAMPLE } from "./setups.ts";
 
 const NATIVE = ["better-sqlite3", "lmdb", "@chainsafe/libp2p-quic"];
 
-let bundle: Promise<Uint8Array> | undefined;
+const bundles = new Map<string, Promise<Uint8Array>>();
 
-async function bundleProgram(): Promise<Uint8Array> {
+async function bundleProgram(program: string): Promise<Uint8Array> {
   const { outputFiles } = await build({
-    entryPoints: [join(ROOT_DIRECTORY, EXAMPLE, PROGRAM)],
+    entryPoints: [join(ROOT_DIRECTORY, EXAMPLE, program)],
     alias: { aspen: join(ROOT_DIRECTORY, "packages/embedded/src/index.ts") },
     conditions: [SOURCE_CONDITION],
     plugins: [withScriptTexts],
@@ -29,13 +29,15 @@ async function bundleProgram(): Promise<Uint8Array> {
 }
 
 /** @returns the path of the program */
-export async function installImage(directory: string): Promise<string> {
+export async function installImage(directory: string, program: string): Promise<string> {
   for (const name of NATIVE) {
     const link = join(directory, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(realpathSync(join(ROOT_DIRECTORY, "apps/node/node_modules", name)), link);
   }
-  const path = join(directory, "server.mjs");
-  writeFileSync(path, await (bundle ??= bundleProgram()));
+  const bundle = bundles.get(program) ?? bundleProgram(program);
+  bundles.set(program, bundle);
+  const path = join(directory, "program.mjs");
+  writeFileSync(path, await bundle);
   return path;
 }

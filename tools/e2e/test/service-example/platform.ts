@@ -1,7 +1,7 @@
 /** Does for the example's program what Docker or Kubernetes would: addresses, one name for all, disks, probes and signals. */
 import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../src/bounded-wait.ts";
 import { NetworkNamespaces } from "../../src/network-namespaces.ts";
 import { installImage } from "./image.ts";
-import type { Setup } from "./setups.ts";
+import { PROGRAM, WORKER, type Setup } from "./setups.ts";
 
 /** No address is used twice. */
 const PODS_MAX = 24;
@@ -23,6 +23,7 @@ const RESERVED_CPU = ["nice", "-n", "-5"];
 
 export interface Pod {
   readonly id: number;
+  readonly role: "instance" | "worker";
   readonly url: string;
   readonly disk: string;
   readonly child: ChildProcess;
@@ -42,7 +43,7 @@ export class Platform {
   readonly #pods: Pod[] = [];
   readonly #root = mkdtempSync(join(tmpdir(), "aspen-service-"));
   readonly #network = new NetworkNamespaces(Array.from({ length: PODS_MAX }, (_, at) => at + 1));
-  readonly #program = installImage(this.#root);
+  readonly #program = installImage(this.#root, PROGRAM);
   readonly #startMs = performance.now();
   #outage: Promise<void> = Promise.resolve();
   #isCut = false;
@@ -52,6 +53,12 @@ export class Platform {
   constructor(setup: Setup) {
     this.setup = setup;
     writeFileSync(join(this.#root, "hosts"), "");
+    mkdirSync(join(this.#root, "backups"));
+  }
+
+  /** The destination of backups, on a volume that all pods share. */
+  get backups(): string | undefined {
+    return this.setup.env["BACKUPS"]?.replace(/^\/backups/, join(this.#root, "backups"));
   }
 
   /** The pods that get requests, the oldest first. */
@@ -71,7 +78,7 @@ export class Platform {
 
   /** Starts a pod at a new address, and resolves when it is ready. @param disk an empty one by default */
   async start(disk?: string): Promise<Pod> {
-    const pod = this.#spawn(await this.#program, disk);
+    const pod = this.#spawn("instance", await this.#program, disk);
     const endMs = performance.now() + READY_MS_MAX;
     while ((await this.probe(pod)) !== 200) {
       if (pod.state === "ended") throw new Error(`pod ${pod.id} has ended with ${await pod.ended} before it was ready`);
@@ -81,6 +88,11 @@ export class Platform {
     pod.state = "ready";
     this.note(`pod ${pod.id} is ready`);
     return pod;
+  }
+
+  /** Starts the only worker. It has no probe, so it never counts as ready. */
+  async startWorker(): Promise<Pod> {
+    return this.#spawn("worker", await installImage(join(this.#root, "worker"), WORKER), undefined);
   }
 
   /**
@@ -142,14 +154,14 @@ export class Platform {
     await eventually(60_000, "the end of the network", () => !existsSync(`/sys/class/net/asp${process.pid}`));
   }
 
-  #spawn(program: string, oldDisk: string | undefined): Pod {
+  #spawn(role: Pod["role"], program: string, oldDisk: string | undefined): Pod {
     const id = this.#pods.length + 1;
     if (this.#isClosed) throw new Error("the play has ended");
     if (id > PODS_MAX) throw new Error("the play needs more addresses");
     const { env, readiness, volumePath } = this.setup;
     const disk = oldDisk ?? join(this.#root, `disk-${id}`);
     if (this.#isCut) this.#network.disconnect(id);
-    this.#publish(id);
+    if (role === "instance") this.#publish(id);
     const container = ["unshare", "--mount", "sh", "-c", 'mount --bind hosts /etc/hosts && exec "$@"', "sh"];
     const [command, ...words] = [
       ...RESERVED_CPU,
@@ -158,7 +170,12 @@ export class Platform {
       process.execPath,
       program,
     ];
-    const own = { DATA: env["DATA"]?.replace(volumePath, disk), ASPEN_SECRET: "5e".repeat(32), RESOLV_MULTI: "on" };
+    const own = {
+      DATA: env["DATA"]?.replace(volumePath, disk),
+      BACKUPS: this.backups,
+      ASPEN_SECRET: "5e".repeat(32),
+      RESOLV_MULTI: "on",
+    };
     const child = spawn(command, words, { cwd: this.#root, env: { ...process.env, ...env, ...own } });
     const ended = once(child, "close").then(([code, signal]) => {
       pod.state = "ended";
@@ -169,7 +186,7 @@ export class Platform {
       return code ?? signal;
     });
     const url = `http://${this.#network.host(id)}:${readiness.port}`;
-    const pod: Pod = { id, url, disk, child, ended, state: "starting", isWarned: false };
+    const pod: Pod = { id, role, url, disk, child, ended, state: "starting", isWarned: false };
     for (const output of [child.stdout, child.stderr]) {
       let entry = "";
       createInterface(output).on("line", (line) => {
@@ -186,10 +203,11 @@ export class Platform {
     return pod;
   }
 
-  /** The name has the address of every pod from its start to its end. */
+  /** The name has the address of every instance from its start to its end. */
   #publish(...starting: readonly number[]): void {
     const name = this.setup.env["PEERS"]?.split(":")[0];
-    const ids = [...this.#pods.filter(({ state }) => state !== "ended").map(({ id }) => id), ...starting];
+    const instances = this.#pods.filter(({ role, state }) => role === "instance" && state !== "ended");
+    const ids = [...instances.map(({ id }) => id), ...starting];
     const lines = ids.map((id) => `${this.#network.host(id)} ${name}\n`).join("");
     // The file is mounted, so it cannot be replaced; and a pod must never find it truncated.
     writeFileSync(join(this.#root, "hosts"), lines.padEnd(HOSTS_BYTES, "\n"), { flag: "r+" });

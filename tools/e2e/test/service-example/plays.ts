@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { onTestFailed, onTestFinished } from "vitest";
 import { timeUntil } from "../../src/bounded-wait.ts";
 import { namespaceProblem } from "../../src/network-namespaces.ts";
+import { untilBackedUp } from "../backed-up.ts";
 import { Load } from "./load.ts";
 import { Platform, type Pod } from "./platform.ts";
 import { ProxiedUsers } from "./proxied-users.ts";
@@ -95,6 +96,27 @@ export class Service {
     return eveningMs;
   }
 
+  /** Waits for a backup of all writes, stops all instances, deletes their disks, and starts new ones. */
+  async loseAllDisks(): Promise<void> {
+    const platform = this.#platform;
+    await this.#begin("the loss of all disks");
+    await this.#load.stop();
+    await untilBackedUp(platform.backups ?? assert.fail(`${platform.setup.file} has no backups`));
+    const pods = platform.ready;
+    await Promise.all(pods.map((pod) => platform.stop(pod)));
+    for (const { disk } of pods) rmSync(disk, { recursive: true });
+    await this.scaleUp(pods.length);
+  }
+
+  /** Expects that one worker runs a job before `event` and one after it, and then exits with 0 at SIGTERM. */
+  async expectWorkerOutlasts(event: () => Promise<void>): Promise<void> {
+    const worker = await this.#platform.startWorker();
+    await this.#expectJob("before");
+    await event();
+    await this.#expectJob("after");
+    await this.#platform.stop(worker);
+  }
+
   /** Runs `deploy` while users send requests through a proxy, and expects the right answer to each. */
   async expectNoRequestLost(deploy: () => Promise<void>): Promise<void> {
     const users = await ProxiedUsers.start(this.#platform);
@@ -148,6 +170,16 @@ export class Service {
   async #begin(step: string): Promise<void> {
     await this.#expectWrites("large");
     this.#platform.note(`== ${step}, after ${this.#load.acknowledged.length} writes`);
+  }
+
+  async #expectJob(name: string): Promise<void> {
+    const [{ url }] = this.#platform.ready as [Pod];
+    await timeUntil(ANSWER_MS_MAX, `the job "${name}" is added`, async () => {
+      const { ok } = await fetch(`${url}/values/${name}`, { method: "PUT", body: "one two three" });
+      return ok && (await fetch(`${url}/jobs/${name}`, { method: "POST" })).status === 202;
+    });
+    const isCounted = async () => (await (await fetch(`${url}/values/${name}.words`)).text()) === "3";
+    await timeUntil(ANSWER_MS_MAX, `the result of the job "${name}"`, isCounted);
   }
 
   async #untilStatus(pod: Pod, status: number): Promise<void> {

@@ -36,12 +36,13 @@ export function found(pattern: RegExp, text: string): string[] {
 const [variables = "", program = ""] = found(/^ENV (.+)$[^]*^CMD \["node", "([^"]+)"\]$/m, exampleText("Dockerfile"));
 const IMAGE_ENV = Object.fromEntries(variables.split(" ").map((pair) => pair.split("=")));
 export const PROGRAM = program;
+export const WORKER = "worker.ts";
 
 /** Reads a constant, or the default of a variable, from the program. */
-export const programMs = (name: string): number =>
-  Number(found(new RegExp(`${name} = "?([\\d_]+)`), exampleText(PROGRAM))[0]?.replaceAll("_", ""));
+export const programMs = (name: string, file = PROGRAM): number =>
+  Number(found(new RegExp(`${name} = "?([\\d_]+)`), exampleText(file))[0]?.replaceAll("_", ""));
 
-const durationMs = (text: string): number => 1_000 * Number(found(/^(\d+)s$/, text)[0]);
+export const durationMs = (text: string): number => 1_000 * Number(found(/^(\d+)s$/, text)[0]);
 
 function composeSetup(file: string): Setup {
   const { app } = parse(exampleText(file)).services;
