@@ -55,10 +55,13 @@ export const RELEASE_0_5_0: EarlierRelease = {
   commit: "c3144fd964a124d5de058bc5b91295d8698853f4",
 };
 
-export const LAST_RELEASE: EarlierRelease = {
+/** The last release without automatic backups and `voter: false`. */
+export const RELEASE_0_6_0: EarlierRelease = {
   version: "0.6.0",
   commit: "7a98ae46aacfa2bf1670d297efaa78477610a8ec",
 };
+
+export const LAST_RELEASE: EarlierRelease = { ...RELEASE_0_6_0 };
 
 export function isLater(release: EarlierRelease, than: EarlierRelease): boolean {
   return release.version.localeCompare(than.version, "en", { numeric: true }) > 0;

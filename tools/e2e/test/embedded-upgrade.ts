@@ -21,7 +21,12 @@ const WRITES_BETWEEN_STEPS = 10;
 /** The pause between the writes of an instance. At this rate, three instances keep two cores busy. */
 export const PAUSE_MS = 20;
 
-function startInstance({ module, version }: typeof CURRENT, name: string, options: OpenOptions, pauseMs = PAUSE_MS) {
+export function startInstance(
+  { module, version }: typeof CURRENT,
+  name: string,
+  options: OpenOptions,
+  pauseMs = PAUSE_MS,
+) {
   const words = ["--conditions=@aspenjs/source", PROGRAM, module, name, JSON.stringify(options), version, `${pauseMs}`];
   const child = spawn(process.execPath, words);
   const ended = once(child, "close");
@@ -31,21 +36,31 @@ function startInstance({ module, version }: typeof CURRENT, name: string, option
   };
   onTestFinished(kill);
   let count = 0;
+  let isResting = false;
   let errors = "";
-  createInterface(child.stdout).on("line", (line) => (count = Number(line)));
+  createInterface(child.stdout).on("line", (line) => {
+    if (line === "resting") isResting = true;
+    else count = Number(line);
+  });
   child.stderr.setEncoding("utf8").on("data", (text: string) => (errors += text));
   return {
     name,
     options,
     kill,
+    errors: () => errors,
     acknowledged: () => Array.from({ length: count }, (_, item) => `${name}/${item}`),
-    async advance(): Promise<void> {
+    async advance(msMax = STEP_MS_MAX): Promise<void> {
       const target = count + WRITES_BETWEEN_STEPS;
-      await eventually(STEP_MS_MAX, `${name} writes`, () => count >= target || child.exitCode !== null).catch(
+      await eventually(msMax, `${name} writes`, () => count >= target || child.exitCode !== null).catch(
         (cause: unknown) =>
           Promise.reject(new Error(`${name} has made ${count} writes, and printed: ${errors}`, { cause })),
       );
       expect(child.exitCode, errors).toBeNull();
+    },
+    /** Ends the writes and the worker, and leaves the node running. */
+    async rest(): Promise<void> {
+      child.stdin.write("rest\n");
+      await eventually(STEP_MS_MAX, `${name} rests`, () => isResting);
     },
     async stop(): Promise<void> {
       child.stdin.end();
@@ -72,7 +87,7 @@ async function expectAllWork(
   }
 }
 
-function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers: readonly string[]): number {
+export function placeOf({ addresses }: { readonly addresses: readonly string[] }, peers: readonly string[]): number {
   return peers.findIndex((peer) => addresses[0]?.includes(`/${peer.split(":")[1]}/`));
 }
 
