@@ -13,13 +13,8 @@ import { CURRENT, placeOf, prepareRelease, startInstance, STEP_MS_MAX } from "./
 type Instance = ReturnType<typeof startInstance>;
 
 const PAUSE_MS = 300;
-/** An instance starts from the sources, which can take minutes on a busy machine. */
-const START_MS_MAX = 300_000;
-const PATIENT = { timeout: STEP_MS_MAX, interval: 200 };
-const secret = "5a".repeat(32);
 
-const advance = (instances: readonly Instance[]) =>
-  Promise.all(instances.map((instance) => instance.advance(START_MS_MAX)));
+const advance = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.advance()));
 const hasRestored = (instance: Instance): boolean => instance.errors().includes("[ASPEN_RESTORED]");
 
 /** Adds and runs jobs. The returned function ends that, and returns their number, or throws if any call has failed. */

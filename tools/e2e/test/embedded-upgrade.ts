@@ -49,9 +49,9 @@ export function startInstance(
     kill,
     errors: () => errors,
     acknowledged: () => Array.from({ length: count }, (_, item) => `${name}/${item}`),
-    async advance(msMax = STEP_MS_MAX): Promise<void> {
+    async advance(): Promise<void> {
       const target = count + WRITES_BETWEEN_STEPS;
-      await eventually(msMax, `${name} writes`, () => count >= target || child.exitCode !== null).catch(
+      await eventually(STEP_MS_MAX, `${name} writes`, () => count >= target || child.exitCode !== null).catch(
         (cause: unknown) =>
           Promise.reject(new Error(`${name} has made ${count} writes, and printed: ${errors}`, { cause })),
       );
