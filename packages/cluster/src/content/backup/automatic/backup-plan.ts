@@ -134,7 +134,7 @@ export function rivalProblem(view: BackupView, location: string): string | undef
       : "another cluster";
   return (
     `${other} also uses ${location} for backups. Neither removes the other's, but a restore may have to ask which one is meant. ` +
-    `Stop the cluster that you do not need, and move its files away: this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`
+    `Stop the cluster whose data you can lose, and move its files away: this cluster has aspen-${own.id}*, and the other aspen-${rival.id}*`
   );
 }
 

@@ -41,7 +41,7 @@ export function planRestore(view: RestoreView): RestorePlan {
   if (candidates.length > 1) {
     return wait(
       `${location} has backups of ${candidates.length} clusters, and any of them could be the latest. List them with ` +
-        `"aspen backup ls", and restore one with "aspen-node restore", or move the files of the others away; ${OTHER_CHOICES}`,
+        `"aspen backup ls", and restore one with "aspen-node restore", or move the files of the others away. That loses the data of the others; ${OTHER_CHOICES}`,
     );
   }
   const history = series === undefined ? [] : historyOf(all, series);
@@ -49,7 +49,7 @@ export function planRestore(view: RestoreView): RestorePlan {
   if (newest !== undefined && !mayRestore) {
     return wait(
       `no instance has data, but ${location} has backups, the latest from ${newest.date}. ` +
-        `To restore it, set backups.restore to "latest"; ${OTHER_CHOICES}`,
+        `To restore it, which loses all later writes, set backups.restore to "latest"; ${OTHER_CHOICES}`,
     );
   }
   const life = signOfLife(view, markersAround(all, series));
