@@ -11,7 +11,8 @@ const KEYS = Array.from({ length: 100 }, (_, index) => `keys/${index}`);
 /** With this value, a backup has two parts. */
 const LARGE = randomBytes(7_000_000).toString("base64");
 const NAP_MS = 90_000;
-const MARKER_SILENCE_MS = 75_000;
+/** The instances wait for 75 s after a kill, and the test may notice the start of that wait late. */
+const MARKER_WAIT_MS_MIN = 70_000;
 const STALL = { kind: "stall", afterBytes: 200_000 } as const;
 
 let server: SeaweedFs;
@@ -35,9 +36,9 @@ test.concurrent("a kill in the middle of an upload, with more than 1,000 other o
   expect(await folder.unfinished()).toContain(last.failedName);
 
   service.inject();
-  const restoreMs = await expectRestore(service, last);
-  expect(restoreMs).toBeGreaterThan(MARKER_SILENCE_MS);
-  expect(restoreMs).toBeLessThan(120_000);
+  const waitedMs = await expectRestore(service, last);
+  expect(waitedMs).toBeGreaterThan(MARKER_WAIT_MS_MIN);
+  expect(waitedMs).toBeLessThan(120_000);
   await until(async () => !(await folder.unfinished()).includes(last.failedName));
   await until(async () => !(await folder.names(".backup")).includes(last.names[0] ?? ""));
   expect(await folder.names(".backup")).toContain(last.name);
@@ -100,7 +101,7 @@ test.concurrent("a full destination, a clean stop, and wrong credentials", async
   expect((await service.reports()).filter(({ clusterId }) => clusterId !== undefined)).toEqual([]);
   await service.kill();
 
-  expect(await expectRestore(service, last, { keepsDisks: true })).toBeLessThan(MARKER_SILENCE_MS);
+  expect(await expectRestore(service, last, { keepsDisks: true })).toBeLessThan(MARKER_WAIT_MS_MIN);
 });
 
 async function startAndFill(service: Service): Promise<void> {
@@ -141,7 +142,7 @@ async function makeLastBackup(service: Service, fault: S3Fault) {
   return { name, names, failedName, nap: { id, receipt } };
 }
 
-/** Starts the instances, and checks that the service is back. @returns the milliseconds until every `open` had resolved */
+/** Starts the instances, and checks that the service is back. @returns the milliseconds that they waited before the download */
 async function expectRestore(
   service: Service,
   last: Awaited<ReturnType<typeof makeLastBackup>>,
@@ -150,11 +151,14 @@ async function expectRestore(
   if (!keepsDisks) await service.deleteDisks();
   const sent = requestsFromNow(service);
   await service.start();
+  await until(() => sent().flat().length > 0);
   const startMs = performance.now();
+  const restorerCount = () => sent().filter((requests) => requests.some(({ path }) => path.endsWith(last.name))).length;
+  await until(restorerCount);
+  const waitedMs = performance.now() - startMs;
   await service.opened();
-  const restoreMs = performance.now() - startMs;
   const reports = await service.reports();
-  expect(sent().filter((requests) => requests.some(({ path }) => path.endsWith(last.name))).length).toBe(1);
+  expect(restorerCount()).toBe(1);
   expect(new Set(reports.map(({ clusterId }) => clusterId)).size).toBe(1);
   for (const { warnings } of reports) {
     expect(warnings.filter(({ code }) => code !== "ASPEN_BACKUP")).toMatchObject([
@@ -175,7 +179,7 @@ async function expectRestore(
   for (const name of [...WORKERS, "schedule"]) await until(() => aspen.get(`ran/${name}`));
   // The step before the sleep returns a random receipt, so an equal one shows that it has not run again.
   expect(await aspen.queue("naps").result(last.nap.id)).toBe(last.nap.receipt);
-  return restoreMs;
+  return waitedMs;
 }
 
 /** Answers every fifth request with 503, and stalls the first one that matches. */
