@@ -31,7 +31,8 @@ export async function stageRestore(options: UnpackOptions): Promise<Record<"comm
 async function changesOf(directory: string, contentFolders: readonly string[]): Promise<PendingChanges> {
   const staged = await storeFilesIn(dataPaths(directory).staging);
   const removed = (await storeFilesIn(directory)).filter((path) => !staged.includes(path));
-  return { replaced: [...staged, ...contentFolders], removed };
+  // The book of peers is signed with the key of the empty node.
+  return { replaced: [...staged, ...contentFolders], removed: [...removed, "peers.book"] };
 }
 
 async function storeFilesIn(root: string): Promise<readonly string[]> {
