@@ -30,7 +30,8 @@ const USES_BOTH_CORES = /^tools\/(sim|fuzz)\//;
  * These long tests run one file at a time. Each keeps many instances busy, which must hand over their votes and renew
  * their leases within the real deadlines of the product.
  */
-const NEEDS_THE_MACHINE = /\/(service-example\/|upgrades-from-|embedded-upgrade\.)/;
+const NEEDS_THE_MACHINE =
+  /\/(service-example\/|backups\/lost-disks|backups-upgrade\.|upgrades-from-|embedded-upgrade\.)/;
 /**
  * Node.js loads these modules itself, as it does for users. It compiles each once for all processes of a run, whereas Vitest's
  * loader compiles them again for each test file, and makes every use of an import a call.

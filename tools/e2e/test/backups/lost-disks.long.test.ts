@@ -142,7 +142,7 @@ async function makeLastBackup(service: Service, fault: S3Fault) {
   return { name, names, failedName, nap: { id, receipt } };
 }
 
-/** Starts the instances, and checks that the service is back. @returns the milliseconds that they waited before the download */
+/** Starts the instances, and checks that the service is back. @returns the milliseconds until every `open` had resolved */
 async function expectRestore(
   service: Service,
   last: Awaited<ReturnType<typeof makeLastBackup>>,
@@ -155,9 +155,9 @@ async function expectRestore(
   const startMs = performance.now();
   const restorerCount = () => sent().filter((requests) => requests.some(({ path }) => path.endsWith(last.name))).length;
   await until(restorerCount);
-  const waitedMs = performance.now() - startMs;
   await service.opened();
   const reports = await service.reports();
+  const waitedMs = performance.now() - startMs;
   expect(restorerCount()).toBe(1);
   expect(new Set(reports.map(({ clusterId }) => clusterId)).size).toBe(1);
   for (const { warnings } of reports) {

@@ -40,8 +40,6 @@ export async function createService(server: SeaweedFs, name: string) {
   const peers = (await freePorts(3)).map((port) => `127.0.0.1:${port}`);
   const secret = randomBytes(32).toString("hex");
   const backups = { to: `s3://${server.bucket}/${name}`, everyMs: 6_000, keep: KEEP, restore: "latest" } as const;
-  // Several services share the CPU, and each election would abort a backup.
-  const config = { heartbeatMs: 300, electionMsMin: 4_000, electionMsMax: 6_000 };
   // Each instance has its own proxy, so that the requests show which of them has restored.
   const proxies = await Promise.all(peers.map(() => startS3Proxy(server.endpoint)));
   for (const proxy of proxies) resources.defer(() => proxy.stop());
@@ -65,7 +63,6 @@ export async function createService(server: SeaweedFs, name: string) {
           peers,
           secret,
           backups,
-          config,
         });
       }
     },
