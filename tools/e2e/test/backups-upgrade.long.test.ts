@@ -13,6 +13,8 @@ import { CURRENT, placeOf, prepareRelease, startInstance, STEP_MS_MAX } from "./
 type Instance = ReturnType<typeof startInstance>;
 
 const PAUSE_MS = 300;
+const PATIENT = { timeout: STEP_MS_MAX, interval: 200 };
+const secret = "5a".repeat(32);
 
 const advance = (instances: readonly Instance[]) => Promise.all(instances.map((instance) => instance.advance()));
 const hasRestored = (instance: Instance): boolean => instance.errors().includes("[ASPEN_RESTORED]");

@@ -2,7 +2,7 @@ import type { KeyValueStateMachine, Logger, LogStore, StorageFault } from "@aspe
 import { dataPaths } from "@aspenjs/data-directory";
 import { faultError } from "@aspenjs/data-directory/internal";
 import { availableBytes } from "@aspenjs/data-directory/internal/fs";
-import { type DirectoryGuard } from "@aspenjs/runtime/internal/fs";
+import type { DirectoryGuard } from "@aspenjs/runtime/internal/fs";
 import { openSqliteStateMachine } from "@aspenjs/state-machine/sqlite";
 import { cacheBytesOf, type NodeConfig } from "../foundation/node-config.ts";
 

@@ -37,10 +37,9 @@ export type NodeWithFeatures = ReturnType<typeof addFeatures>;
 /** Creates the features of a node and connects them. Nothing runs before `startServices`. */
 export function addFeatures(foundation: NodeFoundation & PeerRecords, references: ReferencedBlobs | undefined) {
   // A node with documents never counts as alone, because they have outside peers and change without log entries.
-  const isAlone = (): boolean => raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
+  const isAlone = (): boolean => node.raft.view.leading?.peers.length === 0 && documents?.catalog.isUsed !== true;
   const pollScheduler = new PollScheduler(foundation.clock, isAlone);
   const node = { ...foundation, pollScheduler, ...createAuthentication(foundation) };
-  const { raft, transport } = node;
   const { registry, ...registration } = registryFeature(node);
   const { writeLevel, ...writeLevels } = writeLevelFeature(node);
   const clients = createClientEntrance(node, registry, (error): unknown => explain(error));
@@ -72,13 +71,13 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
     { name: "stores", stop: () => closeStores(node, automaticBackups) },
     ticketsFeature(node, { clients, onRevoked: () => documents?.applyRevocations() }),
     serviceOf("peer connections", node.connections),
-    serviceOf("transport", transport),
+    serviceOf("transport", node.transport),
     // The check for a clone of this node comes before anything that opens a session with a peer.
     cloneCheck,
     // The registry starts before consensus, which dials the members, because it may know newer addresses.
     registration,
     spaceFeature(node.space, documents && (() => documents.measure())),
-    serviceOf("consensus", raft),
+    serviceOf("consensus", node.raft),
     { name: "polls", ...node.storageWatch.polling(pollScheduler), onApplied: () => pollScheduler.noteApplied() },
     timing,
     { name: "leader duties", stop: (): void => leaderTerms.setLeading(false) },
@@ -102,7 +101,7 @@ export function addFeatures(foundation: NodeFoundation & PeerRecords, references
 
   const { features, leaderTerms, onApplied, listFeatures }: Hooks = hooksOf(list, node);
   clients.serve(merge(list, "handlers"));
-  servePeers(transport, { ...merge(list, "peerHandlers"), listFeatures });
+  servePeers(node.transport, { ...merge(list, "peerHandlers"), listFeatures });
   const reached = { clients, registry, time, leases, documents, observe, controller, formation, bootstrap };
   return { ...node, ...reached, automaticBackups, depart, warnings, features, leaderTerms, onApplied };
 }

@@ -4,6 +4,7 @@
  * `@aspenjs/cluster` describes the format.
  */
 import type { BackupDestination } from "@aspenjs/api";
+import { isErrorOf } from "@aspenjs/runtime/internal";
 
 export const FILE_PREFIX = "aspen-";
 
@@ -101,7 +102,7 @@ function fieldsOf(text: string): Readonly<Record<string, unknown>> {
     const fields = Object(JSON.parse(text)) as Record<string, unknown>;
     return fields["format"] === FORMAT ? fields : {};
   } catch (error) {
-    if (error instanceof SyntaxError) return {};
+    if (isErrorOf(error, SyntaxError)) return {};
     throw error;
   }
 }

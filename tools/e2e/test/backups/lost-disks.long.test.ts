@@ -30,7 +30,8 @@ test.concurrent("a kill in the middle of an upload, with more than 1,000 other o
   const { folder } = service;
   // These names sort before those of every series, so the first page of a listing has no file of Aspen.
   const foreign = Array.from({ length: 1_010 }, (_, index) => `aspen--${1_000 + index}.foreign`);
-  await Promise.all([startAndFill(service), Array.fromAsync(foreign, folder.put)]);
+  for (const name of foreign) await folder.put(name);
+  await startAndFill(service);
   const last = await makeLastBackup(service, STALL);
   await service.kill();
   expect(await folder.unfinished()).toContain(last.failedName);
