@@ -98,7 +98,9 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
     ]);
   if (commandLine.supervisor !== undefined) {
     const script = realpathSync(process.argv[1] ?? "");
-    const backups = commandLine.supervisor === "systemd" ? backupOptionsOf(await reread()) : undefined;
+    // Only flags count, because a unit is often printed before its configuration file exists.
+    const backups =
+      commandLine.supervisor === "systemd" ? backupOptionsOf(mergeSettings([commandLine.settings])) : undefined;
     process.stdout.write(
       serviceFile(commandLine.supervisor, { node: process.execPath, script, version: ownVersion() }, backups),
     );
