@@ -1,8 +1,8 @@
 import { isIrohAddress } from "@aspenjs/api/internal";
-import { lookup } from "node:dns/promises";
 import { networkInterfaces } from "node:os";
 import { AspenError } from "@aspenjs/api";
 import { systemErrorCode } from "@aspenjs/runtime/internal/fs";
+import { loadDns } from "./name-lookup.ts";
 
 /**
  * Replaces the host name in an address to listen on with its IP address. An address of a relay stays as it is.
@@ -12,7 +12,7 @@ export async function withIpAddress(address: string): Promise<string> {
   const [, host, rest = ""] = /^\/dns\/([^/]+)(\/.*)$/.exec(address) ?? [];
   if (host === undefined || rest.includes("/p2p-circuit") || isIrohAddress(address)) return address;
   try {
-    const found = await lookup(host, { order: "ipv4first" });
+    const found = await loadDns().lookup(host, { order: "ipv4first" });
     return `/ip${found.family}/${found.address}${rest}`;
   } catch (cause) {
     const problem = `cannot listen on ${host}: the name does not resolve (${systemErrorCode(cause)})`;

@@ -1,4 +1,3 @@
-import { lookup } from "node:dns/promises";
 import { AspenError } from "@aspenjs/api";
 
 /**
@@ -14,8 +13,15 @@ const NAME_AND_PORT = /^\/dns([46]?)\/([^/]+)(\/tcp\/\d+|\/udp\/\d+\/quic-v1)$/;
 export async function resolveMember(member: string): Promise<readonly string[]> {
   const [, version, name, rest] = NAME_AND_PORT.exec(member) ?? [];
   if (name === undefined) return [member];
-  const found = await lookup(name, { all: true, family: Number(version) }).catch((cause: Error) => {
-    throw new AspenError("unavailable", cause.message, { cause });
-  });
+  const found = await loadDns()
+    .lookup(name, { all: true, family: Number(version) })
+    .catch((cause: Error) => {
+      throw new AspenError("unavailable", cause.message, { cause });
+    });
   return [...new Set(found.map(({ family, address }) => `/ip${family}/${address}${rest}`))];
+}
+
+/** Loads the resolver on first use, so that a command which dials by a ticket starts without it. */
+export function loadDns() {
+  return process.getBuiltinModule("node:dns/promises");
 }
