@@ -23,6 +23,7 @@ export const NODE_WITH_SOURCES: Command = [process.execPath, `--conditions=${SOU
 /** Further packages that the manual's programs import, each with the folder in whose `node_modules` it is found. */
 const ADDITIONS = {
   yjs: "packages/docs-crdt",
+  "@aws-sdk/client-s3": "packages/s3",
   "@types/react": ".",
   "y-protocols": "examples/notes",
   vite: "examples/notes",

@@ -15,15 +15,15 @@ const installation = linkSources(directory);
 const quoted = (words: readonly string[]): string => words.map((word) => `"${word}"`).join(" ");
 const node = quoted(installation.node);
 const aspen = quoted([process.execPath, ...installation.aspen]);
-const backend = lastProgramOf("own-backend.md");
+const backend = programsOf("own-backend.md").findLast((code) => code.includes("withLogStore")) ?? "";
 
 copyExamples("examples/own-backends", directory);
 writeFileSync(join(directory, "package.json"), '{"type":"module"}');
 writeFileSync(join(directory, "backend.ts"), backend);
 afterAll(() => shell.close().then(() => rmSync(directory, { recursive: true })));
 
-function lastProgramOf(guide: string): string {
-  return pagePrograms(readFileSync(join(ROOT_DIRECTORY, "docs/guides", guide), "utf8")).at(-1)?.code ?? "";
+function programsOf(guide: string): string[] {
+  return pagePrograms(readFileSync(join(ROOT_DIRECTORY, "docs/guides", guide), "utf8")).map(({ code }) => code);
 }
 
 test("the guide and the example have the same parts, which pass the suites and the crash test", SLOW, async () => {
@@ -42,7 +42,7 @@ test("the guide's node runs twice, and the doctor says what it cannot check", SL
 });
 
 test("the guide's snapshot reaches the follower's disk in each of two runs", SLOW, async () => {
-  writeFileSync(join(directory, "counter.ts"), lastProgramOf("own-state-machine.md"));
+  writeFileSync(join(directory, "counter.ts"), programsOf("own-state-machine.md").at(-1) ?? "");
   expect(await shell.run(`${node} counter.ts && ${node} counter.ts`)).toContain("5\n10");
 });
 
