@@ -98,7 +98,7 @@ async function readTask(errors: LogOutput): Promise<Task | undefined> {
     ]);
   if (commandLine.supervisor !== undefined) {
     const script = realpathSync(process.argv[1] ?? "");
-    // Only flags count, because a unit is often printed before its configuration file exists.
+    // The systemd unit takes its backup settings only from flags, because the configuration file may not exist yet.
     const backups =
       commandLine.supervisor === "systemd" ? backupOptionsOf(mergeSettings([commandLine.settings])) : undefined;
     process.stdout.write(

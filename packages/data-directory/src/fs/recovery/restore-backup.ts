@@ -31,7 +31,7 @@ export interface RestoreBackupOptions {
   readonly logStore?: LogStoreKind | undefined;
   readonly logger?: Logger;
   readonly onBegun?: (head: BackupHead) => void;
-  /** Changes each page of entries on its way into the new state. @internal */
+  /** Rewrites each batch of the backup's keys and values before the restore stores it. @internal */
   readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   /** Adds entries that the backup does not have. @internal */
   readonly additions?: Additions | undefined;

@@ -13,7 +13,7 @@ import { FoundedNode, type FoundedNodeOptions } from "./founded-node.ts";
 export interface UnpackOptions extends FoundedNodeOptions {
   readonly source: AsyncIterable<Uint8Array>;
   readonly onBegun?: (head: BackupHead) => void;
-  /** Changes each page of entries on its way into the new state. */
+  /** Rewrites each batch of the backup's keys and values before the restore stores it. */
   readonly amend?: (entries: readonly KeyValueEntry[]) => readonly KeyValueEntry[];
   readonly additions?: Additions | undefined;
 }

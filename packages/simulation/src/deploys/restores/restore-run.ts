@@ -10,7 +10,7 @@ import { VirtualDestination } from "./virtual-destination.ts";
 
 /** How long a service may take to become ready after the last crash or fault. */
 export const AFTER_CRASH_MS = 120_000;
-/** How long it may take if it has no marker to wait for. This covers discovery, the restore, and the joins. */
+/** How long a service may take to become ready after a clean stop. This covers discovery, the restore and the joins. */
 export const AT_ONCE_MS = 30_000;
 /** How late a backup may be complete. */
 const BACKUP_DELAY_MS_MAX = 8_000;

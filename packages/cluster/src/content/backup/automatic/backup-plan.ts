@@ -46,7 +46,7 @@ export type BackupPlan =
   | { readonly kind: "storeRecord"; readonly own: OwnSeries }
   | Upload
   | { readonly kind: "verify"; readonly ledger: BackupLedger; readonly backup: LedgerBackup }
-  /** The latest attempt is verified. Old backups can go, and `upload` follows when it is due. */
+  /** The newest backup is intact, so the leader removes old ones. It makes the next one after `dueInMs`. */
   | { readonly kind: "prune"; readonly own: Series; readonly dueInMs: number; readonly upload: Upload };
 
 export interface Upload {

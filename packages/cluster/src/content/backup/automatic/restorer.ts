@@ -44,7 +44,7 @@ export interface RestorerDeps extends Needs<
 interface Claim {
   /** The ledger of the cluster which the restore makes. */
   readonly ledger: BackupLedger;
-  /** The markers of ended nodes. They count as ended until they change, although a long restore does not watch them. */
+  /** The marker files that had stopped changing at the claim. A long download must not restart the wait for them. */
   readonly ended: readonly Marker[];
 }
 
