@@ -4,11 +4,12 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, vi } from "vitest";
+import { expect, onTestFailed, onTestFinished, vi } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 /** A limit for a hanging process. */
 const END_MS_MAX = 120_000;
+const SHOWN_LOG_CHARS = 5_000;
 
 type StdioOptions = "ignore" | "pipe" | number;
 
@@ -58,6 +59,10 @@ export class NodeProgram {
     });
   }
 
+  get log(): string {
+    return this.#errors;
+  }
+
   /** Resolves when the log contains the text. */
   async logged(text: string): Promise<void> {
     await vi.waitUntil(() => this.#errors.includes(text), { timeout: END_MS_MAX, interval: 20 });
@@ -82,6 +87,7 @@ export class NodeProgram {
 export async function createProgramFolder() {
   const root = await mkdtemp(join(tmpdir(), "aspen-node-"));
   const started: NodeProgram[] = [];
+  onTestFailed(() => console.error(started.map(({ log }) => log.slice(-SHOWN_LOG_CHARS)).join("\n\n")));
   onTestFinished(async () => {
     for (const { child } of started) child.kill("SIGKILL");
     await Promise.all(started.map(({ ended }) => ended));

@@ -118,9 +118,15 @@ export class PeerDialer {
   }
 
   async #openSession(address: string, link: SessionLink, signal: AbortSignal): Promise<PeerId> {
-    const session = this.#sessions.adopt(link);
-    if (session === undefined) throw new AspenError("resource_exhausted", "too many connections");
-    const peerId = await this.#untilOpen(session, signal);
+    const { peerId } = link;
+    if (this.#sessions.open(peerId) === undefined) {
+      const session = this.#sessions.adopt(link);
+      if (session === undefined) throw new AspenError("resource_exhausted", "too many connections");
+      await this.#untilOpen(session, signal);
+    } else {
+      // An address without a peer id may lead to a connected peer. A second session would fail the calls of the first.
+      link.close();
+    }
     if (this.#sessions.open(peerId) !== undefined && this.#peersByAddress.size < this.#limits.connectionsMax) {
       this.#peersByAddress.set(address, peerId);
     }

@@ -59,3 +59,18 @@ test.each([
   expect(error.message).toContain("clone");
   expect(error.details.isOwnAddress).toBe(isOwnAddress);
 });
+
+test.each(["/ip4/127.0.0.1/tcp/0", "/ip4/127.0.0.1/tcp/0/ws", "/ip4/127.0.0.1/udp/0/quic-v1"])(
+  "TG5: a dial that meets a connected peer on %s keeps the open session",
+  async (listen) => {
+    const [{ endpoint: dialer }, { endpoint: peer, port }] = [await start(listen), await start(listen)];
+    await dialer.connect(peer.addresses[0] ?? "", DEADLINE);
+    const events: unknown[] = [];
+    dialer.onPeerEvent((event) => events.push(event));
+    const address = listen.replace(/\/0\b/, `/${port}`);
+    expect(await dialer.connect(address, DEADLINE)).toBe(peer.localPeerId);
+    // A probe takes several round trips, which is longer than a second session would need to replace the first.
+    await dialer.probe(address, DEADLINE);
+    expect([events, peer.connectedPeers]).toEqual([[], [dialer.localPeerId]]);
+  },
+);

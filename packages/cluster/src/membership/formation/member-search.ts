@@ -175,7 +175,7 @@ export class MemberSearch {
 
   /**
    * Finds the address at which this peer really answers, by probes, which open no session. Another member may have
-   * taken over an old address, and a second session with that member would replace the first.
+   * taken over an old address.
    * @throws AspenError
    */
   async #addressOf({ peerId, addresses }: PeerAddress): Promise<string> {
