@@ -3,7 +3,7 @@ import { contactOfFailure } from "@aspenjs/api/internal";
 import { waitAtMost } from "@aspenjs/runtime/internal";
 import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
-import { withoutPeerId } from "../formation/formation-plan.ts";
+import { withoutPeerId } from "../formation/address-reports.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
 import type { RegistryKeeper } from "../registry/registry-keeper.ts";
 import type { Standing } from "./departure-plan.ts";

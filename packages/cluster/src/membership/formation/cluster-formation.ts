@@ -7,14 +7,10 @@ import type { FoundingGuard } from "../bootstrap/founding-guard.ts";
 import { ListAgreement } from "../bootstrap/list-agreement.ts";
 import type { LocalController } from "../changes/local-controller.ts";
 import type { MemberContent } from "../changes/member-content.ts";
+import { memberCount } from "./address-reports.ts";
 import { ContentFetch, type ContentState } from "./content-fetch.ts";
-import {
-  foundingPeers,
-  memberCount,
-  unlistedMembers,
-  type FormationPlan,
-  type FormationView,
-} from "./formation-plan.ts";
+import { foundingPeers, unlistedMembers, type FormationPlan } from "./formation-plan.ts";
+import type { FormationView } from "./formation-view.ts";
 import { foundingPartOf, planGuardedFormation } from "./guarded-plan.ts";
 import { instanceStateOf, type InstanceState } from "./instance-state.ts";
 import type { LeaderAnswer, LeaderCalls } from "./leader-calls.ts";

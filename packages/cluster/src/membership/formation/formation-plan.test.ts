@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { down, empty, reportOf, SELF, strangerOf, viewOf, withLog } from "../../../test/formation-views.ts";
 import { addressOf, membershipOf, peerOf, recordOf } from "../../../test/member-fakes.ts";
+import { addressOf as textOfAddress } from "./address-reports.ts";
 import {
-  addressOf as textOfAddress,
   foundingPeers,
   isKnownMemberConnected,
   kinshipOf,

@@ -21,53 +21,21 @@ import {
   type NodeRecord,
   type PeerId,
 } from "@aspenjs/api";
-import { shortAddress, type ClusterMessageAnswerOf, type NodeDescription } from "@aspenjs/protocol/internal";
 import { planBootstrap } from "../bootstrap/bootstrap-plan.ts";
-import { explainOwnAddresses, type OwnAddresses } from "../peers/own-addresses.ts";
+import { explainOwnAddresses } from "../peers/own-addresses.ts";
+import {
+  addressOf,
+  answeringNodes,
+  isCountUnknown,
+  memberCount,
+  missingOf,
+  nameOf,
+  possibleVoters,
+} from "./address-reports.ts";
+import type { FormationView } from "./formation-view.ts";
 import type { SearchView } from "./member-search.ts";
 import type { AddressReport } from "./member-survey.ts";
 import { cloneError, otherClusterError, refusal, removedError, survivorText } from "./refusals.ts";
-
-/**
- * The answer of a stranger: a connected node that has the secret and is not a member. It says which cluster it belongs
- * to.
- */
-export type Stranger = ClusterMessageAnswerOf<{ readonly kind: "describeFounding" }>;
-
-export interface FormationView {
-  readonly self: NodeRecord;
-  readonly reports: readonly AddressReport[];
-  /** The membership that this node knows, or `undefined` while its log is empty. */
-  readonly membership: Membership | undefined;
-  readonly connectedPeers: readonly PeerId[];
-  readonly hasLeader: boolean;
-  readonly isRemoved: boolean;
-  readonly foundingId?: string | undefined;
-  readonly strangers?: readonly Stranger[];
-  /** Whether this node has `voter: false`. */
-  readonly isPermanentLearner?: boolean;
-  /** The instances that the roster marks as having `voter: false`. */
-  readonly permanentLearners?: readonly NodeId[] | undefined;
-  /** A permanent learner with a log that this node has met since its start, even if it has stopped since. */
-  readonly survivor?: NodeRecord | undefined;
-  /** Whether the list has only just led to a further node, which such a learner may not have dialled yet. */
-  readonly hasNewNode?: boolean;
-  /** The configured number of voters, if the user has set one. */
-  readonly voters?: number | undefined;
-  /** The instances that the leader has invited, such as former members that may come back. */
-  readonly invited?: readonly NodeId[];
-  /** Whether the node has started so recently that it may not have connected to the others yet. */
-  readonly isStarting?: boolean;
-  /** Whether a member has just lost its connection, and may be back in a moment. */
-  readonly hasJustLostMember?: boolean;
-  /** A reason to believe that a cluster exists although no member was found. It prevents founding one. */
-  readonly obstacle?: string | undefined;
-  readonly own?: OwnAddresses | undefined;
-  /**
-   * The state of the search for other instances. It is present if `reports` comes from discovery, and not from a list.
-   */
-  readonly search?: SearchView | undefined;
-}
 
 export type FormationPlan =
   | { readonly kind: "found"; readonly members: readonly NodeRecord[] }
@@ -267,27 +235,6 @@ function expectedCount({ reports, search, voters }: FormationView): number {
   return Math.min(search.foundingNodeCount ?? 0, voters ?? Infinity);
 }
 
-/**
- * Whether the list does not reveal the number of nodes: a DNS name in it leads to several, or may do so later because
- * so far it leads only to this one.
- */
-function isCountUnknown(reports: readonly AddressReport[]): boolean {
-  const isAlone = reports.every(({ kind }) => kind === "self");
-  const nodeAt = (report: AddressReport) =>
-    report.kind === "node" ? report.node.peerId : report.kind === "self" ? "" : report.address;
-  return reports.some((report) => {
-    if (report.kind === "node" && report.hasSameName === true) return true;
-    if (isAlone) return /^\/dns\w*\/(?!localhost\/)/.test(report.name ?? "");
-    const isHeard = report.name !== undefined && (report.kind === "node" || report.kind === "self");
-    return (
-      isHeard &&
-      reports.some(
-        (other) => other.name === report.name && other.kind !== "unasked" && nodeAt(other) !== nodeAt(report),
-      )
-    );
-  });
-}
-
 function planVoter(view: FormationView, membership: Membership): FormationPlan {
   const { reports } = view;
   const count = Math.max(memberCount(reports), expectedCount(view));
@@ -371,58 +318,6 @@ export function unlistedMembers(view: FormationView): NodeId[] {
 function absentMembers({ self, connectedPeers, membership }: FormationView): NodeRecord[] {
   const present = new Set([self.peerId, ...connectedPeers]);
   return membership?.nodes.filter(({ peerId }) => !present.has(peerId)) ?? [];
-}
-
-export function addressOf({ addresses: [address] }: Pick<NodeRecord, "addresses">): string {
-  return address === undefined ? "no address" : shortAddress(withoutPeerId(address));
-}
-
-export function withoutPeerId(address: string): string {
-  return address.replace(/\/p2p\/[^/]+$/, "");
-}
-
-function nameOf({ address, name = address }: AddressReport, reports: readonly AddressReport[]): string {
-  const hasSeveral = reports.filter((report) => report.name === name).length > 1;
-  return shortAddress(name) + (hasSeveral ? ` at ${shortAddress(address)}` : "");
-}
-
-/** Returns the nodes that have answered, each once even if the list has several of its addresses. */
-export function answeringNodes(reports: readonly AddressReport[]): NodeDescription[] {
-  const nodes = reports.flatMap((report) => (report.kind === "node" ? [report.node] : []));
-  return [...new Map(nodes.map((node) => [node.peerId, node])).values()];
-}
-
-function possibleVoters(reports: readonly AddressReport[]): NodeDescription[] {
-  return answeringNodes(reports).filter(({ isPermanentLearner }) => isPermanentLearner !== true);
-}
-
-/**
- * Counts the members that the list stands for, including this node. An address without an answer counts as a further
- * member, which can only overestimate the majority. Other nodes that never vote are left out.
- */
-export function memberCount(reports: readonly AddressReport[]): number {
-  return 1 + possibleVoters(reports).length + missingOf(reports).length;
-}
-
-function missingOf(reports: readonly AddressReport[]): string[] {
-  return reports.flatMap((report) => {
-    const name = nameOf(report, reports);
-    switch (report.kind) {
-      case "self":
-      case "node":
-        return [];
-      case "unasked":
-        return `${name} has not answered yet`;
-      case "clone":
-        return `${name} runs on a clone of this directory`;
-      case "otherSecret":
-        return `${name} has another secret`;
-      case "unreachable":
-        return `${name} cannot be reached (${report.reason})`;
-      case "refusing":
-        return `${name} refuses this node (${report.reason})`;
-    }
-  });
 }
 
 function wait(reason: string): FormationPlan {

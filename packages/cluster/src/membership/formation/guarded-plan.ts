@@ -1,6 +1,7 @@
 /** Joins the plan of formation with the `FoundingGuard`, which matters only to nodes that would found a cluster. */
 import type { FoundingPart } from "../bootstrap/founding-guard.ts";
-import { foundingPeers, planFormation, type FormationPlan, type FormationView } from "./formation-plan.ts";
+import { foundingPeers, planFormation, type FormationPlan } from "./formation-plan.ts";
+import type { FormationView } from "./formation-view.ts";
 
 export function foundingPartOf(view: FormationView): FoundingPart {
   const { kind } = planFormation(view);

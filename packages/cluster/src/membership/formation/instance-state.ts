@@ -4,7 +4,8 @@
  */
 import type { AspenError } from "@aspenjs/api";
 import type { ContentState } from "./content-fetch.ts";
-import { isKnownMemberConnected, missingMajority, type FormationPlan, type FormationView } from "./formation-plan.ts";
+import { isKnownMemberConnected, missingMajority, type FormationPlan } from "./formation-plan.ts";
+import type { FormationView } from "./formation-view.ts";
 import { namesMissingVoters, type LeaderAnswer } from "./leader-calls.ts";
 import { removedError, unknownToClusterError } from "./refusals.ts";
 

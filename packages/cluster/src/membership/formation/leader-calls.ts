@@ -13,14 +13,9 @@ import type { Needs } from "../../foundation/feature.ts";
 import { limits } from "../../limits.ts";
 import { asAspenError } from "../../tasks/background-faults.ts";
 import type { PeerRecords } from "../peers/peer-records.ts";
-import {
-  addressOf,
-  answeringNodes,
-  kinshipOf,
-  learnersWithLeader,
-  missingMajority,
-  type FormationView,
-} from "./formation-plan.ts";
+import { addressOf, answeringNodes } from "./address-reports.ts";
+import { kinshipOf, learnersWithLeader, missingMajority } from "./formation-plan.ts";
+import type { FormationView } from "./formation-view.ts";
 import { LEARNER_NEEDS_UPGRADE } from "./refusals.ts";
 import type { VoterKeeper } from "./voter-keeper.ts";
 import { AGREED, VOTERS_DEFAULT, wait, type Announcement, type Verdict } from "./voter-plan.ts";
