@@ -198,4 +198,4 @@ export { actionBytesIn } from "./log-commands/log-command.ts";
 export { encodeWriteCall, writeCells } from "./requests/client-request.ts";
 export { PIPELINED_WRITES, WRITE_BATCH_MAX } from "./limits.ts";
 export { WRITE_BATCHES, type BatchedAnswer } from "./requests/write-operations.ts";
-export { backupLimits, backupOptionsShape } from "./text/backup-options.ts";
+export { backupLimits, backupOptionsShape, looksLikeUrl } from "./text/backup-options.ts";

@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import type { AspenError, Clock } from "@aspenjs/api";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import type { StartContext } from "@aspenjs/client/internal/lazy";
+import { looksLikeUrl } from "@aspenjs/protocol/internal";
 import { assertFilesCanSync, assertNodeIsPermitted, assertSqliteCanRun } from "@aspenjs/runtime/internal/fs";
 import { writePrivateOutput } from "@aspenjs/runtime/internal/output";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
@@ -217,9 +218,9 @@ function threadStartOf(options: CheckedOptions): ThreadStart {
   };
 }
 
-/** Makes a directory absolute. Text that begins like a URL stays as it is, and the node's thread checks it. */
+/** Makes a directory absolute. A URL, or text with a leading space, stays as it is for the node's thread to check. */
 function absoluteDestination(to: string): string {
-  return /^\s|^s3(?::|\/\/)|\w\w:[/\\]/i.test(to) ? to : resolve(to);
+  return looksLikeUrl(to) || /^\s/.test(to) ? to : resolve(to);
 }
 
 /**

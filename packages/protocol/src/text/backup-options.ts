@@ -9,6 +9,11 @@ export const backupLimits = {
   keepMax: 10_000,
 } as const;
 
+/** Whether a destination is meant as a URL. A scheme needs two characters, because one letter is a drive of Windows. */
+export function looksLikeUrl(to: string): boolean {
+  return /^([a-z][a-z0-9+.-]+:[/\\]|s3:|s3\/\/)|:\/\//i.test(to);
+}
+
 /** @param mayBeObject whether `to` may be a destination of the user's own, which cannot be sent to a thread */
 export function backupOptionsShape(mayBeObject: boolean): typeof argumentChecks.is.anything {
   const { is } = argumentChecks;

@@ -9,7 +9,7 @@ import type { TicketChecker } from "../../core/tickets/ticket-checker.ts";
 import type { NodeConfig } from "../../foundation/node-config.ts";
 import type { Handlers } from "../../foundation/request-handlers.ts";
 import type { RegistryKeeper } from "../../membership/registry/registry-keeper.ts";
-import { asAspenError, type BackgroundFaults } from "../../tasks/background-faults.ts";
+import type { BackgroundFaults } from "../../tasks/background-faults.ts";
 import type { StateComparison } from "../comparison/state-comparison.ts";
 
 /** What a node reports about its large values. */
@@ -85,18 +85,12 @@ function stateDetails(deps: NodeHandlerDeps, keyPrefixes: readonly string[]): St
 }
 
 function backupDetails(
-  { backups, faults, logger }: NodeHandlerDeps,
+  { backups, faults }: NodeHandlerDeps,
   keyPrefixes: readonly string[],
 ): Pick<StateDetails, "backups"> {
   const failingTasks = shownTasks(faults, keyPrefixes).filter(({ task }) => BACKUP_TASK_NAMES.has(task));
-  try {
-    const status = backups()?.status;
-    return status === undefined ? {} : { backups: { ...status, failingTasks } };
-  } catch (error) {
-    // The age is read from the state. If that is damaged, a refusal would fail the very check that reports the damage.
-    logger.log("warn", "the age of the last backup cannot be read", { reason: asAspenError(error).message });
-    return {};
-  }
+  const status = backups()?.status;
+  return status === undefined ? {} : { backups: { ...status, failingTasks } };
 }
 
 function shownTasks(faults: BackgroundFaults, keyPrefixes: readonly string[]): BackgroundFaults["failing"] {

@@ -1,11 +1,9 @@
 import { AspenError } from "@aspenjs/api";
+import { looksLikeUrl } from "@aspenjs/protocol/internal";
 
 export type DestinationAddress =
   | { readonly kind: "directory"; readonly path: string }
   | { readonly kind: "s3"; readonly bucket: string; readonly folder: string };
-
-/** A scheme has at least two characters here, because a single letter is a drive of Windows. */
-const URL_START = /^([a-z][a-z0-9+.-]+:[/\\]|s3:|s3\/\/)|:\/\//i;
 
 /**
  * Tells a directory from a bucket. No refusal repeats the text, because it may hold credentials.
@@ -14,7 +12,7 @@ const URL_START = /^([a-z][a-z0-9+.-]+:[/\\]|s3:|s3\/\/)|:\/\//i;
 export function destinationAddressOf(to: string): DestinationAddress {
   if (typeof to !== "string" || to === "") throw refusal("is missing");
   if (to.trim() !== to || /\p{Cc}/u.test(to)) throw refusal("has a control character, or a space at one end");
-  if (!URL_START.test(to)) return { kind: "directory", path: to };
+  if (!looksLikeUrl(to)) return { kind: "directory", path: to };
   if (!to.startsWith("s3://")) {
     throw refusal('is a URL that does not begin with "s3://"', "set AWS_ENDPOINT_URL for a service other than AWS");
   }

@@ -48,7 +48,7 @@ function start({ disk = {}, clusterId = "first", leads = true, wallAheadMs = 0, 
     state: { machine: { get: () => disk.entry }, propose },
     raft: { view: { leader: 1, role: leads ? "leader" : "follower" } },
     directory: { membership: { nodes: [{ nodeId: 1 }] } },
-    keyring: { preferred: { name: "secret" } },
+    keyring: { preferred: { name: settings.secretName ?? "secret" } },
     warnings: { emit: ({ code, message }) => warnings.push(`${code} ${message}`) },
     handOverMsLeft: () => 20_000,
     isForming: () => false,
@@ -213,4 +213,11 @@ test("a node renews its marker without a warning while its state cannot be read"
   Object.defineProperty(disk, "entry", { get: () => AbortSignal.abort(failure()).throwIfAborted() });
   await pass(MINUTE);
   expect([warnings, (await list())[0].markers[0].text === before.text]).toEqual([[], false]);
+});
+
+test("a cluster that starts empty beside the backups of another secret warns that a restore may ask", async () => {
+  await start().stop();
+  const { warnings } = start({ clusterId: "second", secretName: "other", restore: "none" });
+  await pass(MINUTE);
+  expect(warnings).toEqual([expect.stringMatching(/^ASPEN_OTHER_CLUSTER .*a restore may have to ask/)]);
 });
