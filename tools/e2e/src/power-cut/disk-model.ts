@@ -167,7 +167,11 @@ export class DiskModel {
       case "rename": {
         const from = this.#placeOf(call.from);
         const to = this.#placeOf(call.to);
-        if (from.folder !== to.folder) throw new Error(`cannot follow ${call.from} into another folder`);
+        if (from.folder !== to.folder) {
+          // Each folder makes its half of the move durable by itself, which is harsher than a file system with a journal.
+          this.#changeNames({ ...call, kind: "link" });
+          return from.folder.change({ kind: "unlink", name: from.name, endedMicros });
+        }
         from.folder.change({ kind: "rename", name: from.name, to: to.name, endedMicros });
         return;
       }

@@ -267,7 +267,7 @@ class DiskTraceReader {
     const { startedMicros, endedMicros } = call;
     const timed = { startedMicros, endedMicros };
     if (call.name === "mkdir" || call.name === "mkdirat") this.calls.push({ kind: "makeDirectory", path, ...timed });
-    else if (call.name === "unlink" || call.name === "unlinkat") this.calls.push({ kind: "unlink", path, ...timed });
+    else if (["unlink", "unlinkat", "rmdir"].includes(call.name)) this.calls.push({ kind: "unlink", path, ...timed });
     else if (call.name.startsWith("rename") && to !== undefined) {
       this.calls.push({ kind: "rename", from: path, to, ...timed });
     } else if ((call.name === "link" || call.name === "linkat") && to !== undefined) {
