@@ -14,11 +14,11 @@ const layers = {
   // Layer 1
   "kv-rules": ["api"],
   protocol: ["api", "codec"],
-  prometheus: ["api"],
   s3: ["api"],
   "coordination-core": ["api"],
   queue: ["api", "coordination-core"],
   coordination: ["api", "coordination-core", "queue"],
+  prometheus: ["api", "coordination", "queue"],
   operator: ["api", "protocol"],
   // Layer 2: siblings meet in `cluster`, or in a test, never in each other
   raft: ["api", "codec"],

@@ -24,6 +24,7 @@ export const NODE_WITH_SOURCES: Command = [process.execPath, `--conditions=${SOU
 const ADDITIONS = {
   yjs: "packages/docs-crdt",
   "@aws-sdk/client-s3": "packages/s3",
+  "prom-client": "tools/e2e",
   "@types/react": ".",
   "y-protocols": "examples/notes",
   vite: "examples/notes",

@@ -4,3 +4,9 @@ export interface CallOptions {
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
 }
+
+/**
+ * The key of an internal option, which sends a question about a node to the client's own node instead of the leader. The
+ * symbol is registered, because the client may come from another copy of this package.
+ */
+export const ASK_NEAREST = Symbol.for("@aspenjs/api/askNearest");

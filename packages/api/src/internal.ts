@@ -1,4 +1,5 @@
 // For the other packages of Aspen. Any release may change or remove these names.
+export { ASK_NEAREST } from "./call-options.ts";
 export { argumentChecks } from "./arguments/argument-checks.ts";
 export * as is from "./arguments/shapes.ts";
 export { STORE_SIGNATURES } from "./arguments/store-signatures.ts";

@@ -13,7 +13,7 @@ import {
   type Random,
   type ReadLabel,
 } from "@aspenjs/api";
-import { isUnreachable } from "@aspenjs/api/internal";
+import { ASK_NEAREST, isUnreachable } from "@aspenjs/api/internal";
 import {
   encodeClientCall,
   PROTOCOL_IDS,
@@ -95,13 +95,15 @@ export class CallDriver extends CallTable {
   /** Runs a call that consists of one request, as most calls do, and resolves with its answer. */
   call<Request extends ClientRequest>(
     request: Request,
-    options: Omit<RunOptions, "repeatability"> | undefined,
+    options: (Omit<RunOptions, "repeatability"> & { readonly [ASK_NEAREST]?: true }) | undefined,
   ): Promise<AnswerOf<Request>> {
     const { retry: repeatability, routing } = operationOf(request.kind);
     const lane = "consistency" in request ? laneOf(request) : routing.needs === "state" ? "leader" : "anyNode";
-    const candidates = "consistency" in request && request.consistency === "stale" ? "answeringAlone" : "responsive";
+    const prefers = options?.[ASK_NEAREST] === true ? "nearest" : routing.prefers;
+    const isAnsweredAlone = "consistency" in request ? request.consistency === "stale" : prefers !== routing.prefers;
+    const candidates = isAnsweredAlone ? "answeringAlone" : "responsive";
     return this.run({ candidates, ...options, repeatability, lane }, (call) =>
-      this.request(call, request.kind, () => request),
+      this.request(call, request.kind, () => request, prefers),
     );
   }
 
@@ -110,10 +112,11 @@ export class CallDriver extends CallTable {
     call: PendingCall,
     kind: Request["kind"],
     request: () => Request,
+    prefers = operationOf(kind).routing.prefers,
   ): Promise<AnswerOf<Request>> {
-    const { retry, routing } = operationOf(kind);
+    const { retry } = operationOf(kind);
     assert(call.policy.repeatability === retry, "a call is repeated as the definition of its operation says");
-    let endpoint = this.#chooseFirst(call, routing);
+    let endpoint = this.#chooseFirst(call, prefers);
     const first = request();
     const pacing = this.#pacingOf(first);
     const refusalOf = this.#floorCheckOf(first);
@@ -121,7 +124,7 @@ export class CallDriver extends CallTable {
       let outcome: AttemptOutcome<AnswerOf<Request>> | undefined;
       const waiting = pacing?.begin(call);
       try {
-        if (waiting !== undefined) endpoint = await waiting.then(() => this.#chooseFirst(call, routing));
+        if (waiting !== undefined) endpoint = await waiting.then(() => this.#chooseFirst(call, prefers));
         outcome = await this.#attempt(call, endpoint, request);
       } finally {
         // The timeout of a call that its caller has given up says nothing about the node.
@@ -139,7 +142,7 @@ export class CallDriver extends CallTable {
       if (outcome.kind === "mustWait") {
         await this.waitForRoom(call, outcome.requestBytes);
         // The endpoint is chosen again, because the leader may have changed during the wait.
-        endpoint = this.#chooseFirst(call, routing);
+        endpoint = this.#chooseFirst(call, prefers);
       } else {
         endpoint = await this.#nextEndpoint(call, endpoint, outcome);
       }
@@ -379,7 +382,7 @@ export class CallDriver extends CallTable {
     };
   }
 
-  #chooseFirst(call: PendingCall, { prefers }: Routing): Endpoint {
+  #chooseFirst(call: PendingCall, prefers: Routing["prefers"]): Endpoint {
     const { endpoints, clock } = this.#options;
     const { tried } = call.policy;
     if (prefers === "nearest") return endpoints.nearest(tried, clock.nowMs(), call.candidates) ?? this.#choose(call);

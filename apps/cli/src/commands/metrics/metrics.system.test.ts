@@ -3,7 +3,7 @@ import { createMemoryClusterController } from "@aspenjs/kv-rules/memory";
 import { expect, test, vi } from "vitest";
 import { MemoryHost, nodeRecord, storeWith } from "../../../test/memory-host.ts";
 import type { OutputStream } from "../../terminal/host.ts";
-import { CoordinationReader } from "./coordination-reader.ts";
+import { createCoordinationReader } from "./coordination-reader.ts";
 import { runProgram } from "../../program.ts";
 
 /** A cluster of two nodes, of which the second one does not answer. */
@@ -78,7 +78,7 @@ test("names of queues and locks are escaped, and what is cut is counted", async 
 test("counters never decrease when workers leave, and a slow reading serves several scrapes", async () => {
   const host = await formedHost();
   const options = { ticket: "", endpoint: undefined, deadlineMs: 1_000, prefix: undefined, note: () => {} };
-  await using reader = new CoordinationReader(host.host(), options);
+  await using reader = createCoordinationReader(host.host(), options);
   const completed = async () => (await reader.read(1_000)).queues?.[0]?.completed;
   const work = async (id: string, count: number) => {
     await put(host, `queue/q/workers/${id}`, {});

@@ -16,9 +16,6 @@ interface MetricsOptions {
   readonly coordination: boolean;
 }
 
-/** How long a scrape waits for a new reading of queues and locks before it uses the previous one. */
-const SCRAPE_WAIT_MS = 2_000;
-
 export function metricsCommand(): AspenCommand {
   return new AspenCommand("metrics")
     .summary("print or serve metrics for Prometheus")
@@ -48,9 +45,10 @@ async function printOrServe(invocation: Invocation, options: MetricsOptions): Pr
   const { endpoint, deadlineMs } = invocation.options;
   const ticket = await invocation.findTicket();
   const { nodeFamilies, coordinationFamilies, expositionText } = await import("@aspenjs/prometheus");
-  const { CoordinationReader } = await import("./coordination-reader.ts");
+  const { createCoordinationReader } = await import("./coordination-reader.ts");
+  const { SCRAPE_WAIT_MS } = await import("@aspenjs/prometheus/internal");
   const note = (text: string): void => invocation.hint(`aspen: ${text}`);
-  await using reader = new CoordinationReader(host, { ticket, endpoint, deadlineMs, prefix, note });
+  await using reader = createCoordinationReader(host, { ticket, endpoint, deadlineMs, prefix, note });
   const read = async (): Promise<readonly MetricFamily[]> => {
     const nodes = await readNodes(host, { ticket, endpoint, deadlineMs }, cluster);
     if (!coordination) return nodeFamilies(nodes);
