@@ -314,10 +314,10 @@ export default {
     },
     {
       name: "adapters-take-a-client",
-      comment: "embedded is an optional peer, which only the driver that a configuration names loads, at its first use",
+      comment: "embedded is an optional peer, which an adapter loads only when it makes a client of its own",
       severity: "error",
-      from: { path: "^packages/adapters/src/", pathNot: ["/unstorage/configured-driver\\.ts$", TEST_FILES] },
-      to: { path: "^packages/embedded/" },
+      from: { path: "^packages/adapters/src/", pathNot: ["/import-aspen\\.ts$", TEST_FILES] },
+      to: { path: "^packages/embedded/", dependencyTypesNot: ["type-only"] },
     },
     {
       name: "codec-depends-on-nothing",

@@ -1,6 +1,6 @@
 import { wrongCall } from "@aspenjs/api/internal";
-import { AspenError } from "@aspenjs/runtime";
 import type { AdapterClient } from "../client.ts";
+import { importAspen } from "../import-aspen.ts";
 import { aspenDriver, type AspenDriver, type DriverOptions } from "./driver.ts";
 
 const EXAMPLE = '{ driver: "aspen/adapters/unstorage", directory: "data", shared: true }';
@@ -48,16 +48,6 @@ export function configuredDriver(
 }
 
 async function createClient({ directory, ...options }: ConfiguredDriverOptions): Promise<OwnClient> {
-  const { connectLazily, openLazily } = await importAspen();
+  const { connectLazily, openLazily } = await importAspen("the driver", "aspenDriver");
   return directory === undefined ? connectLazily(options) : openLazily({ ...options, directory });
-}
-
-/** Bundlers accept a missing package only if its import is inside `try`. */
-async function importAspen() {
-  try {
-    return await import("@aspenjs/embedded");
-  } catch (cause) {
-    const remedy = 'run "npm install @aspenjs/embedded", or give aspenDriver a client';
-    throw new AspenError("unsupported", `the driver cannot load Aspen to make its own client; ${remedy}`, { cause });
-  }
 }
