@@ -230,10 +230,12 @@ describe("a processor", () => {
 
 test("log lines reach Nest's logger with their fields, but without the properties of errors", async () => {
   await start();
-  const error = Object.assign(new Error("refused"), { authorization: "secret" });
+  const error = Object.assign(new Error("refused", { cause: new Error("no route") }), { authorization: "secret" });
   nestLogger().child({ queue: "mails" }).log("warn", "failed", { attempt: 2, step: undefined, error });
   nestLogger().log("debug", "detail");
-  expect(logger.warn.mock.calls).toEqual([[`failed queue='mails' attempt=2\n${error.stack}`, "Aspen"]]);
+  expect(logger.warn.mock.calls).toEqual([
+    [`failed queue='mails' attempt=2\n${error.stack}\ncaused by ${error.cause.stack}`, "Aspen"],
+  ]);
   expect(logger.debug).not.toHaveBeenCalled();
 });
 

@@ -2,6 +2,8 @@ import { inspect } from "node:util";
 import type { LogFields, Logger } from "@aspenjs/api";
 import { Logger as NestLogger } from "@nestjs/common";
 
+const CAUSES_MAX = 5;
+
 /** Writes to Nest's logger. Fields are part of the text, because Nest's loggers disagree on further arguments. */
 export function nestLogger(bound: LogFields = {}): Logger {
   const target = new NestLogger("Aspen");
@@ -14,14 +16,15 @@ export function nestLogger(bound: LogFields = {}): Logger {
       const pairs = Object.entries(others)
         .filter(([, value]) => value !== undefined)
         .map(([name, value]) => ` ${name}=${inspect(value, { breakLength: Infinity })}`);
-      target[level === "info" ? "log" : level](message + pairs.join("") + errorText(error));
+      const details = error === undefined ? "" : `\n${errorText(error)}`;
+      target[level === "info" ? "log" : level](message + pairs.join("") + details);
     },
   };
 }
 
-/** Leaves out the properties of an error that has a stack, because those of HTTP clients hold credentials. */
-function errorText(error: unknown): string {
-  if (error === undefined) return "";
-  const stack = (error as Partial<Error> | null)?.stack;
-  return typeof stack === "string" ? `\n${stack}` : ` error=${inspect(error, { breakLength: Infinity })}`;
+/** Shows the stacks of an error and its causes. It leaves out their properties, where HTTP clients keep credentials. */
+function errorText(error: unknown, causesLeft = CAUSES_MAX): string {
+  const { stack, cause } = (error ?? {}) as Partial<Error>;
+  if (typeof stack !== "string") return inspect(error, { breakLength: Infinity, depth: 0 });
+  return cause === undefined || causesLeft === 0 ? stack : `${stack}\ncaused by ${errorText(cause, causesLeft - 1)}`;
 }

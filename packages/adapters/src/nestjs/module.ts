@@ -56,28 +56,12 @@ let moduleCount = 0;
 export class AspenModule {
   /** Provides the client to all modules. Import it once. The application starts when the cluster has answered. */
   static forRoot(options: AspenModuleOptions): DynamicModule {
-    return AspenModule.forRootAsync({ useFactory: () => options });
+    return rootModule({ useFactory: () => options });
   }
 
   /** Like `forRoot`, with options from other providers. */
   static forRootAsync(options: AsyncOptions<AspenModuleOptions>): DynamicModule {
-    assertAsyncOptions(options, ROOT_ASYNC_EXAMPLE);
-    const { imports = [], inject = [] } = options;
-    const useFactory = async (modules: ModulesContainer, ...injected: unknown[]): Promise<AspenModuleOptions> => {
-      assertOneRoot(modules);
-      return checkRootOptions(await options.useFactory(...injected));
-    };
-    return {
-      module: AspenModule,
-      global: true,
-      imports: [...imports, ...endModules()],
-      providers: [
-        { provide: OPTIONS, inject: [ModulesContainer, ...inject], useFactory },
-        ...ROOT_PROVIDERS,
-        uniqueMark(),
-      ],
-      exports: [ASPEN_CLIENT, AspenWorkers, QueueRegistry, Lifecycle],
-    };
+    return rootModule(options);
   }
 
   /** Provides queues to the importing module. A name alone stands for the options that another call gives that queue. */
@@ -85,8 +69,7 @@ export class AspenModule {
     for (const queue of queues) assertQueueName(queue?.name, QUEUE_EXAMPLE);
     const factories = queues.map(({ name, ...options }) => ({ name, useFactory: () => options }));
     const declarations = queues.map(({ name, ...useValue }) => ({ provide: declarationToken(name), useValue }));
-    const { providers = [], ...module } = AspenModule.registerQueueAsync(...factories);
-    return { ...module, providers: [...providers, ...declarations] };
+    return queueModule(factories, declarations);
   }
 
   /** Like `registerQueue`, with options from other providers. */
@@ -94,14 +77,42 @@ export class AspenModule {
     ...queues: (AsyncOptions<RegisterQueueOptions> & { readonly name: string })[]
   ): DynamicModule {
     for (const queue of queues) assertQueueName(queue?.name, QUEUE_ASYNC_EXAMPLE);
-    const providers = queues.map(({ name, ...options }) => queueProvider(name, options));
-    return {
-      module: AspenModule,
-      imports: queues.flatMap(({ imports = [] }) => imports),
-      providers: [...providers, uniqueMark()],
-      exports: providers.map(({ provide }) => provide),
-    };
+    return queueModule(queues, []);
   }
+}
+
+// These functions are outside the class, because the bundler renames a class that refers to itself, and Nest prints that name.
+function rootModule(options: AsyncOptions<AspenModuleOptions>): DynamicModule {
+  assertAsyncOptions(options, ROOT_ASYNC_EXAMPLE);
+  const { imports = [], inject = [] } = options;
+  const useFactory = async (modules: ModulesContainer, ...injected: unknown[]): Promise<AspenModuleOptions> => {
+    assertOneRoot(modules);
+    return checkRootOptions(await options.useFactory(...injected));
+  };
+  return {
+    module: AspenModule,
+    global: true,
+    imports: [...imports, ...endModules()],
+    providers: [
+      { provide: OPTIONS, inject: [ModulesContainer, ...inject], useFactory },
+      ...ROOT_PROVIDERS,
+      uniqueMark(),
+    ],
+    exports: [ASPEN_CLIENT, AspenWorkers, QueueRegistry, Lifecycle],
+  };
+}
+
+function queueModule(
+  queues: Parameters<typeof AspenModule.registerQueueAsync>,
+  declarations: readonly Provider[],
+): DynamicModule {
+  const providers = queues.map(({ name, ...options }) => queueProvider(name, options));
+  return {
+    module: AspenModule,
+    imports: queues.flatMap(({ imports = [] }) => imports),
+    providers: [...providers, ...declarations, uniqueMark()],
+    exports: providers.map(({ provide }) => provide),
+  };
 }
 
 function queueProvider(name: string, options: AsyncOptions<RegisterQueueOptions>): FactoryProvider {
