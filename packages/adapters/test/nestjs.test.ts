@@ -15,13 +15,15 @@ import {
 import { nestLogger } from "../src/nestjs/logger.ts";
 import { moduleOf, processorOf } from "./nestjs-parts.ts";
 
+const spy = (run?) => vi.fn<(...given: unknown[]) => unknown>(run);
+
 let client;
 let mails;
 let logger;
 beforeEach(async () => {
   client = await openMemory();
   mails = client.queue("mails");
-  logger = { log: vi.fn(), warn: vi.fn(), error: vi.fn(), debug: vi.fn() };
+  logger = { log: spy(), warn: spy(), error: spy(), debug: spy() };
   onTestFinished(() => client.close());
 });
 
@@ -37,7 +39,7 @@ function start({ imports = [], providers = [], ...options } = {}) {
 
 /** Returns a spy that sees each call of `work` on the queues that the module makes. */
 function spyOnWork() {
-  const work = vi.fn((handler, options) => mails.work(handler, options));
+  const work = spy((handler, options) => mails.work(handler, options));
   vi.spyOn(client, "queue").mockReturnValue({ work });
   return work;
 }
@@ -180,13 +182,13 @@ describe("a processor", () => {
 
   test("calls listeners and the hooks of its options, and logs what a listener throws", async () => {
     const events = {
-      active: vi.fn(),
-      completed: vi.fn(),
-      failed: vi.fn(),
-      error: vi.fn(),
+      active: spy(),
+      completed: spy(),
+      failed: spy(),
+      error: spy(),
       onStart: () => Promise.reject(new Error("broken")),
     };
-    const options = { onComplete: vi.fn() };
+    const options = { onComplete: spy() };
     const failure = new Error("no such address");
     const processor = processorOf("mails", (job) => job === "bad" && Promise.reject(failure), { events, options });
     const app = await start({ providers: [processor] });
@@ -215,7 +217,7 @@ describe("a processor", () => {
     await mails.addMany(["a", "b"], (job) => ({ id: job.toUpperCase() }));
     await mails.untilEmpty();
     await app.close();
-    expect(seen.sort()).toEqual(["A a", "A a", "B b", "B b"]);
+    expect(seen.toSorted((one, other) => one.localeCompare(other))).toEqual(["A a", "A a", "B b", "B b"]);
     expect(await mails.workers()).toEqual([]);
   });
 
