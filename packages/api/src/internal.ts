@@ -54,6 +54,7 @@ export type { Access } from "./order/claims.ts";
 export { reachOfRange, standInKey, type Reach } from "./order/reach.ts";
 export type { Turn } from "./order/turn.ts";
 export { detailsOf, valuesOnly, withDetails, type Call, type CallBody } from "./views/pipeline/call.ts";
+export type { JobTrace, TraceCarrier, TracedCall, Tracer } from "./views/environment/tracer.ts";
 export { environmentOf, Keyspace, keyspaceOf, setEnvironment } from "./views/pipeline/keyspace.ts";
 export { LazyState } from "./views/pipeline/lazy-state.ts";
 export { LocalOrder } from "./views/pipeline/local-order.ts";

@@ -3,7 +3,7 @@
  * TypeScript.
  */
 import { DOCUMENT_ACCESSES, type ClusterController, type ReplicatedLog, type SqlStore } from "@aspenjs/api";
-import { argumentChecks, limitArguments } from "@aspenjs/api/internal";
+import { argumentChecks, limitArguments, type Tracer } from "@aspenjs/api/internal";
 import { TICKET_ACCESSES } from "@aspenjs/protocol";
 import type { BlobClient, BlobTags } from "./blobs/blob-client.ts";
 import type { ClusterDocument, DocumentClient } from "./documents/document-client.ts";
@@ -18,7 +18,12 @@ type Signatures<Target> = Readonly<Record<keyof Target, Signature>>;
 type AsyncMethod = (...given: unknown[]) => Promise<unknown>;
 
 /** Wraps the methods of the target, so that each rejects when its arguments are wrong. */
-function checked<Target extends object>(target: Target, signatures: Signatures<Target>): Target {
+function checked<Target extends object>(
+  target: Target,
+  signatures: Signatures<Target>,
+  group: string,
+  tracer: Tracer | undefined,
+): Target {
   const methods = Object.entries<Signature>(signatures).map(([name, assertArguments]): [string, AsyncMethod] => [
     name,
     async (...given) => {
@@ -31,7 +36,9 @@ function checked<Target extends object>(target: Target, signatures: Signatures<T
   const counts = Object.entries<Signature>(signatures).map(
     ([name, { parameterCount = 2 }]) => [name, parameterCount] as const,
   );
-  return limitArguments(Object.fromEntries(methods), Object.fromEntries(counts) as never) as Target;
+  const calls = limitArguments(Object.fromEntries(methods), Object.fromEntries(counts) as never);
+  tracer?.instrument(calls, Object.keys(signatures), { group });
+  return calls as Target;
 }
 
 const options = callOptions();
@@ -140,8 +147,11 @@ const BLOBS: Signatures<Omit<BlobClient, "tags">> = {
   }),
 };
 
-export function checkedBlobs(blobs: BlobClient): BlobClient {
-  return { ...checked<Omit<BlobClient, "tags">>(blobs, BLOBS), tags: checked(blobs.tags, TAGS) };
+export function checkedBlobs(blobs: BlobClient, tracer?: Tracer): BlobClient {
+  return {
+    ...checked<Omit<BlobClient, "tags">>(blobs, BLOBS, "blobs", tracer),
+    tags: checked(blobs.tags, TAGS, "blobs.tags", tracer),
+  };
 }
 
 const SETTINGS = {
@@ -205,12 +215,12 @@ const DOCUMENT: Signatures<Omit<ClusterDocument, "name" | "changes">> = {
 const assertOpen = signature('documents.open("name")', { name });
 const assertChanges = signature("document.changes({ signal })", { options: callOptions({}, SELECTION) });
 
-export function checkedDocuments(documents: DocumentClient): DocumentClient {
+export function checkedDocuments(documents: DocumentClient, tracer?: Tracer): DocumentClient {
   const open = (opened: string): ClusterDocument => {
     assertOpen(opened);
     const document = documents.open(opened);
     const calls: ClusterDocument = {
-      ...checked<Omit<ClusterDocument, "name" | "changes">>(document, DOCUMENT),
+      ...checked<Omit<ClusterDocument, "name" | "changes">>(document, DOCUMENT, "document", tracer),
       name: document.name,
       async *changes(given) {
         assertChanges(given);
@@ -219,7 +229,10 @@ export function checkedDocuments(documents: DocumentClient): DocumentClient {
     };
     return limitArguments(calls as Pick<ClusterDocument, "changes">, {}, { changes: 1 }) as ClusterDocument;
   };
-  const client: DocumentClient = { ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS), open };
+  const client: DocumentClient = {
+    ...checked<Omit<DocumentClient, "open">>(documents, DOCUMENTS, "documents", tracer),
+    open,
+  };
   return limitArguments(client as Pick<DocumentClient, "open">, {}, { open: 1 }) as DocumentClient;
 }
 
@@ -233,8 +246,8 @@ const SQL: Signatures<SqlStore> = {
   }),
 };
 
-export function checkedSql(sql: SqlStore): SqlStore {
-  return checked(sql, SQL);
+export function checkedSql(sql: SqlStore, tracer?: Tracer): SqlStore {
+  return checked(sql, SQL, "sql", tracer);
 }
 
 const LOG: Signatures<ReplicatedLog> = {
@@ -245,8 +258,8 @@ const LOG: Signatures<ReplicatedLog> = {
   }),
 };
 
-export function checkedLog(log: ReplicatedLog): ReplicatedLog {
-  return checked(log, LOG);
+export function checkedLog(log: ReplicatedLog, tracer?: Tracer): ReplicatedLog {
+  return checked(log, LOG, "log", tracer);
 }
 
 const nodeId = is.number;
@@ -274,6 +287,6 @@ const CLUSTER: Signatures<ClusterController> = {
   getLeader: onlyOptions("cluster.getLeader"),
 };
 
-export function checkedCluster(cluster: ClusterController): ClusterController {
-  return checked(cluster, CLUSTER);
+export function checkedCluster(cluster: ClusterController, tracer?: Tracer): ClusterController {
+  return checked(cluster, CLUSTER, "cluster", tracer);
 }

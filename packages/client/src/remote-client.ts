@@ -13,7 +13,7 @@ import {
   type SqlStore,
   type StateCheck,
 } from "@aspenjs/api";
-import { ClientEnvironment, Keyspace, limitArguments, TextCalls } from "@aspenjs/api/internal";
+import { ClientEnvironment, Keyspace, limitArguments, TextCalls, type Tracer } from "@aspenjs/api/internal";
 import { createNamespace, openLease, type Lease, type LeaseOptions, type Namespace } from "@aspenjs/api/views";
 import { encodeClientCall, PROTOCOL_IDS, type SecretRotationStatus } from "@aspenjs/protocol";
 import { bindCallbacks } from "@aspenjs/runtime/internal";
@@ -63,6 +63,7 @@ export interface RemoteClientParts {
   readonly pipeline: CallPipeline;
   readonly transport: ClientTransport;
   readonly logger: Logger;
+  readonly tracer: Tracer | undefined;
   readonly clock: Clock;
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
@@ -76,22 +77,24 @@ export function createRemoteClient(parts: RemoteClientParts, clusterId: string):
   return new RemoteClient(parts, clusterId);
 }
 
+/** The methods that always return a promise. */
+const ARGUMENTS = {
+  issueTicket: 1,
+  revokeTicket: 2,
+  rotateSecret: 2,
+  joinTicket: 1,
+  observe: 1,
+  listNodes: 1,
+  activity: 1,
+  checkState: 1,
+  lease: 1,
+} as const;
+
 class RemoteClient extends TextCalls {
   static {
     limitArguments(
       this.prototype as Omit<RemoteClient, keyof TextCalls>,
-      {
-        issueTicket: 1,
-        revokeTicket: 2,
-        rotateSecret: 2,
-        joinTicket: 1,
-        observe: 1,
-        listNodes: 1,
-        activity: 1,
-        checkState: 1,
-        backup: 2,
-        lease: 1,
-      },
+      { ...ARGUMENTS, backup: 2 },
       { namespace: 1 },
     );
   }
@@ -105,6 +108,8 @@ class RemoteClient extends TextCalls {
   readonly clusterId: string;
   readonly #parts: RemoteClientParts;
   readonly #driver: CallDriver;
+  /** Takes the requests that are parts of other calls, and makes no spans. */
+  readonly #innerStore: LargeValueStore;
   readonly #environment: ClientEnvironment;
   #closing: Promise<void> | undefined;
 
@@ -116,15 +121,17 @@ class RemoteClient extends TextCalls {
     const references = new ValueReferences(parts.pipeline);
     this.#environment = new ClientEnvironment(parts);
     const requests = new KeyRequests({ ...parts, references, environment: this.#environment });
-    const { checked, unchecked } = createStores(requests);
+    const { tracer } = parts;
+    const { checked, unchecked } = createStores(requests, tracer);
     const keyspace = new Keyspace(unchecked, this.#environment, parts.pipeline);
-    keyspace.attachTo(unchecked);
+    this.#innerStore = keyspace.attachTo(unchecked);
     this.store = keyspace.attachTo(checked);
-    this.blobs = checkedBlobs(new RemoteBlobs({ ...parts, references, store: this.store }));
-    this.documents = checkedDocuments(new RemoteDocuments(parts.driver));
-    this.sql = checkedSql(new RemoteSqlStore(parts.driver));
-    this.log = checkedLog(parts.log);
-    this.cluster = checkedCluster(new RemoteClusterController(parts.driver));
+    this.blobs = checkedBlobs(new RemoteBlobs({ ...parts, references, store: unchecked }), tracer);
+    this.documents = checkedDocuments(new RemoteDocuments(parts.driver), tracer);
+    this.sql = checkedSql(new RemoteSqlStore(parts.driver), tracer);
+    this.log = checkedLog(parts.log, tracer);
+    this.cluster = checkedCluster(new RemoteClusterController(parts.driver), tracer);
+    this.traceCalls(keyspace, ARGUMENTS);
   }
 
   async issueTicket(options: IssueTicketOptions & CallOptions): Promise<string> {
@@ -137,7 +144,7 @@ class RemoteClient extends TextCalls {
     return this.#parts.pipeline.runParts(options, async (part) => {
       const revokedCount = await this.#driver.call(revokeTicketRequest(ticket), part);
       const key = shareKeyOf(ticket);
-      if (key !== undefined) await this.store.write({ kind: "delete", key }, part);
+      if (key !== undefined) await this.#innerStore.write({ kind: "delete", key }, part);
       return revokedCount;
     });
   }
@@ -232,7 +239,7 @@ class RemoteClient extends TextCalls {
   }
 
   lease(options?: LeaseOptions): Promise<Lease> {
-    return openLease(this.store, options);
+    return openLease(this.#innerStore, options);
   }
 
   close(): Promise<void> {

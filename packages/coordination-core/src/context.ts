@@ -20,6 +20,7 @@ import { assertOptions } from "./arguments.ts";
 import { deadlinesOn } from "./deadlines.ts";
 import { escapeName, PREFIX_DEFAULT } from "./names.ts";
 import { SharedLease } from "./shared-lease.ts";
+import { withSpans } from "./traced-calls.ts";
 
 const TTL_MS_DEFAULT = 10_000;
 const LABEL_LENGTH_MAX = 200;
@@ -67,8 +68,6 @@ export class Context {
   readonly clock: Clock;
   /** The clock for back-offs and deadlines. It runs even while a test has stopped `clock`. */
   readonly retryClock: Clock;
-  /** The wrapper that turns a call's `deadlineMs` into an abort signal. Primitives pass it to `limitArguments`. */
-  readonly deadlines: Invoker;
   readonly random: Random;
   readonly prefix: string;
   readonly sharedLease: SharedLease;
@@ -83,6 +82,7 @@ export class Context {
   readonly state: LazyState<Context> = new LazyState<Context>(this);
   /** Aborts when the client leaves its cluster for one that has replaced it. See `StoreEnvironment.epoch`. */
   readonly epoch: AbortSignal | undefined;
+  readonly #deadlines: Invoker;
   readonly #lineage: Lineage;
   readonly #label: string | undefined;
   readonly #environment: ClientEnvironment;
@@ -107,7 +107,7 @@ export class Context {
     this.root = parent ?? this;
     this.clock = options.clock ?? outer.clock;
     this.retryClock = options.clock ?? outer.retryClock;
-    this.deadlines = deadlinesOn(this.retryClock);
+    this.#deadlines = deadlinesOn(this.retryClock);
     this.random = options.random ?? outer.random;
     this.prefix = options.prefix ?? PREFIX_DEFAULT;
     this.#label = options.label;
@@ -161,6 +161,15 @@ export class Context {
     if (this.root !== this) return this.root.owner;
     const isReal = this.random === PLATFORM_RANDOM || SYSTEM_RANDOMS.has(this.random);
     return { label: this.#label ?? this.#ownId(), ...(isReal && thisProcess()) };
+  }
+
+  /**
+   * Returns the wrapper that primitives pass to `limitArguments`. It turns a call's `deadlineMs` into an abort signal,
+   * and makes the call's span.
+   * @param group the kind of the primitive, such as `counter`
+   */
+  invoker(group?: string, queue?: string): Invoker {
+    return withSpans(this.#deadlines, this.keyspace, group, queue);
   }
 
   /** Returns an id that no other call returns, in any process. It contains no "/", so it can be part of a key. */

@@ -133,7 +133,6 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
 }
 
 function primitivesOf(context: Context): Primitives {
-  const { deadlines } = context;
   const lasting = <Given extends unknown[], Made extends object>(
     create: (context: Context, ...given: Given) => Made,
     ...given: Given
@@ -149,14 +148,21 @@ function primitivesOf(context: Context): Primitives {
         lasting(semaphore, name, options),
         { acquire: 1, tryAcquire: 1, setLimit: 2, claimants: 1 },
         {},
-        deadlines,
+        context.invoker("semaphore"),
       ),
     election: <Value>(name: string) =>
-      limitArguments(lasting(election<Value>, name), { lead: 3, campaign: 2, leader: 1 }, { observe: 1 }, deadlines),
-    barrier: (name, options) => limitArguments(lasting(barrier, name, options), { arrive: 1 }, {}, deadlines),
+      limitArguments(
+        lasting(election<Value>, name),
+        { lead: 3, campaign: 2, leader: 1 },
+        { observe: 1 },
+        context.invoker("election"),
+      ),
+    barrier: (name, options) =>
+      limitArguments(lasting(barrier, name, options), { arrive: 1 }, {}, context.invoker("barrier")),
     service: <Value>(name: string) =>
-      limitArguments(lasting(service<Value>, name), { register: 3, instances: 1 }, {}, deadlines),
-    partitions: (name, options) => limitArguments(lasting(partitions, name, options), { run: 2 }, {}, deadlines),
+      limitArguments(lasting(service<Value>, name), { register: 3, instances: 1 }, {}, context.invoker("service")),
+    partitions: (name, options) =>
+      limitArguments(lasting(partitions, name, options), { run: 2 }, {}, context.invoker("partitions")),
     counter(name: string, options?: CounterOptions | number) {
       // A number in place of the options is either the index that `Array.map` passes, or a mistake of the caller.
       if (typeof options === "number") {
@@ -164,11 +170,22 @@ function primitivesOf(context: Context): Primitives {
       }
       const given = typeof options === "number" ? undefined : (options ?? undefined);
       const counter = lasting(createCounter, name, given);
-      return limitArguments(counter, { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 }, {}, deadlines);
+      return limitArguments(
+        counter,
+        { add: 2, addWithTtl: 2, get: 1, ttl: 1, reset: 1 },
+        {},
+        context.invoker("counter"),
+      );
     },
-    sequence: (name, options) => limitArguments(lasting(createSequence, name, options), { next: 1 }, {}, deadlines),
+    sequence: (name, options) =>
+      limitArguments(lasting(createSequence, name, options), { next: 1 }, {}, context.invoker("sequence")),
     rateLimit: (name, options) =>
-      limitArguments(lasting(createRateLimit, name, options), { take: 2, peek: 2, reset: 2 }, {}, deadlines),
+      limitArguments(
+        lasting(createRateLimit, name, options),
+        { take: 2, peek: 2, reset: 2 },
+        {},
+        context.invoker("rateLimit"),
+      ),
     topic: (name, options) => lasting(createTopic, name, options),
     queue: <Job, Result>(name: string, options?: QueueOptions<Job>) => lasting(createQueue<Job, Result>, name, options),
     transact: (run, options) => context.keyspace.beforeClose(transact(context.current, run, options)),
@@ -188,6 +205,6 @@ function primitivesOf(context: Context): Primitives {
       rateLimit: 2,
       queue: 2,
     },
-    deadlines,
+    context.invoker(),
   );
 }

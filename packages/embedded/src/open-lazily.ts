@@ -49,6 +49,7 @@ export function openLazily(
     return {
       ...(logger && { logger: logger.child({ part: "client" }) }),
       ...(deadlineMs === undefined ? {} : { deadlineMs }),
+      tracing: checked.tracing,
       isLocal: true,
       writeFile: writeFileOnDemand,
       start: async (context) => (node = await startNode(context)),

@@ -113,8 +113,10 @@ export interface OpenOptions {
    * with the same error. By default the error is emitted as a warning of the process.
    */
   readonly onError?: ((error: AspenError) => void) | undefined;
-  /** Receives the node's log. By default nothing is logged. */
+  /** Receives the node's log, and failed jobs. By default nothing is logged. */
   readonly logger?: Logger | undefined;
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  readonly tracing?: boolean | undefined;
   /** Timeouts, the quota and the other settings of the node. */
   readonly config?: Partial<NodeConfig> | undefined;
 }

@@ -21,9 +21,9 @@ import {
   secretOf,
   withIp6,
 } from "@aspenjs/protocol/internal";
+import { asLogger, isHostLogger, type LevelLogger } from "@aspenjs/runtime/internal";
 import { parseAllowedOrigins } from "@aspenjs/transport/internal";
 import { assertBackendsFit, BACKEND_SHAPES, backendsOf, defaultListenOf, type Backends } from "./backend-options.ts";
-import { asLogger, isHostLogger, type LevelLogger } from "./host-logger.ts";
 import type { OpenOptions } from "./open-options-type.ts";
 
 export type { OpenOptions };
@@ -54,10 +54,16 @@ const nodeCount = is.satisfying(
   (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
 );
 
+export const LOGGER_SHAPE: ReturnType<typeof is.satisfying> = is.satisfying(
+  "an object with the methods log and child, console, or a logger of pino",
+  (value) => is.isFields(value) && isHostLogger(value),
+);
+
 const SHAPES = {
   ...nodeOptionShapes(PEERS_MAX),
   ...BACKEND_SHAPES,
   shared: is.boolean,
+  tracing: is.boolean,
   voters: nodeCount,
   voter: is.boolean,
   foundingNodes: nodeCount,
@@ -75,10 +81,7 @@ const SHAPES = {
       Number.isInteger(value) && Number(value) >= HAND_OVER_MS_MIN && Number(value) <= protocolLimits.deadlineMsMax,
   ),
   signal: CALL_FIELDS.signal,
-  logger: is.satisfying(
-    "an object with the methods log and child, console, or a logger of pino",
-    (value) => is.isFields(value) && isHostLogger(value),
-  ),
+  logger: LOGGER_SHAPE,
   backups: backupOptionsShape(false),
   config: is.object({}),
 } satisfies Record<keyof OpenOptions, unknown>;

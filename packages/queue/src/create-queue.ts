@@ -63,9 +63,8 @@ export function createQueue<Job, Result>(
       return inOrder(parts, concernOf(given[0] as string), signal, work);
     };
   const awaitResult = onDemand((code) => code.awaitResult<AsJson<Result>>, CONCERNS.awaitJob);
-  // The deadline begins with the wait and not with the call, because a suspended job handler puts the wait off.
   const result = (id: string, options?: WaitOptions) =>
-    withDeadline(context.retryClock, options, (timed) => awaitResult(id, timed));
+    waitForResult(parts, options, (timed) => awaitResult(id, timed));
   const get = onDemand((code) => code.getJob<Job, Result>, CONCERNS.readJob);
   const countOne = onDemand((code) => code.countOne, CONCERNS.readState);
   const members: Queue<Job, Result> = {
@@ -111,8 +110,18 @@ export function createQueue<Job, Result>(
     schedules: onDemand((code) => code.listSchedules, CONCERNS.readSchedules),
   };
   const queue = Object.assign(new QueueHandle(parts), members);
-  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 }, {}, context.deadlines);
-  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 }, context.deadlines);
+  limitArguments(queue.dead, { list: 1, retry: 2, retryAll: 1, remove: 2 }, {}, context.invoker("queue.dead", name));
+  return limitArguments(queue, QUEUE_ARGUMENTS, { work: 2 }, context.invoker("queue", name));
+}
+
+/** The deadline and the span begin with the wait and not with the call, because a job handler puts it off or replays it. */
+function waitForResult<Value>(
+  { context, name }: AnyQueue,
+  options: WaitOptions | undefined,
+  wait: (timed: WaitOptions | undefined) => Promise<Value>,
+): Promise<Value> {
+  const call = (): Promise<Value> => withDeadline(context.retryClock, options, wait);
+  return context.keyspace.environment.tracer?.call({ operation: "queue.result", queue: name }, call) ?? call();
 }
 
 function resultRequest<Job>(

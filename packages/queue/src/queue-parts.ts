@@ -116,7 +116,7 @@ export class QueueParts<Job> {
 
   /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
   newJob(job: Job, options?: AddOptions): NewJob {
-    const settings = this.settingsOf(options);
+    const settings = this.#withTrace(this.settingsOf(options));
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);
     // A plan may encode a job with an id or a date later. Its payload is copied, because the caller may reuse its buffer.
@@ -167,6 +167,11 @@ export class QueueParts<Job> {
     return { ...this.defaults, ...Object.fromEntries(given), ...retryOf(options), ...this.#startOf(options) };
   }
 
+  #withTrace(settings: JobSettings): JobSettings {
+    const trace = this.context.keyspace.environment.tracer?.carrier();
+    return trace === undefined ? settings : { ...settings, trace };
+  }
+
   #startOf({ runAt, delayMs }: JobOptions): JobSettings | undefined {
     if (runAt === undefined) return delayMs === undefined ? undefined : { delayMs: wholeMs("delayMs", delayMs) };
     if (delayMs !== undefined) throw new AspenError("invalid_request", "give delayMs or runAt, not both");
@@ -176,7 +181,7 @@ export class QueueParts<Job> {
 }
 
 /** A queue of any job type, for code that does not encode or decode jobs. */
-export type AnyQueue = Pick<QueueParts<unknown>, "context" | "keys" | "defaults" | "storeJob">;
+export type AnyQueue = Pick<QueueParts<unknown>, "context" | "name" | "keys" | "defaults" | "storeJob">;
 
 /** The object that a program gets as a queue. Its parts are private, but `tx.enqueue(queue, job)` needs them. */
 export class QueueHandle {

@@ -92,8 +92,17 @@ export interface WorkOptions<Job = unknown, Result = unknown> extends Pick<WaitO
   readonly ttlMs?: number;
   /** Limits the starts of all workers of the queue that have this option. Without `burst`, starts are spread evenly. */
   readonly rateLimit?: RateLimitOptions;
-  /** Called before the handler. */
+  /** Called before the handler starts, and before it goes on after a suspension. */
   readonly onStart?: (info: JobInfo<Job, Result>) => void;
+  /**
+   * Called once for each `onStart`, with the same object. `failed` is followed by a retry, and `suspended` is a sleep, a
+   * snooze or the backoff of a step. A closing worker has `returned` the job. A `lost` job was cancelled, or the worker
+   * has it no longer and knows of no stored outcome.
+   */
+  readonly onEnd?: (
+    info: JobInfo<Job, Result>,
+    outcome: "completed" | "failed" | "dead" | "suspended" | "returned" | "lost",
+  ) => void;
   /** Called when the cluster has stored that a job is done. */
   readonly onComplete?: (info: JobInfo<Job, Result>) => void;
   /**

@@ -29,5 +29,9 @@ export function createQueues(store: KeyValueStore, options?: CoordinationOptions
     transact: (run, how) => context.keyspace.beforeClose(transact(context.current, run, how)),
   };
   const close = (...given: unknown[]): Promise<void> => refusalOfOptions("close", given) ?? context.close();
-  return { ...limitArguments(calls, { transact: 2 }, { queue: 2 }), close, [Symbol.asyncDispose]: close };
+  return {
+    ...limitArguments(calls, { transact: 2 }, { queue: 2 }, context.invoker()),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 }

@@ -1,4 +1,5 @@
 /** The value of a job's key: one line of JSON, and then the bytes of the job. */
+import type { TraceCarrier } from "@aspenjs/api/internal";
 import type { JobError, JobInfo } from "./job-info.ts";
 import type { KeepOptions, RetryOptions } from "./job-options.ts";
 
@@ -76,6 +77,8 @@ export interface JobHeader extends RetryOptions {
    * job.
    */
   readonly mark?: string;
+  /** The trace context of the call that added the job. Releases before 0.7.0 ignore it. */
+  readonly trace?: TraceCarrier;
 }
 
 export interface Stored<Header> {

@@ -18,11 +18,15 @@ async function runAsJob({ program, children }, wakes, stopTimes, random) {
   const { co } = world.client();
   const [queue, childQueue] = [co.queue("q", OPTIONS), co.queue("children", OPTIONS)];
   childQueue.work((name) => name, WORKER);
+  const hookCalls = [];
   const work = (client) => {
+    const calls = [];
+    hookCalls.push(calls);
+    const hooks = { onStart: () => calls.push("("), onEnd: () => calls.push(")") };
     const result = (id) => client.co.queue("children", OPTIONS).result(id);
     const call = (...given) => services.call(client.clock, ...given);
     const handler = (_, { step, sleep }) => interpret(program, { step, sleep, result, call });
-    return client.co.queue("q", OPTIONS).work(handler, WORKER);
+    return client.co.queue("q", OPTIONS).work(handler, { ...WORKER, ...hooks });
   };
   for (const { name, endMs } of children) await world.settle(childQueue.add(name, { id: name, delayMs: endMs }));
   await world.settle(queue.add(0, { id: "job" }));
@@ -30,6 +34,8 @@ async function runAsJob({ program, children }, wakes, stopTimes, random) {
   workWithStops({ world, random, stopTimes, work });
   const result = await world.settle(queue.result("job"), 10 * TTL_MS);
   expect((await world.keys("coordination/queue/q/")).filter((key) => /job-data|wakes/.test(key))).toEqual([]);
+  // Starts and ends alternate. Only the last run of a process may lack its end, because the process may be killed.
+  for (const calls of hookCalls) expect(calls.join("")).toMatch(/^(\(\))*\(?$/);
   return { result, endMs: world.clock.nowMs(), effects: services.effects };
 }
 

@@ -30,6 +30,7 @@ export {
 export { isError, isErrorOf, isPromise } from "./errors/any-realm.ts";
 export { abandonedError, DeadlinePassed } from "./errors/aspen-error.ts";
 export { assert, unreachable } from "./errors/assert.ts";
+export { asLogger, isHostLogger, type LevelLogger } from "./logging/host-logger.ts";
 export { limitedLogger, type LimitedLoggerOptions } from "./logging/limited-logger.ts";
 export type { FaultPointHook } from "./ports/fault-point.ts";
 export type { NodeInstance } from "./ports/node-instance.ts";

@@ -8,6 +8,7 @@ import type { GetMultiRequest, GetRequest } from "../reads/read.ts";
 import type { WatchRequest } from "../watches/watch.ts";
 import type { CompareResult, DeleteCommand, Expected, SetMultiResult } from "../writes/write-command.ts";
 import { scanOptionsFor } from "./codecs/borrowed-values.ts";
+import type { Keyspace } from "./pipeline/keyspace.ts";
 import { scanPages } from "./scan-pages.ts";
 import { isRequest, ShortCalls, withDefault } from "./short-forms/short-calls.ts";
 import type {
@@ -45,35 +46,38 @@ import { viewOfWatch, type WatchView } from "./watch-view.ts";
 type RequestForm<Request> = [request: Request, options?: CallOptions | undefined];
 type EitherForm<Short extends (...given: never[]) => unknown, Request> = Parameters<Short> | RequestForm<Request>;
 
+const ARGUMENTS = {
+  get: 2,
+  getMany: 2,
+  has: 2,
+  touch: 2,
+  put: 3,
+  ttl: 2,
+  count: 2,
+  delete: 2,
+  deletePrefix: 2,
+  compareAndSwap: 4,
+  scan: 2,
+  watch: 2,
+  update: 3,
+  mirror: 2,
+  getMulti: 2,
+  putMulti: 2,
+  compareAndDelete: 2,
+} as const;
+
 /** Adds the calls that take request objects to the short forms. `Item` is the type of the values in those calls. */
 export abstract class RequestCalls<Value, Item, Batch = TypedWatchBatch<Item>> extends ShortCalls<Value> {
   static {
-    limitArguments(
-      this.prototype,
-      {
-        get: 2,
-        getMany: 2,
-        has: 2,
-        touch: 2,
-        put: 3,
-        ttl: 2,
-        count: 2,
-        delete: 2,
-        deletePrefix: 2,
-        compareAndSwap: 4,
-        scan: 2,
-        watch: 2,
-        update: 3,
-        mirror: 2,
-        getMulti: 2,
-        putMulti: 2,
-        compareAndDelete: 2,
-      },
-      { scanAll: 2 },
-    );
+    limitArguments(this.prototype, ARGUMENTS, { scanAll: 2 });
   }
 
   protected abstract requestCoder(): ValueCoder<Item>;
+
+  /** Gives the calls of this view spans if its client makes any. The methods of all other views stay as they are. */
+  protected traceCalls({ environment, prefix }: Keyspace, ownCalls?: object): void {
+    environment.tracer?.instrument(this, Object.keys({ ...ARGUMENTS, ...ownCalls }), { prefix });
+  }
 
   get #coder(): ValueCoder<Item> {
     return this.requestCoder();

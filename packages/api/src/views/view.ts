@@ -97,6 +97,7 @@ class CodecStore<Value> extends View<Value, Value> implements TypedStore<Value> 
     this.store = store;
     this.codec = codec;
     this.#coder = new ValueCoder(keyspaceOf(store), codec, consistency);
+    this.traceCalls(this.#coder.keyspace);
   }
 
   namespace(name: string): TypedStore<Value> {
@@ -130,10 +131,12 @@ export abstract class TextCalls extends View<string, Uint8Array, WatchBatch> {
   }
 }
 
+const NAMESPACE_ARGUMENTS = { write: 2, keepLeaseAlive: 2, getLease: 2, listLeases: 2 } as const;
+
 class KeyNamespace extends TextCalls implements Namespace {
   static {
     const own = this.prototype as Omit<KeyNamespace, keyof TextCalls>;
-    limitArguments(own, { write: 2, keepLeaseAlive: 2, getLease: 2, listLeases: 2 }, { namespace: 1 });
+    limitArguments(own, NAMESPACE_ARGUMENTS, { namespace: 1 });
   }
 
   readonly name: string;
@@ -153,6 +156,7 @@ class KeyNamespace extends TextCalls implements Namespace {
     this.#outer = outer;
     this.#store = keyspace.store;
     keyspace.attachTo(this);
+    this.traceCalls(keyspace, NAMESPACE_ARGUMENTS);
   }
 
   protected keyValueStore(): KeyValueStore {

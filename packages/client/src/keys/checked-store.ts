@@ -1,5 +1,5 @@
 import type { LargeValueStore } from "@aspenjs/api";
-import { limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES } from "@aspenjs/api/internal";
+import { limitArguments, STORE_ARGUMENTS, STORE_SIGNATURES, type Tracer } from "@aspenjs/api/internal";
 
 type Method = (first: unknown, second: unknown) => Promise<unknown>;
 
@@ -7,11 +7,15 @@ const ARGUMENTS = { ...STORE_ARGUMENTS, putStream: 2, getStream: 2, readBlob: 2,
 
 /**
  * Returns the store that a program gets, which checks the shape of all arguments, and the one for views and primitives,
- * which have checked theirs. If a program replaces a method of its store, as a spy in a test does, that gets the requests
- * of both.
+ * which have checked theirs and make their own spans. If a program replaces a method of its store, as a spy in a test
+ * does, that gets the requests of both.
  */
-export function createStores(requests: LargeValueStore): Record<"checked" | "unchecked", LargeValueStore> {
+export function createStores(
+  requests: LargeValueStore,
+  tracer?: Tracer,
+): Record<"checked" | "unchecked", LargeValueStore> {
   const checked = checkedStore(requests);
+  tracer?.instrument(checked, [...Object.keys(STORE_ARGUMENTS), "putStream", "getStream"]);
   const methods = checked as unknown as Record<string, Method>;
   const unchecked = Object.entries(methods).map(([name, original]): [string, Method] => {
     const method = requests[name as keyof LargeValueStore] as Method;

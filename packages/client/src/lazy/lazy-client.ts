@@ -50,7 +50,7 @@ export interface StartContext {
 
 export interface LazyOptions extends Pick<
   ClientOptions,
-  "logger" | "endpoint" | "nearest" | "deadlineMs" | "writeFile" | "follower"
+  "logger" | "tracing" | "endpoint" | "nearest" | "deadlineMs" | "writeFile" | "follower"
 > {
   /** Whether the node runs on this machine. */
   readonly isLocal?: boolean;

@@ -2,6 +2,8 @@
 import { AspenError, type Clock, type Logger, type PeerGate, type Random, type Transport } from "@aspenjs/api";
 import { argumentChecks, assertKnownOptions, assertNoSurplus, wrongCall } from "@aspenjs/api/internal";
 import { parseNodeAddress, plainTicket } from "@aspenjs/protocol/internal";
+import type { LogLevel } from "@aspenjs/runtime";
+import { asLogger, isHostLogger } from "@aspenjs/runtime/internal";
 import type { TicketSource } from "./renewed-ticket.ts";
 
 /** Which nodes a client uses, and how long it waits for them. */
@@ -18,6 +20,8 @@ export interface ConnectOptions {
   /** The address of a node that answers reads and serves watches as long as it can, even while another one leads. */
   readonly nearest?: string;
   readonly logger?: Logger;
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  readonly tracing?: boolean | undefined;
   /**
    * Creates a transport of your own, for nodes that use `NodeBuilder.withTransport`. Return a new one with a new peer id
    * at each call; the client starts and stops it. `endpoint` and `nearest` are then addresses of that transport.
@@ -31,19 +35,24 @@ export interface ConnectOptions {
 }
 
 /** How a worker or a script reaches a cluster without a ticket. Such a client also follows a restore of its cluster. */
-export interface PeerConnectOptions extends Pick<ConnectOptions, "deadlineMs" | "signal" | "logger"> {
+export interface PeerConnectOptions extends Pick<ConnectOptions, "deadlineMs" | "signal" | "logger" | "tracing"> {
   /** The addresses of the instances, as for `open`. One DNS name may stand for all. `undefined` is refused. */
   readonly peers: readonly string[] | undefined;
   /** The cluster secret, as for `open`. It is never sent. `undefined` is refused. */
   readonly secret: string | Uint8Array | undefined;
 }
 
+/** The same options, whose `logger` may also be `console` or a logger of pino. */
+export type WithAnyLogger<Options> = Omit<Options, "logger"> & {
+  readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
+};
+
 export type OptionsWithTicket = ConnectOptions &
   Partial<PeerConnectOptions> & { readonly ticket?: string | TicketSource | undefined };
 
 export type ConnectParameters = [
-  (string | TicketSource | OptionsWithTicket | undefined)?,
-  (ConnectOptions | undefined)?,
+  (string | TicketSource | WithAnyLogger<OptionsWithTicket> | undefined)?,
+  (WithAnyLogger<ConnectOptions> | undefined)?,
 ];
 
 const { anything: any } = argumentChecks.is;
@@ -60,6 +69,7 @@ const FIELDS = {
   deadlineMs: any,
   signal: any,
   logger: any,
+  tracing: any,
   transport: any,
 };
 const TRANSPORT_EXAMPLE = "connect(ticket, { transport: (context) => new Endpoint(backend, context) })";
@@ -74,7 +84,11 @@ export function readOptions(parameters: readonly unknown[], name = "connect"): O
   if (options.transport !== undefined && typeof options.transport !== "function") {
     throw wrongCall("options.transport must be a function that creates a transport", TRANSPORT_EXAMPLE);
   }
-  return { ...options, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
+  const { logger, tracing = false } = options;
+  if (typeof tracing !== "boolean")
+    throw wrongCall("options.tracing must be true or false", "connect({ tracing: true })");
+  const logging = argumentChecks.is.isFields(logger) && isHostLogger(logger) && { logger: asLogger(logger) };
+  return { ...options, ...logging, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }
 
 /**

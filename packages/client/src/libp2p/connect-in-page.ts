@@ -3,7 +3,7 @@ import { createSystemClock } from "@aspenjs/runtime/system";
 import type { AspenClient } from "../aspen-client.ts";
 import type { LazyClient } from "../lazy/lazy-client.ts";
 import { withPrimitives } from "../with-primitives.ts";
-import type { ConnectOptions, ConnectParameters } from "./connect-arguments.ts";
+import type { ConnectOptions, ConnectParameters, WithAnyLogger } from "./connect-arguments.ts";
 import { connectLazilyWith } from "./connect-lazily-with.ts";
 import { connectCore } from "./core/connect-in-page.ts";
 import { withTicket } from "./page-ticket.ts";
@@ -15,7 +15,7 @@ import type { TicketSource } from "./renewed-ticket.ts";
  * @throws AspenError as `connect(ticket)` does
  */
 export function connect(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<AspenClient>;
 /**
  * Connects to the cluster of a client ticket, at its WebSocket addresses.
@@ -25,7 +25,10 @@ export function connect(
  * @example
  * const aspen = await connect(async () => (await fetch("/ticket")).text());
  */
-export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
+export function connect(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
   return withPrimitives(await connectCore(parameters));
 }
@@ -35,14 +38,17 @@ export async function connect(...parameters: ConnectParameters): Promise<AspenCl
  * the next one tries again. A page has no default ticket, so `ticket` must be given.
  */
 export function connectLazily(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): LazyClient;
 /**
  * Returns at once a client that connects to the cluster of this ticket at its first call.
  * @example
  * export const aspen = connectLazily(async () => (await fetch("/ticket")).text());
  */
-export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
+export function connectLazily(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
   // These hooks do nothing, because a page stays open whether or not the client has work.
   const attach = () => ({ keepAlive: () => {}, detach: () => {} });

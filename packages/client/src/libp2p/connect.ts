@@ -3,7 +3,7 @@ import type { LazyClient } from "../lazy/lazy-client.ts";
 import { processHost } from "../system/process-host.ts";
 import { writeFileOnDemand as writeFile } from "../system/write-file.ts";
 import { withPrimitives } from "../with-primitives.ts";
-import type { ConnectOptions, ConnectParameters, PeerConnectOptions } from "./connect-arguments.ts";
+import type { ConnectOptions, ConnectParameters, PeerConnectOptions, WithAnyLogger } from "./connect-arguments.ts";
 import { connectLazilyWith } from "./connect-lazily-with.ts";
 import { lazyOptionsForPeers } from "./connect-to-peers.ts";
 import { connectCore } from "./core/connect.ts";
@@ -18,7 +18,7 @@ import type { TicketSource } from "./renewed-ticket.ts";
  * await using aspen = await connect();
  */
 export function connect(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<AspenClient>;
 /**
  * Connects a worker or a script by the peers and the secret that the instances give to `open`. Without `deadlineMs`, it
@@ -28,14 +28,17 @@ export function connect(
  * @example
  * const aspen = await connect({ peers: ["app:7600"], secret: process.env.ASPEN_SECRET });
  */
-export function connect(options: PeerConnectOptions): Promise<AspenClient>;
+export function connect(options: WithAnyLogger<PeerConnectOptions>): Promise<AspenClient>;
 /**
  * Connects to the cluster of a client ticket.
  * @param ticket `undefined`, as from an unset variable, is refused, because the default ticket may lead to another
  * cluster. A function is asked for a new ticket whenever the client needs one.
  * @throws AspenError as `connectClient` does
  */
-export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<AspenClient>;
+export function connect(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): Promise<AspenClient>;
 export async function connect(...parameters: ConnectParameters): Promise<AspenClient> {
   return withPrimitives(await connectCore(parameters));
 }
@@ -47,15 +50,18 @@ export async function connect(...parameters: ConnectParameters): Promise<AspenCl
  * export const aspen = connectLazily();
  */
 export function connectLazily(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): LazyClient;
 /** Returns at once a client that connects by the peers and the secret of its cluster at its first call. */
-export function connectLazily(options: PeerConnectOptions): LazyClient;
+export function connectLazily(options: WithAnyLogger<PeerConnectOptions>): LazyClient;
 /**
  * Returns at once a client that connects to the cluster of this ticket at its first call. If the ticket is missing or
  * wrong, that call fails.
  */
-export function connectLazily(ticket: string | TicketSource | undefined, options?: ConnectOptions): LazyClient;
+export function connectLazily(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): LazyClient;
 export function connectLazily(...parameters: ConnectParameters): LazyClient {
   return connectLazilyWith(parameters, { host: processHost(), writeFile, withTicket, forPeers: lazyOptionsForPeers });
 }

@@ -54,7 +54,12 @@ export function service<Value>(context: Context, name: string): Service<Value> {
         assertWaitOptions(how);
         return presence.update(codec.encode(next), how?.signal);
       };
-      return limitArguments({ id, update, close, [Symbol.asyncDispose]: close }, { update: 2 }, {}, context.deadlines);
+      return limitArguments(
+        { id, update, close, [Symbol.asyncDispose]: close },
+        { update: 2 },
+        {},
+        context.invoker("service"),
+      );
     },
     instances: async (options) => openMirror(createNamespace(context.store, prefix.slice(0, -1)), codec, "", options),
   };

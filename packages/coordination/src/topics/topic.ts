@@ -64,5 +64,5 @@ export function createTopic<Message>(
     },
     subscribe: (options) => subscribe(context, key, codec, options),
   };
-  return limitArguments(topic, { publish: 2, subscribe: 1 }, {}, context.deadlines);
+  return limitArguments(topic, { publish: 2, subscribe: 1 }, {}, context.invoker("topic"));
 }

@@ -1,7 +1,8 @@
-import type { Clock } from "@aspenjs/api";
+import type { Clock, Logger } from "@aspenjs/api";
 import type { AspenClient } from "@aspenjs/client";
+import type { LogLevel } from "@aspenjs/runtime";
 
-/** How time passes in a store in memory. */
+/** How time passes in a store in memory, and what its clients report. */
 export interface OpenMemoryOptions {
   /** The date at which the clock starts, in milliseconds since 1970. Default: now. */
   readonly wallStartMs?: number | undefined;
@@ -9,6 +10,10 @@ export interface OpenMemoryOptions {
    * Whether the clock follows real time, as in a real cluster. By default it stands still until the test advances it.
    */
   readonly realTime?: boolean | undefined;
+  /** Receives the log of the clients, and failed jobs. `console` and a pino logger work too. */
+  readonly logger?: Logger | Record<LogLevel, (...parts: never[]) => void> | undefined;
+  /** Whether calls and jobs make spans in the OpenTelemetry SDK that the program registers. Default: `false`. */
+  readonly tracing?: boolean | undefined;
 }
 
 /** The rights and the default deadline of a further client of a store in memory. */

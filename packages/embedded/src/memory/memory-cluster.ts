@@ -1,11 +1,13 @@
 /** A cluster of one real node and its real clients, on a network in memory. */
 import { AspenError, type Clock, type PeerGate } from "@aspenjs/api";
-import { assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
-import { connectClient } from "@aspenjs/client";
+import { argumentChecks, assertKnownOptions, wrongCall } from "@aspenjs/api/internal";
+import { connectClient, type ConnectClientOptions } from "@aspenjs/client";
 import type { AspenNode } from "@aspenjs/cluster";
 import { decodeClientTicket } from "@aspenjs/protocol";
+import { asLogger } from "@aspenjs/runtime/internal";
 import { createSystemClock, createSystemRandom } from "@aspenjs/runtime/system";
 import { createMemoryNetwork, type MemoryNetwork } from "@aspenjs/transport/memory";
+import { LOGGER_SHAPE } from "../open-options.ts";
 import type { StartRealTimer } from "../system/real-timer.ts";
 import { BackgroundTime, TICK_MS } from "./background-time.ts";
 import type { MemoryClient, MemoryClock, MemoryConnectOptions, OpenMemoryOptions } from "./memory-client.ts";
@@ -32,6 +34,7 @@ interface Peer {
 
 export class MemoryCluster {
   readonly #isRealTime: boolean;
+  readonly #reporting: Pick<ConnectClientOptions, "logger" | "tracing">;
   readonly #background: BackgroundTime;
   readonly #clock: MemoryClock;
   readonly #random = createSystemRandom();
@@ -51,6 +54,7 @@ export class MemoryCluster {
   private constructor(options: OpenMemoryOptions, startRealTimer: StartRealTimer) {
     const { realTime = false, wallStartMs = createSystemClock().wallMs() } = options;
     this.#isRealTime = realTime;
+    this.#reporting = { tracing: options.tracing, ...(options.logger && { logger: asLogger(options.logger) }) };
     this.#background = new BackgroundTime({
       startRealTimer,
       wallMs: () => this.#clock.wallMs(),
@@ -98,6 +102,7 @@ export class MemoryCluster {
     await transport.start();
     this.#peers.add(peer);
     const client = await connectClient({
+      ...this.#reporting,
       ticket,
       transport,
       ownsTransport: true,
@@ -227,7 +232,12 @@ export class MemoryCluster {
 
 function assertOptions(options: OpenMemoryOptions): void {
   const example = 'openMemory({ wallStartMs: Date.parse("2030-01-01T00:00Z") })';
-  assertKnownOptions(options, ["wallStartMs", "realTime"], example);
+  const { anything, boolean } = argumentChecks.is;
+  assertKnownOptions(
+    options,
+    { wallStartMs: anything, realTime: anything, logger: LOGGER_SHAPE, tracing: boolean },
+    example,
+  );
   const { wallStartMs = 0, realTime = false } = options;
   if (!Number.isFinite(wallStartMs) || wallStartMs < 0 || wallStartMs > DATE_MS_MAX) {
     throw wrongCall("wallStartMs must be a number of milliseconds since 1970", example);

@@ -4,6 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { AspenError, Clock } from "@aspenjs/api";
+import { keyspaceOf } from "@aspenjs/api/internal";
 import { createClient, type AspenClient } from "@aspenjs/client";
 import type { StartContext } from "@aspenjs/client/internal/lazy";
 import { looksLikeUrl } from "@aspenjs/protocol/internal";
@@ -39,6 +40,7 @@ export async function attachClient(
       clock,
       random: createSystemRandom(),
       failure,
+      tracing: options.tracing,
       writeFile: writePrivateOutput,
       ...(logger && { logger: logger.child({ nodeId, part: "client" }) }),
       ...(callDeadlineMs === undefined ? {} : { deadlineMs: callDeadlineMs }),
@@ -46,8 +48,8 @@ export async function attachClient(
     const closeClient = client.close.bind(client);
     stop = () => node.stop(closeClient);
     // A linearizable read proves that the cluster works. Knowing a leader is not enough, because it may have lost its
-    // quorum.
-    await opening.repeat((call) => client.store.get({ key: "ready" }, call));
+    // quorum. The store of the keyspace is not traced, so the program may still register its SDK later.
+    await opening.repeat((call) => keyspaceOf(client.store).store.get({ key: "ready" }, call));
     opening.assertWanted();
     failure.addEventListener("abort", () => void report(stop, options, failure.reason as AspenError));
     return Object.assign(client, { nodeId, handleUpgrade: node.upgrades.handle, close: stop });

@@ -6,6 +6,7 @@ import type { TransactionCommand } from "@aspenjs/api";
 import { scanAll } from "@aspenjs/api/views";
 import type { WaitOptions } from "@aspenjs/coordination-core";
 import { transaction } from "@aspenjs/coordination-core/internal";
+import { logFailure } from "../failure-log.ts";
 import { spanOf, spansBetween } from "../queue-counts.ts";
 import { exists, isAbsent, isEmpty, isUnchanged, nearStamp, NO_BYTES, prefixRange, stampIn } from "../queue-keys.ts";
 import type { AnyQueue } from "../queue-parts.ts";
@@ -42,7 +43,9 @@ export async function deadLetterIfLost(queue: AnyQueue, id: string, options?: Wa
     ...promoteSuccessor(keys, id),
     { kind: "append", prefix: keys.deadPrefix(id), value } as const,
   ];
-  return (await context.store.write(transaction(steps, [...isNowhere, ...(isStuck ?? [])]), options)).succeeded;
+  const { succeeded } = await context.store.write(transaction(steps, [...isNowhere, ...(isStuck ?? [])]), options);
+  if (succeeded) logFailure(queue, error, { id, attempt: header.used ?? 0, isDead: true });
+  return succeeded;
 }
 
 /**

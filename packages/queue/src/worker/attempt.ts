@@ -26,6 +26,7 @@ import { readLargeJob } from "./large-job.ts";
 import { type Claim, committed, completed, failed, movedBack, type Outcome, returned, snoozed } from "./outcomes.ts";
 import { Pauses, type PausesHost } from "./pauses.ts";
 import { plannedOutcome } from "./planned-outcome.ts";
+import { observerOf, type RunObserver } from "./run-observer.ts";
 import type { Stalls } from "./stalls.ts";
 import type { WorkerSignals } from "./worker-parts.ts";
 import type { WorkerPool } from "./worker-pool.ts";
@@ -72,6 +73,7 @@ export class Attempt<Job> implements RunHost {
   readonly claimed: ClaimedJob;
   /** The latest call of the handler. */
   handler: HandlerRun<Job> | undefined;
+  observer: RunObserver<Job> | undefined;
   readonly #host: AttemptHost<Job>;
   readonly #claimedAtLogMs: number | undefined;
   #run: Run | undefined;
@@ -201,6 +203,7 @@ export class Attempt<Job> implements RunHost {
 
   onSuspended(suspension: Suspension): void {
     this.#noteHandlerEnded();
+    if (!this.isOver) this.observer?.end("suspended");
     if (!this.pauses.suspend(suspension)) return;
     if (this.claimed.crashCount > 0 && this.pauses.hasRecord) this.#crashes.clear();
     this.#leaveRun();
@@ -250,6 +253,7 @@ export class Attempt<Job> implements RunHost {
       // reuses its abort controller, because the handler already holds the signal.
       this.#host.stirred.delete(claimed.job.header.mark);
       this.handler = earlier.handler;
+      this.observer = earlier.observer;
       this.#controller = earlier.#controller;
     }
     if (claimed.isUnsorted) this.#sortIn();
@@ -309,8 +313,8 @@ export class Attempt<Job> implements RunHost {
     host.runningIds.add(this.claimed.id);
     this.#endWork = host.parts.queue.context.clock.still?.beginWork();
     if (this.handler?.isSuspended === true) return this.handler.resume(this);
-    this.handler = new HandlerRun(host.parts, this);
-    return this.handler.start(this.#isKept);
+    const handler = (this.handler = new HandlerRun(host.parts, this));
+    return this.observer?.trace?.within(() => handler.start(this.#isKept)) ?? handler.start(this.#isKept);
   }
 
   #noteHandlerEnded(): void {
@@ -352,7 +356,7 @@ export class Attempt<Job> implements RunHost {
   }
 
   #noteStart(): void {
-    const { queue, hooks, timeoutMs = Infinity } = this.#host.parts;
+    const { queue, timeoutMs = Infinity } = this.#host.parts;
     const { clock } = queue.context;
     const { id, key, number } = this.claimed;
     this.#run = { startedAt: Math.floor(clock.wallMs()), deadlineMs: clock.nowMs() + timeoutMs, conflictCount: 0 };
@@ -360,11 +364,12 @@ export class Attempt<Job> implements RunHost {
     if (this.#isKept) {
       this.#timers.push(clock.setTimer(STATUS_DELAY_MS, () => void this.data.report(this.data.progress)));
     }
-    hooks.onStart?.({
+    this.observer ??= observerOf(this.#host.parts, this.claimed.job.header);
+    this.observer?.start(number, () => ({
       ...infoOf(queue, id, "active", this.claim),
       attempts: number,
       worker: workerOf(queue.keys, key),
-    });
+    }));
   }
 
   #limitTime(): void {

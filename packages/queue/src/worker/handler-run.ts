@@ -1,4 +1,5 @@
 import type { TransactionOperation } from "@aspenjs/api";
+import type { JobTrace } from "@aspenjs/api/internal";
 import {
   HANDLER_SCOPE,
   type HandlerHold,
@@ -30,6 +31,7 @@ export interface RunHost {
   readonly signal: AbortSignal;
   readonly data: JobData;
   readonly claimed: ClaimedJob;
+  readonly observer: { readonly trace: JobTrace | undefined } | undefined;
   readonly mayHaveJournal: boolean;
   readonly logTimeMs: number;
   readonly logTimeMsMax: number;
@@ -244,7 +246,11 @@ export class HandlerRun<Job> implements DurableHost {
   }
 
   report(error: unknown, retried?: { readonly step: string; readonly attempt: number }): void {
-    this.#parts.report(error, retried && { id: this.#host.claimed.id, isDead: false, ...retried });
+    this.#parts.report(
+      error,
+      retried && { id: this.#host.claimed.id, isDead: false, ...retried },
+      this.#host.observer?.trace?.traceId,
+    );
   }
 
   reportOtherPath(error: AspenError): void {
@@ -360,10 +366,13 @@ export class HandlerRun<Job> implements DurableHost {
     }
     const { clock } = this.#parts.queue.context;
     return {
-      callFunction: (step) =>
-        this.#stepGuard.during(step.call.name, () =>
-          callStepFunction(checked, step, { clock, link: this.link, signal: this.signal }),
-        ),
+      callFunction: (step) => {
+        const call = () =>
+          this.#stepGuard.during(step.call.name, () =>
+            callStepFunction(checked, step, { clock, link: this.link, signal: this.signal }),
+          );
+        return this.#host.observer?.trace?.step(step.call.name, call) ?? call();
+      },
       isFromFail: (error) => this.#isFromFail(error),
       retry: checked.retry,
     };

@@ -194,6 +194,7 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
         return effect.job.refuse(effect.error);
       case "release":
         this.attempts.delete(effect.job.claimed.key);
+        if (!effect.isRecorded) effect.job.observer?.end("lost");
         return effect.job.release(effect.isCutShort);
       case "announce":
         return this.#announce(effect.job, effect.outcome, effect.revision);
@@ -230,7 +231,8 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
     return abandoning.aborted ? (abandoning.reason as unknown) : WORKER_CLOSED;
   }
 
-  #announce({ claimed }: Attempt<Job>, { kind, job = claimed.job, error }: Outcome, revision: number): void {
+  #announce({ claimed, observer }: Attempt<Job>, outcome: Outcome, revision: number): void {
+    const { kind, job = claimed.job, error } = outcome;
     const { queue, hooks, report } = this.parts;
     const { own } = this.turns;
     if (kind === "done" || kind === "committed") {
@@ -241,9 +243,10 @@ export class WorkerLoop<Job> implements AttemptHost<Job>, TurnsHost<Job> {
       const isDead = kind === "dead";
       own.count("failed");
       hooks.onFail?.(infoOf(queue, claimed.id, isDead ? kind : "delayed", job), asError(error));
-      report(error, { id: claimed.id, attempt: claimed.number, isDead });
+      report(error, { id: claimed.id, attempt: claimed.number, isDead }, observer?.trace?.traceId);
       if (isDead) this.#sweeper.noteEnded(kind, claimed.job.header, revision);
     }
+    observer?.endWith(outcome);
   }
 
   async #awaitSpace(): Promise<void> {

@@ -2,7 +2,7 @@ import type { Buckets } from "@aspenjs/coordination-core/internal";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, JobFailure, WorkOptions } from "../queue.ts";
 
-export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onComplete" | "onFail" | "onError">;
+export type Hooks<Job> = Pick<WorkOptions<Job>, "onStart" | "onEnd" | "onComplete" | "onFail" | "onError">;
 
 /** The checked arguments of `work`. */
 export interface WorkerParts<Job> {
@@ -21,7 +21,7 @@ export interface WorkerParts<Job> {
   readonly rate: Buckets | undefined;
   /** The user's hooks, wrapped so that they never throw. */
   readonly hooks: Hooks<Job>;
-  readonly report: (error: unknown, failure?: JobFailure) => void;
+  readonly report: (error: unknown, failure?: JobFailure, traceId?: string) => void;
 }
 
 /** The stages in which a worker ends. */

@@ -15,6 +15,7 @@ import {
 } from "@aspenjs/coordination-core/internal";
 import { AspenError } from "@aspenjs/runtime";
 import { bindToContext, keepUnproxied, onAbort } from "@aspenjs/runtime/internal";
+import { logFailure } from "../failure-log.ts";
 import { asError, warnOf } from "../problems.ts";
 import type { QueueParts } from "../queue-parts.ts";
 import type { JobContext, Worker, WorkOptions } from "../queue.ts";
@@ -33,7 +34,7 @@ const CLIENT_CLOSE_GRACE_MS = 1_000;
  */
 const RETURN_WAIT_MS = 2_000;
 
-const HOOKS = ["onStart", "onComplete", "onFail", "onError"] as const;
+const HOOKS = ["onStart", "onEnd", "onComplete", "onFail", "onError"] as const;
 /**
  * The default `burst` of a rate limit is the number of starts in this time, so that a high rate needs no write for each
  * start.
@@ -79,7 +80,7 @@ export function startWorker<Job>(
       ttlMs,
       rate,
       hooks,
-      report: reporter(queue.name, hooks),
+      report: reporter(queue, hooks),
     },
     signal,
   );
@@ -96,11 +97,13 @@ function guarded(queueName: string, name: string, hook: ((...given: never[]) => 
     );
 }
 
-function reporter<Job>(name: string, { onError, onFail }: Hooks<Job>): WorkerParts<Job>["report"] {
-  return (error, failure) => {
+function reporter<Job>(queue: QueueParts<Job>, { onError, onFail }: Hooks<Job>): WorkerParts<Job>["report"] {
+  const { name } = queue;
+  return (error, failure, traceId) => {
+    const isLogged = failure !== undefined && logFailure(queue, error, failure, traceId);
     if (onError !== undefined) onError(asError(error), failure);
     else if (failure === undefined) warnOf(name, "a worker or a schedule has a problem", error);
-    else if (onFail === undefined || failure.step !== undefined) {
+    else if (!isLogged && (onFail === undefined || failure.step !== undefined)) {
       const { id, attempt, isDead, step } = failure;
       const what = step === undefined ? "job" : `the step ${JSON.stringify(step)} of job`;
       warnOf(

@@ -1,6 +1,7 @@
 import { AspenError, SILENT_LOGGER, type Clock, type Logger, type Random } from "@aspenjs/runtime";
 import { sleep } from "@aspenjs/runtime/internal";
 import type { CleanUp, CleanUpPhase, StoreEnvironment } from "./environment.ts";
+import type { Tracer } from "./tracer.ts";
 
 /** How long `close` waits for each phase of clean-ups. A lease that was not revoked in this time expires by itself. */
 const PHASE_TIMEOUT_MS = 2_000;
@@ -10,6 +11,7 @@ export interface ClientEnvironmentOptions {
   readonly retryClock?: Clock | undefined;
   readonly random: Random;
   readonly logger?: Logger;
+  readonly tracer?: Tracer | undefined;
   readonly currentEpoch?: (() => AbortSignal | undefined) | undefined;
 }
 
@@ -22,15 +24,26 @@ export class ClientEnvironment implements StoreEnvironment {
   readonly retryClock: Clock;
   readonly random: Random;
   readonly logger: Logger;
+  readonly hasLogger: boolean;
+  readonly tracer: Tracer | undefined;
   readonly #cleanUps = { work: new Set<CleanUp>(), leases: new Set<CleanUp>() };
   readonly #currentEpoch: ClientEnvironmentOptions["currentEpoch"];
   #state: "open" | "closing" | "closed" = "open";
 
-  constructor({ clock, retryClock = clock, random, logger = SILENT_LOGGER, currentEpoch }: ClientEnvironmentOptions) {
+  constructor({
+    clock,
+    retryClock = clock,
+    random,
+    logger = SILENT_LOGGER,
+    tracer,
+    currentEpoch,
+  }: ClientEnvironmentOptions) {
     this.clock = clock;
     this.retryClock = retryClock;
     this.random = random;
     this.logger = logger;
+    this.hasLogger = logger !== SILENT_LOGGER;
+    this.tracer = tracer;
     this.#currentEpoch = currentEpoch;
   }
 

@@ -3,6 +3,7 @@ import type { CallOptions } from "../../call-options.ts";
 import type { KeyValueStore } from "../../key-value-store.ts";
 import type { WriteCommand } from "../../writes/write-command.ts";
 import { PLATFORM_CLOCK, PLATFORM_RANDOM } from "./platform.ts";
+import type { Tracer } from "./tracer.ts";
 
 /** Ends something that was built on a store. The signal aborts when the client waits for it no longer. */
 export type CleanUp = (signal: AbortSignal) => Promise<void> | void;
@@ -21,6 +22,10 @@ export interface StoreEnvironment {
   readonly random: Random;
   /** The logger of the store's client. A store without a client, or of an earlier release, has none. */
   readonly logger?: Logger | undefined;
+  /** Whether the program has given the logger, which is otherwise silent. @internal */
+  readonly hasLogger?: boolean | undefined;
+  /** Only a client with the option `tracing` has a tracer. @internal */
+  readonly tracer?: Tracer | undefined;
   /**
    * Aborts when the client leaves its current cluster for one that has replaced it. The time with one cluster is an
    * _epoch_, and each has its own signal. A client that never changes its cluster has none.
@@ -59,6 +64,10 @@ export class WrapperEnvironment implements StoreEnvironment {
 
   get logger(): Logger | undefined {
     return this.#inner.logger;
+  }
+
+  get hasLogger(): boolean | undefined {
+    return this.#inner.hasLogger;
   }
 
   get epoch(): AbortSignal | undefined {

@@ -120,10 +120,14 @@ export function keyspaceOf(store: KeyValueStore): Keyspace {
   return lifted;
 }
 
-/** Returns the store of `Keyspace.pinned`, or the same store if its client never changes its cluster. */
+/**
+ * Returns the store of `Keyspace.pinned`, for work that goes on in the background. Its calls make no spans. It is the
+ * same store if its client neither changes its cluster nor makes spans.
+ */
 export function pin(store: KeyValueStore): KeyValueStore {
   const keyspace = keyspaceOf(store);
-  return keyspace.environment.epoch === undefined ? store : keyspace.pinned().store;
+  const { epoch, tracer } = keyspace.environment;
+  return (epoch ?? tracer) === undefined ? store : keyspace.pinned().store;
 }
 
 export function environmentOf(store: KeyValueStore): StoreEnvironment {

@@ -1,5 +1,5 @@
 import type { CoreClient } from "../../aspen-client.ts";
-import { readOptions, type ConnectOptions, type ConnectParameters } from "../connect-arguments.ts";
+import { readOptions, type ConnectOptions, type ConnectParameters, type WithAnyLogger } from "../connect-arguments.ts";
 import { connectWith } from "../connect-with.ts";
 import { withTicket } from "../page-ticket.ts";
 import type { TicketSource } from "../renewed-ticket.ts";
@@ -9,14 +9,17 @@ import type { TicketSource } from "../renewed-ticket.ts";
  * @throws AspenError as `connect` of the full client does
  */
 export function connect(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<CoreClient>;
 /**
  * Connects a client without primitives to the cluster of a client ticket, at its WebSocket addresses.
  * @param ticket a function is asked for a new ticket whenever the client needs one
  * @throws AspenError as `connect` of the full client does
  */
-export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<CoreClient>;
+export function connect(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): Promise<CoreClient>;
 export function connect(...parameters: ConnectParameters): Promise<CoreClient> {
   return connectCore(parameters);
 }

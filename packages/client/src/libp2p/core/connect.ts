@@ -6,6 +6,7 @@ import {
   type ConnectOptions,
   type ConnectParameters,
   type PeerConnectOptions,
+  type WithAnyLogger,
 } from "../connect-arguments.ts";
 import { connectToPeers } from "../connect-to-peers.ts";
 import { connectWith } from "../connect-with.ts";
@@ -18,16 +19,19 @@ import type { TicketSource } from "../renewed-ticket.ts";
  * @throws AspenError as `connect` of the full client does
  */
 export function connect(
-  options?: ConnectOptions & { readonly ticket?: string | TicketSource | undefined },
+  options?: WithAnyLogger<ConnectOptions> & { readonly ticket?: string | TicketSource | undefined },
 ): Promise<CoreClient>;
 /** Connects a client without primitives by the peers and the secret of its cluster. */
-export function connect(options: PeerConnectOptions): Promise<CoreClient>;
+export function connect(options: WithAnyLogger<PeerConnectOptions>): Promise<CoreClient>;
 /**
  * Connects a client without primitives to the cluster of a client ticket.
  * @param ticket a function is asked for a new ticket whenever the client needs one
  * @throws AspenError as `connect` of the full client does
  */
-export function connect(ticket: string | TicketSource | undefined, options?: ConnectOptions): Promise<CoreClient>;
+export function connect(
+  ticket: string | TicketSource | undefined,
+  options?: WithAnyLogger<ConnectOptions>,
+): Promise<CoreClient>;
 export function connect(...parameters: ConnectParameters): Promise<CoreClient> {
   return connectCore(parameters);
 }

@@ -119,7 +119,7 @@ export type WorkerEffect<Job> =
    * The worker no longer has the job. `isCutShort` means that the attempt had no outcome yet, so its handler is
    * aborted.
    */
-  | { readonly kind: "release"; readonly job: Job; readonly isCutShort: boolean }
+  | { readonly kind: "release"; readonly job: Job; readonly isRecorded: boolean; readonly isCutShort: boolean }
   | { readonly kind: "announce"; readonly job: Job; readonly outcome: Outcome; readonly revision: number }
   | { readonly kind: "writeDone"; readonly write: Write; readonly isApplied: boolean }
   | { readonly kind: "writeDropped"; readonly write: Write }

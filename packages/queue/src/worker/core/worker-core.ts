@@ -382,13 +382,14 @@ export class WorkerCore<Job> {
 
   #noteRecorded(job: Job, revision: number): void {
     const outcome = this.outcomeOf(job);
-    this.#release(job);
+    this.#release(job, true);
     this.#emit({ kind: "announce", job, outcome, revision });
   }
 
-  #release(job: Job): void {
+  /** @param isRecorded whether the store has the outcome, which is then announced next */
+  #release(job: Job, isRecorded = false): void {
     const jobs = this.#jobs;
-    this.#emit({ kind: "release", job, isCutShort: jobs.stateOf(job)?.kind !== "ended" });
+    this.#emit({ kind: "release", job, isRecorded, isCutShort: jobs.stateOf(job)?.kind !== "ended" });
     jobs.remove(job);
     this.#suspended.delete(job);
     if (jobs.hasHandler(job) && jobs.size === 0 && jobs.freeSlots <= 0) this.#emit({ kind: "stuck" });

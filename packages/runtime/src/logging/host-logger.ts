@@ -1,5 +1,4 @@
-import type { LogFields, Logger } from "@aspenjs/api";
-import type { LogLevel } from "@aspenjs/runtime";
+import type { LogFields, Logger, LogLevel } from "./logger.ts";
 
 /** A logger with a method for each level, such as `console` or one of pino. */
 export type LevelLogger = { [Level in LogLevel]: (...parts: never[]) => void };

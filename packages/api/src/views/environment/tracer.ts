@@ -1,0 +1,36 @@
+/** What views, primitives and workers need of a client that makes spans. No method fails because of the tracing SDK. */
+
+/** The fields that carry a trace to another process, such as `traceparent`. */
+export type TraceCarrier = Readonly<Record<string, string>>;
+
+/** Describes a call. It has no place for keys or values, because they may be secret. */
+export interface TracedCall {
+  readonly operation: string;
+  /** The key prefix of the call's namespace. The span shows at most its first word. */
+  readonly prefix?: string | undefined;
+  readonly queue?: string | undefined;
+}
+
+export interface Tracer {
+  /** Makes the call in a span, if the caller has an active one. Callbacks keep the caller's context. */
+  call<Value>(what: TracedCall, call: () => Promise<Value>): Promise<Value>;
+  /** Replaces these methods of one object with ones that use `call`. @param group precedes the names of the methods */
+  instrument(target: object, methods: readonly string[], where?: { group?: string; prefix?: string }): void;
+  /** Makes a call that adds jobs in an active span, so that `carrier` names that span. */
+  send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value>;
+  /** Returns the active context in the form that is stored with a job. */
+  carrier(): TraceCarrier | undefined;
+  /** Returns `undefined` while the program has no SDK. */
+  job(queue: string, carrier: TraceCarrier | undefined): JobTrace | undefined;
+}
+
+/** The spans of a job in one worker. A handler that sleeps in memory has several runs, one after the other. */
+export interface JobTrace {
+  readonly traceId: string | undefined;
+  startRun(attempt: number): void;
+  /** Also ends the spans of the run's unfinished steps and calls, because their promises may never settle. */
+  endRun(outcome: string, failure?: { readonly error: unknown }): void;
+  /** Calls the handler in a context whose active span is always that of the latest run. */
+  within<Value>(handler: () => Value): Value;
+  step<Value>(name: string, call: () => Promise<Value>): Promise<Value>;
+}

@@ -1,0 +1,119 @@
+/**
+ * Makes the spans of a client with `tracing`. They begin in the public methods, before calls are ordered and batched, so
+ * each has the context of its caller. Aspen's own work uses the store below those methods, and so makes none.
+ */
+import { SILENT_LOGGER, type Logger } from "@aspenjs/api";
+import type { JobTrace, TraceCarrier, TracedCall, Tracer } from "@aspenjs/api/internal";
+import { JobSpans, jobSpansIn } from "./job-spans.ts";
+import {
+  ACTIVE_SPAN,
+  CARRIER_ACCESS,
+  registeredSdk,
+  SPAN_KINDS,
+  type Context,
+  type Sdk,
+  type Span,
+} from "./open-telemetry.ts";
+import { endSpan, queueAttributes, startSpan, untilSettled, type Guard } from "./spans.ts";
+
+/** The most characters of context that a job stores. Baggage comes from the sender of a request, and can be large. */
+const CARRIER_LENGTH_MAX = 1_024;
+/** The part of a namespace that a span shows. Inner names, and names with digits, are often the ids of users. */
+const FIRST_WORD = /^[a-z][a-z._-]{0,23}(?=[/:])/;
+const NO_SDK =
+  "tracing is on, but no spans are made until an OpenTelemetry SDK is registered; call register() of its tracer " +
+  "provider, or give enableOpenTelemetrySetup: true to Sentry.init";
+
+type Method = (this: unknown, ...given: unknown[]) => Promise<unknown>;
+
+export class ClientTracer implements Tracer {
+  readonly #logger: Logger;
+  readonly #warnings = new Set<string>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  call<Value>({ operation, prefix = "", queue }: TracedCall, call: () => Promise<Value>): Promise<Value> {
+    const sdk = this.#sdk();
+    const parent = sdk?.context.active();
+    if (sdk === undefined || parent?.getValue(ACTIVE_SPAN) === undefined) return call();
+    const collection = queue ?? FIRST_WORD.exec(prefix)?.[0];
+    const attributes: Record<string, string> = { "db.system.name": "aspen", "db.operation.name": operation };
+    if (collection !== undefined) attributes["db.collection.name"] = collection;
+    const name = collection === undefined ? operation : `${operation} ${collection}`;
+    const span = this.#guard(() => startSpan(sdk, name, { kind: SPAN_KINDS.client, attributes }, parent));
+    return span === undefined ? call() : this.#endAfter(span, parent, call);
+  }
+
+  instrument(target: object, methods: readonly string[], where?: { group?: string; prefix?: string }): void {
+    const traced = this.call.bind(this);
+    for (const name of methods) {
+      const method = Reflect.get(target, name) as Method;
+      const what = { operation: where?.group === undefined ? name : `${where.group}.${name}`, prefix: where?.prefix };
+      const value: Method = function (...given) {
+        return traced(what, () => method.apply(this, given));
+      };
+      Object.defineProperty(target, name, { value, writable: true, configurable: true });
+    }
+  }
+
+  send<Value>(queue: string, batchCount: number | undefined, call: () => Promise<Value>): Promise<Value> {
+    const sdk = this.#sdk();
+    if (sdk === undefined) return call();
+    const parent = sdk.context.active();
+    const attributes = queueAttributes(queue, "send");
+    if (batchCount !== undefined) attributes["messaging.batch.message_count"] = batchCount;
+    const options = { kind: SPAN_KINDS.producer, attributes, root: parent.getValue(ACTIVE_SPAN) === undefined };
+    const span = this.#guard(() => startSpan(sdk, `send ${queue}`, options, parent));
+    if (span === undefined) return call();
+    return this.#endAfter(span, parent, () => sdk.context.with(parent.setValue(ACTIVE_SPAN, span), call));
+  }
+
+  carrier(): TraceCarrier | undefined {
+    const sdk = this.#sdk();
+    return this.#guard(() => {
+      const carrier: TraceCarrier = {};
+      sdk?.propagation?.inject(sdk.context.active(), carrier, CARRIER_ACCESS);
+      // The shortest fields are kept, because those have the ids.
+      let room = CARRIER_LENGTH_MAX;
+      const kept = Object.entries(carrier)
+        .sort(([, left], [, right]) => left.length - right.length)
+        .filter(([name, value]) => (room -= name.length + value.length) >= 0);
+      return kept.length === 0 ? undefined : Object.fromEntries(kept);
+    });
+  }
+
+  job(queue: string, carrier: TraceCarrier | undefined): JobTrace | undefined {
+    const sdk = this.#sdk();
+    return sdk && new JobSpans(sdk, this.#guard, queue, carrier ?? {});
+  }
+
+  #endAfter<Value>(span: Span, parent: Context, call: () => Promise<Value>): Promise<Value> {
+    const job = jobSpansIn(parent);
+    return job?.endAfter(span, call) ?? untilSettled(call, (failure) => this.#guard(() => endSpan(span, failure)));
+  }
+
+  /** The SDK is looked up at each use, because the program may register it after it has made the client. */
+  #sdk(): Sdk | undefined {
+    const sdk = registeredSdk();
+    if (sdk === undefined) this.#warnOnce(NO_SDK);
+    return sdk;
+  }
+
+  readonly #guard: Guard = (run) => {
+    try {
+      return run();
+    } catch (error) {
+      this.#warnOnce("the OpenTelemetry SDK has thrown, so spans may be missing", error);
+      return undefined;
+    }
+  };
+
+  #warnOnce(message: string, error?: unknown): void {
+    if (this.#warnings.has(message)) return;
+    this.#warnings.add(message);
+    if (this.#logger === SILENT_LOGGER) globalThis.console.warn(`aspen: ${message}`, error ?? "");
+    else this.#logger.log("warn", message, { error });
+  }
+}

@@ -1,0 +1,59 @@
+/**
+ * Finds the program's OpenTelemetry SDK. All copies of `@opentelemetry/api` 1.x in a process share the SDK through a
+ * registered symbol on `globalThis`, and name the active span by another one. This module reads both as a further copy
+ * would. An import of the package would break the bundles of programs that lack it, and a dynamic import would come
+ * too late for the first call of a lazy client.
+ */
+import type { TraceCarrier } from "@aspenjs/api/internal";
+
+const REGISTRY = Symbol.for("opentelemetry.js.api.1");
+export const ACTIVE_SPAN: symbol = Symbol.for("OpenTelemetry Context Key SPAN");
+
+export const SPAN_KINDS = { internal: 0, client: 2, producer: 3, consumer: 4 } as const;
+export const STATUS_ERROR = 2;
+
+export interface Context {
+  getValue(key: symbol): unknown;
+  setValue(key: symbol, value: unknown): Context;
+  deleteValue(key: symbol): Context;
+}
+
+export interface Span {
+  spanContext(): { readonly traceId: string };
+  setAttribute(name: string, value: string): unknown;
+  setStatus(status: { readonly code: number }): unknown;
+  end(): void;
+}
+
+export interface SpanOptions {
+  readonly kind: number;
+  readonly attributes: Record<string, string | number>;
+  readonly root?: boolean;
+}
+
+interface CarrierAccess {
+  get(carrier: TraceCarrier, name: string): string | undefined;
+  keys(carrier: TraceCarrier): string[];
+  set(carrier: Record<string, string>, name: string, value: string): void;
+}
+
+export const CARRIER_ACCESS: CarrierAccess = {
+  get: (carrier, name) => carrier[name],
+  keys: (carrier) => Object.keys(carrier),
+  set: (carrier, name, value) => void (carrier[name] = value),
+};
+
+export interface Sdk {
+  readonly trace: { getTracer(name: string): { startSpan(name: string, options: SpanOptions, parent: Context): Span } };
+  readonly context: { active(): Context; with<Value>(context: Context, run: () => Value): Value };
+  readonly propagation?: {
+    inject(context: Context, carrier: TraceCarrier, access: CarrierAccess): void;
+    extract(context: Context, carrier: TraceCarrier, access: CarrierAccess): Context;
+  };
+}
+
+/** Returns a copy, because an SDK that is disabled removes its parts from the registry while jobs may still run. */
+export function registeredSdk(): Sdk | undefined {
+  const registry = (globalThis as { readonly [REGISTRY]?: Partial<Sdk> })[REGISTRY];
+  return registry?.trace && registry.context && ({ ...registry } as Sdk);
+}
