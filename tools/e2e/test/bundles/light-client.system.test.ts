@@ -13,6 +13,7 @@ import { ClusterSecret } from "@aspenjs/protocol";
 import { createSystemRandom } from "@aspenjs/runtime/system";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { bundleLightClient } from "../../../bundling/light-client.ts";
+import { inSpan, recordSpans } from "../tracing/recorder.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "aspen-light-"));
 writeFileSync(join(directory, "package.json"), '{ "type": "module" }');
@@ -47,6 +48,13 @@ test("its entry core has a client with namespaces and without primitives", async
   await client.namespace("core").put("a", "b");
   expect(await client.get("core/a")).toBe("b");
   expect(client).not.toHaveProperty("lock");
+});
+
+test("it makes spans in the program's SDK", async () => {
+  using recorder = recordSpans();
+  await using client = light.connectLazily(ticket, { tracing: true });
+  await inSpan("request", () => client.get("a"));
+  expect(recorder.paths()).toEqual(["request", "request > get"]);
 });
 
 test("logs show an error under the name of its class", () => {
