@@ -12,6 +12,7 @@ import { compareFigures, type Comparison } from "./verdict.ts";
 
 interface PairedFlags extends Plan, ProjectFlags {
   readonly redis?: true;
+  readonly tracing?: true;
   readonly runs: number;
 }
 
@@ -25,6 +26,7 @@ export const pairedCommand = commandWithProjects("paired")
     "an embedded node of the working tree and of the last release, in turns; exits with 1 if a row is behind",
   )
   .option("--redis", "also measure Redis, with ioredis and BullMQ")
+  .option("--tracing", "also measure the working tree with tracing on, and every span sampled")
   .option("--rows <list>", `some of ${GROUPS.join(", ")}`, someOf(GROUPS), GROUPS)
   .option("--callers <list>", "how many calls or jobs are under way at a time", wholeNumbers, [1, 64])
   .option("--keys <n>", "also measure gets of this many keys, such as 1000000", wholeNumber)
@@ -35,6 +37,7 @@ export const pairedCommand = commandWithProjects("paired")
     if (flags.redis) requireRedis();
     const { current, release } = await prepareProjects(flags);
     const sides = [aspenSide("current", current), aspenSide("release", release), ...(flags.redis ? [redisSide()] : [])];
+    if (flags.tracing) sides.push(aspenSide("traced", current, true));
     const runs: MeasuredRow[][] = [];
     for (let run = 1; run <= flags.runs; run += 1) {
       console.error(`run ${run} of ${flags.runs}`);

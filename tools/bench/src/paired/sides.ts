@@ -29,13 +29,14 @@ export interface Subject {
 const ORDER_MS_MAX = 900_000;
 
 /** @param project a folder in which `aspen` is installed */
-export function aspenSide(name: string, project: string): Side {
+export function aspenSide(name: string, project: string, isTraced = false): Side {
+  const sdk = isTraced ? [new URL("traced-sdk.ts", import.meta.url).href] : [];
   const script = subjectIn(project);
   return {
     name,
     async createData() {
       const { path, remove } = new TemporaryDirectory();
-      return { start: () => startSubject(script, ["aspen", join(path, "data")]), remove };
+      return { start: () => startSubject(script, ["aspen", join(path, "data"), ...sdk]), remove };
     },
   };
 }

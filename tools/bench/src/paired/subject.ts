@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AspenClient } from "@aspenjs/client";
+import type { inRequest } from "./traced-sdk.ts";
 
 export interface Turn {
   readonly kind: "put" | "ttl" | "get" | "mix" | "job";
@@ -34,7 +35,8 @@ const FILLING_CALLERS = 256;
 const REST_MS = 25;
 const REST_CHECKS_MAX = 200;
 
-const [system, target = ""] = process.argv.slice(2);
+const [system, target = "", sdkUrl] = process.argv.slice(2);
+const sdk = sdkUrl === undefined ? undefined : ((await import(sdkUrl)) as { inRequest: typeof inRequest });
 const store = await (system === "redis" ? openRedis(Number(target)) : openAspen(target));
 await store.put("first");
 const startMs = performance.now();
@@ -43,7 +45,7 @@ const jobRates = new Map<number, number>();
 let filledKeys = 0;
 
 process.on("message", (order: Order) => {
-  carryOut(order).then(
+  (sdk?.inRequest(() => carryOut(order)) ?? carryOut(order)).then(
     (answer) => process.send?.({ answer }),
     (error: unknown) => process.send?.({ failure: String(error) }),
   );
@@ -69,7 +71,7 @@ async function carryOut(order: Order): Promise<number> {
 async function openAspen(directory: string): Promise<Store> {
   const installed = "aspen";
   const { open } = (await import(installed)) as { open: (options: object) => Promise<AspenClient> };
-  const aspen = await open({ directory, callDeadlineMs: 60_000 });
+  const aspen = await open({ directory, callDeadlineMs: 60_000, ...(sdk && { tracing: true }) });
   return {
     put: (key) => aspen.put(key, VALUE),
     ttl: (key) => aspen.put(key, VALUE, { ttlMs: TTL_MS }),
