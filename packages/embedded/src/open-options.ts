@@ -54,7 +54,7 @@ const nodeCount = is.satisfying(
   (value) => Number.isInteger(value) && Number(value) >= 1 && Number(value) <= PEERS_MAX,
 );
 
-export const LOGGER_SHAPE: ReturnType<typeof is.satisfying> = is.satisfying(
+export const LOGGER_SHAPE: ReturnType<typeof argumentChecks.is.satisfying> = is.satisfying(
   "an object with the methods log and child, console, or a logger of pino",
   (value) => is.isFields(value) && isHostLogger(value),
 );

@@ -27,7 +27,7 @@ test.for([RELEASE_0_4_0, RELEASE_0_5_0, RELEASE_0_6_0])(
       await queue.add({ to: "ada" });
       await queue.add({ to: "bob" }, { id: "bad" });
     });
-    const seen = [];
+    const seen: unknown[] = [];
     const worker = old.queue("q").work(
       async (job, { id, attempt, sleep }) => {
         if (attempt === 1 || id === "bad") throw new Error("no");

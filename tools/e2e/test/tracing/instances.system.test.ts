@@ -1,7 +1,7 @@
 import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect, connectLazily, open, openLazily } from "@aspenjs/embedded";
+import { connect, connectLazily, open, openLazily, type AspenClient } from "@aspenjs/embedded";
 import { freePorts } from "@aspenjs/workspace/free-ports";
 import { expect, test, vi } from "vitest";
 import { InstanceProcess } from "../../src/instance-process.ts";
@@ -17,7 +17,7 @@ test.each(["OpenTelemetry", "Sentry"])(
     await using root = await mkdtempDisposable(join(tmpdir(), "aspen-traces-"));
     await using web = new InstanceProcess<TracedInstance>(PROGRAM, [sdk]);
     await using worker = new InstanceProcess<TracedInstance>(PROGRAM, [sdk]);
-    const [port, ...ports] = await freePorts(3);
+    const [port = 0, ...ports] = await freePorts(3);
     const peers = ports.map((each) => `127.0.0.1:${each}`);
     await Promise.all(
       [web, worker].map((each, at) =>
@@ -55,7 +55,9 @@ test("each form of a client makes spans and logs dead jobs, also if it starts in
   const shared = { directory: join(root.path, "shared"), shared: true, listen: peers[0], secret };
   await using owner = await open(shared);
   const ticket = await owner.issueTicket({ access: "write" });
-  const forms = [
+  const forms: ((
+    options: Pick<Parameters<typeof open>[0], "tracing" | "logger">,
+  ) => AspenClient | Promise<AspenClient>)[] = [
     (options) => open({ ...shared, ...options }),
     (options) => openLazily({ directory: join(root.path, "lazy"), ...options }),
     (options) => connect(ticket, options),
@@ -82,5 +84,5 @@ test("each form of a client makes spans and logs dead jobs, also if it starts in
     ]);
     expect(logger.error).toHaveBeenCalledWith(expect.objectContaining({ queue: "q", attempt: 1 }), "a job is dead");
   }
-  await expect(connect(ticket, { tracing: "true" })).rejects.toMatchObject({ code: "invalid_request" });
+  await expect(connect(ticket, { tracing: "true" as never })).rejects.toMatchObject({ code: "invalid_request" });
 }, 180_000);

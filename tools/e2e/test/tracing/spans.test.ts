@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { openLease } from "@aspenjs/api/views";
-import { openMemory } from "@aspenjs/embedded";
+import { openMemory, type JobContext, type MemoryClient, type Queue, type Worker } from "@aspenjs/embedded";
 import { context, propagation, ROOT_CONTEXT, SpanKind, SpanStatusCode } from "@opentelemetry/api";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { inSpan, recordSpans } from "./recorder.ts";
@@ -12,12 +12,14 @@ async function setUp(options = {}, faults = {}) {
   const recorder = recordSpans(faults);
   onTestFinished(() => aspen.close().finally(recorder[Symbol.dispose]));
   const queue = aspen.queue("q", { attempts: 1 });
-  const drain = async (handler = () => {}) => {
-    const worker = queue.work(handler, { onEnd: ({ id }, outcome) => outcome === "suspended" && queue.wake(id) });
+  const drain = async (handler: (job: unknown, context: JobContext) => unknown = () => {}) => {
+    const worker = queue.work(handler, {
+      onEnd: ({ id }, outcome) => void (outcome === "suspended" && queue.wake(id)),
+    });
     await queue.untilEmpty();
     await worker.close();
   };
-  return { ...recorder, aspen, queue, logger, drain };
+  return { ...recorder, recorder, aspen, queue, logger, drain };
 }
 
 function fail(): never {
@@ -26,7 +28,7 @@ function fail(): never {
 
 test("each call is one span, without its keys, values, names or messages", async () => {
   const { aspen, queue, paths, spans, drain } = await setUp();
-  const calls = {
+  const calls: Record<string, () => unknown> = {
     put: () => aspen.put("SECRET", "SECRET"),
     get: () => expect(aspen.json().get("SECRET")).rejects.toThrow("SECRET"),
     write: () => aspen.store.write({ kind: "delete", key: "SECRET" }),
@@ -36,9 +38,14 @@ test("each call is one span, without its keys, values, names or messages", async
         .json()
         .update("SECRET", () => 1),
     has: () => aspen.namespace("SECRET").has("a"),
-    scan: async () => expect(await Array.fromAsync(aspen.scan("users/"))).toHaveLength(1),
+    scan: async () => expect(await aspen.scan("users/")[Symbol.asyncIterator]().next()).toMatchObject({ done: false }),
     watch: () =>
-      expect(aspen.watch(1)[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: "invalid_request" }),
+      expect(
+        aspen
+          .watch(1 as never)
+          [Symbol.asyncIterator]()
+          .next(),
+      ).rejects.toMatchObject({ code: "invalid_request" }),
     withLock: () => expect(aspen.withLock("SECRET", fail)).rejects.toThrow("SECRET"),
     transact: () => aspen.transact(async (tx) => tx.put("SECRET", `${await tx.get("SECRET")}`)),
     "counter.add": () => aspen.counter("SECRET").add(),
@@ -64,7 +71,7 @@ test("calls that share a write stay under their own requests", async () => {
   await Promise.all(
     ["a", "b"].map((name) => inSpan(name, () => Promise.all([aspen.update("k", () => name), queue.add(name)]))),
   );
-  await drain((job) => inSpan(job, () => {}));
+  await drain((job) => inSpan(String(job), () => {}));
   for (const name of ["a", "b"]) {
     expect(paths()).toContain(`${name} > update`);
     expect(paths()).toContain(`${name} > send q > process q (completed) > ${name}`);
@@ -105,7 +112,7 @@ test("a job has the context of the call whose data it has", async () => {
   await inSpan("tx", () => aspen.transact((tx) => tx.enqueue(queue, "tx")));
   for (const name of ["first", "duplicate"]) await inSpan(name, () => queue.add(name, { id: "a" }));
   for (const name of ["old", "new"]) await inSpan(name, () => queue.add(name, { id: "b", replace: "waiting" }));
-  await drain((job, { tx }) => inSpan(`ran ${job}`, () => job === "tx" && tx.enqueue(queue, "child")));
+  await drain((job, { tx }) => inSpan(`ran ${String(job)}`, () => job === "tx" && tx.enqueue(queue, "child")));
   const ran = paths()
     .filter((path) => /ran \w+$/.test(path))
     .map((path) => path.replace(/ > .* > ran/, ""));
@@ -146,7 +153,7 @@ test("a job keeps the sampling decision and small baggage, but not large baggage
   for (const baggage of ["a=small", `a=${"x".repeat(4_000)}`]) {
     await context.with(propagation.extract(ROOT_CONTEXT, { traceparent, baggage }), () => queue.add(1));
   }
-  const seen = [];
+  const seen: unknown[] = [];
   await drain(() => seen.push(propagation.getActiveBaggage()?.getEntry("a")?.value));
   expect(seen).toEqual(["small", undefined]);
   expect(paths()).toEqual([]);
@@ -156,7 +163,7 @@ test("a job that outgrows an inline value only by its context still runs", async
   const { aspen, queue, drain } = await setUp();
   const job = "x".repeat(2 ** 20 - 50);
   await inSpan("request", () => Promise.all([queue.add(job), aspen.transact((tx) => tx.enqueue(queue, job))]));
-  const seen = [];
+  const seen: unknown[] = [];
   await drain((given) => seen.push(given === job));
   expect(seen).toEqual([true, true]);
 });
@@ -174,8 +181,8 @@ test.each(["onStart", "onEnd"])(
 );
 
 test("without an SDK, calls work and warn once", async () => {
-  const { queue, logger, drain, [Symbol.dispose]: disable } = await setUp();
-  disable();
+  const { queue, logger, drain, recorder } = await setUp();
+  recorder[Symbol.dispose]();
   await queue.add(1);
   await drain();
   expect(logger.warn.mock.calls).toEqual([[expect.stringContaining("SDK is registered"), {}]]);
@@ -194,7 +201,7 @@ test("failures reach the logger in place of the console, with their trace and wi
   using warn = vi.spyOn(console, "warn");
   await queue.add(1, { id: "a", attempts: 2, backoff: { delayMs: 0 } });
   await drain(() => Promise.reject(Object.assign(new Error("no"), { headers: { authorization: "SECRET" } })));
-  const fields = { queue: "q", id: "a", traceId: spans[0].spanContext().traceId, err: { message: "no" } };
+  const fields = { queue: "q", id: "a", traceId: spans[0]?.spanContext().traceId, err: { message: "no" } };
   expect(logger.warn.mock.calls).toMatchObject([["aspen: a job has failed", { ...fields, attempt: 1 }]]);
   expect(logger.error.mock.calls).toMatchObject([["aspen: a job is dead", { ...fields, attempt: 2 }]]);
   expect(inspect(logger.error.mock.calls, { depth: 9 })).not.toContain("SECRET");
@@ -211,14 +218,21 @@ test("a logger that throws does not stop the worker", async () => {
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("the logger has thrown"));
 });
 
-async function loseLease({ aspen, client, queue }) {
+interface Scene {
+  readonly aspen: MemoryClient;
+  readonly client: MemoryClient;
+  readonly queue: Queue<unknown>;
+  readonly worker: Worker;
+}
+
+async function loseLease({ aspen, client, queue }: Scene): Promise<void> {
   client.disconnect();
   queue.work(() => {});
   await aspen.clock.advance(30_000);
   await client.reconnect();
 }
 
-test.each([
+test.each<[string, string, (scene: Scene) => Promise<unknown>]>([
   ["a cancel", "lost", ({ queue }) => queue.cancel("a")],
   ["a lost lease", "lost", loseLease],
   ["a timeout", "dead", ({ aspen }) => aspen.clock.advance(61_000)],
@@ -230,19 +244,17 @@ test.each([
   const [started, ended] = [Promise.withResolvers(), Promise.withResolvers()];
   const [onStart, onEnd] = [vi.fn(), vi.fn(ended.resolve)];
   await queue.add(1, { id: "a" });
-  const worker = client
-    .queue("q")
-    .work((_job, { step }) => step("hang", () => new Promise(started.resolve)), {
-      onStart,
-      onEnd,
-      timeoutMs: 60_000,
-      concurrency: 2,
-    });
+  const worker = client.queue("q").work((_job, { step }) => step("hang", () => new Promise(started.resolve)), {
+    onStart,
+    onEnd,
+    timeoutMs: 60_000,
+    concurrency: 2,
+  });
   await started.promise;
   await interrupt({ aspen, client, queue, worker });
   await ended.promise;
   await client.close();
-  expect(onEnd.mock.calls).toEqual([[onStart.mock.calls[0][0], outcome]]);
+  expect(onEnd.mock.calls).toEqual([[onStart.mock.calls[0]?.[0], outcome]]);
   expect(onStart).toHaveBeenCalledOnce();
   expect(paths()).toContain(`send q > process q (${outcome}) > step hang`);
 });
