@@ -25,7 +25,6 @@ const ADDITIONS = {
   yjs: "packages/docs-crdt",
   "@aws-sdk/client-s3": "packages/s3",
   "prom-client": "tools/e2e",
-  "@opentelemetry/sdk-trace-node": ".",
   "@types/react": ".",
   "y-protocols": "examples/notes",
   vite: "examples/notes",

@@ -132,6 +132,19 @@ export function clientPrimitives(store: KeyValueStore): Primitives & Pick<Client
   return limitArguments(all as Pick<typeof all, "namespace">, {}, { namespace: 1 }) as typeof all;
 }
 
+const FACTORY_ARGUMENTS = {
+  semaphore: 2,
+  election: 1,
+  barrier: 2,
+  service: 1,
+  partitions: 2,
+  counter: 2,
+  topic: 2,
+  sequence: 2,
+  rateLimit: 2,
+  queue: 2,
+} as const;
+
 function primitivesOf(context: Context): Primitives {
   const lasting = <Given extends unknown[], Made extends object>(
     create: (context: Context, ...given: Given) => Made,
@@ -193,18 +206,7 @@ function primitivesOf(context: Context): Primitives {
   return limitArguments(
     primitives,
     { lock: 2, tryLock: 2, withLock: 3, inspectLock: 2, transact: 2 },
-    {
-      semaphore: 2,
-      election: 1,
-      barrier: 2,
-      service: 1,
-      partitions: 2,
-      counter: 2,
-      topic: 2,
-      sequence: 2,
-      rateLimit: 2,
-      queue: 2,
-    },
+    FACTORY_ARGUMENTS,
     context.invoker(),
   );
 }

@@ -85,8 +85,9 @@ export function readOptions(parameters: readonly unknown[], name = "connect"): O
     throw wrongCall("options.transport must be a function that creates a transport", TRANSPORT_EXAMPLE);
   }
   const { logger, tracing = false } = options;
-  if (typeof tracing !== "boolean")
+  if (typeof tracing !== "boolean") {
     throw wrongCall("options.tracing must be true or false", "connect({ tracing: true })");
+  }
   const logging = argumentChecks.is.isFields(logger) && isHostLogger(logger) && { logger: asLogger(logger) };
   return { ...options, ...logging, ...addressOf("endpoint", options), ...addressOf("nearest", options) };
 }

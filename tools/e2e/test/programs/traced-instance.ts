@@ -34,8 +34,9 @@ async function startSentry(): Promise<() => Promise<SeenSpan[]>> {
     enableOpenTelemetrySetup: true,
     transport: () => ({
       async send([, items]) {
-        for (const [{ type }, body] of items)
+        for (const [{ type }, body] of items) {
           if (type === "span") (body as { items: SentrySpan[] }).items.forEach(receive);
+        }
         return {};
       },
       flush: async () => true,

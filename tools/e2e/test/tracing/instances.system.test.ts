@@ -67,7 +67,7 @@ test("each form of a client makes spans and logs dead jobs, also if it starts in
   ];
   for (const form of forms) {
     using recorder = recordSpans();
-    const logger = { debug() {}, info() {}, warn() {}, error: vi.fn(), child() {} };
+    const logger = { debug() {}, info() {}, warn() {}, error: vi.fn<(...given: unknown[]) => void>(), child() {} };
     await inSpan("request", async () => {
       await using aspen = await form({ tracing: true, logger });
       await aspen.put("a", "b");

@@ -7,7 +7,12 @@ import { inSpan, recordSpans } from "./recorder.ts";
 
 /** The SDK is registered after the client is opened, which is the harder order. */
 async function setUp(options = {}, faults = {}) {
-  const logger = { debug() {}, info() {}, warn: vi.fn(), error: vi.fn() };
+  const logger = {
+    debug() {},
+    info() {},
+    warn: vi.fn<(...given: unknown[]) => void>(),
+    error: vi.fn<(...given: unknown[]) => void>(),
+  };
   const aspen = await openMemory({ tracing: true, logger, ...options });
   const recorder = recordSpans(faults);
   onTestFinished(() => aspen.close().finally(recorder[Symbol.dispose]));
@@ -242,7 +247,10 @@ test.each<[string, string, (scene: Scene) => Promise<unknown>]>([
   const { aspen, queue, paths } = await setUp();
   const client = await aspen.connect();
   const [started, ended] = [Promise.withResolvers(), Promise.withResolvers()];
-  const [onStart, onEnd] = [vi.fn(), vi.fn(ended.resolve)];
+  const [onStart, onEnd] = [
+    vi.fn<(...given: unknown[]) => void>(),
+    vi.fn<(...given: unknown[]) => void>(ended.resolve),
+  ];
   await queue.add(1, { id: "a" });
   const worker = client.queue("q").work((_job, { step }) => step("hang", () => new Promise(started.resolve)), {
     onStart,
