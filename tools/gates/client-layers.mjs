@@ -1,6 +1,6 @@
 /** The folders of `packages/client/src`, from the bottom up. The files beside them are `.`. */
 const clientLayers = [
-  ["arguments", "connections"],
+  ["arguments", "connections", "tracing"],
   ["calls"],
   ["sending"],
   ["reads", "streams", "writes"],
