@@ -47,7 +47,7 @@ test("each call is one span, without its keys, values, names or messages", async
     watch: () =>
       expect(
         aspen
-          .watch(1 as never)
+          .watch(1 as unknown as string)
           [Symbol.asyncIterator]()
           .next(),
       ).rejects.toMatchObject({ code: "invalid_request" }),
