@@ -3,6 +3,7 @@ packages:
   - apps/*
   - tools/*
   - examples/express
+  - examples/from-redis
   - examples/notes
 catalog:
   fast-check: 4.10.2

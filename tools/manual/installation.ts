@@ -37,6 +37,7 @@ const ADDITIONS = {
   "express-session": "examples/express",
   keyv: "examples/express",
   "socket.io": "examples/express",
+  ioredis: "examples/from-redis",
   "@fastify/cookie": "packages/adapters",
   "@fastify/rate-limit": "packages/adapters",
   "@fastify/session": "packages/adapters",
