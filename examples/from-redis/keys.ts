@@ -15,13 +15,14 @@ const BATCH_BYTES_MAX = 4 * 1_048_576;
 
 export async function copyKeys(run: Run, queues: ReadonlySet<string>): Promise<void> {
   const copy = async (keys: readonly string[]): Promise<void> => {
-    const items = await Promise.all(keys.map((key) => read(run, key)));
-    await storeOnce(
-      run,
-      items.filter((item) => item !== undefined),
-    );
+    const items = (await Promise.all(keys.map((key) => read(run, key)))).filter((item) => item !== undefined);
+    // Keys have no order, so their transactions can share the waits for the network and the disks.
+    const writes = [];
+    while (items.length > 0) writes.push(storeOnce(run, items.splice(0, PAGE_SIZE)));
+    await Promise.all(writes);
   };
-  for await (const page of run.redis.scanBufferStream({ count: 2 * PAGE_SIZE }) as AsyncIterable<Buffer[]>) {
+  for await (const page of run.redis.scanBufferStream({ count: 1_000 }) as AsyncIterable<Buffer[]>) {
+    run.signal.throwIfAborted();
     const batch: string[] = [];
     let batchBytes = 0;
     for (const found of await Promise.all(page.map((name) => examine(run, queues, name)))) {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { Redis } from "ioredis";
 import type { Report } from "./report.ts";
 
-/** How many keys or jobs are read at a time. One transaction of Aspen has room for them and their receipts. */
+/** One transaction of Aspen has room for this many keys or jobs, and their receipts. */
 export const PAGE_SIZE = 100;
 const CONNECT_MS_MAX = 10_000;
 
@@ -12,7 +12,12 @@ export async function connectRedis(url = ""): Promise<Redis> {
     throw new Error("set REDIS_URL to redis://USER:PASSWORD@HOST:PORT/DATABASE, or to rediss://… for TLS");
   }
   // The client does not reconnect, because the cursor of a scan means nothing to a server that has restarted.
-  const options = { retryStrategy: () => null, commandTimeout: 60_000, disconnectTimeout: 0 };
+  const options = {
+    retryStrategy: () => null,
+    commandTimeout: 60_000,
+    disconnectTimeout: 0,
+    enableAutoPipelining: true,
+  };
   const redis = new Redis(url, options);
   const signal = AbortSignal.timeout(CONNECT_MS_MAX);
   // Each error also rejects the wait below or a command. Without a listener, ioredis would print its stack.

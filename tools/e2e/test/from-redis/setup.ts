@@ -50,8 +50,9 @@ export function startCopy(variables: Record<string, string>, ...words: string[])
   const [node, ...flags] = installed === undefined ? linkSources(cwd).node : [process.execPath];
   copyExamples("examples/from-redis", cwd);
   const env = { ...process.env, REDIS_URL: "", PEERS: "", ASPEN_TICKET: "", ...variables };
-  // The small heap fails a copy whose memory grows with the data.
-  const child = spawn(node, [...flags, "--max-old-space-size=128", "copy.ts", ...words], { cwd, env });
+  // The small old space fails a copy whose memory grows. The large new space keeps its collections rare.
+  const heap = ["--max-old-space-size=128", "--min-semi-space-size=32", "--max-semi-space-size=32"];
+  const child = spawn(node, [...flags, ...heap, "copy.ts", ...words], { cwd, env });
   onTestFinished(() => void child.kill("SIGKILL"));
   const ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]).then(([list, log]) => ({
     status: child.exitCode ?? child.signalCode,

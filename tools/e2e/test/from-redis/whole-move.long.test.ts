@@ -12,8 +12,8 @@ import { closedLater, copy, HOUR_MS, startCopy, startInstances, WAIT } from "./s
 
 const SESSIONS = 100_000;
 const JOBS = 10_000;
-/** The jobs become due one after the other, during the copy and after it. */
-const JOB_EVERY_MS = 15;
+/** The jobs become due one after the other, so that some finish between two runs of the copy. */
+const JOB_EVERY_MS = 35;
 /** Dates follow the clocks of the cluster to within this time. */
 const CLOCK_ERROR_MS = 500;
 
@@ -66,16 +66,15 @@ test("100,000 sessions and 10,000 delayed jobs move to three instances, through 
   expect(await aspen.count("sessions/")).toBeLessThan(SESSIONS);
 
   const second = startCopy(env);
-  await vi.waitUntil(() => runs.length > 200, WAIT);
+  await vi.waitUntil(() => runs.length > 200 || second.child.exitCode !== null, WAIT);
   second.child.kill("SIGKILL");
-  expect((await second.ended).status).toBe("SIGKILL");
+  expect(await second.ended).toMatchObject({ status: "SIGKILL" });
   expect(await aspen.count("from-redis/")).toBeLessThan(SESSIONS + JOBS);
   const visit = await serve(new AspenStore(aspen));
   expect((await visit("/me", bob.cookie)).body).toBe("bob");
   await visit("/out", bob.cookie);
 
   expect(await copy(env)).toMatchObject({ status: 0, lines: [] });
-  const copiedAtMs = Date.now();
   for (const instance of instances) {
     const visitHere = await serve(new AspenStore(instance));
     expect((await visitHere("/me", ada.cookie)).body).toBe("ada");
@@ -89,8 +88,22 @@ test("100,000 sessions and 10,000 delayed jobs move to three instances, through 
   expect(runs.map(({ dueMs }) => dueMs).sort((left, right) => left - right)).toEqual(dueTimes);
   expect(runs.filter(({ lateMs }) => lateMs < -CLOCK_ERROR_MS)).toEqual([]);
   expect(await traces()).toEqual(before);
-  const late = runs.filter(({ dueMs }) => dueMs > copiedAtMs).map(({ lateMs }) => lateMs);
-  console.log(
-    `${late.length} jobs were due after the copy, and ran ${Math.min(...late)} to ${Math.max(...late)} ms late`,
-  );
 }, 900_000);
+
+// On a slow machine, all of the 10,000 jobs above are due before the sessions have moved.
+test("jobs that are copied before their time wait for it", async () => {
+  const { connection, url } = await startRedis();
+  const { aspen, env } = await startInstances(3);
+  const timestamp = Date.now();
+  const delays = Array.from({ length: 500 }, (_, at) => 40_000 + at * 20);
+  const old = closedLater(new Queue("mail", { connection }));
+  await old.addBulk(delays.map((delay) => ({ name: "remind", data: timestamp + delay, opts: { delay, timestamp } })));
+  expect(await copy({ ...env, REDIS_URL: url })).toMatchObject({ status: 0 });
+  const mail = aspen.queue<{ data: number }>("mail");
+  const late: number[] = [];
+  mail.work(({ data }) => void late.push(Date.now() - data), { concurrency: 50 });
+  await mail.untilEmpty();
+  console.log(`the jobs ran ${Math.min(...late)} to ${Math.max(...late)} ms late`);
+  expect(late).toHaveLength(delays.length);
+  expect(Math.min(...late)).toBeGreaterThan(-CLOCK_ERROR_MS);
+}, 300_000);
