@@ -116,7 +116,7 @@ export class QueueParts<Job> {
 
   /** @throws AspenError `invalid_request`, `key_too_large`, `value_too_large` */
   newJob(job: Job, options?: AddOptions): NewJob {
-    const settings = this.#withTrace(this.settingsOf(options));
+    const settings = this.#withTrace(this.#settingsOfJob(job, options));
     const { id, group, once, replace } = options ?? {};
     const encoded = this.payloadOf(job, JOB_BYTES_MAX);
     // A plan may encode a job with an id or a date later. Its payload is copied, because the caller may reuse its buffer.
@@ -128,6 +128,17 @@ export class QueueParts<Job> {
       throw new AspenError("invalid_request", 'replace needs an id and excludes once, and "next" excludes a group');
     }
     return { ...this.storeJob(settings, payload), replace };
+  }
+
+  /** In BullMQ's form `add("welcome", data)`, the data arrives as the options, so their refusal shows Aspen's form. */
+  #settingsOfJob(job: Job, options: AddOptions | undefined): JobSettings {
+    try {
+      return this.settingsOf(options);
+    } catch (error) {
+      if (typeof job !== "string" || !AspenError.isCode(error, "invalid_request")) throw error;
+      const advice = 'Unlike in BullMQ, the name of a job goes into its data: add({ name: "welcome", data }, options)';
+      throw new AspenError(error.code, `${error.message}. ${advice}`, { details: error.details });
+    }
   }
 
   storeJob(settings: JobSettings, payload: Uint8Array, isOnce = false): NewJob {

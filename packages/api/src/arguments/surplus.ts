@@ -57,7 +57,17 @@ export function assertNoSurplus(name: string, count: number, given: ArrayLike<un
   const position = Array.from(given).findIndex((value, index) => index >= count && (value ?? undefined) !== undefined);
   if (position < 0) return;
   const message = `${name} takes at most ${count} argument${count === 1 ? "" : "s"}, and would ignore argument ${position + 1}`;
-  throw new AspenError("invalid_request", message, { details: { outcome: "not_applied" } });
+  throw new AspenError("invalid_request", message + adviceOnJobName(name, given), {
+    details: { outcome: "not_applied" },
+  });
+}
+
+/** Recognizes BullMQ's form `add("welcome", data, options)`. With a number, the call is `tx.add(key, amount)`. */
+function adviceOnJobName(name: string, given: ArrayLike<unknown>): string {
+  const isAdd = name === "add" && typeof given[0] === "string" && typeof given[1] !== "number";
+  if (!isAdd && !(name === "enqueue" && typeof given[1] === "string")) return "";
+  const start = isAdd ? "add(" : "enqueue(queue, ";
+  return `. Unlike in BullMQ, the name of a job goes into its data: ${start}{ name: "welcome", data }, options)`;
 }
 
 /**
