@@ -38,7 +38,7 @@ export function translate(fields: Fields): Translated | undefined {
   let given: { priority?: number; attempts?: number; backoff?: number | { type: string; delay?: number } };
   try {
     data = JSON.parse(fields.data || "{}");
-    given = JSON.parse(fields.opts || "{}");
+    given = JSON.parse(fields.opts || "{}") as typeof given;
   } catch {
     return undefined;
   }

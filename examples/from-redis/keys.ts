@@ -44,10 +44,10 @@ function labelOf({ sessionPrefix }: Run, key: string): string {
 /** Returns the key and the size of its value if it is a string that should be copied. */
 async function examine(run: Run, queues: ReadonlySet<string>, name: Buffer) {
   const key = name.toString();
-  const skip = (reason: string) => void run.report.notCopied(labelOf(run, key), reason);
+  const skip = (reason: string) => run.report.notCopied(labelOf(run, key), reason);
   if (!isUtf8(name)) return skip("its name is not UTF-8");
   const type = await run.redis.type(key);
-  if (type === "none") return void run.report.count("expired");
+  if (type === "none") return run.report.count("expired");
   const colon = [...key.matchAll(/:/g)].findLast(({ index }) => queues.has(key.slice(0, index)));
   // `copyQueue` copies or lists what belongs to a queue.
   if (colon && (type !== "string" || STRING_OF_QUEUE.test(key.slice(colon.index + 1)))) return undefined;
@@ -60,20 +60,17 @@ async function examine(run: Run, queues: ReadonlySet<string>, name: Buffer) {
 
 async function read(run: Run, key: string): Promise<Item | undefined> {
   const label = labelOf(run, key);
-  const skip = (reason: string) => void run.report.notCopied(label, reason);
+  const skip = (reason: string) => run.report.notCopied(label, reason);
   const [value, ttlMs] = await Promise.all([run.redis.getBuffer(key), run.redis.pttl(key)]);
   // PTTL answers -2 for a key that is gone, and -1 for one without a lifetime.
-  if (value === null || ttlMs === -2) return void run.report.count("expired");
+  if (value === null || ttlMs === -2) return run.report.count("expired");
   const endMs = ttlMs === -1 ? Infinity : performance.now() + ttlMs;
 
   const id = key.startsWith(run.sessionPrefix) ? key.slice(run.sessionPrefix.length) : undefined;
   if (id === undefined) {
     if (isSession(value)) {
       const withoutId = label.replace(/(?<=^key |:)[^:]*$/, "…");
-      return void run.report.notCopied(
-        withoutId,
-        "it is a session with another prefix; run again with --session-prefix",
-      );
+      return run.report.notCopied(withoutId, "it is a session with another prefix; run again with --session-prefix");
     }
     if (RESERVED.some((prefix) => key.startsWith(prefix))) return skip("its prefix is reserved in Aspen");
   } else {
@@ -93,7 +90,10 @@ async function read(run: Run, key: string): Promise<Item | undefined> {
 
 function isSession(value: Buffer): boolean {
   try {
-    return value.includes("originalMaxAge") && JSON.parse(value.toString()).cookie?.originalMaxAge !== undefined;
+    return (
+      value.includes("originalMaxAge") &&
+      (JSON.parse(value.toString()) as { cookie?: { originalMaxAge?: unknown } }).cookie?.originalMaxAge !== undefined
+    );
   } catch {
     // The value is not JSON.
     return false;

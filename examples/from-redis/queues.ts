@@ -98,7 +98,7 @@ async function* pagesOfJobs({ redis }: Run, base: string): AsyncGenerator<Entry[
 
 async function readJob(run: Run, base: string, queue: Queue<unknown>, entry: Entry): Promise<Item | undefined> {
   const [key, label] = [`${base}:${entry.id}`, `job ${shortened(entry.id)} of ${base}`];
-  const skip = (reason: string) => void run.report.notCopied(label, reason);
+  const skip = (reason: string) => run.report.notCopied(label, reason);
   const fields: Fields = await run.redis.hgetall(key);
   if (fields.timestamp === undefined) return skip("Redis no longer has its data");
   const hasChildren = await run.redis.exists(

@@ -19,14 +19,14 @@ export class Report {
     return this.#counts.listed > 0;
   }
 
-  count(what: "keys" | "sessions" | "jobs" | "schedulers" | "copied earlier" | "expired" | "listed"): void {
+  count(what: "keys" | "sessions" | "jobs" | "schedulers" | "copied earlier" | "expired" | "listed"): undefined {
     this.#counts[what] += 1;
     if (performance.now() - this.#printedAtMs < PROGRESS_EVERY_MS) return;
     this.#printedAtMs = performance.now();
     console.error(`so far: ${this.totals()}`);
   }
 
-  notCopied(what: string, reason: string): void {
+  notCopied(what: string, reason: string): undefined {
     console.log(printable(`not copied: ${what}: ${reason}`));
     this.count("listed");
   }

@@ -114,8 +114,9 @@ test("schedulers become schedules, and only a missed occurrence moves as a job",
     starting: { pattern, startDate: laterMs },
     hashed: { pattern: "H 3 * * *", tz: "UTC" },
   };
-  for (const [id, times] of Object.entries(schedulers))
+  for (const [id, times] of Object.entries(schedulers)) {
     await old.upsertJobScheduler(id, times, { name: "n", data: id });
+  }
   await redis.zadd("bull:mail:repeat", laterMs, "legacy::::5000");
   await mail.schedule("taken", { cron: pattern }, { name: "own", data: 0 });
   const { lines } = await copy(env);
