@@ -238,7 +238,7 @@ export interface Schedule {
 }
 
 /** Jobs that workers run at least once. A queue needs no creation. An empty one has no keys, unless it has `keep`. */
-export interface Queue<Job, Result = unknown> extends JobTarget<Job> {
+export interface Queue<Job = unknown, Result = unknown> extends JobTarget<Job> {
   readonly dead: DeadLetters<Job>;
   add(job: Job, options?: AddOptions): Promise<AddedJob>;
   /**
