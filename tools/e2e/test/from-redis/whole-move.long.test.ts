@@ -12,8 +12,10 @@ import { closedLater, copy, HOUR_MS, startCopy, startInstances, WAIT } from "./s
 
 const SESSIONS = 100_000;
 const JOBS = 10_000;
-/** The jobs become due one after the other, so that some finish between two runs of the copy. */
-const JOB_EVERY_MS = 35;
+/** These jobs are due at once, so that they finish between two runs of the copy. The others are due after the move. */
+const EARLY_JOBS = 300;
+const MOVE_MS = 200_000;
+const JOB_EVERY_MS = 10;
 /** Dates follow the clocks of the cluster to within this time. */
 const CLOCK_ERROR_MS = 500;
 
@@ -41,7 +43,7 @@ async function fill(connection: { host: string; port: number }) {
   while (ids.length > 0) await Promise.all(ids.splice(0, 1_000).map((id) => store.set(id, JSON.parse(ada.body))));
   const mail = closedLater(new Queue("mail", { connection }));
   const timestamp = Date.now();
-  const delays = Array.from({ length: JOBS }, (_, at) => (at + 1) * JOB_EVERY_MS);
+  const delays = Array.from({ length: JOBS }, (_, at) => (at < EARLY_JOBS ? 1 : MOVE_MS) + at * JOB_EVERY_MS);
   await mail.addBulk(delays.map((delay) => ({ name: "remind", data: timestamp + delay, opts: { delay, timestamp } })));
   await mail.add("remind", 0, { jobId: "later", delay: HOUR_MS, timestamp });
   return { ada, bob, dueTimes: delays.map((delay) => timestamp + delay), laterMs: timestamp + HOUR_MS };
@@ -75,6 +77,7 @@ test("100,000 sessions and 10,000 delayed jobs move to three instances, through 
   await visit("/out", bob.cookie);
 
   expect(await copy(env)).toMatchObject({ status: 0, lines: [] });
+  const movedMs = Date.now();
   for (const instance of instances) {
     const visitHere = await serve(new AspenStore(instance));
     expect((await visitHere("/me", ada.cookie)).body).toBe("ada");
@@ -87,6 +90,10 @@ test("100,000 sessions and 10,000 delayed jobs move to three instances, through 
   await mail.untilEmpty();
   expect(runs.map(({ dueMs }) => dueMs).sort((left, right) => left - right)).toEqual(dueTimes);
   expect(runs.filter(({ lateMs }) => lateMs < -CLOCK_ERROR_MS)).toEqual([]);
+  const late = runs.flatMap(({ dueMs, lateMs }) => (dueMs > movedMs ? lateMs : []));
+  console.log(
+    `${late.length} jobs were due after the move, and ran ${Math.min(...late)} to ${Math.max(...late)} ms late`,
+  );
   expect(await traces()).toEqual(before);
 }, 900_000);
 
